@@ -52,6 +52,7 @@ presets! {
     "redis-wait" "redis-failover" "redis-after-the-heal" "mongodb-rollback" "mongodb-arbiter" "chain"
     "dynamodb-global" "cosmos-levels"
     "sixty-four"
+    "two-waves"
 }
 
 /// Returns the name and the title of each built-in preset.

@@ -1,7 +1,7 @@
 //! The picture of the cluster: clients above, a card for each replica, and messages below.
 //!
 //! A [`scene`] collects what there is to show. The first arrangement that fits then draws it: one
-//! [`row`] of cards, a row for each zone ([`zone_rows`]), a [`grid`] of low cards, or [`tiles`].
+//! [`row`] of cards, a [`stack`] on a narrow screen, or a [`grid`] with a [`legend`].
 //! A [`cache`] stands above them.
 //!
 //! These modules use the following terms:
@@ -15,14 +15,17 @@ mod band;
 mod cache;
 mod canvas;
 mod card;
+mod census;
 mod chips;
 mod clients;
 mod counter_sums;
 pub(super) mod fork;
 mod grid;
+mod ink;
 mod key_view;
 mod labels;
 mod lanes;
+mod legend;
 mod letters;
 pub(super) mod logs;
 mod quorum;
@@ -31,40 +34,34 @@ pub(super) mod real_pair;
 mod ring;
 mod row;
 mod scene;
+mod sides;
+mod stack;
 mod strip;
-mod tiles;
 mod transfer;
 mod wires;
-mod zone_rows;
 
 use cache::CacheAndStore;
 use chips::MessageNote;
-use fork::Fork;
-use grid::CardGrid;
+use grid::draw_grid;
 use laggard_lab::Snapshot;
 use laggard_sim::{KeyId, MessageId, NodeId};
 use ratatui::{
     buffer::Buffer,
-    layout::{Constraint, Layout, Rect, Size},
+    layout::{Rect, Size},
     widgets::{StatefulWidget, Widget},
 };
 use row::CardRow;
 use scene::{Placement, Scene, SceneOptions};
-use tiles::Tiles;
+use stack::CardStack;
 use transfer::Transfer;
-use zone_rows::ZoneRows;
 
 use crate::terminal::theme::Styles;
 
 /// On a narrower screen the cards are stacked.
 const MIN_ROW_SCREEN_WIDTH: u16 = 60;
-/// A narrow screen stacks at most this many cards.
-const MAX_STACKED_REPLICAS: usize = 8;
 /// In a larger cluster only the owners of the key get cards, provided that there are at most this
 /// many.
 const MAX_OWNER_CARDS: usize = 6;
-/// The minimum height at which the arrangements other than a single row leave room for a fork.
-const MIN_HEIGHT_WITH_FORK: u16 = 13;
 /// The minimum height at which the picture gives a row to the progress of a copy.
 const MIN_HEIGHT_WITH_PROGRESS: u16 = 5;
 /// The height of the picture with cards of the normal size.
@@ -99,6 +96,12 @@ impl<'a> ClusterPicture<'a> {
         } else {
             size.height.min(HEIGHT)
         }
+    }
+
+    /// Returns true if the replicas stand in a grid at every size, because more than a row of them
+    /// own each key.
+    pub(crate) fn is_grid(snapshot: &Snapshot) -> bool {
+        snapshot.run.simulation().owners(snapshot.focus).count() > MAX_OWNER_CARDS
     }
 
     /// Marks the selected replica, and shows the digit that selects each replica.
@@ -162,32 +165,15 @@ fn draw_scene(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placeme
     let owners: Vec<NodeId> = all.iter().copied().filter(is_owner).collect();
     let has_few_owners = all.len() > MAX_OWNER_CARDS && owners.len() <= MAX_OWNER_CARDS;
     let nodes = if has_few_owners { &owners } else { all };
-    // A single row of cards draws the fork in its own band. The other arrangements give up rows for
-    // it.
-    let fork = scene.fork.as_ref();
-    let fork_height = match fork {
-        Some(_) if area.height >= MIN_HEIGHT_WITH_FORK => Fork::MIN_HEIGHT,
-        _ => 0,
-    };
-    let rows = Layout::vertical([Constraint::Fill(1), Constraint::Length(fork_height)]);
-    let [above, below] = area.layout(&rows.spacing(fork_height.min(1)));
-
-    let places = if buffer.area.width < MIN_ROW_SCREEN_WIDTH
-        && nodes.len() <= MAX_STACKED_REPLICAS
-        && let Some(stack) = CardGrid::stack(scene, nodes, above)
+    if nodes.len() > MAX_OWNER_CARDS {
+        draw_grid(scene, area, buffer)
+    } else if buffer.area.width < MIN_ROW_SCREEN_WIDTH
+        && let Some(stack) = CardStack::new(scene, nodes, area)
     {
         stack.draw(buffer)
     } else if let Some(row) = CardRow::new(scene, nodes, area) {
-        return row.draw(buffer);
-    } else if let Some(zones) = ZoneRows::new(scene, nodes, above) {
-        zones.draw(buffer)
-    } else if let Some(grid) = CardGrid::rows(scene, nodes, above) {
-        grid.draw(buffer)
+        row.draw(buffer)
     } else {
-        Tiles::new(scene).draw(above, buffer)
-    };
-    if let Some(fork) = fork {
-        fork.render(below, buffer);
+        draw_grid(scene, area, buffer)
     }
-    places
 }

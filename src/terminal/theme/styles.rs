@@ -35,6 +35,11 @@ impl Styles<'_> {
         self.theme.has_fills()
     }
 
+    /// Returns true if the upper and the lower half of a cell can have two colours.
+    pub(crate) fn has_half_blocks(self) -> bool {
+        self.has_fills() && !self.glyphs.is_ascii()
+    }
+
     /// Returns true if a block of this value has a background.
     pub(crate) fn is_filled(self, value: &str) -> bool {
         self.has_fills() || self.colours.is_newest(value)

@@ -10,6 +10,7 @@
 //! ```
 
 mod conflict;
+mod within;
 
 use std::collections::BTreeSet;
 

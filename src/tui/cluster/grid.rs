@@ -1,290 +1,98 @@
-//! Arranges low cards in several rows, grouped by zone or by side, or in one stack on a narrow
-//! screen.
+//! Arranges a large cluster on a square, with a [`Legend`] beside it.
+//!
+//! ```text
+//! ▼ Ann wrote green OK                      green ░░░░ 2
+//! ░1 oslo░░░░   ░2 lima░░░░ ┃ ▒3 tokyo▒A▒   blue ▒▒▒▒▒▒▒▒▒ 7
+//! ░░░green░░░   ░░░green░░░ ┃ ▒▒▒blue▒▒▒▒
+//! ░v2░░░░░░░░   ░v2░░░░░░░░ ┃ ▒v1▒▒behind   PARTITION
+//!                           ┗━━━━━━━━━━━━   A 1 of 9: no quorum
+//! ▒4 rome▒▒▒▒   ▒5 cairo▒▒▒   ▒6 perth▒▒▒   rest 8 of 9: a quorum
+//! ```
+//!
+//! The [`square`] depends only on the area and the members, so nothing that happens in a run moves a
+//! card. A [`cell`] is a card if it has room, and otherwise a tile or a single character. The gaps
+//! between the cells hold the [`flights`] of messages, the [`walls`] and the [`client_labels`].
 
+mod cell;
+mod client_labels;
+mod flights;
+mod square;
+mod walls;
+
+use cell::Cells;
 use laggard_lab::text::clip;
-use laggard_sim::{NodeId, SharedSort};
-use ratatui::{
-    buffer::Buffer,
-    layout::{Position, Rect},
-    text::Line,
-    widgets::Widget,
-};
+use ratatui::{buffer::Buffer, layout::Rect};
+use square::{MAX_ZONE_WIDTH, Square};
 
 use super::{
-    canvas::{Canvas, first_fitting},
-    chips::Chip,
-    lanes::{arrival_forms, arrivals},
+    canvas::Canvas,
+    census::Census,
+    legend::Legend,
     quorum::Quorums,
     scene::{Placement, Scene},
+    sides::Sides,
 };
-use crate::terminal::{paint::cells, theme::ColourRole};
+use crate::{terminal::theme::ColourRole, tui::spacing::row_if};
 
-const MIN_CARD_WIDTH: u16 = 15;
-const MAX_CARD_HEIGHT: u16 = 6;
-/// The columns on the right of a stack, for its wires.
-const WIRE_COLUMNS: u16 = 11;
-const MAX_WIRES: usize = 2;
-/// The rows under each card for its log.
-const LOG_ROWS: u16 = 2;
+/// From this width on, the legend is beside the square. Otherwise it is below.
+const MIN_WIDTH_FOR_SIDE_LEGEND: u16 = 56;
+/// The narrowest legend holds `Ben read blue STALE`, and leaves eight tiles of six columns at 80.
+const MIN_LEGEND_WIDTH: u16 = 21;
+const MAX_LEGEND_WIDTH: u16 = 52;
+const MAX_LEGEND_HEIGHT: u16 = 12;
+/// In an area that is lower than this, the legend is wider, because it has few rows.
+const LOW_HEIGHT: u16 = 5;
 
-pub(super) struct CardGrid<'a> {
-    scene: &'a Scene<'a>,
-    area: Rect,
-    /// The area of each card, including the row of its name.
-    cards: Vec<Placement>,
-    dividers: Vec<Divider>,
-    is_stack: bool,
-    /// The number of rows under each card.
-    gap: u16,
+/// Draws all replicas and the legend. Returns the area of each replica.
+pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
+    let [room, legend_area] = divide(area);
+    let square = Square::new(scene, room);
+    let census = Census::of(scene);
+    let quorums = Quorums::of(scene);
+    let sides = Sides::of(scene);
+
+    let cells = Cells {
+        scene,
+        census: &census,
+        quorums: &quorums,
+        sides: &sides,
+    };
+    cells.draw(&square, buffer);
+    flights::draw(scene, &census, &square, buffer);
+    let mut canvas = Canvas::new(room, buffer);
+    for &(y, node) in &square.zones {
+        let name = clip(scene.zone_name(node), MAX_ZONE_WIDTH, "…");
+        canvas.put(room.x, y, scene.styles.span(name, ColourRole::Title));
+    }
+    let walls = walls::draw(&square, &sides, scene.styles, buffer);
+    let clients = client_labels::draw(scene, &square, &walls, buffer);
+
+    let legend = Legend::new(scene, &clients, &quorums, &sides);
+    legend
+        .with_counts(&census, square.members)
+        .draw(legend_area, buffer);
+    square.placements()
 }
 
-/// A row above a group of cards.
-struct Divider {
-    y: u16,
-    /// The name of a zone; `None` for a wall.
-    zone: Option<String>,
-}
-
-/// Replicas whose cards stay together.
-pub(super) struct Group {
-    pub(super) nodes: Vec<NodeId>,
-    pub(super) is_behind_wall: bool,
-    pub(super) zone: Option<String>,
-}
-
-/// Whether the cards on one side of a partition are divided further.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Grouping {
-    BySide,
-    BySideAndZone,
-}
-
-impl<'a> CardGrid<'a> {
-    /// Arranges the cards one below the other. Returns `None` if they do not fit.
-    pub(super) fn stack(scene: &'a Scene<'a>, nodes: &[NodeId], area: Rect) -> Option<Self> {
-        let groups = groups(scene, nodes, Grouping::BySide);
-        let cards = Rect::new(
-            area.x,
-            area.y,
-            area.width.checked_sub(WIRE_COLUMNS)?,
-            area.height,
-        );
-        let grid = Self::arrange(scene, &groups, cards, 1)?;
-        Some(Self {
-            area,
-            is_stack: true,
-            ..grid
-        })
-    }
-
-    /// Arranges the cards in rows, by zone if there is room for that. Returns `None` if they do not
-    /// fit.
-    pub(super) fn rows(scene: &'a Scene<'a>, nodes: &[NodeId], area: Rect) -> Option<Self> {
-        if scene.has_zones() {
-            let zones = groups(scene, nodes, Grouping::BySideAndZone);
-            if let Some(grid) = Self::rows_of(scene, &zones, area) {
-                return Some(grid);
-            }
-        }
-        Self::rows_of(scene, &groups(scene, nodes, Grouping::BySide), area)
-    }
-
-    fn rows_of(scene: &'a Scene<'a>, groups: &[Group], area: Rect) -> Option<Self> {
-        let max_columns = usize::from((area.width + 1) / (MIN_CARD_WIDTH + 1)).max(1);
-        let largest = groups.iter().map(|group| group.nodes.len()).max()?;
-        // Spread the largest group evenly over the rows that it needs.
-        let columns = largest.div_ceil(largest.div_ceil(max_columns));
-        let grid = Self::arrange(scene, groups, area, columns)?;
-        (grid.cards[0].area.height > 2).then_some(grid)
-    }
-
-    fn arrange(scene: &'a Scene<'a>, groups: &[Group], area: Rect, columns: usize) -> Option<Self> {
-        let rows: usize = groups
-            .iter()
-            .map(|group| group.nodes.len().div_ceil(columns))
-            .sum();
-        let walls = groups.iter().filter(|group| group.is_behind_wall).count();
-        let zones = groups.iter().filter(|group| group.zone.is_some()).count();
-        let dividers = walls + zones;
-        let pitch = area
-            .height
-            .checked_sub(cells(dividers))?
-            .checked_div(cells(rows))?;
-        let gap = match pitch {
-            0..=4 => 0,
-            6.. if scene.has_logs() => LOG_ROWS,
-            _ => 1,
+/// Divides an area between the square and the legend. The legend gets its part first, because it
+/// shows the latest operation if the square cannot.
+fn divide(area: Rect) -> [Rect; 2] {
+    let mut square = area;
+    let mut legend = area;
+    if area.width >= MIN_WIDTH_FOR_SIDE_LEGEND {
+        let share = if area.height < LOW_HEIGHT {
+            area.width / 5 * 2
+        } else {
+            area.width / 11 * 3
         };
-        let height = (pitch - gap).min(MAX_CARD_HEIGHT + 1);
-        let width = ((area.width + 1) / cells(columns)).checked_sub(1)?;
-        if height < 2 || width < MIN_CARD_WIDTH {
-            return None;
-        }
-
-        let mut grid = Self {
-            scene,
-            area,
-            cards: Vec::new(),
-            dividers: Vec::new(),
-            is_stack: false,
-            gap,
-        };
-
-        let mut y = area.y;
-        for group in groups {
-            if group.is_behind_wall {
-                grid.dividers.push(Divider { y, zone: None });
-                y += 1;
-            }
-            if group.zone.is_some() {
-                grid.dividers.push(Divider {
-                    y,
-                    zone: group.zone.clone(),
-                });
-                y += 1;
-            }
-            for row in group.nodes.chunks(columns) {
-                for (column, &node) in (0..).zip(row) {
-                    let area = Rect::new(area.x + column * (width + 1), y, width, height);
-                    grid.cards.push(Placement { node, area });
-                }
-                y += height + gap;
-            }
-        }
-        Some(grid)
+        legend.width = share.clamp(MIN_LEGEND_WIDTH, MAX_LEGEND_WIDTH);
+        legend.x = area.right() - legend.width;
+        square.width -= legend.width + 2 + area.width / 100 * 2;
+    } else {
+        let share = (area.height / 4).clamp(1, MAX_LEGEND_HEIGHT);
+        legend.height = share.min(area.height);
+        legend.y = area.bottom() - legend.height;
+        square.height -= legend.height + row_if(legend.height > 1);
     }
-
-    /// Draws the cards. Returns the area of each replica.
-    pub(super) fn draw(self, buffer: &mut Buffer) -> Vec<Placement> {
-        let scene = self.scene;
-        let has_wires = self.is_stack && self.wired_chips().count() <= MAX_WIRES;
-        let quorums = Quorums::of(scene);
-        let mut bodies = Vec::new();
-        for &Placement { node, area } in &self.cards {
-            let name = Rect { height: 1, ..area };
-            let client = scene
-                .clients
-                .iter()
-                .find(|line| line.node == node && line.operation.is_some());
-            let mut remarks: Vec<Line<'static>> = Vec::new();
-            if let Some(client) = client {
-                remarks.extend(client.forms.iter().skip(1).cloned());
-            }
-            remarks.extend(quorums.marks(node, scene.styles));
-            if let Some(chip) = arrivals(scene, node).next()
-                && !has_wires
-            {
-                remarks.extend(arrival_forms(scene, chip, "▼ "));
-            }
-            scene.draw_name(Placement { node, area: name }, remarks, buffer);
-            let area = Rect::new(area.x, area.y + 1, area.width, area.height - 1);
-            bodies.push(Placement { node, area });
-        }
-
-        scene.draw_cards(scene.focus(), &bodies, buffer);
-        for row in bodies.chunk_by(|one, other| one.area.y == other.area.y) {
-            let cards = row[0].area.union(row[row.len() - 1].area);
-            if let Some(logs) = scene.logs(row) {
-                logs.render(
-                    Rect::new(cards.x, cards.bottom(), cards.width, self.gap),
-                    buffer,
-                );
-            }
-        }
-
-        let mut canvas = Canvas::new(self.area, buffer);
-        for divider in &self.dividers {
-            self.draw_divider(&mut canvas, divider);
-        }
-        if has_wires {
-            self.draw_wires(&mut canvas, &bodies);
-        }
-        self.cards
-    }
-
-    fn draw_divider(&self, canvas: &mut Canvas<'_>, divider: &Divider) {
-        let styles = self.scene.styles;
-        let Rect { x, width, .. } = self.area;
-        let (sign, role) = match divider.zone {
-            Some(_) => ("─", ColourRole::Border),
-            None => ("━", ColourRole::Trouble),
-        };
-        let label = match &divider.zone {
-            Some(zone) => Some(Line::from(styles.span(zone, ColourRole::Title))),
-            None => first_fitting(self.scene.wall_labels(), width),
-        };
-        canvas.put(x, divider.y, styles.span(sign.repeat(width.into()), role));
-        if let Some(mut label) = label {
-            label.push_span(" ");
-            canvas.put(x, divider.y, label);
-        }
-    }
-
-    fn wired_chips(&self) -> impl Iterator<Item = &Chip> {
-        self.scene
-            .chips
-            .iter()
-            .filter(|chip| !chip.message.is_blocked())
-    }
-
-    /// Draws a wire for each message on the right of a stack, the shortest next to the cards.
-    fn draw_wires(&self, canvas: &mut Canvas<'_>, cards: &[Placement]) {
-        let styles = self.scene.styles;
-        let card_of = |node| {
-            cards
-                .iter()
-                .find(|card| card.node == node)
-                .map(|card| card.area)
-        };
-        let mut wires: Vec<(&Chip, Rect, Rect)> = self
-            .wired_chips()
-            .filter_map(|chip| Some((chip, card_of(chip.message.from)?, card_of(chip.message.to)?)))
-            .collect();
-        wires.shared_sort_by_key(|(_, from, to)| from.y.abs_diff(to.y));
-
-        let mut chips = Vec::new();
-        for (index, (chip, from, to)) in (0..).zip(wires) {
-            let edge = from.right();
-            let x = edge + 3 + 5 * index;
-            let start = from.y + from.height / 2;
-            let end = to.y + to.height / 2;
-            canvas.put(edge, end, styles.span("◄", ColourRole::Dim));
-            let corners = [(edge, start), (x, start), (x, end), (edge, end)].map(Position::from);
-            canvas.path(&corners, styles.style(ColourRole::Border));
-            let covered = 1 + chip.covered(
-                start.abs_diff(end).saturating_sub(2),
-                self.scene.snapshot.view.position.at,
-            );
-            let y = if end > start {
-                start + covered
-            } else {
-                start - covered
-            };
-            chips.push((chip, Position::new(x - 1, y)));
-        }
-
-        for (chip, at) in chips {
-            let label = chip.label(&self.scene.views);
-            let text = clip(label.forms.last().map_or("", String::as_str), 2, "…");
-            canvas.put(at.x, at.y, label.span(&text, styles));
-        }
-    }
-}
-
-/// Divides `nodes` into the groups that dividers separate.
-pub(super) fn groups(scene: &Scene<'_>, nodes: &[NodeId], grouping: Grouping) -> Vec<Group> {
-    let by_zone = grouping == Grouping::BySideAndZone;
-    let mut groups = Vec::new();
-    let is_together =
-        |one: &NodeId, other: &NodeId| !by_zone || scene.zone_name(*one) == scene.zone_name(*other);
-    for (side_index, side) in scene.sides(nodes).iter().enumerate() {
-        for (index, zone) in side.chunk_by(is_together).enumerate() {
-            groups.push(Group {
-                nodes: zone.to_vec(),
-                is_behind_wall: side_index > 0 && index == 0,
-                zone: by_zone.then(|| scene.zone_name(zone[0]).to_owned()),
-            });
-        }
-    }
-    groups
+    [square, legend]
 }

@@ -21,7 +21,7 @@ use crate::terminal::{
     theme::{ColourRole, Styles},
 };
 
-const NO_OVERLAP: &str = "no overlap";
+pub(super) const NO_OVERLAP: &str = "no overlap";
 
 /// The last write of the shown key, and the last read that began after it.
 #[derive(Default)]
@@ -82,6 +82,17 @@ impl<'a> Quorums<'a> {
             .returned
             .is_some_and(|returned| returned < read.invoked);
         is_in_order && write.answered.contains(&node) && read.answered.contains(&node)
+    }
+
+    /// Returns true if both operations have ended, and no replica of the write answered the read.
+    pub(super) fn have_no_overlap(&self) -> bool {
+        let (Some(write), Some(read)) = (self.write, self.read) else {
+            return false;
+        };
+        let is_shared = |node| read.answered.contains(node);
+        matches!(read.answer, Some(OperationOutcome::Found(_)))
+            && write.returned.is_some()
+            && !write.answered.iter().any(is_shared)
     }
 
     /// Returns the forms of the mark of a replica that has confirmed the write or answered the read,
@@ -259,14 +270,7 @@ fn read_remark(scene: &Scene<'_>, quorums: &Quorums<'_>, read: &RunOperation) ->
         return None;
     }
     let answered = format!("{} answered", read.answered.len());
-    let misses = quorums.write.is_some_and(|write| {
-        write.returned.is_some()
-            && write
-                .answered
-                .iter()
-                .all(|node| !read.answered.contains(node))
-    });
-    if misses && !scene.snapshot.has_question() {
+    if quorums.have_no_overlap() && !scene.snapshot.has_question() {
         Some(format!("{answered}, {NO_OVERLAP} with the write"))
     } else {
         Some(answered)

@@ -1,7 +1,7 @@
 //! Plots how many replicas had the newest write at each time since it was made.
 
 use laggard_lab::{Snapshot, sentences::short_duration};
-use laggard_sim::SimDuration;
+use laggard_sim::{SimDuration, action::WritePropagation};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -11,6 +11,9 @@ use ratatui::{
 };
 
 use crate::terminal::theme::{ColourRole, Styles};
+
+/// The number of hops that gossip is expected to need.
+const GOSSIP_HOPS: u64 = 8;
 
 pub(super) struct SpreadCurve<'a> {
     styles: Styles<'a>,
@@ -58,9 +61,18 @@ impl<'a> SpreadCurve<'a> {
             Some(last) if delays.len() == copies => *last,
             _ => age,
         };
-        // The axis begins with room for several hops, so that it seldom has to grow.
-        let hop = snapshot.view.links.delay.unwrap_or(SimDuration::ZERO);
-        let needed = spreading.0.max(hop.0.saturating_mul(8));
+        // The axis begins with room for the longest link, or for several hops of gossip, so that it
+        // seldom has to grow.
+        let network = simulation.network();
+        let latencies = simulation
+            .owners(key)
+            .map(|node| network.typical(record.coordinator, node));
+        let hops = match settings.propagation {
+            WritePropagation::Gossip => GOSSIP_HOPS,
+            _ => 1,
+        };
+        let expected = latencies.max().unwrap_or_default().0.saturating_mul(hops);
+        let needed = spreading.0.max(expected);
         Some(Self {
             styles,
             value: record.version.value.to_string(),

@@ -4,8 +4,13 @@ use std::collections::BTreeMap;
 
 use laggard_lab::text::clip;
 use laggard_sim::{NodeId, NodeStatus, WriteId, data::KeyState};
+use ratatui::style::Style;
 
-use crate::tui::cluster::{key_view::KeyView, scene::Scene};
+use super::{
+    key_view::{KeyView, colour_of},
+    scene::Scene,
+};
+use crate::terminal::theme::Styles;
 
 /// A value in the legend is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 10;
@@ -116,6 +121,13 @@ impl Class {
         }
     }
 
+    pub(super) fn fill(&self, styles: Styles<'_>) -> Style {
+        match &self.value {
+            Some(value) => styles.fill(value),
+            None => styles.grey_chip("").style,
+        }
+    }
+
     fn grey(name: &str, label: &str, count: usize) -> Self {
         Self {
             value: None,
@@ -130,7 +142,7 @@ impl Class {
         let Some(version) = held.versions().last() else {
             return Self::grey("nothing", "○", count);
         };
-        let value = version.value.to_string();
+        let value = colour_of(&version.value);
         let siblings = held.versions().len();
         // A counter or a set merges its updates, so it has no single version.
         let number = match held.as_crdt() {

@@ -1,0 +1,29 @@
+//! Turns chips into coloured text, for lines that touch cards. A chip would merge with a card of its
+//! own colour.
+
+use ratatui::{
+    style::{Modifier, Style},
+    text::Line,
+};
+
+use crate::terminal::theme::{ColourRole, Styles};
+
+/// Returns `line` with the text of each chip in the colour of its fill, and without its padding.
+pub(super) fn without_fills(mut line: Line<'static>, styles: Styles<'_>) -> Line<'static> {
+    for span in &mut line.spans {
+        let is_reversed = span.style.add_modifier.contains(Modifier::REVERSED);
+        if span.style.bg.is_none() && !is_reversed {
+            continue;
+        }
+        let is_faded = !span.style.add_modifier.contains(Modifier::BOLD);
+        span.content = span.content.trim().to_owned().into();
+        span.style = match span.style.bg {
+            _ if is_faded => styles.style(ColourRole::Dim),
+            Some(fill) if Some(fill) != styles.fill("").bg => {
+                Style::new().fg(fill).add_modifier(Modifier::BOLD)
+            }
+            _ => styles.style(ColourRole::Title),
+        };
+    }
+    line
+}
