@@ -38,7 +38,7 @@ script:
   - say: Two of the three go down. A strict quorum of two would now refuse every write.
   - write: {by: alice, key: cart, value: tea+jam}
   - pause: 1500ms
-  - say: Dynamo accepts Alice's write. Oslo has it, and Bern and Cork stand in for Rome and Lima. Each keeps a hint that names the real owner.
+  - say: Dynamo accepts Alice's write. Oslo has it, and Bern and Cork stand in for Rome and Lima. Each keeps it as a hint for the real owner.
     claim: {all: [{replica: oslo, key: cart, holds: tea+jam}, {refused: 0}, {timed_out: 0}]}
   - restart: rome
   - restart: lima
