@@ -38,11 +38,11 @@ script:
     claim: {all: [{refused: 0}, {replica: redis1, key: order, holds: tea}]}
   - say: She orders tea, and redis1 says OK. Both servers act as the primary, although no partition separates them.
     claim: {all: [{primary: redis1}, {primary: redis2}]}
-  - predict: Nobody else orders anything. What does Alice read once all servers agree?
-    choices: {a: tea, b: none}
   - until: {not: {primary: redis1}}
   - say: Ten seconds after the heal, a Sentinel tells redis1 to follow redis2. redis1 asks for a full copy, and waits.
     claim: {replica: redis1, key: order, holds: tea}
+  - predict: Nobody else orders anything. What does Alice read once all servers agree?
+    choices: {a: tea, b: none}
   - until: converged
   - read: {by: alice, key: order}
     answer: b
