@@ -106,12 +106,31 @@ impl Screen {
         Ok(&self.bytes)
     }
 
+    /// Makes the next frame erase the blank cells beside each half block that goes away. In many fonts
+    /// a half block is a little wider than its cell, and would leave a hairline in them.
+    fn mark_overhangs(&mut self) {
+        let shown = &mut self.shown.content;
+        for (index, next) in self.next.content.iter().enumerate() {
+            let symbol = shown[index].symbol();
+            if symbol.len() == 1 || !matches!(symbol, "▀" | "▄") || shown[index] == *next {
+                continue;
+            }
+            for neighbour in [index.saturating_sub(1), index + 1] {
+                if let Some(cell) = shown.get_mut(neighbour).filter(|it| it.symbol() == " ") {
+                    cell.set_char(char::REPLACEMENT_CHARACTER);
+                }
+            }
+        }
+    }
+
     /// Fills `self.bytes` with the sequences that turn `shown` into `next`.
     fn compose(&mut self, cursor: Option<Position>) {
-        let out = &mut self.bytes;
-        if !self.is_intact {
+        if self.is_intact {
+            self.mark_overhangs();
+        } else {
             self.shown.reset();
         }
+        let out = &mut self.bytes;
         let mut changes = self.shown.diff_iter(&self.next).peekable();
         if changes.peek().is_none() && self.is_intact && cursor == self.cursor {
             return;

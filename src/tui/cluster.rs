@@ -1,8 +1,8 @@
 //! The picture of the cluster: clients above, a card for each replica, and messages below.
 //!
-//! A [`scene`] collects what there is to show. The first arrangement that fits then draws it: one
-//! [`row`] of cards, a [`stack`] on a narrow screen, or a [`grid`] with a [`legend`].
-//! A [`cache`] stands above them.
+//! A [`scene`] collects what there is to show. The first arrangement that fits then draws it: a
+//! [`stack`] on a narrow screen, a [`mesh`], one [`row`] of cards, or a [`grid`] with a [`legend`].
+//! A [`cache`] stands above them. The mesh and the row also draw the [`network`].
 //!
 //! These modules use the following terms:
 //!
@@ -19,15 +19,17 @@ mod census;
 mod chips;
 mod clients;
 mod counter_sums;
+mod cuts;
 pub(super) mod fork;
 mod grid;
 mod ink;
 mod key_view;
 mod labels;
-mod lanes;
 mod legend;
 mod letters;
 pub(super) mod logs;
+mod mesh;
+mod network;
 mod quorum;
 #[cfg(all(feature = "native", unix))]
 pub(super) mod real_pair;
@@ -38,13 +40,14 @@ mod sides;
 mod stack;
 mod strip;
 mod transfer;
-mod wires;
 
 use cache::CacheAndStore;
 use chips::MessageNote;
 use grid::draw_grid;
 use laggard_lab::Snapshot;
 use laggard_sim::{KeyId, MessageId, NodeId};
+use mesh::Mesh;
+pub(crate) use network::NetworkLayout;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -65,9 +68,9 @@ const MAX_OWNER_CARDS: usize = 6;
 /// The minimum height at which the picture gives a row to the progress of a copy.
 const MIN_HEIGHT_WITH_PROGRESS: u16 = 5;
 /// The height of the picture with cards of the normal size.
-const HEIGHT: u16 = 15;
+const HEIGHT: u16 = 18;
 /// The height of the picture with cards of twice the size.
-const DOUBLED_HEIGHT: u16 = 23;
+const DOUBLED_HEIGHT: u16 = 26;
 /// The minimum size of the body at which the cards are drawn at twice their size.
 const DOUBLING_SIZE: Size = Size::new(174, 41);
 
@@ -110,7 +113,13 @@ impl<'a> ClusterPicture<'a> {
         self
     }
 
-    /// Draws a row of cards for each of these keys.
+    /// Marks the link between two replicas as the one that the keys change.
+    pub(crate) fn picked_link(mut self, from: NodeId, to: NodeId) -> Self {
+        self.options.picked_link = Some([from, to]);
+        self
+    }
+
+    /// Draws a band of each card for each of these keys.
     pub(crate) fn keys(mut self, keys: Vec<KeyId>) -> Self {
         self.options.keys = keys;
         self
@@ -121,16 +130,20 @@ impl<'a> ClusterPicture<'a> {
         self.options.note = Some(MessageNote { message, text });
         self
     }
-}
 
-impl StatefulWidget for ClusterPicture<'_> {
-    type State = Vec<Rect>;
-
-    fn render(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
+    /// Draws the picture, and stores the area of each replica in `cards`. Returns the places of the
+    /// links and the messages.
+    pub(crate) fn draw(
+        self,
+        area: Rect,
+        buffer: &mut Buffer,
+        cards: &mut Vec<Rect>,
+    ) -> NetworkLayout {
+        let mut layout = NetworkLayout::default();
         let area = area.intersection(buffer.area);
         *cards = vec![Rect::ZERO; self.snapshot.view.replicas.len()];
         if area.is_empty() {
-            return;
+            return layout;
         }
         let scene = Scene::new(self.snapshot, self.styles, self.options);
         let mut area = area;
@@ -142,13 +155,22 @@ impl StatefulWidget for ClusterPicture<'_> {
             transfer.render(progress, buffer);
         }
         let places = if scene.has_cache() {
-            CacheAndStore::new(&scene).draw(area, buffer)
+            CacheAndStore::new(&scene).draw(area, buffer, &mut layout)
         } else {
-            draw_scene(&scene, area, buffer)
+            draw_scene(&scene, area, buffer, &mut layout)
         };
         for place in places {
             cards[place.node.index()] = place.area;
         }
+        layout
+    }
+}
+
+impl StatefulWidget for ClusterPicture<'_> {
+    type State = Vec<Rect>;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
+        self.draw(area, buffer, cards);
     }
 }
 
@@ -159,7 +181,12 @@ impl Widget for ClusterPicture<'_> {
 }
 
 /// Draws the first arrangement that fits. Returns the area of each replica.
-fn draw_scene(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
+fn draw_scene(
+    scene: &Scene<'_>,
+    area: Rect,
+    buffer: &mut Buffer,
+    layout: &mut NetworkLayout,
+) -> Vec<Placement> {
     let all = &scene.replicas;
     let is_owner = |node: &NodeId| scene.views.iter().any(|view| view.takes_writes(*node));
     let owners: Vec<NodeId> = all.iter().copied().filter(is_owner).collect();
@@ -171,8 +198,10 @@ fn draw_scene(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placeme
         && let Some(stack) = CardStack::new(scene, nodes, area)
     {
         stack.draw(buffer)
+    } else if let Some(mesh) = Mesh::new(scene, area) {
+        mesh.draw(buffer, layout)
     } else if let Some(row) = CardRow::new(scene, nodes, area) {
-        row.draw(buffer)
+        row.draw(buffer, layout)
     } else {
         draw_grid(scene, area, buffer)
     }

@@ -287,7 +287,10 @@ impl Canvas<'_> {
         if !self.ui.is_export {
             picture = picture.selected(self.ui.selection.replica);
         }
-        StatefulWidget::render(picture, area, self.buffer, &mut self.frame.cards);
+        if let Some(link) = self.ui.selection.link.filter(|_| !self.ui.is_export) {
+            picture = picture.picked_link(link.from, link.to);
+        }
+        self.frame.network = picture.draw(area, self.buffer, &mut self.frame.cards);
     }
 
     fn draw_events(&mut self, area: Rect) {

@@ -78,11 +78,12 @@ impl Plates {
             .chunk_by_mut(|one, other| is_reversed(one) == is_reversed(other))
         {
             // A reversed run with other characters is a label, whose spaces must stay.
-            let is_block = |cell: &Cell| is_reversed(cell) && matches!(cell.symbol(), " " | "▄");
-            if run.iter().all(is_block) {
+            if run
+                .iter()
+                .all(|cell| is_reversed(cell) && cell.symbol() == " ")
+            {
                 for cell in run {
-                    let block = if cell.symbol() == " " { '█' } else { '▀' };
-                    cell.set_char(block);
+                    cell.set_char('█');
                 }
             }
         }

@@ -215,6 +215,8 @@ pub struct DroppedMessage {
     pub to: NodeId,
     /// The kind of the message.
     pub kind: MessageKind,
+    /// The newest write that it carried, if any.
+    pub carries: Option<WriteId>,
     /// The time at which it was dropped.
     pub at: SimTime,
     /// The reason why it was dropped.
@@ -747,6 +749,7 @@ fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
             from,
             to,
             kind,
+            carries,
             at: fact.at.at,
             reason,
         }),

@@ -362,6 +362,7 @@ impl<'a> CellRun<'a> {
             Some(GlyphOutline::Stroked(path)) => {
                 add(dim, SvgPrimitive::Stroked(format!("M{x} {y}{path}")));
             }
+            Some(GlyphOutline::Dots(bits)) => add(dim, SvgPrimitive::Filled(dots(self.at, bits))),
             None if self.text.trim().is_empty() => {}
             None => add(modifier, SvgPrimitive::Text(self.text_element())),
         }
@@ -446,6 +447,8 @@ enum GlyphOutline {
     /// A path from the cell's upper left corner.
     Filled(&'static str),
     Stroked(&'static str),
+    /// The dots of a Braille character, as the lowest eight bits of its code.
+    Dots(u8),
 }
 
 /// Returns the outline of a character, or `None` if it can be left to the font.
@@ -493,8 +496,33 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "╎" => Stroked("m4.5 2v5m0 4v5"),
         "╱" => Stroked("m0 18l9-18"),
         "╲" => Stroked("m0 0l9 18"),
-        _ => return quadrants(symbol),
+        _ => return braille(symbol).or_else(|| quadrants(symbol)),
     })
+}
+
+fn braille(symbol: &str) -> Option<GlyphOutline> {
+    let offset = u32::from(symbol.chars().next()?).checked_sub(0x2800)?;
+    u8::try_from(offset).ok().map(GlyphOutline::Dots)
+}
+
+/// Returns the path of the dots of a Braille character.
+fn dots(corner: Point, bits: u8) -> String {
+    /// The offset of each dot in pixels, in the order of the bits.
+    const OFFSETS: [(u32, u32); 8] = [
+        (1, 1),
+        (1, 6),
+        (1, 10),
+        (6, 1),
+        (6, 6),
+        (6, 10),
+        (1, 15),
+        (6, 15),
+    ];
+    let set = (0..).zip(OFFSETS).filter(|(bit, _)| bits & (1 << bit) != 0);
+    let paths: Vec<String> = set
+        .map(|(_, (x, y))| format!("M{} {}h2v2h-2z", corner.x + x, corner.y + y))
+        .collect();
+    paths.concat()
 }
 
 /// Returns the outline of a quadrant block. The narrow form of the large letters is made of these

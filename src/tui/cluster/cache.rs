@@ -37,6 +37,7 @@ use super::{
     card::{Card, CardName, Face, draw_cards},
     clients::operation_line,
     draw_scene,
+    network::NetworkLayout,
     row::CARD_HEIGHT,
     scene::{Placement, Scene},
 };
@@ -72,13 +73,18 @@ impl<'a> CacheAndStore<'a> {
     }
 
     /// Draws the first arrangement that fits. Returns the area of each replica.
-    pub(super) fn draw(&self, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
+    pub(super) fn draw(
+        &self,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut NetworkLayout,
+    ) -> Vec<Placement> {
         if area.height < MIN_STACKED_HEIGHT {
-            self.draw_side_by_side(area, buffer)
+            self.draw_side_by_side(area, buffer, layout)
         } else if area.width < MIN_WIDTH_FOR_RAILS {
-            self.draw_with_list(area, buffer)
+            self.draw_with_list(area, buffer, layout)
         } else {
-            self.draw_with_rails(area, buffer)
+            self.draw_with_rails(area, buffer, layout)
         }
     }
 
@@ -86,12 +92,17 @@ impl<'a> CacheAndStore<'a> {
         cells(self.scene.snapshot.view.replicas.len())
     }
 
-    fn draw_side_by_side(&self, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
+    fn draw_side_by_side(
+        &self,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut NetworkLayout,
+    ) -> Vec<Placement> {
         let columns = self.replica_count().min(cells(MAX_OWNER_CARDS)) + 1;
         let width = (area.width / columns).saturating_sub(2).max(MIN_CARD_WIDTH);
         let parts = Layout::horizontal([Length(width), Fill(1)]).spacing(3);
         let [mut cache, store] = area.layout(&parts);
-        let places = self.draw_replicas(store, buffer);
+        let places = self.draw_replicas(store, buffer, layout);
         let bottom = places.iter().map(|place| place.area.bottom()).max();
         let height = bottom.unwrap_or(area.bottom()).saturating_sub(area.y);
         cache.height = height.max(2).min(area.height);
@@ -99,7 +110,12 @@ impl<'a> CacheAndStore<'a> {
         places
     }
 
-    fn draw_with_list(&self, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
+    fn draw_with_list(
+        &self,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut NetworkLayout,
+    ) -> Vec<Placement> {
         let [head, rest] = split_top(area, 1);
         let height = (rest.height / 2).min(cells(self.steps.len()).max(5));
         let [top, store] = rest.layout(&Layout::vertical([Length(height), Fill(1)]).spacing(1));
@@ -118,10 +134,15 @@ impl<'a> CacheAndStore<'a> {
             let label = StepLabel::new(self.scene, step).with_replica();
             label.line(row.width).render(row, buffer);
         }
-        self.draw_replicas(store, buffer)
+        self.draw_replicas(store, buffer, layout)
     }
 
-    fn draw_with_rails(&self, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
+    fn draw_with_rails(
+        &self,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut NetworkLayout,
+    ) -> Vec<Placement> {
         let card_width = cells(usize::from(area.width) * 2 / 7).min(MAX_CARD_WIDTH);
         let store_width = match self.replica_count() {
             1 => card_width,
@@ -136,7 +157,11 @@ impl<'a> CacheAndStore<'a> {
         };
 
         self.draw_cache(cache, buffer);
-        let places = self.draw_replicas(store.centered_horizontally(Length(store_width)), buffer);
+        let places = self.draw_replicas(
+            store.centered_horizontally(Length(store_width)),
+            buffer,
+            layout,
+        );
         let rails = Rails {
             picture: self,
             cache,
@@ -147,13 +172,18 @@ impl<'a> CacheAndStore<'a> {
         places
     }
 
-    fn draw_replicas(&self, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
+    fn draw_replicas(
+        &self,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut NetworkLayout,
+    ) -> Vec<Placement> {
         let scene = self.scene;
         if area.is_empty() {
             return Vec::new();
         }
         if self.replica_count() > 1 || scene.views.len() > 1 {
-            return draw_scene(scene, area, buffer);
+            return draw_scene(scene, area, buffer, layout);
         }
         // A single replica sends no messages, so its card gets all rows.
         let node = NodeId(0);

@@ -145,6 +145,11 @@ fn step_towards(from: Position, to: Position) -> Step {
     }
 }
 
+/// Returns true if a character is blank, or part of a line that [`Canvas::path`] draws.
+pub(super) fn is_junction(symbol: &str) -> bool {
+    JUNCTIONS.contains(&symbol)
+}
+
 /// Returns the middle column of an area.
 pub(super) fn middle(area: Rect) -> u16 {
     area.x + area.width / 2

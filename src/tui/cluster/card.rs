@@ -26,6 +26,7 @@ use crate::terminal::{
 const MAX_BANDS: usize = 3;
 /// A card shows at most this many badges.
 const MAX_BADGES: usize = 2;
+const MAX_KEY_WIDTH: usize = 9;
 /// From this width on, the footer spells out `version`.
 const WIDE_CARD: u16 = 20;
 
@@ -121,6 +122,18 @@ pub(super) enum SetChange {
 }
 
 impl Card {
+    /// Puts the name of the key before the version, for a picture of several keys.
+    pub(super) fn naming_key(mut self, key: &str) -> Self {
+        let key = clip(key, MAX_KEY_WIDTH, "…");
+        if let Face::Siblings(siblings) = &mut self.face {
+            for sibling in siblings {
+                sibling.version = format!("{key} {}", sibling.version);
+            }
+        }
+        self.version = vec![format!("{key} {}", self.short_version())];
+        self
+    }
+
     /// Returns the rows for the value in a card of `height` rows.
     pub(super) fn face_height(&self, height: u16) -> u16 {
         height.saturating_sub(1 + self.badge_rows(height))

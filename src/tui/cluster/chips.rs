@@ -1,17 +1,22 @@
-//! The messages in flight that carry data, as chips in the colour of their value.
+//! The messages in flight that carry data or that a client waits for, as chips.
 
-use laggard_lab::{Snapshot, text::clip};
+use std::collections::BTreeSet;
+
+use laggard_lab::{DroppedMessage, Snapshot, text::clip};
 use laggard_sim::{
-    DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, data::Value,
+    MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId, data::Value,
     protocol::MessageKind,
 };
-use ratatui::text::Span;
+use ratatui::text::{Line, Span};
 
-use super::key_view::{KeyView, colour_of, find_version};
-use crate::terminal::theme::Styles;
+use super::{
+    key_view::{KeyView, colour_of, find_version},
+    scene::Scene,
+};
+use crate::terminal::theme::{ColourRole, Styles};
 
 const MAX_VALUE_WIDTH: usize = 12;
-/// With more chips than this, the lanes would overflow, so only the most relevant are kept.
+/// With more chips than this, the picture would be crowded, so only the most relevant are kept.
 const CROWD: usize = 20;
 
 /// The player's move on a message, which is drawn beside its chip.
@@ -47,20 +52,78 @@ impl ChipLabel {
     }
 }
 
+/// What a chip stands for, which decides its look.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Cargo {
+    /// A write on its way to a replica.
+    Write,
+    /// A write that anti-entropy passes on.
+    Gossip,
+    /// The data that a read has found.
+    Answer,
+    /// A message without data, with the word for it.
+    Signal(&'static str),
+}
+
+/// The replicas that coordinate an open operation.
+#[derive(Default)]
+struct Waiting {
+    readers: BTreeSet<NodeId>,
+    writers: BTreeSet<NodeId>,
+}
+
+impl Waiting {
+    /// Under a workload nobody counts as waiting, because the requests could not be followed.
+    fn of(snapshot: &Snapshot) -> Self {
+        let mut waiting = Self::default();
+        if snapshot.run.simulation().workload_running() {
+            return waiting;
+        }
+        for (op, coordinator) in &snapshot.view.open {
+            match snapshot.operations.operation(*op) {
+                Some(operation) if operation.act.is_read() => waiting.readers.insert(*coordinator),
+                Some(_) => waiting.writers.insert(*coordinator),
+                None => false,
+            };
+        }
+        waiting
+    }
+
+    /// Returns true if a message is a request or a reply that a client waits for.
+    fn includes(&self, message: &MessageView) -> bool {
+        use MessageKind::{
+            ConfirmLeader, Digest, Forward, ForwardReply, LeaderConfirmed, Read, ReadReply,
+            RegionAck, RepairAck, StreamAck, WriteAck,
+        };
+        match message.kind {
+            Read | ConfirmLeader => self.readers.contains(&message.from),
+            ReadReply | Digest | RepairAck | LeaderConfirmed => self.readers.contains(&message.to),
+            WriteAck => self.writers.contains(&message.to),
+            // A write may have been forwarded to the replica that collects these.
+            StreamAck | RegionAck => !self.writers.is_empty(),
+            Forward | ForwardReply => !self.writers.is_empty() || !self.readers.is_empty(),
+            _ => false,
+        }
+    }
+}
+
 /// Returns the chips in the order of their arrival.
 pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip> {
+    let waiting = Waiting::of(snapshot);
     let mut chips = Vec::new();
     for message in &snapshot.view.messages {
         let note = match note {
             Some(note) if note.message == message.id => Some(note.text.clone()),
             _ => message.held_since().map(|_| "held".to_owned()),
         };
-        let has_data = message.carries.is_some() && carries_data(message.kind);
-        // A reply to a read gets no chip while a question is open, because it could give away the
-        // answer. It also gets no chip once the read has ended, because it then has no effect.
-        let is_pointless = message.kind == MessageKind::ReadReply
-            && (snapshot.has_question() || !has_open_read(snapshot, message.to));
-        if (has_data || note.is_some()) && !is_pointless && message.from != message.to {
+        let is_shown = match cargo(message.kind, message.carries) {
+            // A reply to a read could give away the answer to a question.
+            Cargo::Answer if snapshot.has_question() => false,
+            _ if note.is_some() => true,
+            Cargo::Write | Cargo::Gossip => true,
+            Cargo::Answer | Cargo::Signal(_) => waiting.includes(message),
+        };
+        if is_shown && message.from != message.to {
             chips.push(Chip {
                 message: message.clone(),
                 note,
@@ -71,16 +134,6 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
         (message.held_since().is_some(), message.arrives, message.id)
     });
     chips
-}
-
-fn has_open_read(snapshot: &Snapshot, coordinator: NodeId) -> bool {
-    let open = snapshot
-        .view
-        .open
-        .iter()
-        .filter(|(_, node)| *node == coordinator);
-    open.filter_map(|(op, _)| snapshot.operations.operation(*op))
-        .any(|operation| operation.act.is_read())
 }
 
 /// If there are too many chips, keeps only the writes of the shown keys and the chips with a note.
@@ -99,38 +152,68 @@ pub(super) fn keep_shown_keys_if_crowded(chips: &mut Vec<Chip>, views: &[KeyView
     });
 }
 
-fn carries_data(kind: MessageKind) -> bool {
+fn cargo(kind: MessageKind, carries: Option<WriteId>) -> Cargo {
     use MessageKind::{
-        Forward, ForwardReply, FullResync, Hint, PartialResync, ReadReply, RegionWrites, Repair,
-        Stream, Sync, SyncReply, Write,
+        Forward, ForwardReply, FullResync, Hint, HintAck, PartialResync, Read, ReadReply,
+        RegionAck, RegionWrites, Repair, RepairAck, Stream, StreamAck, Sync, SyncReply, Write,
+        WriteAck,
     };
-    matches!(
-        kind,
-        Write
-            | ReadReply
-            | Sync
-            | SyncReply
-            | Hint
-            | PartialResync
-            | FullResync
-            | Stream
-            | Forward
-            | ForwardReply
-            | Repair
-            | RegionWrites
-    )
+    let has_data = carries.is_some();
+    match kind {
+        FullResync => Cargo::Write,
+        Write | Hint | PartialResync | Stream | Forward | Repair | RegionWrites if has_data => {
+            Cargo::Write
+        }
+        Sync | SyncReply if has_data => Cargo::Gossip,
+        ReadReply | ForwardReply => Cargo::Answer,
+        WriteAck | HintAck | StreamAck | RepairAck | RegionAck => Cargo::Signal("ok"),
+        Read => Cargo::Signal("read?"),
+        _ => Cargo::Signal(kind.name()),
+    }
 }
 
-/// Returns true if a link has just lost a message with data that was meant for `node`.
-pub(super) fn has_lost_message(snapshot: &Snapshot, node: NodeId) -> bool {
-    !snapshot.has_question()
-        && snapshot.dropped_messages.iter().any(|dropped| {
-            let is_partition_drop = matches!(dropped.reason, DropReason::Partition(_));
-            dropped.to == node && carries_data(dropped.kind) && !is_partition_drop
-        })
+/// Returns the messages with data that have just been dropped. A question hides them.
+pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &DroppedMessage> {
+    snapshot.dropped_messages.iter().filter(|dropped| {
+        let has_data = !matches!(cargo(dropped.kind, dropped.carries), Cargo::Signal(_));
+        has_data && !snapshot.has_question()
+    })
+}
+
+/// Returns the forms of a chip with its sender, the longest first.
+pub(super) fn arrival_forms(scene: &Scene<'_>, chip: &Chip, arrow: &str) -> Vec<Line<'static>> {
+    let styles = scene.styles;
+    let label = chip.label(&scene.views);
+    let sender = scene.snapshot.replica_name(chip.message.from);
+    let suffix = match &chip.note {
+        Some(note) => styles.span(format!(" {note}"), ColourRole::Trouble),
+        None => styles.span(format!(" from {sender}"), ColourRole::Dim),
+    };
+    let chips = label
+        .forms
+        .iter()
+        .map(|text| label.span(&format!("{arrow}{text}"), styles));
+    let with_suffix = chips.clone().map(|chip| chip + suffix.clone());
+    let mut forms: Vec<Line<'static>> = with_suffix.chain(chips.map(Line::from)).collect();
+    // The value matters more than the sender.
+    if label.forms.len() > 1 && chip.note.is_none() {
+        let without_value = forms.remove(label.forms.len() - 1);
+        forms.insert(forms.len() - 1, without_value);
+    }
+    forms
 }
 
 impl Chip {
+    pub(super) fn cargo(&self) -> Cargo {
+        cargo(self.message.kind, self.message.carries)
+    }
+
+    /// Returns true if the chip has data or a note, and no cut stands in its way.
+    pub(super) fn is_arriving(&self, snapshot: &Snapshot) -> bool {
+        let is_signal = matches!(self.cargo(), Cargo::Signal(_)) && self.note.is_none();
+        !is_signal && !snapshot.blocks(self.message.from, self.message.to)
+    }
+
     /// Returns the part of `distance` that the message has covered at `now`.
     pub(super) fn covered(&self, distance: u16, now: SimTime) -> u16 {
         let message = &self.message;
@@ -151,10 +234,10 @@ impl Chip {
         let snapshot = &views[0].snapshot;
         let grey = |text: &str| ChipLabel {
             colour: String::new(),
-            forms: vec![clip(text, MAX_VALUE_WIDTH, "…"), clip(text, 4, "…")],
+            forms: vec![clip(text, MAX_VALUE_WIDTH, "…"), clip(text, 5, "…")],
         };
-        if !carries_data(self.message.kind) {
-            return grey(self.message.kind.name());
+        if let Cargo::Signal(word) = self.cargo() {
+            return grey(word);
         }
         let carried = self.message.carries;
         let Some(version) = carried.and_then(|write| find_version(snapshot, write)) else {
@@ -184,11 +267,12 @@ impl Chip {
             MessageKind::Hint => Some("hint"),
             MessageKind::ReadReply | MessageKind::ForwardReply => Some("answer"),
             MessageKind::Repair => Some("repair"),
-            MessageKind::Sync | MessageKind::SyncReply => Some("gossip"),
             _ if views.len() > 1 => Some(snapshot.key_name(version.key)),
             _ => None,
         };
-        if let Some(purpose) = purpose {
+        if self.cargo() == Cargo::Gossip {
+            forms = vec![format!("gossip {}", forms[1]), format!("~{}", forms[1])];
+        } else if let Some(purpose) = purpose {
             forms.insert(0, format!("{purpose}: {}", forms[0]));
         }
         ChipLabel {

@@ -22,9 +22,6 @@ use crate::{
     tui::spacing::row_if,
 };
 
-/// The rows to reserve below the cards. Each replica that has accepted an update needs one.
-pub(super) const SUM_ROWS: u16 = 2;
-
 pub(super) struct CounterSums<'a> {
     scene: &'a Scene<'a>,
     cards: &'a [Placement],
@@ -32,7 +29,7 @@ pub(super) struct CounterSums<'a> {
     updates: BTreeMap<NodeId, Vec<&'a Version>>,
 }
 
-pub(super) fn is_counter(scene: &Scene<'_>) -> bool {
+fn is_counter(scene: &Scene<'_>) -> bool {
     let kind = scene.snapshot.view.settings.kind(scene.focus().key());
     matches!(kind, ValueKind::Counter | ValueKind::GrowCounter) && scene.views.len() == 1
 }

@@ -27,7 +27,10 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::labels::ValueLabels;
-use crate::terminal::theme::{ColourRole, Styles};
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 
 /// A value on a chip is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 18;
@@ -227,6 +230,12 @@ impl<'a> Fork<'a> {
         let fitting = self.sentences.iter().find(|form| form.width() <= width);
         self.styles
             .span(fitting.cloned().unwrap_or_default(), ColourRole::Text)
+    }
+
+    /// Returns the number of columns that the fork takes if `room` is free.
+    pub(super) fn width(&self, room: u16) -> u16 {
+        let widest = self.lines(room.into()).iter().map(Line::width).max();
+        cells(widest.unwrap_or(0)).min(room)
     }
 
     /// Returns the five rows of the full form.

@@ -24,12 +24,9 @@ use ratatui::{
 };
 
 use super::{canvas::first_fitting, scene::Placement};
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::spacing::row_if,
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
 };
 
 /// The logs of all replicas, each under its card.
@@ -39,7 +36,6 @@ pub(crate) struct ReplicaLogs<'a> {
     keys: ShownKeys,
     /// The replicas that have a card, from left to right.
     cards: Vec<Placement>,
-    is_spaced: bool,
 }
 
 /// The rows under one card.
@@ -63,9 +59,6 @@ struct Room {
 }
 
 impl<'a> ReplicaLogs<'a> {
-    /// The number of rows that the logs can fill.
-    pub(crate) const HEIGHT: u16 = 4;
-
     /// Returns true if the protocol keeps a log.
     pub(crate) fn exist(snapshot: &Snapshot) -> bool {
         let first = snapshot.view.replicas.first();
@@ -87,7 +80,6 @@ impl<'a> ReplicaLogs<'a> {
             styles,
             keys: ShownKeys::new(snapshot, keys),
             cards: Vec::new(),
-            is_spaced: false,
         })
     }
 
@@ -98,10 +90,12 @@ impl<'a> ReplicaLogs<'a> {
         self
     }
 
-    /// Leaves the first row blank, unless the notes need it.
-    pub(crate) fn spaced(mut self) -> Self {
-        self.is_spaced = true;
-        self
+    /// Returns the number of rows that the logs fill now.
+    pub(crate) fn height(&self) -> u16 {
+        let columns = self.columns();
+        let longest = columns.iter().map(|column| column.rows.len()).max();
+        let has_monitor = columns.iter().any(|column| column.monitor.is_some());
+        cells(longest.unwrap_or(0).max(1) + usize::from(has_monitor))
     }
 
     fn chips(&self) -> EntryChips<'_> {
@@ -189,7 +183,7 @@ impl<'a> ReplicaLogs<'a> {
     }
 
     fn are_on_one_side(&self, one: NodeId, other: NodeId) -> bool {
-        let mut sides = self.snapshot.view.sides.iter();
+        let mut sides = self.snapshot.wall_sides().into_iter();
         sides.any(|side| side.contains(&one) && side.contains(&other))
     }
 
@@ -212,7 +206,6 @@ impl<'a> ReplicaLogs<'a> {
             below.push(self.token_note(token, notes.log, &entries));
         }
         below.push(notes.backlog());
-        below.push(notes.arrival());
         below.push(notes.inbox());
         below.push(notes.obstacle());
         below.push(notes.divergence());
@@ -266,11 +259,7 @@ impl Widget for ReplicaLogs<'_> {
         let mut columns = self.columns();
         let height = usize::from(area.height);
         let longest = columns.iter().map(|column| column.rows.len()).max();
-        let monitor_row = longest
-            .unwrap_or(0)
-            .max(2)
-            .min(height.saturating_sub(1))
-            .max(1);
+        let monitor_row = longest.unwrap_or(0).min(height.saturating_sub(1)).max(1);
         for column in &mut columns {
             if column.rows.len() <= monitor_row
                 && let Some(monitor) = column.monitor.take()
@@ -280,10 +269,8 @@ impl Widget for ReplicaLogs<'_> {
             }
         }
 
-        let has_spare_row = columns.iter().all(|column| column.rows.len() < height);
-        let blank_rows = usize::from(row_if(self.is_spaced && has_spare_row));
         for column in &columns {
-            for (row, line) in area.rows().skip(blank_rows).zip(&column.rows) {
+            for (row, line) in area.rows().zip(&column.rows) {
                 let place = Rect::new(column.x, row.y, column.reach.min(cells(line.width())), 1);
                 line.render(place.intersection(area), buffer);
             }

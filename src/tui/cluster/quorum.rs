@@ -4,16 +4,12 @@
 
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{NodeId, OperationOutcome};
-use ratatui::{
-    buffer::Buffer,
-    layout::{Position, Rect},
-    text::Line,
-};
+use ratatui::{layout::Position, text::Line};
 
 use super::{
-    band::Band,
-    canvas::{Canvas, first_fitting, middle},
-    clients::{ClientLine, operation_line, recent_operations, waiting_time},
+    canvas::{Canvas, first_fitting},
+    clients::{operation_line, recent_operations},
+    network::surface::Surface,
     scene::{Placement, Scene},
 };
 use crate::terminal::{
@@ -51,14 +47,6 @@ impl<'a> Quorums<'a> {
         }
         let needs_several = |operation: &RunOperation| operation.required > 1;
         if !quorums.write.is_some_and(needs_several) && !quorums.read.is_some_and(needs_several) {
-            return Self::default();
-        }
-        // If a later read was refused, draw no brackets, because the write's line would hide that
-        // read.
-        if quorums
-            .read
-            .is_some_and(|read| read.answer.is_some() && read.answered.is_empty())
-        {
             return Self::default();
         }
         quorums.write.take_if(|write| write.answered.is_empty());
@@ -165,133 +153,78 @@ impl Bracket<'_> {
     }
 }
 
-/// Draws the bracket of a read, and its client below. Returns the number of rows that it took.
-pub(super) fn draw_read(band: &Band<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
-    let Band {
-        scene,
-        quorums,
-        cards,
-        walls,
-    } = *band;
-    let styles = scene.styles;
-    let Some(read) = quorums.read else {
-        return 0;
-    };
-    let bracket = Bracket {
-        members: &read.answered,
-        cards,
-        corners: ["╰", "╯"],
-    };
-    let Some((left, right)) = bracket.span() else {
-        return 0;
-    };
-    let Some(line) = operation_line(scene.focus(), read, styles) else {
-        return 0;
-    };
-
-    let mut canvas = Canvas::new(area, buffer);
-    bracket.draw(&mut canvas, area.y, ColourRole::Text, styles);
-
-    // The stem is in the middle of the bracket, unless that is below a replica that did not answer.
-    let members = cards
-        .iter()
-        .filter(|card| read.answered.contains(&card.node));
-    let centre = left.midpoint(right);
-    let is_over_stranger = |card: &Placement| {
-        !read.answered.contains(&card.node)
-            && (card.area.left()..card.area.right()).contains(&centre)
-    };
-    let stem = match members.map(|card| middle(card.area)).next_back() {
-        Some(last) if cards.iter().any(is_over_stranger) => last,
-        _ => centre,
-    };
-    canvas.put(stem, area.y, styles.span("┬", ColourRole::Text));
-    let mut canvas = Canvas::new(side_at(stem, walls, area), buffer);
-    let remark = read_remark(scene, quorums, read);
-    let lines = reader_lines(line, remark, read, canvas.area.width, styles);
-    let height = 1 + cells(lines.len());
-    for (y, line) in (area.y + 1..).zip(lines) {
-        canvas.put(canvas.centred_on(stem, line.width()), y, line);
-    }
-    height
-}
-
-/// Returns the reader's line with `remark` at its end, or below it if `width` is too small for
-/// both.
-fn reader_lines(
-    line: ClientLine,
-    remark: Option<String>,
-    read: &RunOperation,
-    width: u16,
-    styles: Styles<'_>,
-) -> Vec<Line<'static>> {
-    let dim = |text: &str| styles.span(text, ColourRole::Dim);
-    let [_, brief, bare] = line.forms;
-    let Some(remark) = remark else {
-        return Vec::from_iter(first_fitting([brief, bare], width));
-    };
-
-    let with_remark = brief.clone() + dim(&format!(" · {remark}"));
-    let mut forms = Vec::new();
-    if let Some(time) = waiting_time(read) {
-        forms.push(with_remark.clone() + dim(&format!(" {time}")));
-    }
-    forms.push(with_remark);
-    if let Some(line) = first_fitting(forms, width) {
-        return vec![line];
+impl Quorums<'_> {
+    /// Draws the bracket of the write in the row `y`, above the cards.
+    pub(super) fn draw_write(
+        &self,
+        scene: &Scene<'_>,
+        cards: &[Placement],
+        surface: &mut Surface<'_>,
+        y: u16,
+    ) {
+        let Some(write) = self.write else {
+            return;
+        };
+        let count = format!("{} confirmed", write.answered.len());
+        let labels = [format!("write: {count}"), count];
+        let bracket = Bracket {
+            members: &write.answered,
+            cards,
+            corners: ["╭", "╮"],
+        };
+        bracket.draw_with_label(&labels, surface, y, scene.styles);
     }
 
-    let mut remarks = vec![Line::from(dim(&remark))];
-    if remark.contains(NO_OVERLAP) {
-        remarks.push(Line::from(dim(NO_OVERLAP)));
-    }
-    let mut lines = Vec::new();
-    lines.extend(first_fitting([brief, bare], width));
-    lines.extend(first_fitting(remarks, width));
-    lines
-}
-
-/// Returns the part of an area that lies on the same side of all walls as the column `x`.
-fn side_at(x: u16, walls: &[u16], area: Rect) -> Rect {
-    let left = walls
-        .iter()
-        .rfind(|wall| **wall < x)
-        .map_or(area.left(), |wall| wall + 2);
-    let right = walls
-        .iter()
-        .find(|wall| **wall > x)
-        .map_or(area.right(), |wall| wall.saturating_sub(1));
-    Rect::new(left, area.y, right.saturating_sub(left), area.height)
-}
-
-/// Says how many replicas answered a read, and whether none of them had acknowledged the write.
-fn read_remark(scene: &Scene<'_>, quorums: &Quorums<'_>, read: &RunOperation) -> Option<String> {
-    if !matches!(read.answer, Some(OperationOutcome::Found(_))) {
-        return None;
-    }
-    let answered = format!("{} answered", read.answered.len());
-    if quorums.have_no_overlap() && !scene.snapshot.has_question() {
-        Some(format!("{answered}, {NO_OVERLAP} with the write"))
-    } else {
-        Some(answered)
+    /// Draws the bracket of the read in the row `y`, below the cards.
+    pub(super) fn draw_read(
+        &self,
+        scene: &Scene<'_>,
+        cards: &[Placement],
+        surface: &mut Surface<'_>,
+        y: u16,
+    ) {
+        let Some(read) = self.read else {
+            return;
+        };
+        let count = format!("{} answered", read.answered.len());
+        let labels = if self.have_no_overlap() && !scene.snapshot.has_question() {
+            vec![
+                format!("read: {count}, {NO_OVERLAP} with the write"),
+                format!("read: {count}, {NO_OVERLAP}"),
+                format!("read: {NO_OVERLAP}"),
+                NO_OVERLAP.to_owned(),
+            ]
+        } else {
+            vec![format!("read: {count}"), count]
+        };
+        let bracket = Bracket {
+            members: &read.answered,
+            cards,
+            corners: ["╰", "╯"],
+        };
+        bracket.draw_with_label(&labels, surface, y, scene.styles);
     }
 }
 
-/// Returns the end of a writer's line: `· 2 confirmed`.
-pub(super) fn write_remark(
-    quorums: &Quorums<'_>,
-    write: &RunOperation,
-    styles: Styles<'_>,
-) -> Line<'static> {
-    if write.returned.is_none() {
-        return Line::default();
+impl Bracket<'_> {
+    /// Draws the bracket in front of any links, with the first of `labels` that fits inside it.
+    fn draw_with_label(
+        &self,
+        labels: &[String],
+        surface: &mut Surface<'_>,
+        y: u16,
+        styles: Styles<'_>,
+    ) {
+        let Some((left, right)) = self.span() else {
+            return;
+        };
+        let width = right - left + 1;
+        surface.put(Position::new(left, y), &Line::raw(" ".repeat(width.into())));
+        self.draw(surface.canvas(), y, ColourRole::Text, styles);
+        let forms = labels.iter().map(|text| Line::raw(format!(" {text} ")));
+        if let Some(label) = first_fitting(forms, width.saturating_sub(2)) {
+            let x = left + (width - cells(label.width())) / 2;
+            surface.put(Position::new(x, y), &label);
+        }
     }
-    let mut text = format!(" · {} confirmed", write.answered.len());
-    // Once there is a read, the time is left out to make room for the lines of other clients.
-    if let Some(time) = waiting_time(write)
-        && quorums.read.is_none()
-    {
-        text = format!("{text} {time}");
-    }
-    styles.span(text, ColourRole::Dim).into()
 }

@@ -77,7 +77,7 @@ impl<'a> KeyRing<'a> {
 
     /// Returns the number of rows that the ring can fill.
     pub(super) fn height(&self) -> u16 {
-        1 + cells(self.scene.snapshot.view.keys.len().min(MAX_KEYS))
+        1 + cells(self.scene.snapshot.scenario.keys.len().clamp(1, MAX_KEYS))
     }
 
     /// Returns true if every replica is on this ring.

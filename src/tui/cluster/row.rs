@@ -7,12 +7,15 @@
 //! Ann wrote green OK     Ben read blue       clients
 //!      │                          │          stems, or the bracket of a write
 //! 1 oslo       2 lima     ┃   3 tokyo        names
-//! ░░░░░░░░░░   ░░░░░░░░░░ ┃   ░░░░░░░░░░     cards, for each shown key
-//!      ╰── v2 ► ──╯       ┃                  band
+//! ░░░░░░░░░░   ░░░░░░░░░░ ┃   ░░░░░░░░░░     cards
+//!      ╰── v2 ► ──╯  ╰─── ┃ ──────╯          band
 //! ```
+//!
+//! The rows of each part depend only on the area and on the kind of cluster, and never on what is
+//! happening in it, so that the cards hold still.
 
-use laggard_lab::text::clip;
-use laggard_sim::{NodeId, SimDuration};
+use laggard_lab::{sentences::short_duration, text::clip};
+use laggard_sim::{NodeId, SimDuration, SimTime};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Position, Rect},
@@ -24,13 +27,9 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     band::Band,
     canvas::{Canvas, middle},
-    clients::{
-        AnchoredLine, BracketedOperations, ClientLine, client_lines, draw_lines, is_balanced,
-    },
-    counter_sums::{SUM_ROWS, is_counter},
-    fork::Fork,
-    logs::ReplicaLogs,
-    quorum::{Bracket, Quorums, write_remark},
+    clients::{AnchoredLine, ClientLine, draw_lines, is_balanced},
+    network::{Network, NetworkLayout, links::Link, surface::Surface, walls::Walls},
+    quorum::Quorums,
     ring::{KeyRing, MIN_RING_HEIGHT},
     scene::{Placement, Scene},
     strip::{STRIP_HEIGHT, Strip, strip_cells},
@@ -44,14 +43,18 @@ const MIN_CARD_WIDTH: u16 = 11;
 /// The maximum width of a card. It keeps a lone card from being wider than a card in a two-replica
 /// cluster on a large screen.
 const MAX_CARD_WIDTH: u16 = 96;
-const MAX_KEY_WIDTH: usize = 9;
 /// The usual height of a card.
 pub(super) const CARD_HEIGHT: u16 = 8;
-/// The smallest height of a card that still holds block letters.
-pub(super) const LOW_CARD_HEIGHT: u16 = 6;
-const BAND_HEIGHT: u16 = 4;
-/// The height that is needed for clients, names, cards of two rows, and a fork or logs.
-const MIN_DECISION_HEIGHT: u16 = 7;
+/// The smallest height of a card whose block letters have a margin.
+pub(super) const LOW_CARD_HEIGHT: u16 = 7;
+/// The height of a card with block letters of twice the size.
+const DOUBLED_CARD_HEIGHT: u16 = 13;
+/// The lowest band that has room for a link and a fork.
+const LOW_BAND_HEIGHT: u16 = 4;
+/// A band of this height has room for everything, with blank rows between.
+const FULL_BAND_HEIGHT: u16 = 9;
+/// In a lower area, the cards need the rows more than the band does.
+const MIN_HEIGHT_FOR_BAND: u16 = 8;
 /// After a read has finished, its bracket hides a fork for this long.
 const READ_BEFORE_FORK: SimDuration = SimDuration::millis(500);
 
@@ -68,7 +71,6 @@ struct Heights {
     /// The blank row below the ring, wherever that is.
     ring_gap: u16,
     names: u16,
-    /// The rows of the cards of all keys.
     cards: u16,
 }
 
@@ -88,8 +90,7 @@ impl<'a> CardRow<'a> {
         let sides = scene.sides(nodes);
         let count = cells(nodes.len());
         let wall_count = cells(sides.len().saturating_sub(1));
-        let key_width = key_column_width(scene);
-        let room = area.width.saturating_sub(key_width);
+        let room = area.width;
         let gap = match room / count.max(1) {
             0..=16 => 1,
             17..=22 => 2,
@@ -104,7 +105,7 @@ impl<'a> CardRow<'a> {
             return None;
         }
 
-        let mut x = area.x + key_width + (room - gaps - width * count) / 2;
+        let mut x = area.x + (room - gaps - width * count) / 2;
         let mut columns = Vec::new();
         let mut walls = Vec::new();
         for side in sides {
@@ -145,93 +146,50 @@ impl<'a> CardRow<'a> {
     /// Divides the rows among the parts, the most important first. The band gets all that remain.
     fn heights(&self) -> Heights {
         let scene = self.scene;
-        let snapshot = scene.snapshot;
-        let keys = cells(scene.views.len());
         let mut budget = RowBudget {
             left: self.area.height,
         };
+        let client_rows = row_if(!scene.has_cache());
         let mut heights = Heights {
-            cards: budget.take(keys),
+            cards: budget.take(1),
             names: budget.take(1),
             ..Heights::default()
         };
-        heights.cards += budget.take(keys);
-        let client_rows = row_if(!scene.has_cache());
+        heights.cards += budget.take(1);
         heights.clients = budget.take(client_rows);
-
-        // A partition or a fork needs the rows more than the ring does.
-        let prefers_ring = self.walls.is_empty() && scene.fork.is_none();
-        if prefers_ring && !self.has_strip() {
-            heights.ring = self.take_ring(&mut budget);
+        match (&self.ring, self.has_strip()) {
+            (Some(_), false) => heights.ring = self.take_ring(&mut budget),
+            (Some(_), true) => heights.strip = self.take_ring(&mut budget),
+            (None, true) => heights.strip = budget.take(STRIP_HEIGHT),
+            (None, false) => {}
         }
 
-        // In a low area, a fork or the logs matter more than tall cards.
-        let has_decision = scene.fork.is_some() || scene.has_logs();
-        let prefers_band =
-            (has_decision && self.area.height >= MIN_DECISION_HEIGHT) || scene.has_cache();
-        if !prefers_band {
-            heights.cards += budget.take_up_to(2);
+        let has_band = self.columns.len() > 1 || scene.has_logs();
+        if self.area.height < MIN_HEIGHT_FOR_BAND && !scene.has_cache() {
+            heights.cards += budget.take(1);
         }
-        let has_balancer = snapshot
-            .view
-            .active_clients()
-            .any(|(_, client)| is_balanced(client));
-        if has_balancer {
+        let mut band = budget.take_up_to(LOW_BAND_HEIGHT * row_if(has_band));
+        heights.cards += budget.take_up_to(4 - heights.cards);
+        let mut clients = scene.snapshot.view.active_clients();
+        if clients.any(|(_, client)| is_balanced(client)) {
             heights.balancer = budget.take(client_rows);
         }
-        if self.has_strip() {
-            heights.strip = match self.ring {
-                Some(_) => self.take_ring(&mut budget),
-                None => budget.take(STRIP_HEIGHT),
-            };
-        }
-
-        // Two rows for messages take priority over block letters, which need a card of six rows.
-        let mut band = budget.take(2);
-        if band > 0 && has_decision {
-            band += budget.take(1);
-        }
-        if prefers_band {
-            heights.cards += budget.take_up_to(2);
-        }
-        if self.ring.is_some() {
-            // The ring has taken the rows of the block letters.
+        heights.zones = budget.take(row_if(scene.has_zones()));
+        // Only a leaderless write has a bracket. Otherwise the stems are just an ornament.
+        if !scene.has_logs() {
             heights.stems = budget.take(client_rows);
-            heights.zones = budget.take(row_if(scene.has_zones()));
-            if !prefers_ring && !self.has_strip() {
-                heights.ring = self.take_ring(&mut budget);
-            }
-            heights.ring_gap = budget.take(row_if(heights.ring + heights.strip > 0));
         }
-        if keys == 1 {
-            heights.cards += budget.take(LOW_CARD_HEIGHT.saturating_sub(heights.cards));
-        } else {
-            heights.cards += budget.take(keys);
-        }
-        if band == 2 {
-            band += budget.take(1);
-        }
-        if self.ring.is_none() {
+        heights.ring_gap = budget.take(row_if(self.ring.is_some()));
+        band += budget.take(row_if(has_band));
+        heights.cards += budget.take_up_to(LOW_CARD_HEIGHT - heights.cards);
+
+        budget.take_up_to(FULL_BAND_HEIGHT * row_if(has_band) - band);
+        if scene.has_logs() {
             heights.stems = budget.take(client_rows);
-            heights.zones = budget.take(row_if(scene.has_zones()));
         }
-
-        // Reserve the rest of the band. A blank row separates a fork or the logs from the cards.
-        band += budget.take(BAND_HEIGHT - band);
-        let decision_height = match &scene.fork {
-            Some(_) => Fork::HEIGHT + 1,
-            None if scene.has_logs() => ReplicaLogs::HEIGHT + 1,
-            None => 0,
-        };
-        budget.take_up_to(decision_height.saturating_sub(band));
-        if snapshot.scenario.workload.is_some() || is_counter(scene) {
-            budget.take(SUM_ROWS);
-        }
-
-        // The cards grow last, to a height that suits their width.
-        let suitable = (self.columns[0].area.width / 3 + 2).clamp(CARD_HEIGHT, 2 * CARD_HEIGHT);
-        let max_height = suitable.max(5 * keys);
-        heights.cards += budget.take_up_to(max_height.saturating_sub(heights.cards));
+        let is_wide = self.columns[0].area.width >= 3 * DOUBLED_CARD_HEIGHT;
+        let doubled = budget.take((DOUBLED_CARD_HEIGHT - heights.cards) * row_if(is_wide));
+        heights.cards += doubled.max(budget.take(row_if(doubled == 0)));
         heights
     }
 
@@ -253,30 +211,29 @@ impl<'a> CardRow<'a> {
         let now = scene.snapshot.view.position.at;
         let read_end = quorums.read.and_then(|read| read.returned);
         let is_read_old = read_end.is_some_and(|end| now.since(end.at.at) > READ_BEFORE_FORK);
-        if band.height < 2 || (scene.fork.is_some() && is_read_old) {
+        if band.height < 3 || (scene.fork.is_some() && is_read_old) {
             quorums.read = None;
         }
-        if heights.stems == 0 || self.has_strip() {
+        if heights.stems == 0 {
             quorums.write = None;
         }
         quorums
     }
 
-    /// Draws the name of each replica, and marks those that are in both quorums.
-    fn draw_names(&self, quorums: &Quorums<'_>, row: Rect, buffer: &mut Buffer) {
-        let remark = |text| Line::from(self.scene.styles.span(text, ColourRole::Title));
+    /// Draws the name of each replica. Marks the members of a quorum whose bracket is not drawn, and
+    /// those that are in both.
+    fn draw_names(&self, bracketed: &Quorums<'_>, row: Rect, buffer: &mut Buffer) {
+        let quorums = Quorums::of(self.scene);
+        let lacks_bracket = quorums.write.is_some() && bracketed.write.is_none();
         for place in self.in_rows(row) {
-            let remarks = if quorums.is_in_both(place.node) {
-                vec![remark("IN BOTH"), remark("BOTH")]
-            } else {
-                Vec::new()
-            };
-            self.scene.draw_name(place, remarks, buffer);
+            let mut marks = quorums.marks(place.node, self.scene.styles);
+            marks.retain(|_| lacks_bracket || quorums.is_in_both(place.node));
+            self.scene.draw_name(place, marks, buffer);
         }
     }
 
     /// Draws all parts. Returns the area of each replica.
-    pub(super) fn draw(&self, buffer: &mut Buffer) -> Vec<Placement> {
+    pub(super) fn draw(&self, buffer: &mut Buffer, layout: &mut NetworkLayout) -> Vec<Placement> {
         let scene = self.scene;
         let heights = self.heights();
         let (gap_above, gap_below) = if heights.ring > 0 {
@@ -321,27 +278,61 @@ impl<'a> CardRow<'a> {
         } else {
             &places
         };
+        // The walls end below a strip, which has the replicas of all sides.
+        let top = if heights.strip > 0 { names.y } else { zones.y };
+        let bottom = band.bottom().min(band.y + FULL_BAND_HEIGHT);
+        let walls = Walls {
+            columns: self.walls.clone(),
+            area: Rect::new(self.area.x, top, self.area.width, bottom - top),
+        };
         self.draw_zones(zones, buffer);
-        let lines = self.draw_clients(&quorums, anchors, clients, buffer);
+        let client_rows = Rect {
+            height: clients.height - row_if(quorums.write.is_some()),
+            ..clients
+        };
+        let lines = draw_client_row(scene, anchors, &walls, client_rows, buffer);
         self.draw_balancer(&lines, anchors, balancer, buffer);
         self.draw_names(&quorums, names, buffer);
-        self.draw_cards(cards, buffer);
-        let band_widget = Band {
-            scene,
-            quorums: &quorums,
-            cards: &self.in_rows(cards),
-            walls: &self.walls,
-        };
-        band_widget.render(band, buffer);
+        let fills = self.in_rows(cards);
+        scene.draw_keys(&fills, buffer);
 
-        let top = if heights.strip > 0 { names.y } else { zones.y };
-        let bottom = band.bottom().min(band.y + 2 * BAND_HEIGHT);
-        self.draw_walls(
-            Rect::new(self.area.x, top, self.area.width, bottom - top),
-            buffer,
-        );
-        places.extend(self.in_rows(names.union(cards)));
+        let with_names = self.in_rows(names.union(cards));
+        let areas = with_names.iter().map(|place| place.area).collect();
+        let mut surface = Surface::new(self.area, areas, buffer);
+        quorums.draw_write(scene, anchors, &mut surface, client_rows.bottom());
+        let band = band.intersection(walls.area);
+        *layout = self.draw_band(&quorums, &fills, walls, band, &mut surface);
+        places.extend(with_names);
         places
+    }
+
+    fn draw_band(
+        &self,
+        quorums: &Quorums<'_>,
+        cards: &[Placement],
+        walls: Walls,
+        area: Rect,
+        surface: &mut Surface<'_>,
+    ) -> NetworkLayout {
+        let scene = self.scene;
+        let nodes: Vec<NodeId> = cards.iter().map(|card| card.node).collect();
+        let links = Link::between_all(scene, &nodes);
+        let fork = scene.fork.as_ref().filter(|_| quorums.read.is_none());
+        let mut band = Band::new(scene, fork, &links, cards, area);
+        let details = band.draw_details(surface.canvas().buffer);
+        let network = Network {
+            scene,
+            wires: band.wires,
+            walls,
+            cards,
+        };
+        network.draw_lines(surface);
+        quorums.draw_read(scene, cards, surface, area.y);
+        let layout = network.draw_details(surface);
+        if details.is_empty() && area.height >= LOW_BAND_HEIGHT {
+            draw_convergence(scene, surface, area.bottom() - 1);
+        }
+        layout
     }
 
     /// Draws the strip of all replicas, or the ring in its place. Returns the area of each replica.
@@ -373,98 +364,9 @@ impl<'a> CardRow<'a> {
             !has_wall && scene.zone_name(one.node) == scene.zone_name(other.node)
         };
         for zone in self.columns.chunk_by(is_together) {
-            let left = zone[0].area.left();
-            let width = usize::from(zone[zone.len() - 1].area.right() - left);
-            let name = clip(scene.zone_name(zone[0].node), width, "…");
-            let rule = format!(" {}", "─".repeat(width.saturating_sub(name.width() + 1)));
-            let name = scene.styles.span(name, ColourRole::Title);
-            canvas.put(
-                left,
-                row.y,
-                name + scene.styles.span(rule, ColourRole::Border),
-            );
+            let area = zone[0].area.union(zone[zone.len() - 1].area);
+            draw_zone_rule(scene, Placement { area, ..zone[0] }, &mut canvas);
         }
-    }
-
-    /// Draws the clients and the bracket of the write. Returns the lines that had room.
-    fn draw_clients(
-        &self,
-        quorums: &Quorums<'_>,
-        anchors: &[Placement],
-        area: Rect,
-        buffer: &mut Buffer,
-    ) -> Vec<ClientLine> {
-        let styles = self.scene.styles;
-        let mut canvas = Canvas::new(area, buffer);
-        let mut lines = self.scene.clients.clone();
-        if quorums.write.is_some() || quorums.read.is_some() {
-            let bracketed = BracketedOperations {
-                write: quorums.write.map(|write| write.op),
-                read: quorums.read.map(|read| read.op),
-            };
-            lines = client_lines(&self.scene.views, bracketed, styles);
-        }
-        if let Some(write) = quorums.write {
-            // Idle clients are left out, because their stems would seem to belong to the bracket.
-            lines.retain(|line| line.operation.is_some());
-            for line in &mut lines {
-                if line.operation == Some(write.op) {
-                    line.forms[0] = line.forms[1].clone();
-                    line.forms[0].extend(write_remark(quorums, write, styles));
-                }
-            }
-            let bracket = Bracket {
-                members: &write.answered,
-                cards: &self.columns,
-                corners: ["╭", "╮"],
-            };
-            bracket.draw(&mut canvas, area.y + 1, ColourRole::Text, styles);
-        }
-
-        let mut drawn = Vec::new();
-        for side in self.between_walls(area) {
-            let mut anchored = Vec::new();
-            for line in &lines {
-                if let Some(anchor) = anchor_of(anchors, line.node)
-                    && (side.left()..side.right()).contains(&anchor)
-                {
-                    anchored.push(AnchoredLine { line, anchor });
-                }
-            }
-            let count = draw_lines(&mut Canvas::new(side, buffer), &anchored, styles);
-            drawn.extend(
-                anchored[..count]
-                    .iter()
-                    .map(|anchored| anchored.line.clone()),
-            );
-        }
-        drawn
-    }
-
-    /// Divides an area at the walls. If the strip of all replicas is shown, the area stays whole,
-    /// because the walls end below the strip.
-    fn between_walls(&self, area: Rect) -> Vec<Rect> {
-        if self.has_strip() {
-            return vec![area];
-        }
-        let mut parts = Vec::new();
-        let mut left = area.left();
-        for &wall in &self.walls {
-            parts.push(Rect::new(
-                left,
-                area.y,
-                wall.saturating_sub(left + 1),
-                area.height,
-            ));
-            left = wall + 2;
-        }
-        parts.push(Rect::new(
-            left,
-            area.y,
-            area.right().saturating_sub(left),
-            area.height,
-        ));
-        parts
     }
 
     /// Draws the load balancer, with a line to each replica that it has just chosen.
@@ -499,62 +401,94 @@ impl<'a> CardRow<'a> {
         }
         canvas.put(start, row.y, label);
     }
+}
 
-    fn draw_cards(&self, area: Rect, buffer: &mut Buffer) {
-        let scene = self.scene;
-        let keys = scene.views.len();
-        let spacing = row_if(usize::from(area.height) >= 4 * keys - 1);
-        let height = (area.height + spacing) / cells(keys) - spacing.min(area.height);
-        let rows = Layout::vertical(vec![Constraint::Length(height); keys])
-            .spacing(spacing)
-            .split(area);
-        for (view, row) in scene.views.iter().zip(rows.iter()) {
-            scene.draw_cards(view, &self.in_rows(*row), buffer);
-            if keys > 1 {
-                let name = clip(scene.snapshot.key_name(view.key()), MAX_KEY_WIDTH, "…");
-                let y = row.y + row.height.saturating_sub(1) / 2;
-                Canvas::new(*row, buffer).put(row.x, y, scene.styles.span(name, ColourRole::Dim));
-            }
+/// Writes the name of a replica's zone into the first row of `canvas`, with a rule across the
+/// columns of `zone`.
+pub(super) fn draw_zone_rule(scene: &Scene<'_>, zone: Placement, canvas: &mut Canvas<'_>) {
+    let width = usize::from(zone.area.width);
+    let name = clip(scene.zone_name(zone.node), width, "…");
+    let rule = format!(" {}", "─".repeat(width.saturating_sub(name.width() + 1)));
+    let name = scene.styles.span(name, ColourRole::Title);
+    let rule = scene.styles.span(rule, ColourRole::Border);
+    canvas.put(zone.area.x, canvas.area.y, name + rule);
+}
+
+/// Draws the clients of `cards`, each on its side of the walls. Returns the lines that had room.
+///
+/// If the latest operation does not fit between two walls, it is drawn across them.
+pub(super) fn draw_client_row(
+    scene: &Scene<'_>,
+    cards: &[Placement],
+    walls: &Walls,
+    area: Rect,
+    buffer: &mut Buffer,
+) -> Vec<ClientLine> {
+    let mut anchored = Vec::new();
+    for line in &scene.clients {
+        if let Some(anchor) = anchor_of(cards, line.node) {
+            anchored.push(AnchoredLine { line, anchor });
         }
     }
+    let contains = |side: &Rect, x: u16| (side.left()..side.right()).contains(&x);
+    let mut sides: Vec<Rect> = walls
+        .sides()
+        .iter()
+        .map(|side| side.intersection(area))
+        .collect();
+    let has_room = anchored.first().is_none_or(|latest| {
+        let shortest = latest.line.forms.iter().map(Line::width).min();
+        let fits = |side: &&Rect| shortest <= Some(side.width.into()) && !side.is_empty();
+        sides
+            .iter()
+            .filter(fits)
+            .any(|side| contains(side, latest.anchor))
+    });
+    if !has_room {
+        sides = vec![area];
+    }
 
-    /// Draws each wall over the whole height, behind any text, with its label as low as there is
-    /// room.
-    fn draw_walls(&self, area: Rect, buffer: &mut Buffer) {
-        let scene = self.scene;
-        let mut canvas = Canvas::new(area, buffer);
-        for &x in &self.walls {
-            let labels = scene.wall_labels();
-            let word_width = labels.last().map_or(0, Line::width);
-            let start = canvas.centred_on(x, word_width);
-            for y in (area.top()..area.bottom()).rev() {
-                if labels
-                    .iter()
-                    .any(|label| canvas.put_if_free(start, y, label))
-                {
-                    break;
-                }
-            }
-            for y in area.top()..area.bottom() {
-                canvas.put_behind_text(x, y, scene.styles.span("┃", ColourRole::Trouble));
-            }
-        }
+    let mut drawn = Vec::new();
+    for side in sides {
+        let here: Vec<AnchoredLine<'_>> = anchored
+            .extract_if(.., |line| contains(&side, line.anchor))
+            .collect();
+        let count = draw_lines(&mut Canvas::new(side, buffer), &here, scene.styles);
+        drawn.extend(here[..count].iter().map(|anchored| anchored.line.clone()));
+    }
+    drawn
+}
+
+/// Says in the middle of the row `y` when the last write reached every replica, provided that
+/// nothing is going on.
+pub(super) fn draw_convergence(scene: &Scene<'_>, surface: &mut Surface<'_>, y: u16) {
+    let snapshot = scene.snapshot;
+    let ledger = snapshot.run.ledger();
+    let is_calm = scene.chips.is_empty()
+        && snapshot.view.open.is_empty()
+        && snapshot.view.partitions.is_empty()
+        && snapshot.view.transfer.is_none()
+        && snapshot.dropped_messages.is_empty()
+        && snapshot.cache_staleness(scene.focus().key()).is_none()
+        && scene.replicas.iter().all(|node| snapshot.is_up(*node));
+    let was_written = ledger.records(scene.focus().key()).next().is_some();
+    let Some(since) = ledger.converged_since else {
+        return;
+    };
+    if is_calm && was_written && !snapshot.has_question() && scene.replicas.len() > 1 {
+        let time = short_duration(since.since(SimTime::ZERO));
+        let line = Line::from(
+            scene
+                .styles
+                .span(format!("converged at {time}"), ColourRole::Dim),
+        );
+        let centre = middle(surface.area());
+        let x = surface.canvas().centred_on(centre, line.width());
+        surface.put_if_clear(Position::new(x, y), &line);
     }
 }
 
 fn anchor_of(places: &[Placement], node: NodeId) -> Option<u16> {
     let place = places.iter().find(|place| place.node == node)?;
     Some(middle(place.area))
-}
-
-/// Returns the width of the key names to the left of the cards. It is 0 if only one key is shown.
-fn key_column_width(scene: &Scene<'_>) -> u16 {
-    if scene.views.len() == 1 {
-        return 0;
-    }
-    let widths = scene
-        .views
-        .iter()
-        .map(|view| scene.snapshot.key_name(view.key()).width());
-    cells(widths.max().unwrap_or(0).min(MAX_KEY_WIDTH) + 1)
 }

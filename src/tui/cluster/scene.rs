@@ -9,6 +9,7 @@ use super::{
     card::{Card, CardName, draw_cards},
     chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded},
     clients::{BracketedOperations, ClientLine, client_lines},
+    cuts::cut_links,
     fork::Fork,
     key_view::KeyView,
     logs::ReplicaLogs,
@@ -22,6 +23,7 @@ use crate::{
         members::{membership_words, present_replicas, waits_for_copy},
         outage_label::OutageLabel,
         role_label::RoleLabel,
+        spacing::row_if,
     },
 };
 
@@ -35,12 +37,17 @@ pub(super) struct SceneOptions {
     /// The keys to show. If it is empty, the snapshot chooses them.
     pub(super) keys: Vec<KeyId>,
     pub(super) note: Option<MessageNote>,
+    pub(super) picked_link: Option<[NodeId; 2]>,
 }
 
 pub(super) struct Scene<'a> {
     pub(super) snapshot: &'a Snapshot,
     pub(super) styles: Styles<'a>,
     pub(super) selected: Option<NodeId>,
+    /// The ends of the link that the user is changing.
+    pub(super) picked_link: Option<[NodeId; 2]>,
+    /// The groups of replicas between which walls stand.
+    wall_sides: Vec<Vec<NodeId>>,
     /// The replicas that are drawn, sorted by id.
     pub(super) replicas: Vec<NodeId>,
     /// For each replica, its place in the order of the rings.
@@ -70,6 +77,8 @@ impl<'a> Scene<'a> {
             snapshot,
             styles,
             selected: options.selected,
+            picked_link: options.picked_link,
+            wall_sides: snapshot.wall_sides(),
             replicas: present_replicas(snapshot),
             ring_places: ring_places(snapshot),
             views: keys
@@ -125,7 +134,7 @@ impl<'a> Scene<'a> {
     /// Groups `nodes` by their side of the partition, and sorts each side by zone and then in ring
     /// order. Empty sides are left out.
     pub(super) fn sides(&self, nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
-        let mut sides = self.snapshot.view.sides.clone();
+        let mut sides = self.wall_sides.clone();
         let zones = &self.snapshot.view.zones;
         for side in &mut sides {
             side.retain(|node| nodes.binary_search(node).is_ok());
@@ -136,6 +145,46 @@ impl<'a> Scene<'a> {
         }
         sides.retain(|side| !side.is_empty());
         sides
+    }
+
+    pub(super) fn is_drawn(&self, node: NodeId) -> bool {
+        self.replicas.binary_search(&node).is_ok()
+    }
+
+    /// Returns true if a workload is running, so that single messages cannot be followed.
+    pub(super) fn is_busy(&self) -> bool {
+        self.snapshot.run.simulation().workload_running()
+    }
+
+    pub(super) fn has_walls(&self) -> bool {
+        self.wall_sides.len() > 1
+    }
+
+    pub(super) fn has_wall_between(&self, one: NodeId, other: NodeId) -> bool {
+        self.side_of(one).binary_search(&other).is_err()
+    }
+
+    /// Returns the replicas that no wall separates from `node`, sorted by id.
+    fn side_of(&self, node: NodeId) -> &[NodeId] {
+        let mut sides = self.wall_sides.iter();
+        let side = sides.find(|side| side.binary_search(&node).is_ok());
+        side.map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the forms of the words for what clients can do on the side of `node`, the longest
+    /// first. The list is empty if that is uncertain.
+    pub(super) fn availability(&self, node: NodeId) -> Vec<Line<'static>> {
+        let snapshot = &self.focus().snapshot;
+        let Some(availability) = snapshot.side_availability(self.side_of(node)) else {
+            return Vec::new();
+        };
+        let role = if availability.can_write && availability.can_read {
+            ColourRole::Text
+        } else {
+            ColourRole::Trouble
+        };
+        let line = |text| Line::from(self.styles.span(text, role));
+        availability.forms().into_iter().map(line).collect()
     }
 
     pub(super) fn has_zones(&self) -> bool {
@@ -158,10 +207,8 @@ impl<'a> Scene<'a> {
         if view.partitions.is_empty() {
             return Vec::new();
         }
-        let Some(side) = view.sides.iter().find(|side| side.contains(&node)) else {
-            return Vec::new();
-        };
-        side.iter()
+        self.side_of(node)
+            .iter()
             .copied()
             .filter(|from| self.snapshot.blocks(*from, node))
             .collect()
@@ -170,20 +217,50 @@ impl<'a> Scene<'a> {
     /// Returns the forms of a wall's label, the longest first.
     pub(super) fn wall_labels(&self) -> Vec<Line<'static>> {
         let word = self.styles.span("PARTITION", ColourRole::Trouble);
-        let view = &self.snapshot.view;
-        let stopped: u64 = view
-            .partitions
-            .iter()
-            .map(|partition| partition.dropped)
-            .sum();
         let mut labels = vec![Line::from(word.clone())];
-        if stopped > 0 && view.sides.len() == 2 && !self.snapshot.has_question() {
+        if let Some(stopped) = self.stopped_count() {
             let count = self
                 .styles
                 .span(format!(" × {stopped} stopped"), ColourRole::Dim);
             labels.insert(0, word + count);
         }
         labels
+    }
+
+    /// Returns the number of messages that the only wall has stopped, unless it is zero.
+    pub(super) fn stopped_count(&self) -> Option<u64> {
+        let partitions = self.snapshot.view.partitions.iter();
+        let stopped: u64 = partitions.map(|partition| partition.dropped).sum();
+        let is_only_obstacle = self.wall_sides.len() == 2 && cut_links(self).is_empty();
+        (stopped > 0 && is_only_obstacle && !self.snapshot.has_question()).then_some(stopped)
+    }
+
+    /// Draws a card in each place. If several keys are shown, each gets a band of the card.
+    pub(super) fn draw_keys(&self, placements: &[Placement], buffer: &mut Buffer) {
+        let height = placements.first().map_or(0, |place| place.area.height);
+        let count = cells(self.views.len());
+        if count == 1 || height < count {
+            return self.draw_cards(self.focus(), placements, buffer);
+        }
+        let spacing = row_if(height + 1 >= 3 * count);
+        let pitch = (height + spacing) / count;
+        for (index, view) in (0..).zip(&self.views) {
+            let mut cards = Vec::new();
+            let mut areas = Vec::new();
+            for Placement { node, area } in placements {
+                let card = view.card(*node, self.styles);
+                cards.push(card.naming_key(self.snapshot.key_name(view.key())));
+                let y = area.y + index * pitch;
+                let is_last = index + 1 == count;
+                let rows = if is_last {
+                    area.bottom() - y
+                } else {
+                    pitch - spacing
+                };
+                areas.push(Rect::new(area.x, y, area.width, rows));
+            }
+            draw_cards(&cards, &areas, view.labels.words(), self.styles, buffer);
+        }
     }
 
     /// Draws the cards of one key, all with letters of one size.

@@ -1,26 +1,16 @@
-//! Draws the copy of the old keys while a replica joins or leaves.
+//! Says how far the copy of the old keys has come while a replica joins or leaves.
 //!
 //! ```text
-//!      │                       ▲        the wire, below the cards
-//!      ╰────── old keys ► ─────╯
 //! par → rom   copied ━━━━──────  2 of 5 keys
 //! ```
 
 use laggard_lab::{sentences::short_duration, text::join};
 use laggard_run::check::pluralize;
 use laggard_sim::{NodeId, StreamView, TransferView};
-use ratatui::{
-    buffer::Buffer,
-    layout::{Position, Rect},
-    text::Line,
-    widgets::Widget,
-};
+use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 
-use super::{
-    canvas::{Canvas, first_fitting, middle},
-    scene::{Placement, Scene},
-};
-use crate::terminal::{paint::cells, theme::ColourRole};
+use super::{canvas::first_fitting, scene::Scene};
+use crate::terminal::theme::ColourRole;
 
 const BAR_WIDTH: usize = 20;
 
@@ -48,57 +38,6 @@ impl<'a> Transfer<'a> {
         nodes.sort();
         nodes.dedup();
         nodes
-    }
-
-    /// Draws one wire from all senders to all receivers. Returns false, and draws nothing, if other
-    /// messages need the rows or if one wire cannot show who copies from whom.
-    pub(super) fn draw_wire(self, cards: &[Placement], area: Rect, buffer: &mut Buffer) -> bool {
-        let scene = self.scene;
-        let columns = |nodes: Vec<NodeId>| -> Vec<u16> {
-            let shown = cards.iter().filter(|card| nodes.contains(&card.node));
-            shown.map(|card| middle(card.area)).collect()
-        };
-        let senders = self.ends(|stream| stream.from);
-        let receivers = self.ends(|stream| stream.to);
-        let is_ambiguous = senders.len() > 1 && receivers.len() > 1;
-        let senders = columns(senders);
-        let receivers = columns(receivers);
-        let has_ends = !senders.is_empty() && !receivers.is_empty();
-        if area.height < 2 || !has_ends || is_ambiguous || !scene.chips.is_empty() {
-            return false;
-        }
-
-        let styles = scene.styles;
-        let mut canvas = Canvas::new(area, buffer);
-        let y = area.y + 1;
-        let mut pairs = Vec::new();
-        for &to in &receivers {
-            canvas.put(to, area.y, styles.span("▲", ColourRole::Dim));
-            for &from in &senders {
-                let corners = [(from, area.y), (from, y), (to, y), (to, area.y)];
-                let style = styles.style(ColourRole::Border);
-                canvas.path(&corners.map(Position::from), style);
-                pairs.push((from, to));
-            }
-        }
-
-        // The label lies between the nearest pair, so it covers no junction.
-        let nearest = pairs
-            .into_iter()
-            .min_by_key(|(from, to)| from.abs_diff(*to));
-        if let Some((from, to)) = nearest {
-            let texts = match (self.has_begun(), from < to) {
-                (false, _) => ["old keys", "keys"],
-                (true, true) => ["old keys ►", "keys ►"],
-                (true, false) => ["◄ old keys", "◄ keys"],
-            };
-            let forms = texts.map(|text| Line::from(styles.grey_chip(text)));
-            if let Some(chip) = first_fitting(forms, from.abs_diff(to).saturating_sub(1)) {
-                let x = from.min(to) + 1 + (from.abs_diff(to) - 1 - cells(chip.width())) / 2;
-                canvas.put(x, y, chip);
-            }
-        }
-        true
     }
 
     /// Returns the forms of the progress, the longest first.

@@ -13,7 +13,7 @@ use crate::{
 fn card(stage: &mut Stage, number: usize, width: u16, height: u16) -> String {
     let buffer = stage.buffer(width, height);
     let mut area = stage.ui.frame.cards[number - 1];
-    area.height += ReplicaLogs::HEIGHT + 1;
+    area.height += 5;
     text_of(&buffer, area)
 }
 

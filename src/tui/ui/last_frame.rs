@@ -3,8 +3,8 @@
 use ratatui::layout::{Position, Rect, Size};
 
 use crate::tui::{
-    footer::FooterHeight, list_window::ListWindow, registry::Action, ribbons::RibbonsLayout,
-    views::View,
+    cluster::NetworkLayout, footer::FooterHeight, list_window::ListWindow, registry::Action,
+    ribbons::RibbonsLayout, views::View,
 };
 
 /// The areas of the last frame that the mouse and the arrow keys refer to.
@@ -15,6 +15,7 @@ pub struct LastFrame {
     pub(crate) cursor: Option<Position>,
     /// The card of each replica. The area is empty if the card was not drawn.
     pub(crate) cards: Vec<Rect>,
+    pub(crate) network: NetworkLayout,
     pub(crate) hints: Vec<(Rect, Action)>,
     /// The choices of an open question.
     pub(crate) choices: Vec<Rect>,

@@ -1,7 +1,7 @@
 //! The notes under a log: what it waits for, what a session needs of it, and what its monitor
 //! believes.
 
-use laggard_lab::{Snapshot, sentences::short_duration, text::clip};
+use laggard_lab::{Snapshot, sentences::short_duration};
 use laggard_run::check::pluralize;
 use laggard_sim::{
     KeyId, MessageView, NodeId, NodeStatus, PatroniStatus, WriteId,
@@ -207,59 +207,6 @@ impl<'a> Notes<'a> {
             .filter(|message| message.to == self.node)
             .filter(adds)
             .min_by_key(|message| message.arrives)
-    }
-
-    /// Shows the next write that is in flight to this replica.
-    pub(super) fn arrival(self) -> Note {
-        let Some(message) = self.next_message() else {
-            return Note::new();
-        };
-        let status = self.snapshot.replica(self.node).status;
-        let (verb, end) = if message.held_since().is_some() {
-            ("", self.styles.span(" is held", ColourRole::Trouble))
-        } else if message.is_lost() {
-            ("", self.styles.span(" × dropped", ColourRole::Trouble))
-        } else if message.is_blocked() || status == NodeStatus::Crashed {
-            ("", self.styles.span(" × blocked", ColourRole::Trouble))
-        } else {
-            let delay = short_duration(message.arrives.since(self.snapshot.run.position().at));
-            (
-                "gets ",
-                self.styles.span(format!(" in {delay}"), ColourRole::Text),
-            )
-        };
-        let form = |verb: &str, width| {
-            Line::from(vec![
-                self.dim(verb),
-                self.cargo(message, width),
-                end.clone(),
-            ])
-        };
-        vec![
-            form(verb, 12),
-            form("", 12),
-            form("", 5),
-            Line::from(vec![self.dim("◄ "), self.cargo(message, 6)]),
-        ]
-    }
-
-    /// Returns the chip of a message, with at most `width` columns of text.
-    fn cargo(self, message: &MessageView, width: usize) -> Span<'static> {
-        let record = message
-            .carries
-            .and_then(|write| self.snapshot.run.ledger().find(write));
-        let version = match record {
-            _ if message.kind == MessageKind::FullResync => return self.styles.grey_chip("copy"),
-            Some(record) => &record.version,
-            None => return self.styles.grey_chip("write"),
-        };
-        if let Some(text) = self.keys.text_of(version) {
-            let value = version.value.to_string();
-            self.styles.chip(&value, clip(&text, width, "…"))
-        } else {
-            let key = self.snapshot.key_name(version.key);
-            self.styles.grey_chip(clip(key, width, "…"))
-        }
     }
 
     /// Shows the lag that monitoring reports for a stale standby. The figure is worth seeing

@@ -58,7 +58,7 @@ fn picture_under(moment: &Moment, card_width: u16, height: u16) -> Buffer {
 }
 
 fn picture(moment: &Moment) -> Buffer {
-    picture_under(moment, 24, ReplicaLogs::HEIGHT)
+    picture_under(moment, 24, 4)
 }
 
 #[test]

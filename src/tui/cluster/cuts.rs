@@ -1,0 +1,55 @@
+//! The links that are cut although no wall stands between their ends.
+
+use std::collections::BTreeSet;
+
+use laggard_run::check::pluralize;
+use laggard_sim::{NodeId, net::PartitionShape};
+use ratatui::text::Line;
+
+use super::scene::Scene;
+use crate::terminal::theme::ColourRole;
+
+/// Returns the ends of each such link, the lower id first. A link counts once, whether it is cut in
+/// one direction or in both.
+pub(super) fn cut_links(scene: &Scene<'_>) -> BTreeSet<[NodeId; 2]> {
+    let mut links = BTreeSet::new();
+    for partition in &scene.snapshot.view.partitions {
+        let (one, other) = match partition.shape {
+            PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => (from, to),
+            PartitionShape::Groups(_) | PartitionShape::Isolate(_) => continue,
+        };
+        if !scene.has_wall_between(one, other) && scene.is_drawn(one) && scene.is_drawn(other) {
+            links.insert([one.min(other), one.max(other)]);
+        }
+    }
+    links
+}
+
+/// Returns the forms of a line that counts the cut links, the longest first. It is for pictures
+/// that do not draw them all. The list is empty if no link is cut.
+pub(super) fn summary(scene: &Scene<'_>) -> Vec<Line<'static>> {
+    let snapshot = scene.snapshot;
+    let links = cut_links(scene);
+    if links.is_empty() {
+        return Vec::new();
+    }
+    let count = format!("{} cut", pluralize(links.len() as u64, "link"));
+    let describe = |&[one, other]: &[NodeId; 2]| {
+        let [first, second] = [one, other].map(|node| snapshot.replica_name(node));
+        match (snapshot.blocks(one, other), snapshot.blocks(other, one)) {
+            (true, false) => format!("{second} → {first} one way"),
+            (false, true) => format!("{first} → {second} one way"),
+            _ => format!("{first} × {second}"),
+        }
+    };
+    let names: Vec<String> = links.iter().map(describe).collect();
+    let mut forms = vec![format!("{count}: {}", names.join(", "))];
+    let is_one_way =
+        |[one, other]: &[NodeId; 2]| snapshot.blocks(*one, *other) != snapshot.blocks(*other, *one);
+    if links.iter().all(is_one_way) {
+        forms.push(format!("{count} one way"));
+    }
+    forms.push(count);
+    let line = |text| Line::from(scene.styles.span(text, ColourRole::Trouble));
+    forms.into_iter().map(line).collect()
+}

@@ -1,0 +1,349 @@
+//! Arranges four to six equal replicas around their links.
+//!
+//! ```text
+//! Ann wrote green OK   ┃                           clients
+//! 1 oslo               ┃   3 tokyo
+//! ░░░░░░░░░ ⠒⠒⠒ v2 ►  ┃ ⠒ ░░░░░░░░░ ⢄   5 cairo
+//!     ⡇                ┃       ⡇      ⡱ ░░░░░░░░░
+//! ░░░░░░░░░ ⠤⠤⠤⠤⠤⠤⠤⠤⠤⠤ ┃ ⠤ ░░░░░░░░░ ⠊
+//! 2 lima               ┃   4 rome
+//!                      ┃   Ben read blue           clients
+//! 2 of 5: no quorum  PARTITION    3 of 5: a quorum
+//! ```
+//!
+//! The cards stand in columns of one or two. Each zone and each side of a partition has its own
+//! columns. Names and clients are on the outside, so that the inside is left to the links.
+
+use std::ops::RangeInclusive;
+
+use laggard_sim::NodeId;
+use ratatui::{
+    buffer::Buffer,
+    layout::{Constraint, Margin, Position, Rect},
+    widgets::Widget,
+};
+
+use super::{
+    canvas::{Canvas, middle},
+    fork::Fork,
+    network::{
+        Network, NetworkLayout, Wire,
+        links::{Link, LinkState},
+        route::Route,
+        surface::Surface,
+        walls::Walls,
+    },
+    quorum::Quorums,
+    ring::KeyRing,
+    row::{draw_client_row, draw_convergence, draw_zone_rule},
+    scene::{Placement, Scene},
+};
+use crate::{
+    terminal::{paint::cells, theme::ColourRole},
+    tui::spacing::row_if,
+};
+
+const REPLICAS: RangeInclusive<usize> = 4..=6;
+const MAX_COLUMNS: usize = 4;
+const MIN_CARD_WIDTH: u16 = 12;
+/// A card that is too low for block letters needs no more than this.
+const MAX_LOW_CARD_WIDTH: u16 = 19;
+/// The rows of both tiers with cards of two rows, and of the shortest link between them.
+const MIN_HEIGHT: u16 = 11;
+/// The rows of a tier besides its cards: the clients and the names.
+const TIER_MARGIN: u16 = 2;
+/// From this height on, every link is labelled with its latency, and a fork has its full height.
+const SPACIOUS_HEIGHT: u16 = 20;
+/// The width of the narrowest fork.
+const MIN_FORK_WIDTH: u16 = 38;
+
+/// The place of a card in its column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Tier {
+    Top,
+    Middle,
+    Bottom,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Seat {
+    card: Placement,
+    tier: Tier,
+}
+
+impl Seat {
+    fn name(self) -> Placement {
+        let area = self.card.area;
+        let y = match self.tier {
+            Tier::Top | Tier::Middle => area.y - 1,
+            Tier::Bottom => area.bottom(),
+        };
+        Placement {
+            node: self.card.node,
+            area: Rect::new(area.x, y, area.width, 1),
+        }
+    }
+
+    fn with_name(self) -> Placement {
+        Placement {
+            node: self.card.node,
+            area: self.card.area.union(self.name().area),
+        }
+    }
+}
+
+pub(super) struct Mesh<'a> {
+    scene: &'a Scene<'a>,
+    area: Rect,
+    /// The rows from the upper clients to the lower ones.
+    stage: Rect,
+    seats: Vec<Seat>,
+    walls: Walls,
+    /// The first replica of each zone on each side, with the columns of its group.
+    zones: Vec<Placement>,
+    links: Vec<Link>,
+}
+
+impl<'a> Mesh<'a> {
+    /// Arranges all replicas. Returns `None` if they are not equals, if they do not fit, or if a
+    /// link would pass behind a card.
+    pub(super) fn new(scene: &'a Scene<'a>, area: Rect) -> Option<Self> {
+        let are_equals = scene.snapshot.view.settings.protocol.has_no_leader();
+        if !REPLICAS.contains(&scene.replicas.len()) || !are_equals || scene.has_cache() {
+            return None;
+        }
+        // The ring explains the order of a row of cards, and needs the rows of the mesh.
+        if KeyRing::new(scene, area).is_some() {
+            return None;
+        }
+        let sides = scene.sides(&scene.replicas);
+        let zone_rows = row_if(scene.has_zones());
+        let height = area
+            .height
+            .checked_sub(zone_rows + row_if(sides.len() > 1))?;
+        let columns = columns(scene, &sides);
+        if height < MIN_HEIGHT || columns.len() > MAX_COLUMNS {
+            return None;
+        }
+
+        let stage = Rect::new(area.x, area.y + zone_rows, area.width, height);
+        let (width, rows) = card_size(stage, cells(columns.len()))?;
+        let mut mesh = Self {
+            scene,
+            area,
+            stage,
+            seats: Vec::new(),
+            walls: Walls {
+                columns: Vec::new(),
+                area,
+            },
+            zones: Vec::new(),
+            links: Link::between_all(scene, &scene.replicas),
+        };
+        let distance = usize::from(area.width - width);
+        for (index, column) in columns.iter().enumerate() {
+            let x = area.x + cells(distance * index / (columns.len() - 1));
+            mesh.add_column(column, Rect::new(x, stage.y, width, rows));
+        }
+        let is_hidden = |link: &Link| {
+            let route = mesh.route(link);
+            let mut others = mesh
+                .seats
+                .iter()
+                .filter(|it| !link.ends.contains(&it.card.node));
+            link.state != LinkState::Walled && others.any(|seat| route.crosses(seat.card.area))
+        };
+        (!mesh.links.iter().any(is_hidden)).then_some(mesh)
+    }
+
+    /// Seats the replicas of the next column. `card` gives its position and the size of its cards.
+    fn add_column(&mut self, nodes: &[NodeId], card: Rect) {
+        let scene = self.scene;
+        let previous = self.seats.last().map(|seat| seat.card);
+        let mut is_new_group = true;
+        if let Some(previous) = previous {
+            let has_wall = scene.has_wall_between(previous.node, nodes[0]);
+            if has_wall {
+                self.walls
+                    .columns
+                    .push(previous.area.right().midpoint(card.x));
+            }
+            is_new_group = has_wall || scene.zone_name(previous.node) != scene.zone_name(nodes[0]);
+        }
+        match self.zones.last_mut() {
+            Some(zone) if !is_new_group => zone.area = zone.area.union(card),
+            _ => self.zones.push(Placement {
+                node: nodes[0],
+                area: card,
+            }),
+        }
+
+        let top = self.stage.y + TIER_MARGIN;
+        let bottom = self.stage.bottom() - TIER_MARGIN - card.height;
+        let tiers = match nodes {
+            [_] => vec![(Tier::Middle, top.midpoint(bottom))],
+            _ => vec![(Tier::Top, top), (Tier::Bottom, bottom)],
+        };
+        for (&node, (tier, y)) in nodes.iter().zip(tiers) {
+            let area = Rect { y, ..card };
+            self.seats.push(Seat {
+                card: Placement { node, area },
+                tier,
+            });
+        }
+    }
+
+    fn route(&self, link: &Link) -> Route {
+        let [from, to] = link.ends.map(|node| {
+            let seat = self.seats.iter().find(|seat| seat.card.node == node);
+            seat.map_or(Rect::ZERO, |seat| seat.card.area)
+        });
+        Route::straight(from, to)
+    }
+
+    /// Draws all parts. Returns the area of each replica.
+    pub(super) fn draw(&self, buffer: &mut Buffer, layout: &mut NetworkLayout) -> Vec<Placement> {
+        let scene = self.scene;
+        let cards: Vec<Placement> = self.seats.iter().map(|seat| seat.card).collect();
+        let places: Vec<Placement> = self.seats.iter().map(|seat| seat.with_name()).collect();
+        let quorums = Quorums::of(scene);
+        for seat in &self.seats {
+            let marks = quorums.marks(seat.card.node, scene.styles);
+            scene.draw_name(seat.name(), marks, buffer);
+        }
+        scene.draw_keys(&cards, buffer);
+        self.draw_zones(buffer);
+        self.draw_clients(buffer);
+
+        let is_spacious = self.stage.height >= SPACIOUS_HEIGHT;
+        let wires = self.links.iter().map(|link| Wire {
+            link,
+            route: self.route(link),
+            latency: (is_spacious || link.is_notable()).then_some(link.latency),
+        });
+        let network = Network {
+            scene,
+            wires: wires.collect(),
+            walls: self.walls.clone(),
+            cards: &cards,
+        };
+        let areas = places.iter().map(|place| place.area).collect();
+        let mut surface = Surface::new(self.area, areas, buffer);
+        self.draw_fork(&mut surface);
+        network.draw_lines(&mut surface);
+        *layout = network.draw_details(&mut surface);
+        draw_convergence(scene, &mut surface, self.area.bottom() - 1);
+        places
+    }
+
+    fn draw_zones(&self, buffer: &mut Buffer) {
+        let row = Rect {
+            height: self.stage.y - self.area.y,
+            ..self.area
+        };
+        let mut canvas = Canvas::new(row, buffer);
+        for zone in &self.zones {
+            draw_zone_rule(self.scene, *zone, &mut canvas);
+        }
+    }
+
+    /// Draws the clients of the lower cards below them, and all others in the first row.
+    fn draw_clients(&self, buffer: &mut Buffer) {
+        let scene = self.scene;
+        let (lower, upper): (Vec<&Seat>, Vec<&Seat>) = self
+            .seats
+            .iter()
+            .partition(|seat| seat.tier == Tier::Bottom);
+        for (seats, y) in [(upper, self.stage.y), (lower, self.stage.bottom() - 1)] {
+            let row = Rect::new(self.area.x, y, self.area.width, 1);
+            let cards: Vec<Placement> = seats.iter().map(|seat| seat.card).collect();
+            let lines = draw_client_row(scene, &cards, &self.walls, row, buffer);
+            let has_line = |seat: &&&Seat| lines.iter().any(|line| line.node == seat.card.node);
+            for seat in seats.iter().filter(has_line) {
+                if seat.tier == Tier::Middle {
+                    let x = middle(seat.card.area);
+                    let stem = [y + 1, seat.name().area.y - 1].map(|y| Position::new(x, y));
+                    let style = scene.styles.style(ColourRole::Border);
+                    Canvas::new(self.area, buffer).path(&stem, style);
+                }
+            }
+        }
+    }
+
+    /// Draws the fork in the widest free space between the tiers, in front of the links.
+    fn draw_fork(&self, surface: &mut Surface<'_>) {
+        let Some(fork) = &self.scene.fork else {
+            return;
+        };
+        let Some(top) = self.seats.iter().find(|seat| seat.tier == Tier::Top) else {
+            return;
+        };
+        let margin = top.card.area.bottom() - self.stage.y;
+        let rows = self.stage.height - 2 * margin;
+        let height = if rows >= Fork::HEIGHT + 2 {
+            Fork::HEIGHT
+        } else {
+            Fork::MIN_HEIGHT
+        };
+
+        let mut spaces = self.walls.sides();
+        for seat in self.seats.iter().filter(|seat| seat.tier == Tier::Middle) {
+            let card = seat.card.area;
+            for space in spaces.iter_mut().filter(|space| space.intersects(card)) {
+                let left = (card.x - space.x).saturating_sub(1);
+                let right = space.right().saturating_sub(card.right() + 1);
+                if right > left {
+                    space.x = card.right() + 1;
+                }
+                space.width = left.max(right);
+            }
+        }
+        let widest = spaces.into_iter().max_by_key(|space| space.width);
+        let Some(space) = widest.filter(|space| space.width >= MIN_FORK_WIDTH) else {
+            return;
+        };
+        let between = Rect::new(space.x, self.stage.y + margin, space.width, rows);
+        let width = fork.width(space.width);
+        let area = between.centered(Constraint::Length(width), Constraint::Length(height));
+        fork.render(area, surface.canvas().buffer);
+        surface.reserve(area.outer(Margin::new(1, 0)));
+    }
+}
+
+/// Divides the replicas into columns, from left to right. A card that is alone in its column stands
+/// on the outside, where no link passes it.
+fn columns(scene: &Scene<'_>, sides: &[Vec<NodeId>]) -> Vec<Vec<NodeId>> {
+    let in_one_zone =
+        |one: &NodeId, other: &NodeId| scene.zone_name(*one) == scene.zone_name(*other);
+    let groups: Vec<&[NodeId]> = sides
+        .iter()
+        .flat_map(|it| it.chunk_by(in_one_zone))
+        .collect();
+    let mut columns = Vec::new();
+    for (index, group) in groups.iter().enumerate() {
+        let is_leftmost = index == 0 && groups.len() > 1;
+        let begins_alone = group.len() == *REPLICAS.end() || (is_leftmost && group.len() % 2 == 1);
+        let (alone, rest) = group.split_at(usize::from(begins_alone));
+        columns.extend(alone.iter().map(|node| vec![*node]));
+        columns.extend(rest.chunks(2).map(<[NodeId]>::to_vec));
+    }
+    columns
+}
+
+/// Returns the width and the height of the cards, or `None` if they would be too narrow. A card is
+/// either low, or large enough for block letters.
+fn card_size(stage: Rect, columns: u16) -> Option<(u16, u16)> {
+    let width = stage.width / 3 * 2 / columns;
+    let between = (stage.height / 4).max(3);
+    let room = (stage.height - between) / 2 - TIER_MARGIN;
+    let size = match (width, room) {
+        (..MIN_CARD_WIDTH, _) => return None,
+        (42.., 13..) => (width.min(48), 13),
+        (23.., 7..) => (width.min(32), 7),
+        _ => (
+            width.min(MAX_LOW_CARD_WIDTH),
+            room.min(3 + row_if(room > 4)),
+        ),
+    };
+    Some(size)
+}

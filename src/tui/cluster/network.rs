@@ -1,0 +1,203 @@
+//! Draws the network between up to six cards: links, their faults, and the messages on them.
+//!
+//! ```text
+//!    │    │            │     │      ┃      │    │
+//!    │    ╰─ v2 ► ─────╯     ╰───── ┃ ─────╯    │
+//!    ╰─────────────────────── v2 ►  ┃ ──────────╯
+//! ```
+//!
+//! [`links`] lists what there is to draw. An arrangement gives each link a [`route`]: an arc below
+//! a row of cards ([`arcs`]), or a straight line in a mesh. A link with its route is a *wire*.
+//! Labels and [`traffic`] then take free places on a [`surface`], so that nothing covers anything.
+
+pub(super) mod arcs;
+mod labels;
+pub(super) mod links;
+pub(super) mod route;
+pub(super) mod surface;
+mod traffic;
+pub(super) mod walls;
+
+use laggard_sim::{MessageId, NodeId, SharedSort};
+use links::{Link, LinkState};
+use ratatui::{
+    layout::{Position, Rect},
+    style::{Modifier, Style},
+};
+use route::Route;
+use surface::Surface;
+use traffic::Traffic;
+use walls::Walls;
+
+use super::{
+    canvas::first_fitting,
+    cuts,
+    scene::{Placement, Scene},
+};
+use crate::{
+    terminal::{paint::cells, theme::ColourRole},
+    tui::settings::LatencyRange,
+};
+
+/// Where the last frame drew the parts of the network.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct NetworkLayout {
+    /// The cells of each wire, from its first end to its second.
+    pub(crate) links: Vec<([NodeId; 2], Vec<Position>)>,
+    /// The mark on each link that is cut without a wall.
+    pub(crate) cuts: Vec<([NodeId; 2], Rect)>,
+    pub(crate) chips: Vec<(MessageId, Rect)>,
+    /// The walls, from left to right.
+    pub(crate) walls: Vec<Rect>,
+}
+
+impl NetworkLayout {
+    /// Returns the ends of the link at a position, or else of one that passes directly beside it.
+    /// Where links share a line, the shortest counts.
+    pub(crate) fn link_at(&self, at: Position) -> Option<(NodeId, NodeId)> {
+        let distance = |cell: &Position| cell.x.abs_diff(at.x) + cell.y.abs_diff(at.y);
+        let mut candidates = Vec::new();
+        for (ends, cells) in &self.links {
+            if let Some(nearest @ 0..=1) = cells.iter().map(distance).min() {
+                candidates.push((nearest, cells.len(), *ends));
+            }
+        }
+        let (.., [one, other]) = candidates.into_iter().min()?;
+        Some((one, other))
+    }
+
+    pub(crate) fn message_at(&self, at: Position) -> Option<MessageId> {
+        let (message, _) = self.chips.iter().find(|(_, area)| area.contains(at))?;
+        Some(*message)
+    }
+}
+
+/// A link with its way across the screen.
+pub(super) struct Wire<'a> {
+    pub(super) link: &'a Link,
+    /// Leads from the link's first end to its second.
+    pub(super) route: Route,
+    /// The latency that the wire is labelled with. Links that share a line have one label.
+    pub(super) latency: Option<LatencyRange>,
+}
+
+/// The wires and walls of one picture.
+pub(super) struct Network<'a> {
+    pub(super) scene: &'a Scene<'a>,
+    pub(super) wires: Vec<Wire<'a>>,
+    pub(super) walls: Walls,
+    /// The coloured part of each card.
+    pub(super) cards: &'a [Placement],
+}
+
+impl Network<'_> {
+    /// Draws the lines of the wires. They pass behind whatever is on the surface already.
+    pub(super) fn draw_lines(&self, surface: &mut Surface<'_>) {
+        let mut lines: Vec<_> = self
+            .wires
+            .iter()
+            .map(|wire| (self.line_style(wire.link), wire))
+            .collect();
+        // Where lines meet, the one that is drawn last decides the colour.
+        lines.shared_sort_by_key(|((rank, _), _)| *rank);
+        for ((_, style), wire) in &lines {
+            wire.route.draw(surface, *style);
+        }
+        for ((rank, style), wire) in lines {
+            if let Some(source) = wire.link.source() {
+                let dim = self.scene.styles.style(ColourRole::Dim);
+                let style = if rank == 0 { dim } else { style };
+                wire.route_from(source).draw_tip(surface, style);
+            }
+        }
+    }
+
+    /// Draws the walls, the labels and the messages, each where there is room. Returns their places.
+    pub(super) fn draw_details(&self, surface: &mut Surface<'_>) -> NetworkLayout {
+        let scene = self.scene;
+        let mut layout = NetworkLayout {
+            walls: self.walls.areas(),
+            ..NetworkLayout::default()
+        };
+        self.walls.draw(scene, surface);
+        for wire in &self.wires {
+            let cells = wire.route.cells();
+            layout.links.push((wire.link.ends, cells));
+            if let Some(mark) = labels::draw_fault(wire, scene.styles, surface) {
+                layout.cuts.push((wire.link.ends, mark));
+            }
+        }
+        if layout.cuts.len() < cuts::cut_links(scene).len() {
+            self.draw_cut_count(surface);
+        }
+        self.walls.draw_labels(scene, self.cards, surface);
+        for wire in &self.wires {
+            labels::draw_remark(wire, scene.styles, surface);
+        }
+
+        let traffic = Traffic {
+            network: self,
+            layout: &mut layout,
+            surface,
+        };
+        traffic.draw();
+        for wire in &self.wires {
+            labels::draw_usual_latency(wire, scene.styles, surface);
+        }
+        layout
+    }
+
+    /// Returns the style of a link's line, with a rank that is higher if the line matters more.
+    fn line_style(&self, link: &Link) -> (u8, Style) {
+        let styles = self.scene.styles;
+        let plain = |role| styles.style(role).remove_modifier(Modifier::BOLD);
+        if link.is_picked {
+            return (4, plain(ColourRole::Accent));
+        }
+        match link.state {
+            LinkState::Cut | LinkState::OneWay { .. } => return (3, plain(ColourRole::Trouble)),
+            LinkState::Walled => return (0, plain(ColourRole::Border)),
+            LinkState::Open => {}
+        }
+        match traffic::colour_on(link, self.scene) {
+            Some(colour) => (2, styles.ink(&colour)),
+            None if link.is_unusual => (1, plain(ColourRole::Dim)),
+            None => (0, plain(ColourRole::Border)),
+        }
+    }
+
+    /// Says how many links are cut. If there is no free place, the line covers the last row.
+    fn draw_cut_count(&self, surface: &mut Surface<'_>) {
+        let area = surface.area();
+        let forms = cuts::summary(self.scene);
+        let start = |width: usize| area.right().saturating_sub(cells(width));
+        for form in &forms {
+            for y in (area.top()..area.bottom()).rev() {
+                for x in [start(form.width()), area.x] {
+                    if surface.put_if_clear(Position::new(x, y), form).is_some() {
+                        return;
+                    }
+                }
+            }
+        }
+        if let Some(form) = first_fitting(forms.into_iter().rev(), area.width) {
+            let at = Position::new(start(form.width()), area.bottom().saturating_sub(1));
+            surface.put(at, &form);
+        }
+    }
+
+    fn wire_between(&self, one: NodeId, other: NodeId) -> Option<&Wire<'_>> {
+        self.wires.iter().find(|wire| wire.link.joins(one, other))
+    }
+}
+
+impl Wire<'_> {
+    /// Returns the route in the direction that leaves `node`.
+    fn route_from(&self, node: NodeId) -> Route {
+        if node == self.link.ends[0] {
+            self.route.clone()
+        } else {
+            self.route.reversed()
+        }
+    }
+}

@@ -1,0 +1,195 @@
+//! The links between the replicas that have cards, and what is notable about each.
+
+use laggard_lab::Snapshot;
+use laggard_sim::{NodeId, Probability, SimDuration, protocol::ReplicaRole};
+
+use crate::tui::{cluster::scene::Scene, settings::LatencyRange};
+
+/// The connection between two replicas, in both directions.
+#[derive(Debug, Clone)]
+pub(in crate::tui::cluster) struct Link {
+    /// The lower id comes first.
+    pub(in crate::tui::cluster) ends: [NodeId; 2],
+    pub(in crate::tui::cluster) state: LinkState,
+    pub(in crate::tui::cluster) latency: LatencyRange,
+    /// True if the link is much slower or faster than most, or differs from them in another way.
+    pub(super) is_unusual: bool,
+    /// True if a command has given the link a latency of its own.
+    pub(super) was_changed: bool,
+    pub(super) purpose: Purpose,
+    /// The share of messages that the link loses, unless it is zero or the same on all links.
+    pub(super) loss: Option<Probability>,
+    pub(super) is_picked: bool,
+    pub(super) has_traffic: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::tui::cluster) enum LinkState {
+    Open,
+    /// Only the messages of this end get through.
+    OneWay {
+        from: NodeId,
+    },
+    Cut,
+    /// A wall stands between the ends.
+    Walled,
+}
+
+/// What a link is used for in the normal course of things.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// Both ends send writes to each other.
+    Peers,
+    /// The other end follows the log of `source`.
+    Log { source: NodeId },
+    /// The other end copies the old keys of `source`, because the members change.
+    Keys { source: NodeId },
+    /// No writes use the link, as between two followers of one primary.
+    None,
+}
+
+impl Link {
+    /// Returns the link between each pair of `nodes`.
+    pub(in crate::tui::cluster) fn between_all(scene: &Scene<'_>, nodes: &[NodeId]) -> Vec<Self> {
+        let mut links = Vec::new();
+        for (index, &one) in nodes.iter().enumerate() {
+            for &other in &nodes[..index] {
+                links.push(Self::new(scene, [one.min(other), one.max(other)]));
+            }
+        }
+        links.sort_unstable_by_key(|link| link.ends);
+
+        let mut latencies: Vec<SimDuration> =
+            links.iter().map(|link| link.latency.slowest).collect();
+        latencies.sort_unstable();
+        let middle = latencies.len().saturating_sub(1) / 2;
+        for link in &mut links {
+            let usual = latencies[middle].0;
+            let is_slow = link.latency.slowest.0 / 2 >= usual.max(1);
+            let is_fast = link.latency.fastest.0 < usual / 2;
+            link.is_unusual |= is_slow || is_fast;
+        }
+        links
+    }
+
+    fn new(scene: &Scene<'_>, ends: [NodeId; 2]) -> Self {
+        let snapshot = scene.snapshot;
+        let network = snapshot.run.simulation().network();
+        let [one, other] = ends;
+        let there = network.typical(one, other);
+        let back = network.typical(other, one);
+        let loss = [(one, other), (other, one)]
+            .map(|(from, to)| network.profile(from, to).loss)
+            .into_iter()
+            .find(|loss| !loss.is_never() && snapshot.view.links.loss.is_none());
+        let was_changed = was_changed(snapshot, ends);
+        let mut link = Self {
+            ends,
+            state: state(scene, ends),
+            latency: LatencyRange {
+                fastest: there.min(back),
+                slowest: there.max(back),
+            },
+            is_unusual: there != back || loss.is_some() || was_changed,
+            was_changed,
+            purpose: purpose(snapshot, ends),
+            loss,
+            is_picked: false,
+            has_traffic: false,
+        };
+        link.is_picked = scene
+            .picked_link
+            .is_some_and(|[from, to]| link.joins(from, to));
+        let mut messages = scene.chips.iter().map(|chip| &chip.message);
+        link.has_traffic = messages.any(|message| link.joins(message.from, message.to));
+        link
+    }
+
+    /// Returns true if the link has a label that messages make way for.
+    pub(in crate::tui::cluster) fn is_notable(&self) -> bool {
+        self.is_picked || self.is_unusual || matches!(self.purpose, Purpose::Keys { .. })
+    }
+
+    pub(super) fn joins(&self, one: NodeId, other: NodeId) -> bool {
+        self.ends == [one, other] || self.ends == [other, one]
+    }
+
+    /// Returns the end from which data flows, unless it flows both ways or not at all.
+    pub(super) fn source(&self) -> Option<NodeId> {
+        match self.purpose {
+            Purpose::Log { source } | Purpose::Keys { source } => Some(source),
+            Purpose::Peers | Purpose::None => None,
+        }
+    }
+
+    /// Returns true if the link itself is cut, in one direction or in both.
+    pub(super) fn is_cut(&self) -> bool {
+        matches!(self.state, LinkState::Cut | LinkState::OneWay { .. })
+    }
+}
+
+fn state(scene: &Scene<'_>, [one, other]: [NodeId; 2]) -> LinkState {
+    let snapshot = scene.snapshot;
+    match (snapshot.blocks(one, other), snapshot.blocks(other, one)) {
+        (false, false) => LinkState::Open,
+        (false, true) => LinkState::OneWay { from: one },
+        (true, false) => LinkState::OneWay { from: other },
+        (true, true) if scene.has_wall_between(one, other) => LinkState::Walled,
+        (true, true) => LinkState::Cut,
+    }
+}
+
+fn was_changed(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> bool {
+    let scenario = &snapshot.scenario;
+    let now = snapshot.run.simulation().network();
+    snapshot.view.links.delay.is_none()
+        && other.index() < scenario.replicas.len()
+        && scenario.network.profile(one, other).delay != now.profile(one, other).delay
+}
+
+fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
+    let directions = [(one, other), (other, one)];
+    for (source, follower) in directions {
+        if upstream(snapshot, follower) == Some(source) {
+            return Purpose::Log { source };
+        }
+    }
+    let copies = snapshot.view.transfer.iter().flat_map(|it| &it.streams);
+    for copy in copies {
+        if directions.contains(&(copy.from, copy.to)) {
+            return Purpose::Keys { source: copy.from };
+        }
+    }
+
+    let settings = &snapshot.view.settings;
+    let leads = |node| {
+        snapshot
+            .replica(node)
+            .role
+            .is_some_and(ReplicaRole::is_leader)
+    };
+    let joins_regions = settings.regions().is_some()
+        && leads(one)
+        && leads(other)
+        && snapshot.zone_of(one) != snapshot.zone_of(other);
+    if settings.protocol.has_no_leader() || joins_regions {
+        Purpose::Peers
+    } else {
+        Purpose::None
+    }
+}
+
+/// Returns the replica from which `node` gets its writes, if it follows one.
+fn upstream(snapshot: &Snapshot, node: NodeId) -> Option<NodeId> {
+    let replica = snapshot.replica(node);
+    if let Some(server) = &replica.sql {
+        return server.follows;
+    }
+    if let Some(member) = &replica.member {
+        return member.source;
+    }
+    replica.role?;
+    let chain = snapshot.run.simulation().chain();
+    let pair = chain.windows(2).find(|pair| pair[1] == node)?;
+    Some(pair[0])
+}

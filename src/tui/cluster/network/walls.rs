@@ -1,0 +1,135 @@
+//! The walls between the sides of a partition, and what each side can still do.
+
+use laggard_sim::NodeId;
+use ratatui::{
+    layout::{Position, Rect},
+    text::Line,
+};
+
+use super::surface::Surface;
+use crate::{
+    terminal::{paint::cells, theme::ColourRole},
+    tui::cluster::scene::{Placement, Scene},
+};
+
+/// Vertical walls of one height.
+#[derive(Debug, Clone)]
+pub(in crate::tui::cluster) struct Walls {
+    /// The column of each wall, from left to right.
+    pub(in crate::tui::cluster) columns: Vec<u16>,
+    /// The area that the walls divide.
+    pub(in crate::tui::cluster) area: Rect,
+}
+
+impl Walls {
+    pub(super) fn areas(&self) -> Vec<Rect> {
+        let wall = |x: &u16| Rect::new(*x, self.area.y, 1, self.area.height);
+        self.columns.iter().map(wall).collect()
+    }
+
+    /// Returns the areas between the walls, each one column away from them.
+    pub(in crate::tui::cluster) fn sides(&self) -> Vec<Rect> {
+        let area = self.area;
+        let lefts = std::iter::once(area.left()).chain(self.columns.iter().map(|x| x + 2));
+        let rights = self.columns.iter().map(|x| x.saturating_sub(1));
+        let side = |(left, right): (u16, u16)| {
+            Rect::new(left, area.y, right.saturating_sub(left), area.height)
+        };
+        lefts.zip(rights.chain([area.right()])).map(side).collect()
+    }
+
+    /// Draws each wall behind any text. The lines that it crosses end one column before it.
+    pub(super) fn draw(&self, scene: &Scene<'_>, surface: &mut Surface<'_>) {
+        for wall in self.areas() {
+            for Position { x, y } in wall.positions() {
+                for column in x.saturating_sub(1)..=x + 1 {
+                    surface.erase_line(Position::new(column, y));
+                }
+                let brick = scene.styles.span("┃", ColourRole::Trouble);
+                surface.canvas().put_behind_text(x, y, brick);
+            }
+        }
+    }
+
+    /// Names each wall, and says what each side can do, as low as there is room.
+    pub(super) fn draw_labels(
+        &self,
+        scene: &Scene<'_>,
+        cards: &[Placement],
+        surface: &mut Surface<'_>,
+    ) {
+        let word = Line::from(scene.styles.span("PARTITION", ColourRole::Trouble));
+        let mut named = None;
+        for wall in self.areas() {
+            named = self.name_wall(wall, &word, surface);
+            surface.reserve(wall);
+        }
+        if self.columns.is_empty() {
+            return;
+        }
+
+        for area in self.sides() {
+            let is_inside = |card: &&Placement| (area.left()..area.right()).contains(&card.area.x);
+            if let Some(card) = cards.iter().find(is_inside) {
+                self.draw_availability(scene, card.node, area, surface);
+            }
+        }
+        if let (Some(word), Some(count)) = (named, scene.stopped_count()) {
+            let count = scene
+                .styles
+                .span(format!("× {count} stopped"), ColourRole::Dim);
+            surface.put_if_clear(Position::new(word.right() + 1, word.y), &count.into());
+        }
+    }
+
+    /// Writes `word` across a wall. Returns its area.
+    fn name_wall(&self, wall: Rect, word: &Line<'_>, surface: &mut Surface<'_>) -> Option<Rect> {
+        let x = surface.canvas().centred_on(wall.x, word.width());
+        for y in (self.area.top()..self.area.bottom()).rev() {
+            let at = Position::new(wall.x, y);
+            let Some(cell) = surface.canvas().buffer.cell_mut(at) else {
+                continue;
+            };
+            if cell.symbol() != "┃" {
+                continue;
+            }
+            let brick = std::mem::take(cell);
+            if surface.canvas().put_if_free(x, y, word) {
+                let spot = Rect::new(x, y, cells(word.width()), 1);
+                surface.reserve(spot);
+                return Some(spot);
+            }
+            surface.canvas().buffer[at] = brick;
+        }
+        None
+    }
+
+    /// Says whether the clients on the side of `node` can reach the levels that are set.
+    fn draw_availability(
+        &self,
+        scene: &Scene<'_>,
+        node: NodeId,
+        area: Rect,
+        surface: &mut Surface<'_>,
+    ) {
+        let forms = scene.availability(node);
+        for y in (area.top()..area.bottom()).rev() {
+            for form in &forms {
+                let Some(spare) = area.width.checked_sub(cells(form.width())) else {
+                    continue;
+                };
+                let offset = if area.x == self.area.x {
+                    0
+                } else if area.right() == self.area.right() {
+                    spare
+                } else {
+                    spare / 2
+                };
+                if surface.canvas().put_if_free(area.x + offset, y, form) {
+                    surface.reserve(Rect::new(area.x + offset, y, cells(form.width()), 1));
+                    return;
+                }
+            }
+        }
+    }
+}
