@@ -26,6 +26,7 @@ mod manual;
 mod new;
 mod output;
 mod play;
+mod questions;
 mod repeated_lines;
 mod screen;
 mod settings;

@@ -15,6 +15,7 @@ use super::{
     given::load_with_seed,
     long_run::with_progress_message,
     output::print,
+    questions::check_questions,
     repeated_lines::{RunLine, background_pattern, fold_repetitions},
 };
 use crate::{
@@ -256,6 +257,7 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
         let mut report = with_progress_message(preset, &scenario, || {
             laggard_lab::run(&scenario, seed, |_, _| {})
         });
+        report.findings.extend(check_questions(&scenario.script));
         report.findings.extend(check_tasks(&scenario, seed));
         let held = report
             .findings

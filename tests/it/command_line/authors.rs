@@ -90,6 +90,42 @@ fn a_claim_that_is_true_at_every_moment_of_a_lesson_is_refused() {
 }
 
 #[test]
+fn a_question_needs_exactly_one_right_choice() {
+    let folder = folder("right-choices");
+    let preset = |choices: &str, steps: &str| {
+        let question = format!("{{predict: Which one, choices: {{{choices}}}}}");
+        format!("title: T\ndata: {{x: old}}\nscript: [{question}, {steps}]\n")
+    };
+    let read = "{read: {key: x}, answer: a}";
+    let write = "{write: {key: x, value: new}, answer: b}";
+    let next_question = "{predict: And now, choices: {a: old, b: new}}";
+    let unanswered = "FAILS    the question (line 3): nothing answers it; write `answer`";
+    let ambiguous = "FAILS    the question (line 3): the choices `a` and `b` are right";
+
+    for (choices, steps, words) in [
+        ("a: old, b: new", "{read: {key: x}}".to_owned(), unanswered),
+        (
+            "a: old, b: new",
+            format!("{next_question}, {read}"),
+            unanswered,
+        ),
+        ("a: old, b: old", read.to_owned(), ambiguous),
+        ("a: [old, new], b: [new, old]", read.to_owned(), ambiguous),
+        ("a: old, b: OK", format!("{read}, {write}"), ambiguous),
+        ("a: new, b: old", read.to_owned(), "step 2, the answer"),
+    ] {
+        let printed = found(&folder, &preset(choices, &steps));
+        assert!(printed.contains(words), "{choices}; {steps}\n{printed}");
+    }
+
+    for steps in [read, "{judge: {a: converged}, answer: a}"] {
+        let text = preset("a: old, b: new", steps);
+        let output = laggard(["check", &file(&folder, "answered.yaml", text)]);
+        assert_eq!(output.status.code(), Some(0), "{}", out(&output));
+    }
+}
+
+#[test]
 fn an_endless_wait_is_reported_with_its_cause_and_a_fix() {
     let folder = folder("waits-in-vain");
     let world = "title: T\ncluster: {replicas: [oslo, rome]}\nscript:\n  - isolate: rome\n  \
