@@ -66,6 +66,31 @@ fn what_a_step_speaks_of_is_what_the_screen_shows() {
 }
 
 #[test]
+fn a_question_and_its_answer_show_the_key_that_is_asked_about() {
+    let preset = "\
+title: Two keys
+data: {coupon: unused, order: open}
+script:
+  - predict: What is the coupon?
+    choices: {a: used, b: unused}
+  - write: {key: order, value: paid}
+  - {read: {key: coupon}, answer: b}
+  - {say: It is unused., claim: {replica: a, key: order, holds: paid}}
+  - {say: The order is paid., claim: {replica: a, key: order, holds: paid}}
+";
+    let scenario = laggard_preset::parse("keys.yaml", preset.as_bytes()).expect("a preset");
+    let mut stage = Stage::new(scenario);
+    for (words, key) in [
+        ("What is the coupon?", "coupon"),
+        ("It is unused.", "coupon"),
+        ("The order is paid.", "order"),
+    ] {
+        play_until(&mut stage, words);
+        assert!(shown(&stage).starts_with(key), "{words} {}", shown(&stage));
+    }
+}
+
+#[test]
 fn the_selection_of_the_user_lasts_until_the_script_names_another() {
     let mut stage = Stage::built_in("split-brain");
     play_until(&mut stage, "both hold a confirmed ticket");

@@ -35,8 +35,9 @@ impl StepFocus {
     /// - A sentence focuses on the key of the last operation, or of the first if there was none.
     ///
     /// Steps other than operations, questions and sentences have no focus of their own. A key that
-    /// the step's claim or awaited condition names has priority. The first prompt after a `compare`
-    /// step shows that comparison.
+    /// the step's claim or awaited condition names has priority. But a question, and the sentence
+    /// that explains its answer, always show the key that is asked about. The first prompt after a
+    /// `compare` step shows that comparison.
     pub fn of(scenario: &Scenario, step: usize) -> Self {
         let script = &scenario.script;
         let Some(this) = script.get(step) else {
@@ -97,13 +98,25 @@ impl StepFocus {
         let drawing = script[..=step].iter().rev().find_map(|step| step.show);
         Self {
             step,
-            key: named.or(key),
+            key: asked_key(script, step).or(named).or(key),
             endpoints,
             comparison,
             shows_history,
             drawing: drawing.unwrap_or_default(),
         }
     }
+}
+
+/// Returns the key of the operation that answers a question, if `step` is that question or the first
+/// prompt after its answer.
+fn asked_key(script: &[ScriptStep], step: usize) -> Option<KeyId> {
+    let question = script[..=step]
+        .iter()
+        .rposition(|other| matches!(other.action, StepAction::Predict { .. }))?;
+    let (answer, operation, expected) = answering_step(script, question + 1)?;
+    let explanation = (answer..script.len()).find(|index| is_prompt(&script[*index]));
+    let is_about_question = step == question || Some(step) == explanation;
+    (is_about_question && expected.is_some()).then_some(operation.key)
 }
 
 /// Returns the conditions of a `judge` step, or `None` for any other step.
