@@ -422,10 +422,21 @@ impl OperationWords<'_> {
         last_change.is_some_and(|change| self.operation.returned < Some(change.at))
     }
 
+    /// Returns true for a read that is the latest operation and was answered at this instant. Its
+    /// answer is not outdated even if the card differs, because the replica may have asked another.
+    fn has_just_read(&self) -> bool {
+        let snapshot = &self.view.snapshot;
+        let latest = snapshot.operations.operations.iter().next_back();
+        let answered_at = self.operation.returned.map(|returned| returned.at.at);
+        matches!(self.operation.answer, Some(OperationOutcome::Found(_)))
+            && latest.is_some_and(|latest| latest.op == self.operation.op)
+            && answered_at == Some(snapshot.view.position.at)
+    }
+
     /// Returns true if the replica has changed since it answered.
     fn is_outdated(&self) -> bool {
         let snapshot = &self.view.snapshot;
-        if snapshot.hidden_replica() == Some(self.node) || self.is_lost() {
+        if snapshot.hidden_replica() == Some(self.node) || self.is_lost() || self.has_just_read() {
             return false;
         }
         if let (Some(_), Some(OperationOutcome::Found(found))) =

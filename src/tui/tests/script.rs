@@ -169,6 +169,13 @@ fn the_picture_tells_who_asked_and_what_came_back() {
 }
 
 #[test]
+fn a_read_that_another_replica_has_just_answered_keeps_its_verdict() {
+    let mut stage = Stage::built_in("cassandra-new-node");
+    play_until(&mut stage, "no longer a replica of the key");
+    stage.assert_shows(&["Alice read", "STALE"]);
+}
+
+#[test]
 fn a_write_that_was_not_acknowledged_does_not_look_accepted() {
     let mut stage = Stage::built_in("split-brain");
     play_until(&mut stage, "times out");
