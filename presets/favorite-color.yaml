@@ -16,7 +16,7 @@ cluster:
       n: 3                # every city holds a copy,
       write: one          # a write is acknowledged as soon as one copy has it,
       read: one           # a read trusts the first copy it finds,
-      timeout: 30s        # and people here are patient.
+      timeout: 15s        # and a client waits long enough for a slow link.
       # A partition drops messages. Every five seconds each replica compares its data with another
       # one, so all agree again after a heal. While they already agree, this changes nothing.
       anti_entropy: {every: 5s, style: push_pull}

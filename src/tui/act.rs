@@ -7,12 +7,14 @@
 //! typing       prompts and lists                  copy       clipboard
 //! mouse        clicks and the wheel               snapshot   what a new snapshot changes
 //! explanation  the panels of `e` and Enter        settings   the settings panel
+//! links        the picked link
 //! ```
 
 mod cluster;
 mod copy;
 mod explanation;
 mod lesson;
+mod links;
 mod look;
 mod mouse;
 mod settings;
@@ -36,6 +38,20 @@ use super::{
 impl Ui {
     /// Carries out `action`, and returns what the event loop must do for it.
     pub fn on_action(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
+        let mut effects = self.carry_out(action, snapshot);
+        // Without a picked link, the keys that change one pick one instead.
+        let has_picked =
+            matches!(action, Action::CutLink | Action::CutOneWay) && effects.is_empty();
+        self.previous_action = Some(if has_picked { Action::PickLink } else { action });
+        if let Some(Effect::Action(next)) =
+            effects.pop_if(|effect| matches!(effect, Effect::Action(_)))
+        {
+            effects.extend(self.on_action(next, snapshot));
+        }
+        effects
+    }
+
+    fn carry_out(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         self.status.clear();
         // The join page would cover the next sentence or question.
         if matches!(
@@ -51,6 +67,9 @@ impl Ui {
         if action == Action::Close && self.close_notice() {
             return Vec::new();
         }
+        if let Some(result) = self.on_link_action(action, snapshot) {
+            return result.unwrap_or_else(|why| self.refuse_action(why));
+        }
         self.close_explanation_before(action);
         if self.question.dismiss(action, snapshot) {
             return Vec::new();
@@ -59,15 +78,8 @@ impl Ui {
             return result.unwrap_or_else(|why| self.refuse_action(why));
         }
 
-        let mut effects = self
-            .dispatch(action, snapshot)
-            .unwrap_or_else(|why| self.refuse_action(why));
-        if let Some(Effect::Action(next)) =
-            effects.pop_if(|effect| matches!(effect, Effect::Action(_)))
-        {
-            effects.extend(self.on_action(next, snapshot));
-        }
-        effects
+        self.dispatch(action, snapshot)
+            .unwrap_or_else(|why| self.refuse_action(why))
     }
 
     /// Closes the oldest warning, or else the problems of a watched preset. Returns false if neither is shown.
@@ -124,7 +136,7 @@ impl Ui {
             Write => self.submit(action, next_write(snapshot), snapshot),
             Read => self.submit(action, KeyOperation::Read, snapshot),
             Delete => self.submit(action, next_removal(snapshot, selection.replica)?, snapshot),
-            Isolate => self.execute(action, CommandPlan::isolate(selection, snapshot)?, snapshot),
+            Isolate => self.change_side(snapshot)?,
             Heal => self.execute(action, CommandPlan::heal(snapshot)?, snapshot),
             Crash | Stop | Restart | Destroy | Freeze | Thaw => self.execute(
                 action,
@@ -147,9 +159,8 @@ impl Ui {
                 CommandPlan::level(action, selection, snapshot)?,
                 snapshot,
             ),
-            PartitionLink | RestoreLink => self.choose_second_replica(action, snapshot)?,
+            PickLink | CutLink | CutOneWay => self.pick_next_link(1, snapshot)?,
             Messages => self.open_messages(snapshot)?,
-            Groups => self.open_partition_editor(snapshot)?,
             WriteTyped => self.open_prompt(PromptKind::Write, ""),
             ReadTyped => self.open_prompt(PromptKind::Read, ""),
             SkewClock => self.open_prompt(PromptKind::Clock, ""),

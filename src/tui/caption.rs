@@ -48,6 +48,9 @@ impl<'a> Caption<'a> {
         if let Some(replay) = &snapshot.replay_status {
             return Self::plain(styles, replay, "Any key stops it.");
         }
+        if let Some(caption) = Self::of_picked_link(ui, snapshot) {
+            return caption;
+        }
         if let Some(headline) = lesson_headline(ui, snapshot) {
             return Self::of_headline(styles, headline);
         }
@@ -61,18 +64,25 @@ impl<'a> Caption<'a> {
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);
         }
-        // If one client made both writes, neither is lost. The advice explains this, so the rest of
-        // the headline is dropped.
-        if advice.is_some()
-            && matches!(&news, News::Conflict { first, second, .. } if first.client == second.client)
-        {
-            headline.rest.clear();
-        }
 
         Self {
             advice,
             ..Self::of_headline(styles, headline)
         }
+    }
+
+    /// Returns the state of the picked link, unless an anomaly has happened since the last key.
+    fn of_picked_link(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
+        let link = ui.selection.link?;
+        if ui.status.has_newer_news(snapshot) && snapshot.news().is_trouble() {
+            return None;
+        }
+        let headline = snapshot.news_of_link(link.from, link.to).headline();
+        let has_choice = ui.awaits_link_end() && snapshot.view.replicas.len() > 2;
+        Some(Self {
+            advice: has_choice.then(|| "Press a replica's number to choose the other end.".into()),
+            ..Self::of_headline(ui.styles(), headline)
+        })
     }
 
     /// Returns the script's explanation of the answer to a question, once the script has reached
@@ -202,7 +212,7 @@ fn advice(ui: &Ui, snapshot: &Snapshot, news: &News) -> Option<String> {
     if is_anomaly || matches!(news, News::Busy { .. }) {
         return None;
     }
-    let advice = coach::advice(ui, snapshot);
+    let advice = coach::advice(ui, snapshot)?;
     if let Some(PauseKind::Hold { left }) = snapshot.pause() {
         return Some(format!("The clock waits {} s. {advice}", left.as_secs()));
     }

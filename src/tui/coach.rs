@@ -4,7 +4,7 @@
 //! A user who follows the advice in a new cluster presses these keys:
 //!
 //! ```text
-//! w ─► read elsewhere ─► a stale read stops the clock ─► e ─► g ─► p ─► w on both sides, by two clients
+//! w ─► read elsewhere ─► a stale read stops the clock ─► e ─► g ─► p ─► w on both sides
 //!   ─► P ─► g ─► a write is lost ─► , ─► a command in the past ─► B
 //! ```
 
@@ -19,8 +19,8 @@ use laggard_lab::{
         Advice, Tip,
         Tip::{
             BeginLesson, ContinueScript, ExplainStaleRead, FindLoss, FirstWrite,
-            InspectFalseBelief, Isolate, IsolateForTwoClients, ReadBeforeCatchUp, ReadRouted, Run,
-            RunUntilAgreed, SwitchBranch, TryFaults, WriteAgain, WriteAlone, WriteInPast,
+            InspectFalseBelief, Isolate, ReadBeforeCatchUp, ReadRouted, Run, RunUntilAgreed,
+            SwitchBranch, TryFaults, WriteAgain, WriteAlone, WriteInPast,
         },
     },
     text::clip,
@@ -53,12 +53,12 @@ const TOPICS: [Topic; 10] = [
     about_divergence,
 ];
 
-/// Returns the advice as a sentence.
-pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> String {
-    let advice = choose_advice(ui, snapshot);
+/// Returns the advice as a sentence, or `None` if the user should only wait.
+pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    let advice = choose_advice(ui, snapshot)?;
     let key = registry::named(advice.command())
         .and_then(|action| registry::key_in(KeymapLayer::Main, action));
-    advice.text(&key.unwrap_or_default().replace("space", "Space"))
+    Some(advice.text(&key.unwrap_or_default().replace("space", "Space")))
 }
 
 fn is_applying(snapshot: &Snapshot) -> bool {
@@ -67,23 +67,23 @@ fn is_applying(snapshot: &Snapshot) -> bool {
 
 /// Returns the action that the advice names, or `None` if another replica must be selected first.
 pub(super) fn advised_action(ui: &Ui, snapshot: &Snapshot) -> Option<Action> {
-    let advice = choose_advice(ui, snapshot);
+    let advice = choose_advice(ui, snapshot)?;
     if advice.select.is_some() {
         return None;
     }
     registry::named(advice.command())
 }
 
-fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
+fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if let Some(lesson) = &snapshot.scenario.lesson
         && is_before_script(snapshot)
     {
-        return advise(BeginLesson {
+        return Some(advise(BeginLesson {
             minutes: lesson.minutes,
-        });
+        }));
     }
     if snapshot.is_in_past() {
-        return advise(WriteInPast);
+        return Some(advise(WriteInPast));
     }
     let mut advice = TOPICS
         .iter()
@@ -93,7 +93,20 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
     advice
         .select
         .take_if(|(index, _)| *index == ui.selection.replica.index());
-    advice
+    (!is_under_way(&advice, ui, snapshot)).then_some(advice)
+}
+
+/// Returns true if the advice asks the selected client for an operation, while that client still
+/// waits for its last one.
+fn is_under_way(advice: &Advice, ui: &Ui, snapshot: &Snapshot) -> bool {
+    let action = registry::named(advice.command());
+    let stays_on_side = advice
+        .select
+        .as_ref()
+        .is_none_or(|(index, _)| snapshot.share_side(NodeId::at(*index), ui.selection.replica));
+    matches!(action, Some(Action::Write | Action::Read))
+        && stays_on_side
+        && snapshot.run.simulation().is_waiting(ui.selection.client)
 }
 
 /// Suggests the explanation while a stale read is the newest event.
@@ -224,8 +237,6 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
         Tip::IsolateAndWatch(selected)
     } else if tally.partition == 0 {
         Isolate(selected)
-    } else if partition::has_one_writer(snapshot) {
-        IsolateForTwoClients
     } else if snapshot.is_running() {
         TryFaults(selected)
     } else {

@@ -30,7 +30,7 @@ pub(crate) enum MatchRank {
 
 /// Returns how well `name` and `text` match the search `wanted`, or `None` if a word is missing.
 ///
-/// Parts of words match, case is ignored, and `partition-link` equals `partition link`.
+/// Parts of words match, case is ignored, and `cut-link` equals `cut link`.
 pub(crate) fn match_rank(wanted: &str, name: &str, text: &str) -> Option<MatchRank> {
     rank_normalized(wanted, &normalize(name), &normalize(text))
 }
@@ -138,15 +138,11 @@ pub(crate) static PRESETS: LazyLock<Vec<SearchablePreset>> = LazyLock::new(|| {
 /// preset.
 fn action_for(command: &Command) -> Option<Action> {
     match command {
-        Command::Partition {
-            shape: PartitionShape::Isolate(_),
-            ..
-        } => Some(Action::Isolate),
-        Command::Partition {
-            shape: PartitionShape::Link(..),
-            ..
-        } => Some(Action::PartitionLink),
-        Command::Partition { .. } => Some(Action::Groups),
+        Command::Partition { shape, .. } => Some(match shape {
+            PartitionShape::Isolate(_) | PartitionShape::Groups(_) => Action::Isolate,
+            PartitionShape::Link(..) => Action::CutLink,
+            PartitionShape::OneWay { .. } => Action::CutOneWay,
+        }),
         // Only faults are indexed, not recoveries, because a script that contains a recovery also
         // contains the fault.
         Command::Fault(fault, _) if fault.info().status_after != NodeStatus::Up => {

@@ -1,7 +1,7 @@
 //! The bottom row of the screen: up to five keys that are useful at this moment, and the key for
 //! help.
 
-use laggard_lab::{GoalAttempt, GoalProgress, Snapshot, sentences::News};
+use laggard_lab::{GoalAttempt, GoalProgress, LinkCut, Snapshot, sentences::News};
 use laggard_run::script::LessonPrompt;
 use ratatui::{
     buffer::Buffer,
@@ -16,7 +16,7 @@ use ratatui::{
 use super::{
     coach,
     registry::{self, Action, KeymapLayer},
-    ui::{LastFrame, SidePanel, SummaryPage, Ui, View},
+    ui::{LastFrame, PickedLink, SidePanel, SummaryPage, Ui, View},
 };
 use crate::terminal::{
     paint::cells,
@@ -74,6 +74,7 @@ impl Hints {
             Action::PauseOrRun if snapshot.is_running() => "pause",
             Action::PauseOrRun if snapshot.is_in_past() => "replay",
             Action::PauseOrRun => "run",
+            Action::Isolate if snapshot.walls().next().is_some() => "change sides",
             Action::Isolate => "cut off",
             Action::RunUntilConverged => "until all agree",
             Action::Inspect => "details",
@@ -248,6 +249,9 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         hints.add(Action::Close, "close");
         return;
     }
+    if let Some(link) = ui.selection.link {
+        return add_link_keys(hints, link, snapshot);
+    }
 
     match ui.side_panel {
         SidePanel::Explanation => add_explanation_keys(hints, ui, snapshot),
@@ -273,6 +277,20 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             add_tab_keys(hints, ui, snapshot);
         }
     }
+}
+
+fn add_link_keys(hints: &mut Hints, link: PickedLink, snapshot: &Snapshot) {
+    let (cut, one_way) = match snapshot.link_cut(link.from, link.to) {
+        LinkCut::Whole => ("cut it", "one way"),
+        LinkCut::Outgoing => ("cut both", "other way"),
+        LinkCut::Incoming => ("cut both", "restore"),
+        LinkCut::Both => ("restore", "one way"),
+    };
+    hints.add(Action::PickLink, "next link");
+    hints.add_group("-+", "its latency");
+    hints.add(Action::CutLink, cut);
+    hints.add(Action::CutOneWay, one_way);
+    hints.add(Action::Close, "done");
 }
 
 fn add_explanation_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
@@ -415,8 +433,8 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     if has_several_keys {
         hints.add_usual(Action::NextKey, snapshot);
     }
-    if snapshot.view.partitions.is_empty() && snapshot.view.replicas.len() > 1 {
-        hints.add_usual(Action::Isolate, snapshot);
+    if snapshot.view.replicas.len() > 1 {
+        hints.add_all(&[Action::Isolate, Action::PickLink], snapshot);
     }
     hints.add_all(&[Action::PauseOrRun, Action::Settings], snapshot);
 }

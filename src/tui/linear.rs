@@ -18,7 +18,7 @@ mod words;
 
 use std::ops::ControlFlow;
 
-use laggard_lab::{LaboratoryRequest, Snapshot};
+use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Headline};
 use laggard_preset::problem::quoted;
 use laggard_run::check::pluralize;
 use laggard_sim::NodeId;
@@ -29,7 +29,7 @@ use words::ReplCommand;
 
 use super::{
     registry::{self, Action},
-    ui::{Effect, Overlay, SidePanel},
+    ui::{Effect, Overlay, SidePanel, StatusLine},
 };
 
 /// The longest accepted line, in bytes.
@@ -145,8 +145,17 @@ impl Repl {
         let key_before = self.ui.selection.key(snapshot);
 
         self.ui.on_snapshot(snapshot);
-        let mut effects = self.ui.on_action(action, snapshot);
-        effects.extend(self.pass_arguments(action, arguments, snapshot, say));
+        let is_for_link = matches!(
+            action,
+            Action::PickLink | Action::CutLink | Action::CutOneWay
+        );
+        let effects = if is_for_link && !arguments.is_empty() {
+            self.act_on_link(action, arguments, snapshot, say)
+        } else {
+            let mut effects = self.ui.on_action(action, snapshot);
+            effects.extend(self.pass_arguments(action, arguments, snapshot, say));
+            effects
+        };
         // Close any overlay once the typed line has been handled. Only a question stays open.
         if !matches!(self.ui.overlay, Overlay::Question) {
             self.ui.overlay = Overlay::None;
@@ -171,7 +180,14 @@ impl Repl {
             Action::Pick(_) | Action::Left | Action::Right | Action::Up | Action::Down
         );
         let replica = self.ui.selection.replica;
-        if selects || replica != replica_before {
+        if let Some(link) = self.ui.selection.link {
+            // The state of the link says more than the confirmation of its change.
+            let status = &mut self.ui.status.line;
+            status.take_if(|line| action != Action::Undo && matches!(line, StatusLine::Done(_)));
+            let Headline { lead, rest } =
+                self.snapshot().news_of_link(link.from, link.to).headline();
+            say(format!("{lead} {rest}").trim_end());
+        } else if selects || replica != replica_before {
             say(&format!(
                 "{} is selected",
                 self.snapshot().replica_name(replica)
@@ -179,6 +195,29 @@ impl Repl {
         }
         if let Some(status) = self.ui.status.line.take() {
             say(&status.to_string());
+        }
+    }
+
+    /// Picks the link from the selected replica to the one called `end`, and applies `action` to it.
+    fn act_on_link(
+        &mut self,
+        action: Action,
+        end: &str,
+        snapshot: &Snapshot,
+        say: LineOutput<'_>,
+    ) -> Vec<Effect> {
+        self.ui.selection.link = None;
+        let to = match words::replica_named(snapshot, end) {
+            Ok(to) => to,
+            Err(error) => {
+                say(&error.to_string());
+                return Vec::new();
+            }
+        };
+        match self.ui.pick_link(self.ui.selection.replica, to) {
+            Ok(effects) if action == Action::PickLink => effects,
+            Ok(_) => self.ui.on_action(action, snapshot),
+            Err(why) => self.ui.refuse_action(why),
         }
     }
 

@@ -1,6 +1,6 @@
 //! The replicas that belong to the cluster, and words for those that join or leave.
 
-use laggard_lab::Snapshot;
+use laggard_lab::{Snapshot, sentences::Refusal};
 use laggard_sim::{
     NodeId, NodeStatus, ReplicaView, TransferKind, action::Membership, scenario::DatabaseSystem,
 };
@@ -14,6 +14,21 @@ pub(super) fn is_gone(replica: &ReplicaView) -> bool {
 pub(super) fn present_replicas(snapshot: &Snapshot) -> Vec<NodeId> {
     let is_present = |node: &NodeId| !is_gone(snapshot.replica(*node));
     snapshot.node_ids().filter(is_present).collect()
+}
+
+/// Returns the replica that the screen shows with this number, which counts from 1.
+pub(super) fn numbered_replica(number: u8, snapshot: &Snapshot) -> Result<NodeId, Refusal> {
+    let number = usize::from(number);
+    let count = snapshot.view.replicas.len();
+    if !(1..=count).contains(&number) {
+        return Err(Refusal::NoSuchReplica { count, number });
+    }
+    let node = NodeId::at(number - 1);
+    if is_gone(snapshot.replica(node)) {
+        let name = snapshot.replica_name(node);
+        return Err(format!("{name} has left the cluster").into());
+    }
+    Ok(node)
 }
 
 /// Returns the replicas that will be members once the present change has ended, sorted by id.

@@ -38,13 +38,8 @@ pub fn entry(action: Action) -> Option<&'static ActionEntry> {
     TABLE.iter().find(|entry| entry.action.is_kind_of(action))
 }
 
-/// Returns the action with this command name. `cut-link` is the former name of `partition-link`.
+/// Returns the action with this command name.
 pub fn named(name: &str) -> Option<Action> {
-    let name = if name == "cut-link" {
-        "partition-link"
-    } else {
-        name
-    };
     TABLE
         .iter()
         .find(|entry| entry.name == name)

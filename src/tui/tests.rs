@@ -12,6 +12,7 @@ mod course;
 mod cures;
 mod deciding;
 mod drawings;
+mod editing;
 mod expiry;
 mod explanations;
 mod first_minutes;

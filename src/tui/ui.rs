@@ -12,8 +12,9 @@
 //! explanation_panel
 //!                  the read that `e` explains, and how far the answer is scrolled
 //! command_plan     commands of a key, with their confirmation
+//! network_plan     the same for sides and single links; side_clients gives each side a client
 //! overlay          a list, a prompt or help above the view: filter_list, list_entry, prompt, prompt_parser
-//! list_contents    entries of the lists; also message_list, verdict_list, stop_list, partition_editor, session_editor
+//! list_contents    entries of the lists; also message_list, verdict_list, stop_list, session_editor
 //! ```
 
 mod admin_list;
@@ -28,15 +29,16 @@ mod list_contents;
 mod list_entry;
 mod member_plan;
 mod message_list;
+mod network_plan;
 mod options;
 mod overlay;
-mod partition_editor;
 mod prompt;
 mod prompt_parser;
 mod question_panel;
 mod selection;
 mod session_editor;
 mod settings_state;
+mod side_clients;
 mod status_area;
 mod stop_list;
 mod timeline_mark;
@@ -49,7 +51,7 @@ use std::{mem, sync::Arc};
 pub(super) use admin_list::admin_entries;
 pub(super) use cache_messages::cache_fault_entries;
 use calm_picture::CalmPicture;
-pub(super) use command_plan::{CommandPlan, check_several_replicas, next_removal, next_write};
+pub(super) use command_plan::{CommandPlan, next_removal, next_write};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, key_source, refusal, request_from_key};
 use explanation_panel::ExplanationPanel;
@@ -60,14 +62,13 @@ use laggard_lab::{
 use laggard_sim::NodeId;
 pub use last_frame::LastFrame;
 pub(super) use list_contents::{
-    action_entries, branch_entries, glossary_entries, link_entries, palette_entries,
-    preset_entries, with_heading,
+    action_entries, branch_entries, glossary_entries, palette_entries, preset_entries, with_heading,
 };
 pub(super) use list_entry::{ListChoice, ListEntry};
 pub(super) use message_list::{message_entries, message_fault_entries};
+pub(super) use network_plan::Sides;
 pub use options::{Motion, Toggle, UiOptions};
 pub(super) use overlay::{ListKind, Overlay};
-pub(super) use partition_editor::PartitionEditor;
 pub(super) use prompt::{Prompt, PromptKind};
 pub(super) use prompt_parser::find_replica;
 pub(super) use question_panel::{
@@ -76,6 +77,7 @@ pub(super) use question_panel::{
 pub(super) use selection::{PickedLink, Selection};
 pub(super) use session_editor::{badges, session_entries};
 pub(super) use settings_state::{SettingRow, SettingsState};
+pub(super) use side_clients::newcomer;
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
@@ -84,7 +86,10 @@ pub(super) use verdict_list::verdict_entries;
 pub(super) use watch_notice::WatchNotice;
 
 pub use super::views::View;
-use super::{registry::KeymapLayer, views::ViewStates};
+use super::{
+    registry::{Action, KeymapLayer},
+    views::ViewStates,
+};
 use crate::{
     link::RunLink,
     terminal::theme::{Glyphs, Styles, Theme},
@@ -100,7 +105,9 @@ pub struct Ui {
     pub(crate) view: View,
     pub(crate) views: ViewStates,
     pub(crate) overlay: Overlay,
-    pub(crate) partition_editor: PartitionEditor,
+    /// The action of the last key, unless the mouse has been used since. Some keys mean something
+    /// else directly after another one.
+    pub(crate) previous_action: Option<Action>,
     pub(crate) side_panel: SidePanel,
     pub(crate) settings: SettingsState,
     pub(crate) explanation: ExplanationPanel,
@@ -197,7 +204,7 @@ impl Ui {
     pub(crate) fn forget_old_run(&mut self) {
         self.class.reset();
         self.question = QuestionPanel::default();
-        self.partition_editor = PartitionEditor::default();
+        self.selection.link = None;
         self.views.operations = ViewStates::default().operations;
         if !matches!(self.layer(), KeymapLayer::Help | KeymapLayer::Prompt) {
             self.overlay = Overlay::None;
@@ -278,6 +285,8 @@ impl Ui {
     pub(crate) fn select_replica(&mut self, index: usize) -> Vec<Effect> {
         self.explanation.restart();
         self.selection.replica = NodeId::at(index);
+        self.selection.link = None;
+        self.previous_action = None;
         Vec::new()
     }
 

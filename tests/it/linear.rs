@@ -38,7 +38,7 @@ fn the_same_lines_have_the_same_bytes_whatever_the_environment() {
         "Favorite color.",
         "STALE: 1 version behind",
         "What will fix it:",
-        "reached: converged",
+        "the wait is over: all replicas agree",
     ] {
         assert!(text.contains(words), "no {words} in {text}");
     }

@@ -6,6 +6,7 @@ pub(crate) mod cause;
 pub(crate) mod explanation;
 pub(crate) mod lagging_replica;
 pub(crate) mod narrate;
+mod network_news;
 pub(crate) mod news;
 pub(crate) mod question_outcome;
 pub(crate) mod quiescence;

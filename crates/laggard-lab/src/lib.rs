@@ -132,8 +132,10 @@ pub use snapshot::{
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
     paused::{SnapshotSeries, paused_comparison, paused_snapshot},
+    sides::LinkCut,
     step_focus::StepFocus,
     suggested_values::{format_typed, next_value, offers},
+    wait::{AnswerCount, Wait},
 };
 
 pub use sentences::CallError;

@@ -15,6 +15,7 @@
 //! | `config` | what a user changed during a run |
 //! | `events` | one line of the event list |
 //! | `explanations` | why a replica is stale, what repairs it, what would have prevented it |
+//! | `network_news` | the caption for a partition, a single link, or a client that waits |
 //! | `news` | the latest notable event, for the caption |
 //! | `operations` | who requested an operation, and who answered |
 //! | `outcomes` | how an operation ended, and what its client can do |
@@ -42,6 +43,7 @@ mod events;
 mod explanations;
 mod members;
 mod mongodb;
+mod network_news;
 mod news;
 mod operations;
 mod outcomes;
@@ -79,6 +81,7 @@ pub use explanations::{
     ReplicaFinding, SuccessRate, commands_text, delivery_text, endless_wait_text, late_copy_text,
     missing_write_text, outlived_text, prevention_lines, read_text, repair_text,
 };
+pub use network_news::{LinkNews, LinkTopic, SidesNews, Writers, countdown_text};
 pub use news::{Contents, Headline, Laggard, MissedWrite, News, Totals, split_first_sentence};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
 pub use outcomes::{

@@ -13,8 +13,10 @@ pub(crate) mod freshness;
 pub(crate) mod paused;
 pub(crate) mod related_keys;
 pub(crate) mod replicas;
+pub(crate) mod sides;
 pub(crate) mod step_focus;
 pub(crate) mod suggested_values;
+pub(crate) mod wait;
 
 use std::{
     cmp::Reverse,

@@ -172,7 +172,7 @@ macro_rules! test_each_scene {
             keys_of_the_table_of_operations,
             keys_of_the_timeline,
             keys_of_the_settings,
-            keys_of_a_partition_and_of_messages_in_flight,
+            keys_of_messages_in_flight,
             keys_of_the_palette,
             the_palette_and_help_find_by_every_word_in_any_order,
             keys_of_a_typed_line,

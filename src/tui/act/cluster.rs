@@ -1,18 +1,18 @@
-//! Operations of clients, and faults of replicas, links and messages.
+//! Operations of clients, and partitions, and faults of replicas and messages.
 
 use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_sim::{
-    MessageId, NodeId,
-    action::{ClientSpec, Command, KeyOperation, PromotionMethod},
+    MessageId,
+    action::{Command, KeyOperation, PromotionMethod},
     cache::CacheMessage,
 };
 
 use crate::tui::{
     registry::Action,
     ui::{
-        ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay,
-        PartitionEditor, Ui, admin_entries, cache_fault_entries, check_several_replicas,
-        link_entries, message_entries, message_fault_entries, request_from_key,
+        ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay, Ui,
+        admin_entries, cache_fault_entries, message_entries, message_fault_entries, newcomer,
+        request_from_key,
     },
 };
 
@@ -24,7 +24,7 @@ impl Ui {
         snapshot: &Snapshot,
     ) -> Vec<Effect> {
         let operation = self.selection.operation(operation, snapshot);
-        request_from_key(action, vec![Command::Submit(operation)])
+        request_from_key(action, self.selection.submit_on_side(operation, snapshot))
     }
 
     /// Sends the commands of `plan`, and shows its confirmation once they are executed.
@@ -38,6 +38,13 @@ impl Ui {
         request_from_key(action, plan.commands)
     }
 
+    /// Cuts the selected replica off, or moves it to another side.
+    pub(super) fn change_side(&mut self, snapshot: &Snapshot) -> ActionResult {
+        let is_repeated = self.previous_action == Some(Action::Isolate);
+        let plan = CommandPlan::change_side(self.selection.replica, is_repeated, snapshot)?;
+        Ok(self.execute(Action::Isolate, plan, snapshot))
+    }
+
     /// Selects the next client. If there is only one, adds a second client that is connected to the
     /// selected replica.
     pub(super) fn next_client(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
@@ -46,13 +53,10 @@ impl Ui {
             let client = &snapshot.view.clients[self.selection.client.index()];
             return self.done(format!("you act as {}", client.name));
         }
-        let is_taken = snapshot
-            .view
-            .active_clients()
-            .any(|(_, client)| &*client.name == "guest");
-        let name = if is_taken { "visitor" } else { "guest" };
-        let join = Command::Join(ClientSpec::new(name, self.selection.replica));
+        let client = newcomer(self.selection.replica, snapshot);
+        let name = &client.name;
         let confirmation = format!("{name} joins as a second client; i again acts as {name}");
+        let join = Command::Join(client);
         self.execute(
             Action::Client,
             CommandPlan::new(join, confirmation),
@@ -124,46 +128,6 @@ impl Ui {
             });
         }
         Ok(self.open_list(ListKind::Admin, entries))
-    }
-
-    pub(super) fn choose_second_replica(
-        &mut self,
-        action: Action,
-        snapshot: &Snapshot,
-    ) -> ActionResult {
-        check_several_replicas(snapshot)?;
-        let entries = link_entries(action, self.selection.replica, snapshot);
-        Ok(self.open_list(ListKind::SecondReplica(action), entries))
-    }
-
-    /// Partitions or restores the link to another replica.
-    pub(super) fn change_link(
-        &mut self,
-        action: Action,
-        other: NodeId,
-        snapshot: &Snapshot,
-    ) -> ActionResult {
-        let plan = CommandPlan::link(action, self.selection.replica, other, snapshot)?;
-        Ok(self.execute(action, plan, snapshot))
-    }
-
-    pub(super) fn open_partition_editor(&mut self, snapshot: &Snapshot) -> ActionResult {
-        check_several_replicas(snapshot)?;
-        self.partition_editor = PartitionEditor::new(self.selection.replica);
-        Ok(self.open_list(
-            ListKind::PartitionSides,
-            self.partition_editor.entries(snapshot),
-        ))
-    }
-
-    /// Moves a replica to the other side in the partition editor, which stays open.
-    pub(super) fn move_to_other_side(&mut self, node: NodeId, snapshot: &Snapshot) -> Vec<Effect> {
-        self.partition_editor.move_replica(node);
-        if let Some(list) = self.overlay.list_of(ListKind::PartitionSides) {
-            list.entries = self.partition_editor.entries(snapshot);
-            list.selected = list.selected.min(list.filtered().len().saturating_sub(1));
-        }
-        Vec::new()
     }
 
     /// Lists the messages in flight, and pauses the clock so that they do not arrive meanwhile.

@@ -3,12 +3,12 @@
 use std::mem;
 
 use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
-use laggard_sim::{KeyId, NodeId, action::Command};
+use laggard_sim::{KeyId, action::Command};
 
 use crate::{
     terminal::{guard::MouseCapture, theme::Theme},
     tui::{
-        members::is_gone,
+        members::numbered_replica,
         registry::Action,
         settings::{Restart, parse_replica_count},
         ui::{
@@ -30,17 +30,7 @@ impl Ui {
                 self.filter_as_typed();
                 self.refilter(snapshot);
             }
-            Overlay::Choice(kind, list) => {
-                list.type_text(text);
-                if let ListKind::SecondReplica(action) = *kind
-                    && let Some(other) = replica_of_digit(text, snapshot)
-                    && other != self.selection.replica
-                {
-                    self.overlay = Overlay::None;
-                    let result = self.change_link(action, other, snapshot);
-                    return result.unwrap_or_else(|why| self.refuse_action(why));
-                }
-            }
+            Overlay::Choice(_, list) => list.type_text(text),
             Overlay::None | Overlay::Question => return self.refuse_action(Refusal::NothingTyped),
         }
         Vec::new()
@@ -88,19 +78,8 @@ impl Ui {
             Action::NextKey | Action::PreviousKey if keys < 2 => return Err(Refusal::SingleKey),
             Action::NextKey => 1,
             Action::PreviousKey => keys - 1,
-            Action::Pick(number) if (1..=count).contains(&usize::from(number)) => {
-                let index = usize::from(number) - 1;
-                let replica = &snapshot.view.replicas[index];
-                if is_gone(replica) {
-                    return Err(refusal(format!("{} has left the cluster", replica.name)));
-                }
-                return Ok(self.select_replica(index));
-            }
             Action::Pick(number) => {
-                return Err(Refusal::NoSuchReplica {
-                    count,
-                    number: number.into(),
-                });
+                return Ok(self.select_replica(numbered_replica(number, snapshot)?.index()));
             }
             arrow => {
                 let next = self
@@ -162,7 +141,6 @@ impl Ui {
                 }
                 vec![Effect::Action(action)]
             }
-            ListChoice::Link(action, other) => self.change_link(action, other, snapshot)?,
             ListChoice::Branch(index) => request(LaboratoryRequest::Switch(index)),
             ListChoice::Mark(number) => self.go_to_mark(number, snapshot)?,
             ListChoice::Session(change) => {
@@ -193,7 +171,6 @@ impl Ui {
                 Action::RepairNow,
                 vec![Command::Admin(self.selection.replica, order)],
             ),
-            ListChoice::OtherSide(node) => self.move_to_other_side(node, snapshot),
             ListChoice::Compare(other, setting) => self.compare_with(other, setting),
             ListChoice::Copy(what, text) => vec![Effect::Copy {
                 what: what.into(),
@@ -244,17 +221,5 @@ impl Ui {
             }
             _ => Vec::new(),
         }
-    }
-}
-
-/// Returns the replica that a typed digit selects. In a cluster of ten or more, a digit is only the
-/// start of a number.
-fn replica_of_digit(text: &str, snapshot: &Snapshot) -> Option<NodeId> {
-    let count = snapshot.view.replicas.len();
-    let number: usize = text.parse().ok()?;
-    if count <= 9 && (1..=count).contains(&number) {
-        Some(NodeId::at(number - 1))
-    } else {
-        None
     }
 }

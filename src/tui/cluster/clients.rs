@@ -1,7 +1,11 @@
 //! The clients above the cards, each with its last operation and the answer.
 
-use laggard_lab::{Snapshot, sentences::short_duration, text::clip};
-use laggard_run::check::run_history::RunOperation;
+use laggard_lab::{
+    AnswerCount, Snapshot,
+    sentences::{countdown_text, short_duration},
+    text::clip,
+};
+use laggard_run::check::{Loss, run_history::RunOperation};
 use laggard_sim::{
     ClientView, NodeId, OperationId, OperationOutcome, SharedSort,
     action::{Command, KeyOperation, RoutingPolicy},
@@ -27,6 +31,8 @@ const SEARCHED_OPERATIONS: usize = 64;
 /// At most this many siblings of an answer get a chip.
 const MAX_ANSWER_CHIPS: usize = 2;
 const MAX_NAME_WIDTH: usize = 12;
+/// An operation that needs more answers than this shows their number instead of a dot for each.
+const MAX_DOTS: usize = 5;
 /// The number of free columns between the texts of two clients.
 const GAP: u16 = 2;
 
@@ -38,10 +44,20 @@ enum Detail {
     Brief,
     /// Without the verb and without the replicas.
     Bare,
+    /// The client and the verdict. The value stands in for the verdict of a fresh read.
+    Verdict,
+    /// Only the verdict, in at most nine columns.
+    Least,
 }
 
 impl Detail {
-    const ALL: [Self; 3] = [Self::Full, Self::Brief, Self::Bare];
+    const ALL: [Self; 5] = [
+        Self::Full,
+        Self::Brief,
+        Self::Bare,
+        Self::Verdict,
+        Self::Least,
+    ];
 }
 
 /// The line of text about a client, above the replica that it uses.
@@ -52,7 +68,7 @@ pub(super) struct ClientLine {
     /// done nothing yet.
     pub(super) operation: Option<OperationId>,
     /// The line at each [`Detail`].
-    pub(super) forms: [Line<'static>; 3],
+    pub(super) forms: [Line<'static>; Detail::ALL.len()],
     /// True if a load balancer chose the replica.
     pub(super) is_balanced: bool,
     /// True if the answer is outdated, because the replica has changed since.
@@ -82,7 +98,7 @@ pub(super) fn recent_operations(
 /// Returns at most one line for each replica, the newest first.
 ///
 /// A client appears only with its last read and its last write, because an older operation would
-/// look like the present answer.
+/// look like the present answer. It appears only on its present side of a partition.
 ///
 /// A write with a quorum bracket takes precedence at its replica. A read with a bracket is left
 /// out, because it is drawn below the cards.
@@ -103,7 +119,7 @@ pub(super) fn client_lines(
             continue;
         }
         seen.push(kind);
-        if bracketed.read == Some(operation.op) {
+        if bracketed.read == Some(operation.op) || is_left_behind(snapshot, operation) {
             continue;
         }
         if let Some(line) = operation_line(view, operation, styles)
@@ -115,10 +131,14 @@ pub(super) fn client_lines(
 
     for (client, view) in snapshot.view.active_clients() {
         let is_idle = seen.iter().all(|(other, _)| *other != client);
-        if is_idle && !is_balanced(view) && lines.iter().all(|line| line.node != view.node) {
+        if is_idle
+            && !is_balanced(view)
+            && let Some(node) = snapshot.place_of(client)
+            && lines.iter().all(|line| line.node != node)
+        {
             let name = clip(&snapshot.client_name(client), MAX_NAME_WIDTH, "…");
             lines.push(ClientLine {
-                node: view.node,
+                node,
                 operation: None,
                 forms: Detail::ALL.map(|_| styles.span(&name, ColourRole::Dim).into()),
                 is_balanced: false,
@@ -127,6 +147,22 @@ pub(super) fn client_lines(
         }
     }
     lines
+}
+
+/// Returns true if a wall now stands between an operation and its client. An operation that waits,
+/// or whose write is lost, still matters there.
+fn is_left_behind(snapshot: &Snapshot, operation: &RunOperation) -> bool {
+    if snapshot.view.sides.len() < 2 || snapshot.run.simulation().is_keyboard(operation.client) {
+        return false;
+    }
+    let places = operation
+        .contacts
+        .last()
+        .zip(snapshot.place_of(operation.client));
+    let is_lost = |loss: &Loss| Some(loss.write) == operation.write();
+    places.is_some_and(|(then, now)| snapshot.has_wall(*then, now))
+        && operation.answer.is_some()
+        && !snapshot.losses.iter().any(is_lost)
 }
 
 pub(super) fn operation_line(
@@ -204,39 +240,28 @@ impl OperationWords<'_> {
         let is_faded = self.is_faded;
         let role = |role| if is_faded { ColourRole::Dim } else { role };
         let name = self.view.snapshot.client_name(self.operation.client);
-        let mut parts = vec![
-            self.styles
-                .span(clip(&name, MAX_NAME_WIDTH, "…"), role(ColourRole::Title)),
-        ];
+        let mut parts = Vec::new();
+        if detail != Detail::Least {
+            let name = clip(&name, MAX_NAME_WIDTH, "…");
+            parts.push(self.styles.span(name, role(ColourRole::Title)));
+        }
+        let mut outcome = self.outcome(detail);
+        outcome.retain(|(word, _)| !is_faded || word != "STALE");
         let chips = self.chips(detail);
-        if detail != Detail::Bare || chips.is_empty() {
-            // In a preset without clients, the client is called "You", which needs another form of
-            // the verb.
-            let verb = match self.verb() {
-                "reads" if name == "You" && self.operation.answer.is_none() => "are reading",
-                verb if name == "You" => verb.trim_end_matches('s'),
-                verb => verb,
-            };
-            parts.push(self.styles.span(verb, role(ColourRole::Text)));
+        let is_terse = detail >= Detail::Verdict && !outcome.is_empty();
+        if detail < Detail::Bare || chips.is_empty() && !is_terse {
+            parts.push(
+                self.styles
+                    .span(self.verb_for(&name), role(ColourRole::Text)),
+            );
         }
-        parts.extend(chips);
-        for (word, word_role) in self.outcome() {
-            if !is_faded || word != "STALE" {
-                parts.push(self.styles.span(word, role(word_role)));
-            }
+        if !is_terse {
+            parts.extend(chips);
         }
-        let mut remarks = Vec::new();
-        if detail != Detail::Bare {
-            remarks.extend(self.token());
+        for (word, word_role) in outcome {
+            parts.push(self.styles.span(word, role(word_role)));
         }
-        if detail == Detail::Full {
-            remarks.extend(self.responders());
-        }
-        remarks.extend(self.attempt(detail));
-        if detail == Detail::Full {
-            remarks.extend(waiting_time(self.operation));
-        }
-        for remark in remarks {
+        for remark in self.remarks(detail) {
             parts.push(self.styles.span(remark, ColourRole::Dim));
         }
 
@@ -248,6 +273,31 @@ impl OperationWords<'_> {
             line.push_span(part);
         }
         line
+    }
+
+    /// Returns the verb for a client of this name. In a preset without clients, the client is called
+    /// "You", which needs another form.
+    fn verb_for(&self, name: &str) -> &'static str {
+        match self.verb() {
+            "reads" if name == "You" && self.operation.answer.is_none() => "are reading",
+            verb if name == "You" => verb.trim_end_matches('s'),
+            verb => verb,
+        }
+    }
+
+    fn remarks(&self, detail: Detail) -> Vec<String> {
+        let remarks = match detail {
+            Detail::Full => vec![
+                self.token(),
+                self.responders(),
+                self.attempt(detail),
+                waiting_time(self.operation),
+            ],
+            Detail::Brief => vec![self.token(), self.attempt(detail)],
+            Detail::Bare => vec![self.attempt(detail)],
+            Detail::Verdict | Detail::Least => Vec::new(),
+        };
+        remarks.into_iter().flatten().collect()
     }
 
     fn has_succeeded(&self) -> bool {
@@ -274,7 +324,8 @@ impl OperationWords<'_> {
         let width = match detail {
             Detail::Full => 16,
             Detail::Brief => 12,
-            Detail::Bare => 8,
+            Detail::Bare | Detail::Verdict => 8,
+            Detail::Least => 7,
         };
         let chip = |value: &Value| {
             let label = self.view.labels.short(value, width);
@@ -297,6 +348,9 @@ impl OperationWords<'_> {
                 if versions.iter().all(|version| version.value.is_tombstone()) {
                     return vec![self.styles.grey_chip("nothing")];
                 }
+                if detail >= Detail::Verdict && versions.len() > 1 {
+                    return vec![Span::raw(format!("{} values", versions.len()))];
+                }
                 let shown = versions.iter().take(MAX_ANSWER_CHIPS);
                 let mut chips: Vec<_> = shown.map(|version| chip(&version.value)).collect();
                 if versions.len() > chips.len() {
@@ -308,8 +362,8 @@ impl OperationWords<'_> {
         }
     }
 
-    /// Returns the words after the value: `OK`, `STALE`, `1 of 3`.
-    fn outcome(&self) -> Vec<(String, ColourRole)> {
+    /// Returns the words after the value: `OK`, `STALE`, `●●○`.
+    fn outcome(&self, detail: Detail) -> Vec<(String, ColourRole)> {
         let operation = self.operation;
         let snapshot = &self.view.snapshot;
         let trouble = |word: &str| (word.to_owned(), ColourRole::Trouble);
@@ -317,10 +371,7 @@ impl OperationWords<'_> {
         let attempts = operation.attempts.as_ref();
         let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
         let mut words = match operation.answer.as_ref().or(failure) {
-            None if snapshot.view.settings.protocol.has_no_leader() && operation.required > 1 => {
-                vec![count(operation.answered.len(), operation.required)]
-            }
-            None => vec![("…".to_owned(), ColourRole::Dim)],
+            None => self.progress(detail),
             Some(OperationOutcome::Found(_))
                 if operation.staleness.is_some() && !snapshot.has_question() =>
             {
@@ -338,11 +389,44 @@ impl OperationWords<'_> {
             Some(outcome) if outcome.is_refusal() => vec![trouble("REFUSED")],
             Some(_) => vec![trouble("NO ANSWER")],
         };
-        if self.is_lost() {
-            words.push(trouble("but LOST"));
+        let is_twice =
+            snapshot.run.ledger().is_counted_twice(operation.op) && !snapshot.has_question();
+        for (applies, verdict) in [(self.is_lost(), "LOST"), (is_twice, "TWICE")] {
+            if applies && detail >= Detail::Verdict {
+                words = vec![trouble(verdict)];
+            } else if applies {
+                words.push(trouble(&format!("but {verdict}")));
+            }
         }
-        if snapshot.run.ledger().is_counted_twice(operation.op) && !snapshot.has_question() {
-            words.push(trouble("but TWICE"));
+        words
+    }
+
+    /// Returns the answers that a waiting operation has, and the countdown to its timeout.
+    fn progress(&self, detail: Detail) -> Vec<(String, ColourRole)> {
+        let wait = self.view.snapshot.wait_of(self.operation);
+        let mut words = Vec::new();
+        if let Some(AnswerCount {
+            received, required, ..
+        }) = wait.answers
+        {
+            let answers = if required <= MAX_DOTS {
+                "●".repeat(received) + &"○".repeat(required - received)
+            } else if detail == Detail::Least {
+                format!("{received}/{required}")
+            } else {
+                format!("{received} of {required}")
+            };
+            words.push((answers, ColourRole::Text));
+        }
+        match wait.time_left.map(countdown_text) {
+            Some(left) if detail == Detail::Full => {
+                words.push((format!("timeout in {left}"), ColourRole::Trouble));
+            }
+            Some(left) if detail != Detail::Least || words.is_empty() => {
+                words.push((left, ColourRole::Trouble));
+            }
+            _ if words.is_empty() => words.push(("…".to_owned(), ColourRole::Dim)),
+            _ => {}
         }
         words
     }
@@ -353,7 +437,7 @@ impl OperationWords<'_> {
         if attempts.paused_after.is_some() {
             let words = match detail {
                 Detail::Full | Detail::Brief => "· will retry",
-                Detail::Bare => "· retries",
+                Detail::Bare | Detail::Verdict | Detail::Least => "· retries",
             };
             return Some(words.to_owned());
         }
@@ -495,12 +579,12 @@ pub(super) fn draw_lines(
         .count();
     for count in (1..=lines.len()).rev() {
         let shown = &lines[..count];
-        let details = if count > answers {
-            2
-        } else {
-            Detail::ALL.len()
+        let least = match count {
+            _ if count > answers => Detail::Brief,
+            1 => Detail::Least,
+            _ => Detail::Verdict,
         };
-        for detail in 0..details {
+        for detail in 0..=least as usize {
             let Some(columns) = place_lines(canvas, shown, detail) else {
                 continue;
             };

@@ -5,9 +5,7 @@
 //! commas separate the choices.
 //!
 //! ```text
-//! > partition-link nyc
 //! > messages 1, drop
-//! > groups lon, nyc, partition
 //! ```
 
 use std::{cell::Cell, mem, sync::Arc};

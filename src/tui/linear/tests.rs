@@ -83,10 +83,18 @@ fn a_story_is_told_and_its_question_answered() {
 fn lists_are_chosen_from_by_words_and_numbers_and_one_after_the_other() {
     let output = transcript(
         favourite_colour(3),
-        "w\nmessages\nmessages 1\nmessages 1, drop\nmessages 7\npartition-link nyc\npartition-link lon\nrestore-link 1\nx 3\nrestore-link 3\ngroups lon\ngroups lon, partition\nsession 2\nsession\n\
+        "w\nmessages\nmessages 1\nmessages 1, drop\nmessages 7\nsession 2\nsession\n\
          open-preset quorum\nstatus\n",
     );
     insta::assert_snapshot!(output);
+}
+
+#[test]
+fn links_and_sides_are_edited_by_keys_and_by_names() {
+    insta::assert_snapshot!(transcript(
+        favourite_colour(3),
+        "l\n3\n+\no\no\nundo\ncut-link lon\nx\nl ams\none-way paris\nP\np\n2\np\np\nstatus\n",
+    ));
 }
 
 #[test]

@@ -176,7 +176,7 @@ fn unknown_word(word: &str) -> LineError {
     }
 }
 
-fn replica_named(snapshot: &Snapshot, name: &str) -> Result<NodeId, LineError> {
+pub(super) fn replica_named(snapshot: &Snapshot, name: &str) -> Result<NodeId, LineError> {
     if let Some(node) = find_replica(snapshot, name) {
         return Ok(node);
     }

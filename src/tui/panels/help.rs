@@ -27,7 +27,7 @@ use crate::{
 
 /// The entry of the glossary that the page defines.
 const TERM: &str = "eventual consistency";
-/// The width of a key, including the space after it.
+/// The least width of a key, including the space after it.
 const KEY_WIDTH: u16 = 6;
 /// A group of keys needs this many columns for its short labels.
 const MIN_GROUP_WIDTH: u16 = 19;
@@ -47,6 +47,18 @@ struct KeyHelp {
     short: &'static str,
 }
 
+impl KeyHelp {
+    /// Returns the keys. A number that stands alone stands for all numbers.
+    fn keys(&self) -> String {
+        let key = |action: &Action| match action {
+            Action::Pick(number) if self.actions.len() > 1 => number.to_string(),
+            Action::Right => "→".to_owned(),
+            action => main_key(*action),
+        };
+        join(self.actions.iter().map(key), " ")
+    }
+}
+
 const fn keys(actions: &'static [Action], long: &'static str, short: &'static str) -> KeyHelp {
     KeyHelp {
         actions,
@@ -64,10 +76,16 @@ const GROUPS: [(&str, [KeyHelp; 4]); 6] = [
         keys(&[Action::Client], "change client", "next client"),
     ]),
     ("Break", [
-        keys(&[Action::Isolate], "cut it off", "cut it off"),
-        keys(&[Action::Heal], "heal", "heal"),
-        keys(&[Action::Crash, Action::Restart], "crash, restart", "crash, start"),
+        keys(&[Action::Isolate, Action::Heal], "cut off, heal", "cut off, heal"),
+        keys(&[Action::PickLink], "pick a link", "pick a link"),
         keys(&[Action::LessLatency, Action::MoreLatency], "latency", "latency"),
+        keys(&[Action::Crash, Action::Restart], "crash, restart", "crash, start"),
+    ]),
+    ("Try, key by key", [
+        keys(&[Action::Pick(1), Action::Isolate, Action::Pick(2), Action::Isolate], "two sides", "two sides"),
+        keys(&[Action::Pick(1), Action::PickLink, Action::Pick(2), Action::CutOneWay], "a one-way cut", "one-way cut"),
+        keys(&[Action::Pick(1), Action::PickLink, Action::Pick(2), Action::MoreLatency], "a slow link", "slow link"),
+        keys(&[Action::Settings, Action::Right, Action::Right], "five replicas", "5 replicas"),
     ]),
     ("Time", [
         keys(&[Action::PauseOrRun], "pause, run", "pause, run"),
@@ -81,16 +99,10 @@ const GROUPS: [(&str, [KeyHelp; 4]); 6] = [
         keys(&[Action::NextView], "other views", "other views"),
         keys(&[Action::Inspect], "details", "details"),
     ]),
-    ("Change", [
+    ("More", [
         keys(&[Action::Settings], "settings", "settings"),
         keys(&[Action::Compare], "compare two runs", "two runs"),
-        keys(&[Action::Messages], "drop a message", "messages"),
-        keys(&[Action::NextKey], "next key of data", "next key"),
-    ]),
-    ("Program", [
         keys(&[Action::Palette], "any action by name", "any action"),
-        keys(&[Action::Client], "next client", "next client"),
-        keys(&[Action::WriteTyped], "write a typed value", "type a value"),
         keys(&[Action::Quit], "quit", "quit"),
     ]),
 ];
@@ -136,15 +148,19 @@ impl HelpPage<'_> {
             .span(heading, ColourRole::Title)
             .render(title, buffer);
         let rows = group.iter().map(|help| {
-            let keys = join(help.actions.iter().copied().map(main_key), " ");
             let label = if area.width >= LONG_GROUP_WIDTH {
                 help.long
             } else {
                 help.short
             };
-            Row::new([self.styles.span(keys, ColourRole::Accent), label.into()])
+            Row::new([
+                self.styles.span(help.keys(), ColourRole::Accent),
+                label.into(),
+            ])
         });
-        Table::new(rows, [Length(KEY_WIDTH), Fill(1)])
+        let longest = group.iter().map(|help| help.keys().chars().count()).max();
+        let key_width = cells(longest.unwrap_or(0) + 1).max(KEY_WIDTH);
+        Table::new(rows, [Length(key_width), Fill(1)])
             .column_spacing(0)
             .render(below, buffer);
     }

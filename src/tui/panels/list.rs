@@ -204,7 +204,6 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
     let client = clip(&snapshot.client_name(ui.selection.client), 20, "…");
     let title = match kind {
         ListKind::Help => "Help: all keys and words",
-        ListKind::SecondReplica(_) => "The link to which replica? A number or Enter",
         ListKind::Preset => "Presets: Enter opens",
         ListKind::Branch => "Branches: Enter switches, and this run stays as a branch",
         ListKind::Verdicts => &format!(
@@ -215,7 +214,6 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         ListKind::Promotion => "How does it become the primary?",
         ListKind::Admin => &format!("Administer {server}: Enter does it"),
         ListKind::MessageFault => "What becomes of the message?",
-        ListKind::PartitionSides => "A partition: Enter moves a replica, or begins it",
         ListKind::Compare => "Side by side, on one clock: Enter chooses",
         ListKind::Cures => "Cures, no prices yet: Enter shows one beside this run",
         ListKind::Copy => "Share this run: Enter copies",

@@ -123,10 +123,10 @@ actions! {
         "Write the next value at the selected replica, as the selected client.",
     Read "read" Data Shown "read", Main: key('r') =>
         "Read at the selected replica, as the selected client.",
-    Isolate "isolate" Faults Shown "isolate" also "partition cut", Main: key('p') =>
-        "Isolate the selected replica from all others.",
+    Isolate "isolate" Faults Shown "isolate" also "partition cut sides split groups", Main: key('p') =>
+        "Cut the selected replica off, or move it across the partition. Pressed again at once, it gives the replica a side of its own. A replica that is alone rejoins the largest side.",
     Heal "heal" Faults Shown "heal", Main: key('P') =>
-        "Heal every partition.",
+        "Heal every partition, and restore every cut link.",
     RunUntilConverged "run-until-converged" Time Shown "converge", Main: key('g') =>
         "Run until all replicas agree; pressed again, choose what to run until.",
     Explain "explain" Views Shown "why?", Main: key('e') =>
@@ -146,7 +146,7 @@ actions! {
     Right "right" Move Hidden "right", Main: Key(Right); Prompt: Key(Right) =>
         "Pick the replica to the right, move right, raise the chosen setting, or go to the next event in the Timeline.",
     Client "client" Move Shown "client", Main: key('i') =>
-        "Pick the next client. If the preset names only one, add a second.",
+        "Pick the next client, even one behind a partition. If the preset names only one, add a second.",
     Session "session" Move Hidden "session" also "consistency guarantees" =>
         "Change what the selected client is promised, and how its requests find a replica.",
     NextKey "next-key" Move Hidden "next key", Main: key('a') =>
@@ -169,12 +169,6 @@ actions! {
         "Raise the write level. After the highest level it returns to one.",
     ReadLevel "read-level" Data Hidden "read level" also "consistency quorum" =>
         "Raise the read level. After the highest level it returns to one.",
-    PartitionLink "partition-link" Faults Shown "partition link" also "cut-link", Main: key('x') =>
-        "Partition the link from the selected replica to a second one.",
-    RestoreLink "restore-link" Faults Hidden "restore link", Main: key('X') =>
-        "Restore the link from the selected replica to a second one.",
-    Groups "groups" Faults Hidden "groups" also "partition cut" =>
-        "Design a partition by choosing its sides and direction, or heal one of several.",
     Crash "crash" Faults Shown "crash" also "failure outage", Main: key('c') =>
         "Crash the selected replica: what it had only in memory is lost.",
     Stop "stop" Faults Hidden "shut down" also "maintenance upgrade drain" =>
@@ -203,10 +197,16 @@ actions! {
         "Let all replicas drop the keys that they no longer own.",
     SkewClock "skew-clock" Faults Hidden "clock skew" =>
         "Set the clock of the selected replica wrong by a typed amount.",
+    PickLink "pick-link" Network Shown "pick a link" also "slow latency delay", Main: key('l') =>
+        "Pick a link of the selected replica, to slow or cut it. A digit directly after it names the other end; the same key and the arrows pick another link.",
+    CutLink "cut-link" Network Hidden "cut link" also "partition restore", Main: key('x') =>
+        "Cut the picked link in both directions, or restore it.",
+    CutOneWay "one-way" Network Hidden "one way" also "partition asymmetric direction", Main: key('o') =>
+        "Cut the picked link one way: first from the selected replica, then towards it, then not at all.",
     LessLatency "less-latency" Network Shown "less latency" also "delay", Main: key('-') =>
-        "Less latency on every link; acts on what is sent from now on.",
+        "Less latency on the picked link, or else on every link; acts on what is sent from now on.",
     MoreLatency "more-latency" Network Shown "more latency" also "delay", Main: key('+'), key('=') =>
-        "More latency on every link; acts on what is sent from now on.",
+        "More latency on the picked link, or else on every link; acts on what is sent from now on.",
     Messages "messages" Network Hidden "messages", Main: key('d') =>
         "Stop the clock and list the messages in flight: deliver one, drop, double, delay or hold it.",
     LinkFaults "link-faults" Network Hidden "loss" =>

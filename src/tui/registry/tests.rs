@@ -52,15 +52,6 @@ fn no_two_actions_share_a_name() {
     assert_eq!(names.len(), count);
 }
 
-/// Users may still type an action's former name.
-#[test]
-fn an_action_still_goes_by_the_name_it_once_had() {
-    assert_eq!(
-        (named("cut-link"), named("cut")),
-        (named("partition-link"), None)
-    );
-}
-
 #[test]
 fn every_entry_can_be_named_shown_and_pressed() {
     for entry in &*TABLE {

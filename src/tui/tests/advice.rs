@@ -14,7 +14,7 @@ const MAX_WIDTH: usize = 78;
 
 fn advice(stage: &Stage) -> String {
     let snapshot = stage.snapshot();
-    let text = coach::advice(&stage.ui, &snapshot);
+    let text = coach::advice(&stage.ui, &snapshot).unwrap_or_default();
     assert!(
         text.width() <= MAX_WIDTH,
         "{} columns: {text}",
@@ -80,7 +80,7 @@ fn a_lost_write_is_shown_with_its_cause_within_eighty_columns() {
 #[test]
 fn the_key_line_offers_space_while_the_clock_is_paused_with_messages_in_flight() {
     for keys in [
-        "w ", " w", " wp", " wx2", "w 2", "wp w,", "wc ", "w|2r", " wz", "2pw1w|P ",
+        "w ", " w", " wp", " wl2x", "w 2", "wp w,", "wc ", "w|2r", " wz", "2pw1w|P ",
     ] {
         let mut stage = Stage::after(3, keys);
         let snapshot = stage.snapshot();
@@ -108,7 +108,7 @@ fn the_advice_fits_eighty_columns_whatever_names_and_values_are() {
         "c",
         "z",
         "cw",
-        "wx2",
+        "wl2x",
         "2pw1wP",
         "w,",
         "2pw1w|||Pg||||||||||",

@@ -4,15 +4,15 @@
 use std::collections::BTreeSet;
 
 use laggard_lab::{
-    Snapshot,
+    LinkCut, Snapshot,
     sentences::{
-        CacheNews, CacheOutlook, CacheTopic, Contents, CopyState, Laggard, LossCause, MissedWrite,
-        News, WriteWords, values_text,
+        CacheNews, CacheOutlook, CacheTopic, Contents, CopyState, Laggard, LinkNews, LossCause,
+        MissedWrite, News, SidesNews, WriteWords, values_text,
     },
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{
-    NodeId, SimDuration,
+    NodeId, OperationOutcome, SimDuration,
     action::NodeStatus,
     protocol::{MemberNews, ReplicaRole},
 };
@@ -231,7 +231,7 @@ impl Judge<'_> {
         self.write(words)
             .answer
             .as_ref()
-            .is_some_and(laggard_sim::OperationOutcome::is_ok)
+            .is_some_and(OperationOutcome::is_ok)
     }
 
     fn holds(&self, node: NodeId, words: &WriteWords) -> bool {
@@ -289,6 +289,31 @@ impl Judge<'_> {
                 CacheOutlook::Current(value) => holds(value, false),
                 CacheOutlook::Old(value, _) => holds(value, true),
             }
+    }
+
+    fn is_true_of_link(&self, link: &LinkNews) -> bool {
+        let [from, to] = link.ends.each_ref().map(|name| self.node(name));
+        let is_cut = match link.cut {
+            LinkCut::Whole => [false, false],
+            LinkCut::Outgoing => [true, false],
+            LinkCut::Incoming => [false, true],
+            LinkCut::Both => [true, true],
+        };
+        let blocked = [self.0.blocks(from, to), self.0.blocks(to, from)];
+        blocked == is_cut.map(|is_cut| is_cut || link.has_wall)
+    }
+
+    fn is_true_of_sides(&self, news: &SidesNews) -> bool {
+        let is_blocked =
+            |one: &String, other: &String| self.0.blocks(self.node(one), self.node(other));
+        let are_apart = |(index, side): (usize, &Vec<String>)| {
+            let mut others = news.sides[index + 1..].iter().flatten();
+            others.all(|other| side.iter().all(|one| is_blocked(one, other)))
+        };
+        let is_alone = |name: &String| news.sides.contains(&vec![name.clone()]);
+        news.sides.len() > 1
+            && news.sides.iter().enumerate().all(are_apart)
+            && news.cut_off.as_ref().is_none_or(is_alone)
     }
 
     fn is_leader(&self, name: &str) -> bool {
@@ -391,7 +416,18 @@ impl Judge<'_> {
                         .node_ids()
                         .any(|node| holds(node, one) && !holds(node, other))
                 };
-                is_held_alone(first, second) && is_held_alone(second, first)
+                let writes = snapshot.operations.operations.iter();
+                let has_ok = |words: &WriteWords| {
+                    writes.clone().any(|write| {
+                        write.key == snapshot.focus
+                            && write.accepted.as_ref().map(|it| it.version.number) == words.number
+                            && write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
+                    })
+                };
+                is_held_alone(first, second)
+                    && is_held_alone(second, first)
+                    && has_ok(first)
+                    && has_ok(second)
             }
             News::GuaranteeBroken { guarantee, .. } => snapshot
                 .run
@@ -433,16 +469,11 @@ impl Judge<'_> {
                     .has_left(self.node(replica));
                 has_left == matches!(news, MemberNews::Left | MemberNews::Detached)
             }
-            News::Isolated(replica) => {
-                let node = self.node(replica);
-                snapshot
-                    .node_ids()
-                    .all(|other| other == node || snapshot.blocks(other, node))
-            }
-            News::LinkCut(from, to) | News::OneWayCut { from, to, .. } => {
-                snapshot.blocks(self.node(from), self.node(to))
-            }
-            News::Partitioned => !snapshot.view.partitions.is_empty(),
+            News::Link(link) => self.is_true_of_link(link),
+            News::Partitioned(news) => self.is_true_of_sides(news),
+            News::OneConfirmed {
+                saved, unconfirmed, ..
+            } => self.is_acknowledged(saved) && !self.is_acknowledged(unconfirmed),
             News::Healed { remaining, .. } => *remaining == snapshot.view.partitions.len(),
             News::Lost { write: None, .. } => !snapshot.lost_writes().is_empty(),
             News::Busy { totals, .. } => totals.stale_reads <= snapshot.tally.stale_reads,
@@ -475,9 +506,9 @@ fn check(stage: &Stage, place: &str) -> String {
 
 #[test]
 fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
-    const KEYS: [&str; 24] = [
-        "1", "2", "3", "w", "w", "w", "1w", "3w", "r", "r", "2r", "p", "P", "P", "c", "C", "z",
-        "Z", "|", "|||", "||||||", "i", "a", ",",
+    const KEYS: [&str; 28] = [
+        "lx", "lo", "l+", "2p", "1", "2", "3", "w", "w", "w", "1w", "3w", "r", "r", "2r", "p", "P",
+        "P", "c", "C", "z", "Z", "|", "|||", "||||||", "i", "a", ",",
     ];
     let mut kinds = BTreeSet::new();
     let rounds = u64::from(laggard_testkit::runs(1, 5));

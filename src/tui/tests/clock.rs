@@ -142,7 +142,7 @@ fn a_pause_that_the_user_asked_for_outlasts_writes_and_faults() {
 #[test]
 fn a_fault_that_prevents_agreement_ends_g_and_leaves_the_clock_running() {
     let mut stage = Stage::after(5, "wgp");
-    stage.assert_shows(&["never by itself", "running"]);
+    stage.assert_shows(&["will not agree by themselves", "running"]);
 }
 
 #[test]

@@ -191,7 +191,7 @@ fn running_until_convergence_waits_for_both_runs() {
     assert!(has_other_converged(&snapshot));
     assert_eq!(snapshot.view.position.at, SimTime(SimDuration::secs(6).0));
     stage.keys("g");
-    assert_eq!(stage.status(), "already converged");
+    assert_eq!(stage.status(), "nothing to wait for: all replicas agree");
 }
 
 #[test]

@@ -173,7 +173,7 @@ fn the_clock_waits_once_until_a_slow_user_has_read() {
 
 /// Presses the keys that the advice names. Returns the last key.
 fn follow_advice(stage: &mut Stage) -> String {
-    let advice = coach::advice(&stage.ui, &stage.snapshot());
+    let advice = coach::advice(&stage.ui, &stage.snapshot()).unwrap_or_default();
     let (keys, _) = advice
         .trim_start_matches("Press ")
         .split_once(" to ")
@@ -192,8 +192,7 @@ fn the_advice_leads_every_partition_to_a_second_client_and_a_lost_write() {
         alone.expect = Vec::new();
         alone.clients.truncate(1);
         for scenario in [preset("favorite-color", seed), alone] {
-            // After each of the last three key sequences, one client has already written on both
-            // sides of the partition.
+            // With `i`, one client writes on both sides of the partition.
             for keys in [
                 "p",
                 "2p",

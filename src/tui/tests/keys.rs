@@ -6,7 +6,6 @@ use std::{collections::BTreeSet, mem};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use laggard_lab::sentences::Refusal;
 use laggard_sim::{
-    NodeId,
     action::{NodeStatus, SessionGuarantee},
 };
 use laggard_testkit::{
@@ -269,27 +268,6 @@ fn value(stage: &Stage, index: usize) -> String {
 }
 
 #[test]
-fn a_partition_is_drawn_up_by_hand_and_may_stop_one_way_only() {
-    // Moves lon to the first side, and then starts the partition.
-    let mut stage = Stage::after(3, ":groups⏎lon: other⏎");
-    stage.act(KeymapLayer::Choice, Action::EraseAll);
-    stage.keys("⏎");
-    assert!(
-        stage.snapshot().view.sides.contains(&vec![NodeId(2)]),
-        "{:?}",
-        stage.snapshot().view.sides
-    );
-    stage.keys(":groups⏎heal⏎");
-    assert_eq!(stage.snapshot().view.partitions.len(), 0);
-    stage.keys("1:groups⏎one way⏎");
-    assert_eq!(
-        stage.snapshot().view.partitions.len(),
-        2,
-        "two links, one way each"
-    );
-}
-
-#[test]
 fn a_message_is_dropped_or_delivered_by_hand_and_that_can_be_undone() {
     let mut stage = Stage::after(3, "w|d");
     assert!(!stage.snapshot().is_running(), "the clock stands");
@@ -396,7 +374,7 @@ fn a_key_that_does_nothing_here_says_why() {
         ("C", not_in_status("ams", NodeStatus::Crashed)),
         ("Z", not_in_status("ams", NodeStatus::Frozen)),
         ("cz", unavailable("ams", NodeStatus::Crashed)),
-        ("pp", Refusal::AlreadyIsolated("ams".into())),
+        ("l1", Refusal::LinkToItself),
         (":promote⏎", Refusal::NoPrimary),
         ("cf", unavailable("ams", NodeStatus::Crashed)),
         ("zf", unavailable("ams", NodeStatus::Frozen)),
@@ -409,7 +387,7 @@ fn a_key_that_does_nothing_here_says_why() {
         ),
         (":branches⏎", Refusal::NoBranches),
         (":mark⏎:mark⏎:branches⏎", Refusal::NoBranches),
-        ("X2", Refusal::LinkNotPartitioned("ams–lon".into())),
+        ("l++++++++", Refusal::LinkLatencyLimit("128 s".into())),
     ] {
         assert_eq!(Stage::after(3, keys).refusal(), Some(&why), "{keys:?}");
     }

@@ -138,7 +138,7 @@ pub(super) fn states() -> Vec<State> {
         state("split", || Stage::after(3, "2pw1w|")),
         state("lost", || Stage::after(3, "2pw1w|||Pg||||||||||")),
         state("past", || Stage::after(3, "w|2r,")),
-        state("down-and-frozen", || Stage::after(6, "wc2z|5x6")),
+        state("down-and-frozen", || Stage::after(6, "wc2z|5l6x⎋")),
         state("siblings", || {
             Stage::played(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3")
         }),
@@ -187,7 +187,6 @@ pub(super) fn states() -> Vec<State> {
         state("branches", || {
             Stage::after(3, "w|:mark⏎||| ,,,2w|:mark⏎|:branches⏎")
         }),
-        state("groups", || Stage::after(6, "2pw|:groups⏎")),
         state("run-until", || Stage::after(3, "wgg")),
         state("versus", || Stage::after(3, "w|V")),
     ];

@@ -63,7 +63,7 @@ fn a_typed_line_is_edited_word_by_word() {
 
 #[test]
 fn a_list_that_acts_on_the_cluster_leaves_the_cards_in_sight() {
-    for keys in ["w|d", "w|d⏎", "w|x", "w|:", "w|:groups⏎"] {
+    for keys in ["w|d", "w|d⏎", "w|:"] {
         let text = Stage::after(3, keys).text(80, 24);
         let cards = text.find("version 2").unwrap_or(usize::MAX);
         assert!(
@@ -185,8 +185,8 @@ fn the_palette_finds_every_action_by_its_exact_name() {
 }
 
 #[test]
-fn a_list_of_more_than_nine_replicas_takes_numbers_of_two_digits() {
-    let stage = Stage::after(12, "x12⏎");
+fn the_arrows_reach_a_link_whose_end_has_no_digit() {
+    let stage = Stage::after(12, "l◄x");
     let partition = stage.snapshot().view.partitions[0].shape.clone();
     assert_eq!(
         partition,
@@ -232,7 +232,7 @@ fn a_click_picks_a_card_or_runs_a_hint_and_the_wheel_scrolls() {
 
 #[test]
 fn a_click_under_a_list_picks_no_card() {
-    let mut stage = Stage::after(3, "x");
+    let mut stage = Stage::after(3, "V");
     stage.text(80, 24);
     let card = stage.ui.frame.cards[1];
     click(&mut stage, card.x + 1, card.y + 1);
@@ -266,7 +266,7 @@ fn a_question_counts_hands_and_goes_on_with_the_script() {
 
 #[test]
 fn escape_leads_back_to_the_cluster() {
-    for keys in ["?", "W", "x", "e", "⏎", "⇥", "⇥⇥", "e?", "⇥W"] {
+    for keys in ["?", "W", "V", "l", "e", "⏎", "⇥", "⇥⇥", "e?", "⇥W"] {
         let mut stage = Stage::new(favourite_colour(3));
         stage.keys(keys);
         stage.keys("⎋⎋⎋");

@@ -17,7 +17,7 @@ pub(crate) fn stage(preset: &str) -> Stage {
 }
 
 fn advice(stage: &Stage) -> String {
-    coach::advice(&stage.ui, &stage.snapshot())
+    coach::advice(&stage.ui, &stage.snapshot()).unwrap_or_default()
 }
 
 #[track_caller]

@@ -119,10 +119,10 @@ fn hard_to_draw() -> Vec<State> {
     let mut all = states();
     all.retain(|state| state.name != "heat-map");
     all.extend([
-        state("long", || Stage::played(long, "w2pc3z4x5|")),
+        state("long", || Stage::played(long, "w2pc3z4l5x|")),
         state("one replica", || Stage::after(1, "w")),
         state("moving", || Stage::after(3, "w|")),
-        state("choice", || Stage::after(12, "x")),
+        state("choice", || Stage::after(12, "V")),
         state("a long line", || Stage::after(3, "Wa value that is a little longer than the line that it is typed in")),
         state("wide characters", || Stage::played(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3e")),
         state("a wide line", || Stage::played(crowded(), "W千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値")),

@@ -41,7 +41,7 @@ fn details_show(stage: &mut Stage, texts: &[&str]) {
 #[track_caller]
 fn advises(stage: &mut Stage, keys: &str, expected: &str) {
     stage.keys(keys);
-    let advice = coach::advice(&stage.ui, &stage.snapshot());
+    let advice = coach::advice(&stage.ui, &stage.snapshot()).unwrap_or_default();
     assert!(
         advice.starts_with(expected),
         "after {keys:?}: {advice}\n{}",
@@ -273,7 +273,7 @@ fn no_screen_of_a_sql_database_has_the_words_of_redis() {
                     "{preset} after {keys}: {word}\n{text}"
                 );
             }
-            let advice = coach::advice(&stage.ui, &stage.snapshot());
+            let advice = coach::advice(&stage.ui, &stage.snapshot()).unwrap_or_default();
             assert!(advice.chars().count() <= 78, "{advice}");
         }
     }

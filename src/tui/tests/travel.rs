@@ -42,7 +42,7 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
     );
     assert!(!stage.snapshot().is_running() && stage.snapshot().convergence.staleness[1].is_none());
     assert!(
-        stage.status().starts_with("reached: "),
+        stage.status().starts_with("the wait is over: "),
         "{}",
         stage.status()
     );
@@ -58,7 +58,7 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
     assert!(!snapshot.is_running());
     let mut stage = Stage::after(3, "wggsettled⏎||||||");
     assert!(
-        stage.status().starts_with("reached: settled"),
+        stage.status().starts_with("the wait is over: settled"),
         "{}",
         stage.status()
     );

@@ -10,7 +10,6 @@ use laggard_sim::{
         Command, HealTarget, KeyOperation, NodeFault, NodeStatus, PromotionMethod, SettingChange,
     },
     data::{CrdtUpdate, Value, ValueKind},
-    net::PartitionShape,
     protocol::{primary::MemberRole, sql::SqlRole},
     scenario::DatabaseSystem,
 };
@@ -38,25 +37,6 @@ impl CommandPlan {
             commands: vec![command],
             confirmation: confirmation.into(),
         }
-    }
-
-    pub(crate) fn isolate(selection: &Selection, snapshot: &Snapshot) -> PlanResult {
-        let node = selection.replica;
-        let name = selection.replica_name(snapshot);
-        check_several_replicas(snapshot)?;
-
-        let mut others = snapshot.node_ids().filter(|other| *other != node);
-        if others.all(|other| snapshot.blocks(node, other) && snapshot.blocks(other, node)) {
-            return Err(Refusal::AlreadyIsolated(name.into()));
-        }
-        let command = Command::Partition {
-            name: None,
-            shape: PartitionShape::Isolate(node),
-        };
-        Ok(Self::new(
-            command,
-            format!("{name} is isolated: the partition drops its messages"),
-        ))
     }
 
     pub(crate) fn heal(snapshot: &Snapshot) -> PlanResult {
@@ -204,48 +184,6 @@ impl CommandPlan {
             text += &overlap_text(&settings, snapshot.zone_of(selection.replica));
         }
         Ok(Self::new(command, text))
-    }
-
-    /// Plans to partition the link between `node` and `other`, or to heal it.
-    pub(crate) fn link(
-        action: Action,
-        node: NodeId,
-        other: NodeId,
-        snapshot: &Snapshot,
-    ) -> PlanResult {
-        let link = format!(
-            "{}–{}",
-            snapshot.replica_name(node),
-            snapshot.replica_name(other)
-        );
-        if action == Action::PartitionLink {
-            let command = Command::Partition {
-                name: None,
-                shape: PartitionShape::Link(node, other),
-            };
-            let text = format!("the link {link} is partitioned: its messages are dropped");
-            return Ok(Self::new(command, text));
-        }
-
-        let of_link = [
-            PartitionShape::Link(node, other),
-            PartitionShape::Link(other, node),
-        ];
-        let partitions = snapshot
-            .view
-            .partitions
-            .iter()
-            .filter(|partition| of_link.contains(&partition.shape));
-        let commands: Vec<_> = partitions
-            .map(|found| Command::Heal(HealTarget::One(found.id)))
-            .collect();
-        if commands.is_empty() {
-            return Err(Refusal::LinkNotPartitioned(link));
-        }
-        Ok(Self {
-            commands,
-            confirmation: format!("the link {link} is whole again"),
-        })
     }
 }
 

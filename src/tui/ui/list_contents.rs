@@ -1,9 +1,9 @@
-//! The entries of the simple lists: presets, branches, replicas, help and the palette.
+//! The entries of the simple lists: presets, branches, help and the palette.
 
 use laggard_lab::Snapshot;
 use laggard_preset::terms::TERMS;
 use laggard_run::{Branch, check::pluralize};
-use laggard_sim::{NodeId, SharedSort};
+use laggard_sim::SharedSort;
 use strum::VariantArray;
 
 use super::{ListChoice, ListEntry, Motion, UiOptions};
@@ -12,9 +12,8 @@ use crate::{
     presets::{builtin_presets, find_preset},
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
-        members::present_replicas,
         registry,
-        registry::{Action, ActionEntry, ActionGroup},
+        registry::{ActionEntry, ActionGroup},
         views::View,
     },
 };
@@ -57,22 +56,6 @@ pub(crate) fn with_heading(heading: &str, mut entries: Vec<ListEntry>) -> Vec<Li
         entries.insert(0, ListEntry::heading(heading));
     }
     entries
-}
-
-/// Returns the links from a replica to all others, for an action that partitions or restores one.
-pub(crate) fn link_entries(action: Action, from: NodeId, snapshot: &Snapshot) -> Vec<ListEntry> {
-    let entry = |to: NodeId| {
-        ListEntry::new(
-            ListChoice::Link(action, to),
-            (to.index() + 1).to_string(),
-            snapshot.replica_name(to),
-        )
-    };
-    present_replicas(snapshot)
-        .into_iter()
-        .filter(|to| *to != from)
-        .map(entry)
-        .collect()
 }
 
 pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {

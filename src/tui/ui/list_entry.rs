@@ -32,8 +32,6 @@ pub(crate) struct ListEntry {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum ListChoice {
     Action(Action),
-    /// The other end of a link to partition or restore.
-    Link(Action, NodeId),
     Branch(usize),
     /// A change of the selected client's session.
     Session(ClientChange),
@@ -59,8 +57,6 @@ pub(crate) enum ListChoice {
     Plan(Action, CommandPlan),
     Promotion(PromotionMethod),
     Admin(AdminOrder),
-    /// Puts the replica on the other side in the partition editor.
-    OtherSide(NodeId),
     View(View),
     Theme(ThemeKind),
     Motion(Motion),
@@ -80,10 +76,10 @@ pub(crate) enum ListChoice {
 
 impl ListChoice {
     pub(crate) fn keeps_list_open(&self) -> bool {
-        use ListChoice::{Heading, OtherSide, Refused, Session, Term, ToggleRouting};
+        use ListChoice::{Heading, Refused, Session, Term, ToggleRouting};
         matches!(
             self,
-            Session(_) | ToggleRouting | OtherSide(_) | Refused(_) | Term(_) | Heading
+            Session(_) | ToggleRouting | Refused(_) | Term(_) | Heading
         )
     }
 }

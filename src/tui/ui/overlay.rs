@@ -1,7 +1,6 @@
 //! The list, prompt or question that covers the view and receives the keys.
 
 use super::{FilterList, ListEntry, Prompt};
-use crate::tui::registry::Action;
 
 #[derive(Debug, Default)]
 pub(crate) enum Overlay {
@@ -16,8 +15,6 @@ pub(crate) enum Overlay {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ListKind {
     Help,
-    /// The other end of a link to partition or restore.
-    SecondReplica(Action),
     Preset,
     Branch,
     /// The settings of the selected client's session. The list stays open.
@@ -29,8 +26,6 @@ pub(crate) enum ListKind {
     Promotion,
     /// The tasks of an administrator on the selected SQL server.
     Admin,
-    /// The partition editor. It stays open until the partition is complete.
-    PartitionSides,
     Palette,
     Compare,
     /// The fixes that an explanation offers, with their costs.

@@ -125,6 +125,7 @@ impl Prompt {
         let Arguments { words, pairs } = Arguments::split(self.text(), self.kind);
 
         let mut operation = selection.operation(KeyOperation::Read, snapshot);
+        let names_client = pairs.iter().any(|(name, _)| *name == "by");
         let mut commands = Vec::new();
         for (name, value) in pairs {
             match name {
@@ -148,7 +149,11 @@ impl Prompt {
         } else if !words.is_empty() {
             return Err(PromptError::ReadWithValue { words });
         }
-        commands.push(Command::Submit(operation));
+        if names_client {
+            commands.push(Command::Submit(operation));
+        } else {
+            commands.extend(selection.submit_on_side(operation, snapshot));
+        }
         Ok(commands)
     }
 }

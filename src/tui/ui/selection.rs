@@ -3,9 +3,10 @@
 use laggard_lab::Snapshot;
 use laggard_sim::{
     ClientId, KeyId, NodeId,
-    action::{ClientOperation, KeyOperation},
+    action::{ClientOperation, Command, KeyOperation},
 };
 
+use super::side_clients::{client_beside, has_sided_clients, is_beside, newcomer};
 use crate::tui::members::{is_gone, present_replicas};
 
 #[derive(Debug, Default)]
@@ -20,6 +21,8 @@ pub(crate) struct Selection {
     /// The replica that was selected when `client` was last chosen. Selecting another replica also
     /// selects a client of that replica.
     client_chosen_for: Option<NodeId>,
+    /// True if the user has chosen `client` although a wall separates it from the selected replica.
+    may_cross: bool,
     chosen_key: Option<ChosenKey>,
 }
 
@@ -29,6 +32,14 @@ pub(crate) struct PickedLink {
     /// The selected replica.
     pub(crate) from: NodeId,
     pub(crate) to: NodeId,
+}
+
+impl PickedLink {
+    /// Returns `the link oslo–lima`.
+    pub(crate) fn name(self, snapshot: &Snapshot) -> String {
+        let [from, to] = [self.from, self.to].map(|node| snapshot.replica_name(node));
+        format!("the link {from}–{to}")
+    }
 }
 
 /// A key that the user chose to look at.
@@ -72,23 +83,49 @@ impl Selection {
         }
     }
 
+    /// Returns the commands that submit `operation`. If its client would cross a wall unasked, a
+    /// client on the replica's side takes its place, and joins first if that side has none.
+    pub(crate) fn submit_on_side(
+        &self,
+        mut operation: ClientOperation,
+        snapshot: &Snapshot,
+    ) -> Vec<Command> {
+        let mut commands = Vec::new();
+        if let Some(node) = operation.node
+            && self.crosses_unasked(node, snapshot)
+        {
+            operation.client = client_beside(node, snapshot).unwrap_or_else(|| {
+                commands.push(Command::Join(newcomer(node, snapshot)));
+                ClientId::at(snapshot.view.clients.len())
+            });
+        }
+        commands.push(Command::Submit(operation));
+        commands
+    }
+
+    fn crosses_unasked(&self, node: NodeId, snapshot: &Snapshot) -> bool {
+        let is_asked = self.may_cross && node == self.replica;
+        has_sided_clients(snapshot) && !is_asked && !is_beside(self.client, node, snapshot)
+    }
+
     /// Selects a client, and keeps it selected even if it is not connected to the selected replica.
     pub(crate) fn keep_client(&mut self, client: ClientId) {
         self.client = client;
         self.client_chosen_for = Some(self.replica);
     }
 
-    /// Selects the next client that has not left.
+    /// Selects the next client that has not left, even if it is behind a wall.
     pub(crate) fn next_client(&mut self, snapshot: &Snapshot) {
         let clients = &snapshot.view.clients;
         let mut others = (1..=clients.len()).map(|by| (self.client.index() + by) % clients.len());
         self.client = others
             .find(|next| !clients[*next].has_left)
             .map_or(self.client, ClientId::at);
+        self.may_cross = !is_beside(self.client, self.replica, snapshot);
     }
 
     /// Replaces a selected replica or client that no longer exists. If another replica has been
-    /// selected, also selects a client that is connected to it.
+    /// selected, also selects a client that is connected to it, or at least on its side.
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
         let view = &snapshot.view;
         let last_replica = NodeId::at(view.replicas.len().saturating_sub(1));
@@ -107,10 +144,27 @@ impl Selection {
 
         let has_moved = self.client_chosen_for != Some(self.replica);
         self.client_chosen_for = Some(self.replica);
-        if !has_moved || self.is_routed {
+        self.link.take_if(|link| {
+            let end = view.replicas.get(link.to.index());
+            link.from != self.replica || end.is_none_or(is_gone)
+        });
+        if has_moved || is_beside(self.client, self.replica, snapshot) {
+            self.may_cross = false;
+        }
+        if self.is_routed {
             return;
         }
-        let local: Vec<ClientId> = view
+        if has_moved {
+            self.select_local_client(snapshot);
+        }
+        if self.crosses_unasked(self.replica, snapshot) {
+            self.client = client_beside(self.replica, snapshot).unwrap_or(self.client);
+        }
+    }
+
+    fn select_local_client(&mut self, snapshot: &Snapshot) {
+        let local: Vec<ClientId> = snapshot
+            .view
             .active_clients()
             .filter(|(_, client)| client.node == self.replica)
             .map(|(id, _)| id)

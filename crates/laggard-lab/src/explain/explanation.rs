@@ -325,10 +325,9 @@ impl Narrator<'_> {
                     format!("; what helps: {}", commands_text(commands, &names)),
                 )
             }
-            Some(RepairPlan::Nothing) => (
-                Vec::new(),
-                "; of all that was tried, only a new write helps".into(),
-            ),
+            Some(RepairPlan::Nothing) => {
+                (Vec::new(), "; only a new write was found to help".into())
+            }
         };
         Some(StatusMessage::NeverConverges { helps, words })
     }

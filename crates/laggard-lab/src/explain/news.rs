@@ -13,14 +13,18 @@ use laggard_run::check::{
 use laggard_sim::{
     NodeId, OperationOutcome, RunPosition, SimDuration, SimTime,
     action::NodeStatus,
-    net::PartitionShape,
     protocol::{ReplicaRole, sql::ProcessState},
 };
 
-use super::write_facts::{Promotion, written_version};
+use super::{
+    network_news::slowed_link,
+    write_facts::{Promotion, written_version},
+};
 use crate::{
     Snapshot,
-    sentences::{Contents, CopyState, Laggard, LossCause, MissedWrite, News, Totals, outcome_text},
+    sentences::{
+        Contents, CopyState, Laggard, LinkTopic, LossCause, MissedWrite, News, Totals, outcome_text,
+    },
     snapshot::cache::BusyNews,
 };
 
@@ -128,17 +132,18 @@ impl Snapshot {
 
     fn latest_fault(&self) -> Option<&Fault> {
         let mut faults = self.operations.faults.iter().rev().take(MAX_LOOKBACK);
-        faults.find(|fault| !matches!(fault.kind, FaultKind::Turned(_)))
+        faults.find(|fault| match &fault.kind {
+            FaultKind::Turned(command) => slowed_link(command).is_some(),
+            _ => true,
+        })
     }
 
     /// Returns the latest anomaly to report. Failed operations and split brain are left out,
     /// because they have their own captions.
     fn latest_reported_anomaly(&self) -> Option<&Anomaly> {
-        let is_reported = |anomaly: &&Arc<Anomaly>| {
-            !matches!(
-                anomaly.kind,
-                AnomalyKind::Unavailable | AnomalyKind::SplitBrain
-            )
+        let is_reported = |anomaly: &&Arc<Anomaly>| match anomaly.kind {
+            AnomalyKind::Unavailable | AnomalyKind::SplitBrain => false,
+            _ => !self.is_unnoticeable(anomaly),
         };
         let anomalies = self.run.ledger().anomalies();
         let last = anomalies
@@ -155,6 +160,21 @@ impl Snapshot {
             (is_main, anomaly.key == self.focus)
         };
         in_step.max_by_key(rank).map(Arc::as_ref)
+    }
+
+    /// Returns true if a replica shows a write without an earlier one of the same key, which the
+    /// write replaces anyway. Only a client that asked for that order has reason to complain.
+    fn is_unnoticeable(&self, anomaly: &Anomaly) -> bool {
+        let (AnomalyKind::Broken(guarantee), Some((earlier_key, _))) =
+            (anomaly.kind, anomaly.dependency)
+        else {
+            return false;
+        };
+        let client = anomaly
+            .client
+            .and_then(|id| self.view.clients.get(id.index()));
+        let was_asked = client.is_some_and(|it| it.policy.guarantees.contains(&guarantee));
+        earlier_key == anomaly.key && !was_asked && !self.view.settings.is_crdt(anomaly.key)
     }
 
     fn start_news(&self) -> News {
@@ -234,7 +254,7 @@ impl Snapshot {
         })
     }
 
-    fn is_leader(&self, node: NodeId) -> bool {
+    pub(super) fn is_leader(&self, node: NodeId) -> bool {
         let replica = self.replica(node);
         replica.status == NodeStatus::Up
             && !self.run.simulation().topology().has_left(node)
@@ -289,6 +309,30 @@ impl Snapshot {
             return None;
         }
         let [first, second] = self.conflicting_writes()?;
+        let other = match [first.op, second.op].map(|op| op == latest.op) {
+            [true, _] => second,
+            [_, true] => first,
+            _ => return None,
+        };
+        if !is_acknowledged_write(other) {
+            return Some(News::OneConfirmed {
+                saved: self.write_words(latest)?,
+                unconfirmed: self.write_words(other)?,
+                writers: self.writers(),
+            });
+        }
+        // A client's later write is meant to replace its earlier one.
+        let is_one_writer =
+            first.client == second.client && !self.run.simulation().is_keyboard(first.client);
+        if is_one_writer
+            && self
+                .view
+                .settings
+                .conflict_resolution(self.focus)
+                .uses_timestamps()
+        {
+            return None;
+        }
         Some(News::Conflict {
             first: self.write_words(first)?,
             second: self.write_words(second)?,
@@ -407,19 +451,12 @@ impl Snapshot {
         let is_read = operation.act.is_read();
         let quorum = self.quorum_of(operation);
         match &operation.answer {
-            None => {
-                let required = usize::from(operation.required);
-                let is_counted = self.view.settings.leaderless().is_some()
-                    && required > 1
-                    && quorum.len() < required;
-                let answers = is_counted.then_some((quorum.len(), required));
-                News::Waiting {
-                    client,
-                    replica,
-                    is_read,
-                    answers,
-                }
-            }
+            None => News::Waiting {
+                client,
+                replica,
+                is_read,
+                wait: self.wait_of(operation),
+            },
             Some(OperationOutcome::Found(found)) => {
                 let value = self.held_text(operation.key, found);
                 if operation.staleness.is_some() {
@@ -514,29 +551,17 @@ impl Snapshot {
                 replica: name(node),
                 fault: *fault,
             },
-            FaultKind::Partition { shape, .. } => match shape {
-                PartitionShape::Isolate(node) => News::Isolated(name(node)),
-                PartitionShape::Link(one, other) => News::LinkCut(name(one), name(other)),
-                PartitionShape::OneWay { from, to } => News::OneWayCut {
-                    from: name(from),
-                    to: name(to),
-                    other_way_works: !self.blocks(*to, *from),
-                },
-                PartitionShape::Groups(_) => News::Partitioned,
-            },
-            FaultKind::Healed { .. } => News::Healed {
-                remaining: self.view.partitions.len(),
-                differ: !self.convergence.converged(),
-                conflict: self
-                    .conflicting_writes()
-                    .map(|_| self.conflict_rule(self.focus)),
-            },
+            FaultKind::Partition { shape, .. } => self.partition_news(shape),
+            FaultKind::Healed { .. } => self.heal_news(fault),
             FaultKind::Membership { node, news } => News::Membership {
                 replica: name(node),
                 news: *news,
                 has_ring: self.view.settings.protocol.has_no_leader(),
             },
-            FaultKind::Turned(_) => self.start_news(),
+            FaultKind::Turned(command) => match slowed_link(command) {
+                Some((from, to)) => self.link_news(from, to, LinkTopic::Latency),
+                None => self.start_news(),
+            },
         }
     }
 
@@ -598,7 +623,7 @@ impl Snapshot {
     }
 }
 
-fn is_acknowledged_write(operation: &RunOperation) -> bool {
+pub(super) fn is_acknowledged_write(operation: &RunOperation) -> bool {
     !operation.act.is_read()
         && operation
             .answer

@@ -197,7 +197,10 @@ impl Laboratory {
     }
 
     pub(super) fn run_until(&mut self, condition: Condition, key: KeyId, clock_after: ClockState) {
-        let description = condition_text(&condition, key, &self.timeline.simulation().names());
+        let description = match condition {
+            Condition::Converged { within: None } => "all replicas agree".to_owned(),
+            _ => condition_text(&condition, key, &self.timeline.simulation().names()),
+        };
         if self.timeline.meets(&condition) && self.unconverged_other_run(&condition).is_none() {
             self.notify(StatusMessage::Already(description));
         } else if let Some(why) = self.why_never(&condition) {

@@ -2,14 +2,14 @@
 //! shortens names and values, so that the sentence fits a row of 78 columns.
 
 use Tip::{
-    AdministerDatabase, AwaitFailover, AwaitPatroni, BeginLesson, CancelCommit, ChangeClient,
-    ContinueScript, DeliverHeldMessage, ExplainStaleRead, FindLoss, FirstWrite, Follow, Heal,
-    HealAndCompare, HealForStrong, HealOrWrite, InspectFalseBelief, Isolate, IsolateAndWatch,
-    IsolateForTwoClients, Promote, PromoteBeyond, ReachWriteRegion, ReadBeforeCatchUp,
-    ReadInRegion, ReadRouted, Recover, Repair, ReplaceData, ReplaceMachine, RestartOne, Run,
-    RunUntilAgreed, StopLoss, SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone,
-    WriteAs, WriteAtIsolated, WriteAtPrimary, WriteBeforeHeal, WriteBehindPartition,
-    WriteForwarded, WriteInPast, WriteOnThisSide, WriteThenRead, WriteToBound, WriteWithMajority,
+    AdministerDatabase, AwaitFailover, AwaitPatroni, BeginLesson, CancelCommit, ContinueScript,
+    DeliverHeldMessage, ExplainStaleRead, FindLoss, FirstWrite, Follow, Heal, HealAndCompare,
+    HealForStrong, HealOrWrite, InspectFalseBelief, Isolate, IsolateAndWatch, Promote,
+    PromoteBeyond, ReachWriteRegion, ReadBeforeCatchUp, ReadInRegion, ReadRouted, Recover, Repair,
+    ReplaceData, ReplaceMachine, RestartOne, Run, RunUntilAgreed, StopLoss, SwitchBranch,
+    TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAtIsolated, WriteAtPrimary,
+    WriteBeforeHeal, WriteBehindPartition, WriteForwarded, WriteInPast, WriteOnThisSide,
+    WriteThenRead, WriteToBound, WriteWithMajority,
 };
 use laggard_run::check::pluralize;
 use laggard_sim::{
@@ -71,12 +71,6 @@ pub enum Tip {
     WriteBehindPartition(String),
     /// Write on the other side of the partition.
     WriteAcross,
-    /// Write as this client on the other side of the partition.
-    WriteAs(String),
-    /// Stop acting as this client, which has made all writes so far.
-    ChangeClient(String),
-    /// Cut a replica off, so that two clients can make concurrent writes.
-    IsolateForTwoClients,
     /// Repair a replica that will not catch up by itself.
     Repair(String),
     /// Deliver the message that the user holds.
@@ -265,12 +259,6 @@ fn parts(tip: &Tip) -> (&'static str, String) {
         WriteOnThisSide(at) => ("write", format!("write on this side too, at {at}")),
         WriteBehindPartition(at) => ("write", format!("write at {at}, behind the partition")),
         WriteAcross => ("write", "write across the partition too".into()),
-        WriteAs(client) => ("write", format!("write as {client} on the other side")),
-        ChangeClient(client) => ("client", format!("switch to a client other than {client}")),
-        IsolateForTwoClients => (
-            "isolate",
-            "cut a replica off, and write as two clients".into(),
-        ),
         Repair(replica) => (
             "repair-now",
             format!("repair {replica}, which will not catch up by itself"),

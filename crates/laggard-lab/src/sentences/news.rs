@@ -9,15 +9,17 @@ use laggard_sim::{
 };
 
 use super::{
-    RetryNews, RetryStage,
+    LinkNews, RetryNews, RetryStage, SidesNews, Writers,
     cache_news::{CacheNews, CacheTopic},
     members::{member_consequence, member_headline},
+    network_news::{first_fitting, wait_headline},
     text::{capitalize, guarantee_text, short_duration},
     write_words::{
         ConflictRule, CopyState, LossCause, WriteKind, WriteWords, count_word, mid_sentence,
         name_list, possessive,
     },
 };
+use crate::Wait;
 
 /// The text of a caption.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -83,8 +85,8 @@ pub enum News {
         replica: String,
         /// Whether the operation is a read.
         is_read: bool,
-        /// The number of replicas that have answered, and the number that must.
-        answers: Option<(usize, usize)>,
+        /// How far the operation has come.
+        wait: Wait,
     },
     /// A write was acknowledged.
     Saved {
@@ -168,7 +170,16 @@ pub enum News {
     },
     /// A client repeats a write, or has repeated it.
     Retry(RetryNews),
-    /// Two writes are concurrent.
+    /// A write was acknowledged, and a concurrent one was stored without an acknowledgement.
+    OneConfirmed {
+        /// The acknowledged write.
+        saved: WriteWords,
+        /// The other write.
+        unconfirmed: WriteWords,
+        /// The sides of a partition that can confirm a write.
+        writers: Writers,
+    },
+    /// Two acknowledged writes are concurrent.
     Conflict {
         /// The earlier write.
         first: WriteWords,
@@ -231,23 +242,14 @@ pub enum News {
         /// True in a leaderless cluster, whose keys are placed on a ring.
         has_ring: bool,
     },
-    /// A partition cuts this replica off from all others.
-    Isolated(String),
-    /// The link between these two replicas is cut.
-    LinkCut(String, String),
-    /// One direction of a link is cut.
-    OneWayCut {
-        /// The sender.
-        from: String,
-        /// The receiver.
-        to: String,
-        /// Whether messages still pass in the other direction.
-        other_way_works: bool,
-    },
-    /// A partition divides the replicas into groups.
-    Partitioned,
-    /// A partition has healed.
+    /// A single link was picked, slowed, cut or restored.
+    Link(LinkNews),
+    /// A partition divides the replicas into sides.
+    Partitioned(SidesNews),
+    /// A partition has healed, or the cuts of several links have ended.
     Healed {
+        /// The number of links that were restored, or 0 if a partition into sides has healed.
+        links: usize,
         /// The number of partitions that remain.
         remaining: usize,
         /// Whether the replicas still differ.
@@ -319,13 +321,21 @@ impl News {
                 client,
                 replica,
                 is_read,
-                ..
+                wait,
+            } => wait_headline(client, operation_noun(*is_read), replica, *wait).lead,
+            Self::OneConfirmed {
+                saved, unconfirmed, ..
             } => {
-                format!(
-                    "{} {} at {replica} waits for an answer.",
-                    possessive(client),
-                    operation_noun(*is_read)
-                )
+                let first = format!("{} {}", saved.client, saved.saved());
+                let other = mid_sentence(&unconfirmed.client);
+                let noun = unconfirmed.noun();
+                first_fitting([
+                    format!(
+                        "{first} at {}, but {other} got no OK for {noun}.",
+                        saved.replica
+                    ),
+                    format!("{first}, but {other} got no OK."),
+                ])
             }
             Self::Saved { write, .. } => {
                 format!("{} {} at {}.", write.client, write.saved(), write.replica)
@@ -471,11 +481,12 @@ impl News {
                 NodeFault::Freeze => format!("{replica} is frozen."),
                 NodeFault::Thaw => format!("{replica} has thawed."),
             },
-            Self::Isolated(replica) => format!("A partition cuts {replica} off."),
-            Self::LinkCut(one, other) => format!("The link between {one} and {other} is cut."),
-            Self::OneWayCut { from, to, .. } => format!("The link from {from} to {to} is cut."),
-            Self::Partitioned => "A partition divides the replicas.".into(),
-            Self::Healed { .. } => "The partition has healed.".into(),
+            Self::Link(news) => news.headline().lead,
+            Self::Partitioned(news) => news.headline().lead,
+            Self::Healed { links: 0, .. } => "The partition has healed.".into(),
+            Self::Healed { links, .. } => {
+                format!("The {} links are no longer cut.", count_word(*links))
+            }
             Self::Cache(news) => news.lead(),
             Self::Busy {
                 latest: Some(latest),
@@ -489,11 +500,21 @@ impl News {
         match self {
             Self::Retry(news) => news.headline().rest,
             Self::Waiting {
-                answers: Some((answered, required)),
+                client,
+                replica,
+                is_read,
+                wait,
+            } => wait_headline(client, operation_noun(*is_read), replica, *wait).rest,
+            Self::OneConfirmed {
+                unconfirmed,
+                writers,
                 ..
-            } => {
-                format!("It needs {required} replicas, and has {answered} so far.")
-            }
+            } => writers.text().unwrap_or_else(|| {
+                format!(
+                    "That write was stored all the same, as {}.",
+                    unconfirmed.version()
+                )
+            }),
             Self::Saved {
                 spread: Some((have, all)),
                 ..
@@ -555,18 +576,13 @@ impl News {
                 fault: NodeFault::Freeze,
                 ..
             } => "It keeps its data, and messages to it wait.".into(),
-            Self::Isolated(_) | Self::Partitioned | Self::LinkCut(..) => {
-                "No message crosses it.".into()
-            }
-            Self::OneWayCut {
-                other_way_works: true,
-                ..
-            } => "The other direction still works.".into(),
-            Self::Healed { remaining: 1, .. } => "Another partition remains.".into(),
+            Self::Link(news) => news.headline().rest,
+            Self::Partitioned(news) => news.headline().rest,
+            Self::Healed { remaining: 1, .. } => "One other cut remains.".into(),
             Self::Healed {
                 remaining: count @ 2..,
                 ..
-            } => format!("{count} other partitions remain."),
+            } => format!("{} other cuts remain.", capitalize(&count_word(*count))),
             Self::Healed {
                 conflict: Some(rule),
                 ..

@@ -11,14 +11,12 @@ pub enum Refusal {
     SingleReplica,
     #[error("there is no replica {number}; the last one is {count}")]
     NoSuchReplica { count: usize, number: usize },
-    #[error("{0} is isolated already; P heals")]
-    AlreadyIsolated(String),
     #[error("there is no partition")]
     NoPartition,
-    #[error("the link {0} was not partitioned by itself; P heals everything")]
-    LinkNotPartitioned(String),
-    #[error("a partition needs replicas on both sides: choose one below to move it")]
-    EmptySide,
+    #[error("a link joins two replicas: choose another one as its other end")]
+    LinkToItself,
+    #[error("this link takes {0}, which is the limit")]
+    LinkLatencyLimit(String),
     #[error("{name} is not {}", .needed.name())]
     NotInStatus { name: String, needed: NodeStatus },
     #[error("{name} is {}{}", .status.name(), recovery_text(*.status))]

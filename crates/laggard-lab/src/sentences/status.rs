@@ -41,11 +41,11 @@ pub enum StatusMessage {
     BreakpointSet(Option<AnomalyKind>),
     #[error("the clock no longer stops at anomalies")]
     BreakpointCleared,
-    #[error("already {0}")]
+    #[error("nothing to wait for: {0}")]
     Already(String),
-    #[error("already: {0}")]
+    #[error("this has happened already: {0}")]
     AlreadyHappened(AwaitedEvent),
-    #[error("reached: {0}")]
+    #[error("the wait is over: {0}")]
     Reached(String),
     #[error("a stale read stopped the clock")]
     StaleRead,
@@ -62,10 +62,10 @@ pub enum StatusMessage {
     InvalidText,
     #[error(transparent)]
     CannotTravel(#[from] CannotTravel),
-    #[error("never: {}", CannotTravel::Quiescent)]
+    #[error("the wait would never end: {}", CannotTravel::Quiescent)]
     Quiescent,
     /// Replicas will never agree unless a user gives one of these commands.
-    #[error("never by itself{words}")]
+    #[error("the replicas will not agree by themselves{words}")]
     NeverConverges { helps: Vec<Command>, words: String },
     #[error("this run has converged, but the other run never will by itself")]
     OtherRunNeverConverges,

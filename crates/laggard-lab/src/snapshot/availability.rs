@@ -10,7 +10,6 @@ use laggard_sim::{
         PrimaryAccess, PrimaryPolicy, Protocol, ReadPreference, ReadTargets, SemiSyncMode,
         SqlDialect, SqlPolicy, SynchronousCommit, WritePropagation, quorum,
     },
-    net::PartitionShape,
     protocol::{
         ReplicaRole,
         primary::{ConnectionState, MemberState},
@@ -264,7 +263,7 @@ impl Snapshot {
         let may_confirm = |node: &NodeId| {
             !settings.arbiters().contains(node) && self.reach(primary, *node, 1) > Reach::Never
         };
-        let has_cut_links = self.view.partitions.iter().any(|cut| is_link(&cut.shape));
+        let has_cut_links = self.view.partitions.len() > self.walls().count();
         if self.node_ids().filter(may_confirm).count() < needed {
             // Members may pass the log on around a cut link.
             return (!has_cut_links).then_some(false);
@@ -380,13 +379,6 @@ impl Snapshot {
             Reach::Perhaps
         }
     }
-}
-
-fn is_link(shape: &PartitionShape) -> bool {
-    matches!(
-        shape,
-        PartitionShape::Link(..) | PartitionShape::OneWay { .. }
-    )
 }
 
 fn is_streaming(replica: &ReplicaView) -> bool {

@@ -26,7 +26,10 @@ fn the_client_that_is_called_you_has_no_apostrophe() {
         client: "You".into(),
         replica: "oslo".into(),
         is_read: true,
-        answers: None,
+        wait: crate::Wait {
+            answers: None,
+            time_left: None,
+        },
     };
     assert_eq!(
         news.headline().lead,

@@ -1,0 +1,246 @@
+//! The captions for a partition, for a single link, and for a client that waits.
+
+use laggard_sim::SimDuration;
+use unicode_width::UnicodeWidthStr;
+
+use super::{
+    Headline,
+    text::{capitalize, short_duration},
+    write_words::{count_word, name_list, possessive},
+};
+use crate::{AnswerCount, LinkCut, Wait};
+
+/// The columns of a caption on a screen of 80.
+const ROW_WIDTH: usize = 78;
+
+/// A partition that divides the replicas into sides.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SidesNews {
+    /// The replica that the partition cuts off from all others, if that is all it does.
+    pub cut_off: Option<String>,
+    /// The replicas on each side.
+    pub sides: Vec<Vec<String>>,
+    /// The sides that can confirm a write.
+    pub writers: Writers,
+}
+
+/// The sides of a partition that can confirm a write.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Writers {
+    /// Several can, or it is uncertain which can.
+    Unremarkable,
+    /// None can.
+    NoSide,
+    /// Only the side with this many replicas can.
+    SideOfSize(usize),
+    /// Only the side with this replica can.
+    SideOf(String),
+}
+
+/// The state of the link between two replicas.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LinkNews {
+    /// What the caption begins with.
+    pub topic: LinkTopic,
+    /// The two replicas.
+    pub ends: [String; 2],
+    /// The usual delays from the first end to the second, and back.
+    pub latencies: [SimDuration; 2],
+    /// False if the delays vary from message to message.
+    pub is_exact: bool,
+    /// How the link itself is cut, as seen from the first end.
+    pub cut: LinkCut,
+    /// True if the ends are on different sides of a partition.
+    pub has_wall: bool,
+    /// True if no message passes in either direction, for whatever reason.
+    pub is_silent: bool,
+    /// The number of other links that are cut.
+    pub other_cuts: usize,
+}
+
+/// The reason why a link is in the caption.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LinkTopic {
+    /// It was picked or cut.
+    State,
+    /// Its latency has changed.
+    Latency,
+    /// A cut of it has ended.
+    Restored,
+}
+
+impl SidesNews {
+    pub(super) fn headline(&self) -> Headline {
+        let lead = match (&self.cut_off, &self.sides[..]) {
+            (Some(replica), _) => format!("A partition cuts {replica} off."),
+            (None, [one, other]) => first_fitting([
+                format!(
+                    "A partition separates {} from {}.",
+                    name_list(one),
+                    name_list(other)
+                ),
+                format!(
+                    "A partition divides the replicas, {} against {}.",
+                    count_word(one.len()),
+                    count_word(other.len())
+                ),
+            ]),
+            (None, sides @ [_, _, ..]) => format!(
+                "The replicas are divided into {} sides.",
+                count_word(sides.len())
+            ),
+            (None, _) => "A partition divides the replicas.".into(),
+        };
+        let rest = self.writers.text().unwrap_or_else(|| {
+            if self.sides.len() > 2 {
+                "No message passes between the sides.".into()
+            } else {
+                "No message crosses it.".into()
+            }
+        });
+        Headline { lead, rest }
+    }
+}
+
+impl Writers {
+    pub(super) fn text(&self) -> Option<String> {
+        Some(match self {
+            Self::Unremarkable => return None,
+            Self::NoSide => "No side can confirm a write.".into(),
+            Self::SideOfSize(size) => format!(
+                "Only the side with {} replicas can confirm a write.",
+                count_word(*size)
+            ),
+            Self::SideOf(replica) => format!("Only the side of {replica} can confirm a write."),
+        })
+    }
+}
+
+impl LinkNews {
+    pub(super) fn headline(&self) -> Headline {
+        let [one, other] = &self.ends;
+        let latency = self.latency_text();
+        let state = match (self.topic, self.cut) {
+            (LinkTopic::Latency, _) => format!("now takes {latency}"),
+            (LinkTopic::Restored, LinkCut::Whole) => "is no longer cut".into(),
+            (LinkTopic::State, LinkCut::Whole) => format!("takes {latency}"),
+            (_, LinkCut::Both) => "is cut".into(),
+            (_, LinkCut::Outgoing | LinkCut::Incoming) => "is cut one way".into(),
+        };
+        let [effect, short_effect] = self.effects();
+        let others = self.other_cuts_text();
+        let rests = [effect, short_effect].map(|effect| format!("{effect} {others}").trim().into());
+        Headline {
+            lead: first_fitting([
+                format!("The link between {one} and {other} {state}."),
+                format!("The link {one}–{other} {state}."),
+            ]),
+            rest: first_fitting(rests),
+        }
+    }
+
+    fn latency_text(&self) -> String {
+        let about = if self.is_exact { "" } else { "about " };
+        let [out, back] = self.latencies.map(short_duration);
+        if out == back {
+            format!("{about}{out}")
+        } else {
+            format!("{about}{out}, and {back} back")
+        }
+    }
+
+    /// Returns what passes the link, in a long and a short form.
+    fn effects(&self) -> [String; 2] {
+        let (from, to) = match (self.cut, &self.ends) {
+            _ if self.has_wall => return same("A partition separates the two."),
+            (LinkCut::Whole, _) => return same(""),
+            (LinkCut::Both, _) => return same("No message crosses it."),
+            (LinkCut::Outgoing, [from, to]) | (LinkCut::Incoming, [to, from]) => (from, to),
+        };
+        if self.is_silent {
+            return [
+                format!("Nothing from {from} reaches {to}, so TCP stalls in both directions."),
+                "TCP stalls in both directions.".into(),
+            ];
+        }
+        [
+            format!("Nothing from {from} reaches {to}. The other direction works."),
+            format!("Only {to} → {from} works."),
+        ]
+    }
+
+    fn other_cuts_text(&self) -> String {
+        let too = if self.cut == LinkCut::Whole {
+            ""
+        } else {
+            " too"
+        };
+        match self.other_cuts {
+            0 => String::new(),
+            1 => format!("One other link is cut{too}."),
+            count => format!(
+                "{} other links are cut{too}.",
+                capitalize(&count_word(count))
+            ),
+        }
+    }
+}
+
+/// Returns the caption for a client that waits at `replica`. `noun` is `read` or `write`.
+pub(super) fn wait_headline(client: &str, noun: &str, replica: &str, wait: Wait) -> Headline {
+    let operation = format!("{} {noun}", possessive(client));
+    let time_left = wait.time_left.map(countdown_text);
+    if let Some(AnswerCount {
+        required,
+        too_few: Some(reachable),
+        ..
+    }) = wait.answers
+    {
+        let only = if reachable == 0 { "" } else { "only " };
+        return Headline {
+            lead: format!(
+                "{operation} needs {required} replicas, and {replica} can reach {only}{reachable}."
+            ),
+            rest: time_left.map_or_else(String::new, |left| format!("It times out in {left}.")),
+        };
+    }
+
+    let mut rest = Vec::new();
+    if let Some(AnswerCount {
+        received, required, ..
+    }) = wait.answers
+    {
+        rest.push(format!(
+            "It needs {required} replicas, and has {received} so far."
+        ));
+    }
+    rest.extend(time_left.map(|left| format!("Its timeout is in {left}.")));
+    Headline {
+        lead: format!("{operation} at {replica} waits for an answer."),
+        rest: rest.join(" "),
+    }
+}
+
+/// Returns the time until a timeout. From one second on it is rounded up to whole seconds, so that
+/// the text changes once a second.
+pub fn countdown_text(left: SimDuration) -> String {
+    let second = SimDuration::secs(1);
+    if left < second {
+        short_duration(left)
+    } else {
+        short_duration(SimDuration::secs(left.0.div_ceil(second.0)))
+    }
+}
+
+fn same(text: &str) -> [String; 2] {
+    [text.to_owned(), text.to_owned()]
+}
+
+/// Returns the long text if it fits a row, and else the short one.
+pub(super) fn first_fitting([long, short]: [String; 2]) -> String {
+    if long.width() <= ROW_WIDTH {
+        long
+    } else {
+        short
+    }
+}

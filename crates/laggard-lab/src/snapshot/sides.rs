@@ -1,0 +1,112 @@
+//! The sides of a partition, the cuts of single links, and where the clients are.
+
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{
+    ClientId, NodeId, SimDuration,
+    net::{Partition, PartitionShape},
+};
+
+use crate::Snapshot;
+
+/// The number of recent operations that are searched for a client's last one.
+const SEARCHED_OPERATIONS: usize = 256;
+
+/// The directions in which a single link is cut, as seen from one of its ends.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LinkCut {
+    /// Messages pass in both directions, unless a partition between sides stops them.
+    Whole,
+    /// Nothing reaches the other end.
+    Outgoing,
+    /// Nothing arrives from the other end.
+    Incoming,
+    /// Nothing passes.
+    Both,
+}
+
+/// Returns the ends of the one link that `shape` cuts, the lower id first. Returns `None` for a
+/// partition into sides.
+pub(crate) fn single_link(shape: &PartitionShape) -> Option<(NodeId, NodeId)> {
+    match *shape {
+        PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => {
+            Some((from.min(to), from.max(to)))
+        }
+        PartitionShape::Groups(_) | PartitionShape::Isolate(_) => None,
+    }
+}
+
+impl Snapshot {
+    /// Returns the partitions that divide the replicas into sides, without the cuts of single links.
+    pub fn walls(&self) -> impl Iterator<Item = &Partition> {
+        let partitions = self.view.partitions.iter();
+        partitions.filter(|partition| single_link(&partition.shape).is_none())
+    }
+
+    /// Divides `nodes` into the groups that no [wall](Self::walls) separates, in the order of their
+    /// first replicas.
+    pub fn divide_by_walls(&self, nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
+        let mut sides: Vec<Vec<NodeId>> = Vec::new();
+        for &node in nodes {
+            match sides.iter_mut().find(|side| !self.has_wall(side[0], node)) {
+                Some(side) => side.push(node),
+                None => sides.push(vec![node]),
+            }
+        }
+        sides
+    }
+
+    /// Returns true if a [wall](Self::walls) stands between two replicas.
+    pub fn has_wall(&self, one: NodeId, other: NodeId) -> bool {
+        self.walls().any(|wall| wall.shape.blocks(one, other))
+    }
+
+    /// Returns the partitions that cut only the link between two replicas, in any direction.
+    pub fn cuts_of_link(&self, one: NodeId, other: NodeId) -> impl Iterator<Item = &Partition> {
+        let link = Some((one.min(other), one.max(other)));
+        let partitions = self.view.partitions.iter();
+        partitions.filter(move |partition| single_link(&partition.shape) == link)
+    }
+
+    /// Returns how the link from `from` to `to` is cut. Walls do not count.
+    pub fn link_cut(&self, from: NodeId, to: NodeId) -> LinkCut {
+        let is_cut = |from, to| {
+            self.cuts_of_link(from, to)
+                .any(|cut| cut.shape.blocks(from, to))
+        };
+        match (is_cut(from, to), is_cut(to, from)) {
+            (false, false) => LinkCut::Whole,
+            (true, false) => LinkCut::Outgoing,
+            (false, true) => LinkCut::Incoming,
+            (true, true) => LinkCut::Both,
+        }
+    }
+
+    /// Returns the usual delay of a message that is sent now from `from` to `to`.
+    pub fn link_latency(&self, from: NodeId, to: NodeId) -> SimDuration {
+        let network = self.run.simulation().network();
+        let delay = network.profile(from, to).delay.typical();
+        delay.scaled(network.latency_percent)
+    }
+
+    /// Returns true if two replicas are on the same one of the view's sides.
+    pub fn share_side(&self, one: NodeId, other: NodeId) -> bool {
+        match &self.view.sides[..] {
+            [_] => true,
+            sides => sides
+                .iter()
+                .any(|side| side.contains(&one) && side.contains(&other)),
+        }
+    }
+
+    /// Returns the replica at which a client is. That is the one which it asked last, or else its
+    /// own.
+    pub fn place_of(&self, client: ClientId) -> Option<NodeId> {
+        let home = self.view.clients.get(client.index())?.node;
+        let recent = self.operations.operations.iter().rev();
+        let last = recent
+            .take(SEARCHED_OPERATIONS)
+            .find(|operation| operation.client == client);
+        let contact = |operation: &RunOperation| operation.contacts.last().copied();
+        Some(last.and_then(contact).unwrap_or(home))
+    }
+}

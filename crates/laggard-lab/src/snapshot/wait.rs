@@ -1,0 +1,120 @@
+//! How far a waiting operation has come, and how long its client will still wait.
+
+use laggard_run::check::run_history::{FaultKind, RunOperation};
+use laggard_sim::{
+    NodeId, SimDuration,
+    action::{Command, ConsistencyLevel, SettingChange},
+};
+
+use crate::Snapshot;
+
+/// A wait counts as long once this percentage of the timeout has passed.
+const LATE_PERCENT: u32 = 60;
+
+/// The state of an operation whose client waits for the answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Wait {
+    /// The answers so far, if the operation counts those of several replicas.
+    pub answers: Option<AnswerCount>,
+    /// The time until the client gives up. It is `None` while an answer is likely to come in time,
+    /// and if that time is not known.
+    pub time_left: Option<SimDuration>,
+}
+
+/// The replicas that have answered a coordinator, and those that must.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct AnswerCount {
+    /// The number of replicas that have answered.
+    pub received: usize,
+    /// The number of answers that the level needs.
+    pub required: usize,
+    /// The number of replicas that have answered or are within reach, if they are too few.
+    pub too_few: Option<usize>,
+}
+
+impl Snapshot {
+    /// Returns the state of an operation that has no answer yet.
+    pub fn wait_of(&self, operation: &RunOperation) -> Wait {
+        let received = self.quorum_of(operation).len();
+        let required = usize::from(operation.required);
+        let is_counted =
+            self.view.settings.leaderless().is_some() && required > 1 && received < required;
+        let answers = is_counted.then(|| AnswerCount {
+            received,
+            required,
+            too_few: self
+                .within_reach(operation)
+                .filter(|count| *count < required),
+        });
+
+        let waited = self.view.position.at.since(operation.invoked.at.at);
+        let is_stuck = answers.is_some_and(|answers| answers.too_few.is_some())
+            || self.view.messages.iter().all(|it| it.blocked_by.is_some());
+        let is_late = |timeout: &SimDuration| waited >= timeout.scaled(LATE_PERCENT);
+        let timeout = self.timeout_of(operation);
+        Wait {
+            answers,
+            time_left: timeout
+                .filter(|timeout| is_stuck || is_late(timeout))
+                .map(|timeout| (operation.invoked.at.at + timeout).since(self.view.position.at)),
+        }
+    }
+
+    /// Counts the replicas of the key that have answered the coordinator or can still do so.
+    /// Returns `None` if other replicas may count as well.
+    fn within_reach(&self, operation: &RunOperation) -> Option<usize> {
+        let simulation = self.run.simulation();
+        let node = *operation.contacts.last()?;
+        let others_count = self.view.settings.protocol.has_sloppy_quorum()
+            || operation.level == ConsistencyLevel::Any
+            || self.view.transfer.is_some();
+        if others_count || operation.coordinator != Some(node) || !self.is_up(node) {
+            return None;
+        }
+        let is_answering = |owner: NodeId| {
+            let mut messages = self.view.messages.iter();
+            messages.any(|it| (it.from, it.to, it.blocked_by) == (owner, node, None))
+        };
+        let counts = |owner: &NodeId| {
+            *owner == node
+                || operation.answered.contains(owner)
+                || simulation.can_reach(node, *owner) && simulation.can_reach(*owner, node)
+                || is_answering(*owner)
+        };
+        Some(simulation.owners(operation.key).filter(counts).count())
+    }
+
+    /// Returns the time that the client of an operation waits in all. Returns `None` if more than
+    /// the client's timeout decides it.
+    fn timeout_of(&self, operation: &RunOperation) -> Option<SimDuration> {
+        let settings = &self.view.settings;
+        let client = self
+            .run
+            .simulation()
+            .clients()
+            .get(operation.client.index())?;
+        let policy = &self.view.clients.get(operation.client.index())?.policy;
+        let has_replica_wait = self.run.logged_op(operation.op).is_some_and(
+            |logged| matches!(&logged.command, Command::Submit(asked) if asked.wait.is_some()),
+        );
+        let has_own_limits = has_replica_wait
+            || self.has_cache()
+            || settings.is_mongodb()
+            || settings
+                .sql()
+                .is_some_and(|sql| sql.patroni.is_some() || sql.statement_timeout.is_some());
+        if has_own_limits || policy.on_miss.is_some() || operation.attempts.is_some() {
+            return None;
+        }
+
+        let faults = self.operations.faults.iter().rev();
+        let mut since = faults.take_while(|fault| fault.at > operation.invoked);
+        let has_changed = since.any(|fault| {
+            matches!(&fault.kind, FaultKind::Turned(command)
+                if matches!(**command, Command::Set(SettingChange::Timeout(_))))
+        });
+        client
+            .timeout
+            .or((!has_changed).then_some(settings.timeout))
+    }
+}

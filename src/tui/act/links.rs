@@ -1,0 +1,107 @@
+//! Picks a link, and changes the picked link.
+//!
+//! ```text
+//! 2 ──► l ──► 5 ──► + - x o ──► w
+//!       │     │     │           └ any other action ends the picking, and then does its usual work
+//!       │     │     └ change the link, which stays picked
+//!       │     └ only a digit directly after `l` names the other end
+//!       └ picks a link of the selected replica; `l` again and the arrows pick another
+//! ```
+
+use laggard_lab::{Snapshot, sentences::Refusal};
+use laggard_sim::NodeId;
+
+use crate::tui::{
+    members::{numbered_replica, present_replicas},
+    registry::Action,
+    settings::TurnDirection,
+    ui::{ActionResult, CommandPlan, Effect, PickedLink, SidePanel, Ui, View},
+};
+
+impl Ui {
+    /// Carries out an action that picks a link or acts on the picked one. For any other action,
+    /// ends the picking and returns `None`.
+    pub(super) fn on_link_action(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> Option<ActionResult> {
+        // A question or a list that has opened meanwhile gets the keys.
+        self.selection.link.take_if(|_| self.overlay.is_open());
+        let link = self.selection.link?;
+        let plan = match action {
+            Action::PickLink | Action::Right => return Some(self.pick_next_link(1, snapshot)),
+            Action::Left => return Some(self.pick_next_link(-1, snapshot)),
+            Action::Up | Action::Down => {
+                return Some(Ok(self.move_link_end(link, action, snapshot)));
+            }
+            Action::Pick(number) if self.awaits_link_end() => {
+                let end = numbered_replica(number, snapshot);
+                return Some(end.and_then(|to| self.pick_link(link.from, to)));
+            }
+            Action::CutLink => Ok(CommandPlan::toggle_link(link, snapshot)),
+            Action::CutOneWay => Ok(CommandPlan::turn_one_way(link, snapshot)),
+            Action::MoreLatency => CommandPlan::link_latency(link, TurnDirection::Up, snapshot),
+            Action::LessLatency => CommandPlan::link_latency(link, TurnDirection::Down, snapshot),
+            Action::Undo | Action::PauseOrRun => return None,
+            Action::Close => {
+                self.selection.link = None;
+                return Some(Ok(Vec::new()));
+            }
+            _ => {
+                self.selection.link = None;
+                return None;
+            }
+        };
+        Some(plan.map(|plan| self.execute(action, plan, snapshot)))
+    }
+
+    /// Returns true if a digit would name the other end of the picked link.
+    pub(crate) fn awaits_link_end(&self) -> bool {
+        self.selection.link.is_some() && self.previous_action == Some(Action::PickLink)
+    }
+
+    /// Picks the link to the replica that comes `step` places after the present other end.
+    pub(super) fn pick_next_link(&mut self, step: isize, snapshot: &Snapshot) -> ActionResult {
+        let from = self.selection.replica;
+        let end = self.selection.link.map_or(from, |link| link.to);
+        let mut others = present_replicas(snapshot);
+        others.retain(|node| *node != from);
+        let next = if step > 0 {
+            others.iter().find(|node| **node > end).or(others.first())
+        } else {
+            others.iter().rfind(|node| **node < end).or(others.last())
+        };
+        self.pick_link(from, *next.ok_or(Refusal::SingleReplica)?)
+    }
+
+    /// Picks a link, and shows the picture in which it is drawn.
+    pub(crate) fn pick_link(&mut self, from: NodeId, to: NodeId) -> ActionResult {
+        if from == to {
+            return Err(Refusal::LinkToItself);
+        }
+        self.select_replica(from.index());
+        self.selection.link = Some(PickedLink { from, to });
+        self.view = View::Replicas;
+        self.side_panel = SidePanel::Closed;
+        self.views.join.is_open = false;
+        Ok(Vec::new())
+    }
+
+    /// Moves the other end of the link to the card above or below it.
+    fn move_link_end(
+        &mut self,
+        link: PickedLink,
+        arrow: Action,
+        snapshot: &Snapshot,
+    ) -> Vec<Effect> {
+        let count = snapshot.view.replicas.len();
+        let step = |node: NodeId| NodeId::at(self.frame.neighbour(node.index(), count, arrow));
+        let next = step(link.to);
+        let to = if next == link.from { step(next) } else { next };
+        if to != link.from {
+            self.selection.link = Some(PickedLink { to, ..link });
+        }
+        Vec::new()
+    }
+}

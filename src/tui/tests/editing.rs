@@ -1,0 +1,331 @@
+//! Sides, links and clients are edited by keys. Whatever is made that way can be undone, saved and
+//! shared.
+
+use std::sync::Arc;
+
+use laggard_lab::{LinkCut, Snapshot, encode_session};
+use laggard_sim::{NodeId, OperationOutcome, SimDuration, action::Command};
+use proptest::prelude::*;
+
+use super::stage::{Stage, values};
+use crate::{link::RunLink, tui::caption::Caption};
+
+/// The keys that give the first preset five replicas, and that then set both levels to QUORUM.
+const FIVE: &str = "K►►⎋";
+const QUORUMS: &str = ":write-level⏎:read-level⏎";
+
+fn after(keys: &str) -> Stage {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys(keys);
+    stage
+}
+
+/// Returns the sides by the numbers of their replicas, as in `12|345`.
+fn sides(stage: &Stage) -> String {
+    let snapshot = stage.snapshot();
+    let nodes: Vec<NodeId> = snapshot.node_ids().collect();
+    let numbers = |side: &Vec<NodeId>| {
+        let numbers = side.iter().map(|node| (node.index() + 1).to_string());
+        numbers.collect::<String>()
+    };
+    let sides: Vec<_> = snapshot
+        .divide_by_walls(&nodes)
+        .iter()
+        .map(numbers)
+        .collect();
+    sides.join("|")
+}
+
+fn caption(stage: &Stage) -> String {
+    let lines = Caption::new(&stage.ui, &stage.snapshot()).lines(78);
+    let lines: Vec<_> = lines.iter().map(ToString::to_string).collect();
+    lines.join(" ")
+}
+
+/// Returns who made each operation, and where: `Ann 1`.
+fn operations(stage: &Stage) -> Vec<String> {
+    let snapshot = stage.snapshot();
+    let operations = snapshot.operations.operations.iter();
+    operations
+        .map(|it| {
+            format!(
+                "{} {}",
+                snapshot.client_name(it.client),
+                it.contacts[0].index() + 1
+            )
+        })
+        .collect()
+}
+
+#[test]
+fn p_cuts_off_crosses_the_wall_stands_alone_and_returns() {
+    let mut stage = after(FIVE);
+    for (keys, expected) in [
+        ("1p", "1|2345"),
+        ("2p", "12|345"),
+        ("p", "1|2|345"),
+        ("p", "1|2345"),
+        ("2p", "12|345"),
+        ("wp", "1|2345"),
+        ("u", "12|345"),
+        ("2p1p", "12345"),
+    ] {
+        stage.keys(keys);
+        assert_eq!(sides(&stage), expected, "after {keys}");
+    }
+}
+
+#[test]
+fn a_cut_link_outlasts_a_change_of_sides_and_a_heal_ends_both() {
+    let mut stage = after("1l2x3pp");
+    assert_eq!(sides(&stage), "123");
+    assert_eq!(
+        stage.snapshot().link_cut(NodeId(0), NodeId(1)),
+        LinkCut::Both
+    );
+    stage.keys("pP");
+    assert!(stage.snapshot().view.partitions.is_empty());
+}
+
+#[test]
+fn any_link_among_five_replicas_is_slowed_or_cut_by_four_keys() {
+    let mut stage = after(&format!("{FIVE} "));
+    for (from, to) in (0..25).map(|pair| (NodeId(pair / 5), NodeId(pair % 5))) {
+        if from == to {
+            continue;
+        }
+        let pick = format!("{}l{}", from.0 + 1, to.0 + 1);
+        let before = stage.snapshot().link_latency(from, to);
+        stage.keys(&format!("{pick}+"));
+        assert_eq!(stage.snapshot().link_latency(to, from), before.scaled(200));
+        for (key, cut) in [("x", LinkCut::Both), ("o", LinkCut::Outgoing)] {
+            stage.keys(&format!("u{pick}{key}"));
+            assert_eq!(stage.snapshot().link_cut(from, to), cut);
+            assert_eq!(stage.snapshot().view.partitions.len(), 1);
+        }
+        stage.keys("u");
+    }
+}
+
+#[test]
+fn only_the_digit_after_l_names_the_other_end_and_other_keys_end_the_picking() {
+    let stage = after("2l3+w3r");
+    assert_eq!(operations(&stage), ["Ann 2", "Ben 3"]);
+    assert_eq!(stage.ui.selection.link, None);
+
+    let stage = after("2l3+1r+");
+    assert_eq!(operations(&stage), ["Ann 1"]);
+    assert_eq!(stage.snapshot().view.latency_percent, 150);
+}
+
+#[test]
+fn the_caption_says_what_the_picked_link_is_now() {
+    let mut stage = after("");
+    for (keys, expected) in [
+        (
+            "l",
+            "The link between oslo and lima takes 2 s. Press a replica's number",
+        ),
+        ("+", "The link between oslo and lima now takes 4 s."),
+        (
+            "o",
+            "cut one way. Nothing from oslo reaches lima. The other direction works.",
+        ),
+        ("o", "cut one way. Nothing from lima reaches oslo."),
+        (
+            "►x",
+            "oslo and tokyo is cut. No message crosses it. One other link is cut too.",
+        ),
+        (
+            "x",
+            "oslo and tokyo is no longer cut. One other link is cut.",
+        ),
+        ("x⎋P", "The two links are no longer cut."),
+    ] {
+        stage.keys(keys);
+        assert!(
+            caption(&stage).contains(expected),
+            "{keys}: {}",
+            caption(&stage)
+        );
+    }
+}
+
+#[test]
+fn a_side_without_a_client_gets_one_and_a_write_on_it_can_be_lost() {
+    let mut stage = after("2p");
+    stage.assert_shows(&["Cleo"]);
+    stage.keys("w1w||||Pg||||||||||||");
+    assert_eq!(operations(&stage), ["Cleo 2", "Ann 1"]);
+    stage.assert_shows(&[
+        "LOST",
+        "Cleo saved green, and that acknowledged write is lost.",
+    ]);
+}
+
+#[test]
+fn a_client_stays_where_it_read_last_unless_the_user_asks() {
+    let stage = after("w2repw1w");
+    assert_eq!(operations(&stage), ["Ann 1", "Ann 2", "Ann 2", "Ben 1"]);
+    assert!(caption(&stage).starts_with("Ann wrote red at lima, and Ben wrote"));
+    assert!(caption(&after("w2repw")).starts_with("Ann saved red at lima."));
+
+    assert_eq!(operations(&after("2piw")), ["Ann 2"]);
+    assert_eq!(operations(&after("2pWred by=ben⏎")), ["Ben 2"]);
+    assert_eq!(operations(&after("2pWred at=tokyo⏎")), ["Ann 3"]);
+}
+
+#[test]
+fn a_write_without_a_quorum_counts_down_and_is_not_said_to_conflict() {
+    let mut stage = after(&format!("{FIVE}{QUORUMS}1p2p"));
+    assert!(caption(&stage).contains("Only the side with three replicas can confirm a write."));
+    stage.keys("1w|||||·");
+    stage.assert_shows(&["●●○", "and oslo can reach only 2.", "It times out in 10 s."]);
+    stage.keys("3w|||||||||·");
+    assert!(
+        caption(&stage).contains("but Ann got no OK for green."),
+        "{}",
+        caption(&stage)
+    );
+    stage.assert_shows(&["1 s"]);
+    stage.keys("|·");
+    let snapshot = stage.snapshot();
+    let first = snapshot
+        .operations
+        .operations
+        .iter()
+        .next()
+        .expect("a write");
+    assert!(matches!(
+        first.answer,
+        Some(OperationOutcome::TimedOut { .. })
+    ));
+}
+
+#[test]
+fn no_advice_asks_for_a_write_that_is_under_way() {
+    let stage = after(&format!("{QUORUMS}w"));
+    assert!(!caption(&stage).contains("Press"), "{}", caption(&stage));
+}
+
+#[test]
+fn the_keys_on_the_first_page_of_help_make_the_four_demonstrations() {
+    let page = after("?").text(80, 24);
+    let demonstrate = |label: &str| {
+        let row = page.lines().find_map(|row| row.strip_suffix(label));
+        let keys = row
+            .expect(label)
+            .trim_end()
+            .rsplit("  ")
+            .next()
+            .expect("keys");
+        assert!(keys.split(' ').count() <= 5, "{keys}");
+        after(&keys.replace(' ', "").replace('→', "►"))
+    };
+    let (oslo, lima) = (NodeId(0), NodeId(1));
+    assert_eq!(sides(&demonstrate("two sides")), "12|3");
+    assert_eq!(sides(&demonstrate("five replicas")), "12345");
+    let cut = demonstrate("a one-way cut").snapshot();
+    assert!(cut.blocks(oslo, lima) && !cut.blocks(lima, oslo));
+    let slow = demonstrate("a slow link").snapshot();
+    assert_eq!(slow.link_latency(oslo, lima), SimDuration::secs(4));
+}
+
+/// Describes everything that the keys of this module can change.
+fn state(snapshot: &Snapshot) -> String {
+    let view = &snapshot.view;
+    let clients: Vec<_> = view.clients.iter().map(|client| &client.name).collect();
+    let links = snapshot.node_ids().flat_map(|from| {
+        let link = move |to| (snapshot.blocks(from, to), snapshot.link_latency(from, to));
+        snapshot.node_ids().map(link)
+    });
+    let operations = snapshot.operations.operations.len();
+    format!(
+        "{:?}",
+        (
+            links.collect::<Vec<_>>(),
+            clients,
+            values(snapshot),
+            operations
+        )
+    )
+}
+
+/// Presses a key that may give commands. Checks that one undo takes them all back, that one redo
+/// restores them, and that no client has crossed a wall.
+fn press_and_check(stage: &mut Stage, key: char) -> Result<(), TestCaseError> {
+    let before = stage.snapshot();
+    stage.keys(&key.to_string());
+    let after = stage.snapshot();
+    let given = &after.run.log()[before.commands.total..];
+    for logged in given {
+        if let Command::Submit(operation) = &logged.command
+            && let Some(place) = before.place_of(operation.client)
+        {
+            prop_assert!(
+                operation
+                    .node
+                    .is_some_and(|node| !before.has_wall(place, node))
+            );
+        }
+    }
+    // Time passes between two writes, and an undo does not take that back.
+    if given.is_empty() || after.view.position.at != before.view.position.at {
+        return Ok(());
+    }
+    stage.request(laggard_lab::LaboratoryRequest::Undo);
+    let undone = stage.snapshot();
+    prop_assert_eq!(undone.run.log(), before.run.log());
+    prop_assert_eq!(state(&undone), state(&before));
+    stage.request(laggard_lab::LaboratoryRequest::Redo);
+    let redone = stage.snapshot();
+    prop_assert_eq!(redone.run.log(), after.run.log());
+    prop_assert_eq!(state(&redone), state(&after));
+    Ok(())
+}
+
+/// Plays a saved session to its end.
+fn replayed(text: &str) -> Snapshot {
+    let scenario = laggard_preset::parse("saved", text.as_bytes()).expect("a valid preset");
+    let (seed, focus) = (scenario.seed, scenario.focus);
+    let report = laggard_lab::run(&Arc::new(scenario), seed, |_, _| ());
+    assert_eq!(report.failed_steps, 0);
+    laggard_lab::paused_snapshot(&report.timeline, focus, None)
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: laggard_testkit::runs(10, 500),
+        rng_seed: proptest::test_runner::RngSeed::Fixed(65),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
+
+    #[test]
+    fn every_edit_is_one_undo_step_and_replays_from_a_preset_and_from_a_link(
+        (preset, first) in prop::sample::select(vec![
+            ("favorite-color", ""),
+            ("favorite-color", FIVE),
+            ("favorite-color", "K►►►►►►⎋:write-level⏎"),
+            ("redis-failover", ""),
+            ("postgres-saved-profile", ""),
+        ]),
+        keys in "([1-5]?(p|p|w|w|r|l[1-5►]?[-+xo]{1,3})|P|\\|){5,15}",
+    ) {
+        let mut stage = Stage::built_in(preset);
+        stage.keys(first);
+        for key in keys.chars() {
+            stage.frame();
+            press_and_check(&mut stage, key)?;
+        }
+        stage.frame();
+        let end = stage.snapshot();
+        let saved = encode_session(&end.scenario, end.seed, end.run.log(), end.view.position)?;
+        let link = RunLink::parse(&RunLink::to_moment(&end)?.to_string())?;
+        for text in [saved, link.preset_text()?.expect("a moment")] {
+            let again = replayed(&text);
+            prop_assert_eq!(again.view.position, end.view.position);
+            prop_assert_eq!(state(&again), state(&end));
+        }
+    }
+}

@@ -1,0 +1,221 @@
+//! Turns edits of the network into commands: the sides of a partition, and single links.
+
+use laggard_lab::{LinkCut, Snapshot, sentences::Refusal, sentences::short_duration};
+use laggard_sim::{
+    NodeId, SimDuration,
+    action::{Command, HealTarget},
+    net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
+};
+
+use super::{CommandPlan, PickedLink, command_plan::check_several_replicas, side_clients};
+use crate::tui::{members::present_replicas, settings::TurnDirection};
+
+/// A slowed link takes at least this long, so that a message can be watched on it.
+const VISIBLE_LATENCY: SimDuration = SimDuration::secs(1);
+const MIN_LATENCY: SimDuration = SimDuration::millis(1);
+const MAX_LATENCY: SimDuration = SimDuration::secs(128);
+
+/// The replicas on each side of the walls. No side is empty.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Sides(Vec<Vec<NodeId>>);
+
+impl Sides {
+    pub(crate) fn of(snapshot: &Snapshot) -> Self {
+        Self(snapshot.divide_by_walls(&present_replicas(snapshot)))
+    }
+
+    /// Returns the sides after `p` on a replica. It leaves a cluster without a wall, or else crosses
+    /// to the smallest other side. If it has just crossed, it gets a side of its own. A replica that
+    /// is alone returns to the largest side.
+    pub(crate) fn after_key(self, node: NodeId, is_repeated: bool) -> Self {
+        let others = || self.0.iter().rev().filter(|side| !side.contains(&node));
+        let target = if self.0.contains(&vec![node]) {
+            others().rev().max_by_key(|side| side.len())
+        } else if is_repeated {
+            None
+        } else {
+            others().min_by_key(|side| side.len())
+        };
+        match target.map(|side| side[0]) {
+            Some(neighbour) => self.with_move(node, neighbour),
+            None => self.with_new_side(&[node]),
+        }
+    }
+
+    /// Returns the sides once `node` has moved to the side of `neighbour`.
+    pub(crate) fn with_move(self, node: NodeId, neighbour: NodeId) -> Self {
+        self.regroup(&[node], Some(neighbour))
+    }
+
+    /// Returns the sides once `nodes` have left theirs and formed a new one.
+    pub(crate) fn with_new_side(self, nodes: &[NodeId]) -> Self {
+        self.regroup(nodes, None)
+    }
+
+    /// Returns the sides once those of two replicas have become one.
+    pub(crate) fn with_merge(self, one: NodeId, other: NodeId) -> Self {
+        let side = self.side_of(one).to_vec();
+        self.regroup(&side, Some(other))
+    }
+
+    pub(crate) fn side_of(&self, node: NodeId) -> &[NodeId] {
+        let side = self.0.iter().find(|side| side.contains(&node));
+        side.map_or(&[], Vec::as_slice)
+    }
+
+    fn regroup(mut self, nodes: &[NodeId], neighbour: Option<NodeId>) -> Self {
+        for side in &mut self.0 {
+            side.retain(|node| !nodes.contains(node));
+        }
+        let is_target = |side: &&mut Vec<NodeId>| neighbour.is_some_and(|it| side.contains(&it));
+        match self.0.iter_mut().find(is_target) {
+            Some(side) => side.extend(nodes),
+            None => self.0.push(nodes.to_vec()),
+        }
+        self.0.retain(|side| !side.is_empty());
+        for side in &mut self.0 {
+            side.sort();
+        }
+        self.0.sort();
+        self
+    }
+
+    /// Returns the partition that makes these sides, or `None` for a single side. It does not name
+    /// the largest side, so a replica that is added later belongs to that one.
+    fn shape(&self, selected: NodeId) -> Option<PartitionShape> {
+        let largest = self
+            .0
+            .iter()
+            .max_by_key(|side| (side.len(), !side.contains(&selected)))?;
+        let named: Vec<_> = self.0.iter().filter(|side| *side != largest).collect();
+        match named[..] {
+            [] => None,
+            [side] if side.len() == 1 => Some(PartitionShape::Isolate(side[0])),
+            _ => Some(PartitionShape::Groups(named.into_iter().cloned().collect())),
+        }
+    }
+}
+
+impl CommandPlan {
+    /// Plans `p` on a replica. See [`Sides::after_key`].
+    pub(crate) fn change_side(
+        node: NodeId,
+        is_repeated: bool,
+        snapshot: &Snapshot,
+    ) -> Result<Self, Refusal> {
+        check_several_replicas(snapshot)?;
+        let sides = Sides::of(snapshot);
+        // An attempt at a goal counts commands, and a move across a wall takes two.
+        if snapshot.goal_attempt.is_some() && sides.side_of(node).len() > 1 {
+            let isolate = Command::partition(PartitionShape::Isolate(node));
+            let name = snapshot.replica_name(node);
+            return Ok(Self::new(isolate, format!("{name} is isolated")));
+        }
+        Self::sides(&sides.after_key(node, is_repeated), node, snapshot)
+    }
+
+    /// Plans to replace all walls by one that makes `sides`. Cuts of single links stay. A side
+    /// without a client gets one, at `selected` if that replica is on it.
+    pub(crate) fn sides(
+        sides: &Sides,
+        selected: NodeId,
+        snapshot: &Snapshot,
+    ) -> Result<Self, Refusal> {
+        if *sides == Sides::of(snapshot) {
+            return Err(Refusal::SingleReplica);
+        }
+        let heals = snapshot.walls().map(|wall| HealTarget::One(wall.id));
+        let mut commands: Vec<Command> = heals.map(Command::Heal).collect();
+        let Some(shape) = sides.shape(selected) else {
+            return Ok(Self {
+                commands,
+                confirmation: "the partition has healed".into(),
+            });
+        };
+
+        let confirmation = match shape {
+            PartitionShape::Isolate(node) => format!("{} is isolated", snapshot.replica_name(node)),
+            _ => {
+                let sizes: Vec<_> = sides.0.iter().map(|side| side.len().to_string()).collect();
+                format!("the sides are {}", sizes.join(" against "))
+            }
+        };
+        // A script may heal its own partition by name.
+        let name = snapshot.walls().find_map(|wall| wall.name.clone());
+        commands.push(Command::Partition { name, shape });
+        commands.extend(side_clients::newcomers(&sides.0, selected, snapshot));
+        Ok(Self {
+            commands,
+            confirmation,
+        })
+    }
+
+    /// Plans to cut a link in both directions, or to restore it if it is cut so.
+    pub(crate) fn toggle_link(link: PickedLink, snapshot: &Snapshot) -> Self {
+        let next = match snapshot.link_cut(link.from, link.to) {
+            LinkCut::Both => LinkCut::Whole,
+            LinkCut::Whole | LinkCut::Outgoing | LinkCut::Incoming => LinkCut::Both,
+        };
+        Self::cut_link(link, next, snapshot)
+    }
+
+    /// Plans the next of three states of a link: cut outwards, cut inwards, and whole.
+    pub(crate) fn turn_one_way(link: PickedLink, snapshot: &Snapshot) -> Self {
+        let next = match snapshot.link_cut(link.from, link.to) {
+            LinkCut::Whole | LinkCut::Both => LinkCut::Outgoing,
+            LinkCut::Outgoing => LinkCut::Incoming,
+            LinkCut::Incoming => LinkCut::Whole,
+        };
+        Self::cut_link(link, next, snapshot)
+    }
+
+    fn cut_link(link: PickedLink, cut: LinkCut, snapshot: &Snapshot) -> Self {
+        let PickedLink { from, to } = link;
+        let (shape, state) = match cut {
+            LinkCut::Whole => (None, "no longer cut"),
+            LinkCut::Outgoing => (Some(PartitionShape::OneWay { from, to }), "cut one way"),
+            LinkCut::Incoming => (
+                Some(PartitionShape::OneWay { from: to, to: from }),
+                "cut one way",
+            ),
+            LinkCut::Both => (Some(PartitionShape::Link(from, to)), "cut"),
+        };
+        let old_cuts = snapshot.cuts_of_link(from, to);
+        let heals = old_cuts.map(|cut| Command::Heal(HealTarget::One(cut.id)));
+        Self {
+            commands: heals.chain(shape.map(Command::partition)).collect(),
+            confirmation: format!("{} is {state}", link.name(snapshot)),
+        }
+    }
+
+    /// Plans one step of a link's latency. Both directions get the same fixed delay.
+    pub(crate) fn link_latency(
+        link: PickedLink,
+        direction: TurnDirection,
+        snapshot: &Snapshot,
+    ) -> Result<Self, Refusal> {
+        let now = snapshot.link_latency(link.from, link.to);
+        let next = latency_step(now, direction)
+            .ok_or_else(|| Refusal::LinkLatencyLimit(short_duration(now)))?;
+        // The simulation scales every delay by this percentage.
+        let percent = u64::from(snapshot.view.latency_percent.max(1));
+        let unscaled = SimDuration(next.0.saturating_mul(100).div_ceil(percent));
+        let command = Command::SetLink {
+            scope: LinkSelector::Between(link.from, link.to),
+            change: LinkChange::Delay(LatencyDistribution::Fixed(unscaled)),
+        };
+        let text = format!("{} takes {}", link.name(snapshot), short_duration(next));
+        Ok(Self::new(command, text))
+    }
+}
+
+/// Doubles or halves a latency. Nobody can watch the difference between short latencies, so the
+/// steps below [`VISIBLE_LATENCY`] are larger. Returns `None` at the limit.
+fn latency_step(now: SimDuration, direction: TurnDirection) -> Option<SimDuration> {
+    if direction == TurnDirection::Down {
+        let divisor = if now > VISIBLE_LATENCY { 2 } else { 10 };
+        (now > MIN_LATENCY).then(|| SimDuration(now.0 / divisor).max(MIN_LATENCY))
+    } else {
+        (now < MAX_LATENCY).then(|| now.scaled(200).clamp(VISIBLE_LATENCY, MAX_LATENCY))
+    }
+}

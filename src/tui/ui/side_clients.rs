@@ -1,0 +1,104 @@
+//! Keeps clients on their sides of a partition, and gives each side a client.
+//!
+//! A client that wrote on both sides would replace its own write, and no write would be lost.
+
+use std::iter::once;
+
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    ClientId, NodeId,
+    action::{ClientSpec, Command},
+};
+
+/// The names of clients that join. Each begins with another letter.
+const NAMES: [&str; 16] = [
+    "ann", "ben", "cleo", "dev", "eve", "finn", "gia", "hugo", "ida", "jon", "kim", "leo", "mia",
+    "ned", "ola", "pia",
+];
+
+/// Returns true if the keys keep clients on their sides.
+///
+/// The only client of a preset without clients counts as another one at each replica. In an attempt
+/// at a goal, the goal names the clients, and a client that joins would cost an action.
+pub(super) fn has_sided_clients(snapshot: &Snapshot) -> bool {
+    !snapshot.scenario.has_no_clients() && snapshot.goal_attempt.is_none()
+}
+
+/// Returns true if `client` can use `node` without crossing a wall.
+pub(super) fn is_beside(client: ClientId, node: NodeId, snapshot: &Snapshot) -> bool {
+    snapshot.view.sides.len() < 2
+        || snapshot
+            .place_of(client)
+            .is_some_and(|place| snapshot.share_side(place, node))
+}
+
+/// Returns a client on the side of `node`. One that waits for no answer comes first, and then one
+/// that is at `node` itself.
+pub(super) fn client_beside(node: NodeId, snapshot: &Snapshot) -> Option<ClientId> {
+    let simulation = snapshot.run.simulation();
+    let clients = snapshot.view.active_clients().map(|(client, _)| client);
+    clients
+        .filter(|client| is_beside(*client, node, snapshot))
+        .min_by_key(|client| {
+            let is_elsewhere = snapshot.place_of(*client) != Some(node);
+            (simulation.is_waiting(*client), is_elsewhere)
+        })
+}
+
+/// Returns the commands that add a client to each of `sides` that has none. It joins at `selected`
+/// if that replica is on its side.
+pub(super) fn newcomers(
+    sides: &[Vec<NodeId>],
+    selected: NodeId,
+    snapshot: &Snapshot,
+) -> Vec<Command> {
+    if !has_sided_clients(snapshot) {
+        return Vec::new();
+    }
+    let clients = snapshot.view.active_clients();
+    let places: Vec<NodeId> = clients
+        .filter_map(|(client, _)| snapshot.place_of(client))
+        .collect();
+    let empty_sides = sides
+        .iter()
+        .filter(|side| !side.iter().any(|node| places.contains(node)));
+    let homes = empty_sides.filter_map(|side| {
+        let mut candidates = once(&selected).chain(side);
+        candidates.find(|node| side.contains(node)).copied()
+    });
+    homes
+        .zip(free_names(snapshot))
+        .map(|(home, name)| Command::Join(ClientSpec::new(&name, home)))
+        .collect()
+}
+
+/// Returns a client that could join at `home`.
+pub(crate) fn newcomer(home: NodeId, snapshot: &Snapshot) -> ClientSpec {
+    let name = free_names(snapshot).next().unwrap_or_default();
+    ClientSpec::new(&name, home)
+}
+
+/// Returns the names that nothing in the run or its script has. A name whose first letter another
+/// client has is skipped, because the two would be easy to confuse.
+fn free_names(snapshot: &Snapshot) -> impl Iterator<Item = String> {
+    let scripted = (0..).map_while(|index| snapshot.scenario.client(ClientId::at(index)));
+    let joined = snapshot.view.clients.iter().map(|client| &client.name);
+    let clients: Vec<String> = joined
+        .chain(scripted.map(|client| &client.name))
+        .map(|name| name.to_lowercase())
+        .collect();
+    let is_free = move |name: &String| {
+        let is_similar = |client: &String| {
+            client == name || NAMES.contains(&name.as_str()) && client.get(..1) == name.get(..1)
+        };
+        let mut replicas = snapshot.view.replicas.iter();
+        !clients.iter().any(is_similar)
+            && !replicas.any(|it| *it.name == **name || it.zone.as_deref() == Some(name))
+    };
+    let numbered = (1..=u16::MAX).map(|number| format!("guest{number}"));
+    NAMES
+        .into_iter()
+        .map(str::to_owned)
+        .chain(numbered)
+        .filter(is_free)
+}
