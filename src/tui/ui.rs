@@ -108,6 +108,8 @@ pub struct Ui {
     /// The action of the last key, unless the mouse has been used since. Some keys mean something
     /// else directly after another one.
     pub(crate) previous_action: Option<Action>,
+    /// The replica on whose card the mouse button went down, until it is released.
+    pub(crate) dragged_card: Option<NodeId>,
     pub(crate) side_panel: SidePanel,
     pub(crate) settings: SettingsState,
     pub(crate) explanation: ExplanationPanel,

@@ -1,14 +1,16 @@
-//! Clicks select a card, mark an answer or press a key hint. A click or a drag on the ribbons
-//! travels in time. The wheel scrolls.
+//! Clicks select a card, mark an answer or press a key hint. They also edit the network: a click
+//! picks a link or a message, sets or removes a wall, and a drag moves a card to another side. A
+//! click or a drag on the ribbons travels in time. The wheel scrolls.
 
 use laggard_lab::Snapshot;
+use laggard_sim::NodeId;
 use ratatui::layout::Position;
 
 use crate::{
     system::events::{MouseButton, MouseEvent, MouseEventKind},
     tui::{
         registry::Action,
-        ui::{Effect, Overlay, SidePanel, Ui},
+        ui::{CommandPlan, Effect, Overlay, SidePanel, Sides, Ui},
         views,
     },
 };
@@ -19,11 +21,13 @@ impl Ui {
         match mouse.kind {
             MouseEventKind::Down(MouseButton::Left) => {
                 self.views.timeline.is_dragging = false;
+                self.dragged_card = None;
                 self.on_click(at, snapshot)
             }
             MouseEventKind::Drag(MouseButton::Left) if self.views.timeline.is_dragging => {
                 self.drag_playhead(at, snapshot)
             }
+            MouseEventKind::Up(MouseButton::Left) => self.drop_card(at, snapshot),
             MouseEventKind::ScrollDown => self.on_scroll(3, snapshot),
             MouseEventKind::ScrollUp => self.on_scroll(-3, snapshot),
             _ => Vec::new(),
@@ -49,9 +53,52 @@ impl Ui {
         if let Some(effects) = self.click_ribbons(at, snapshot) {
             return effects;
         }
-        match self.frame.cards.iter().position(|card| card.contains(at)) {
-            Some(index) => self.select_replica(index),
-            None => Vec::new(),
+        self.click_picture(at, snapshot)
+    }
+
+    fn click_picture(&mut self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
+        self.status.clear();
+        self.previous_action = None;
+        if let Some(index) = self.frame.cards.iter().position(|card| card.contains(at)) {
+            self.dragged_card = Some(NodeId::at(index));
+            return self.select_replica(index);
+        }
+        self.selection.link = None;
+        self.click_gap(at, snapshot)
+    }
+
+    /// Removes the wall between the cards to the left and to the right, or sets one there.
+    fn click_gap(&mut self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
+        let Some((left, right)) = self.frame.cards_around(at) else {
+            return Vec::new();
+        };
+        let sides = Sides::of(snapshot);
+        let next = if sides.side_of(left).contains(&right) {
+            let mut leaving = sides.side_of(left).to_vec();
+            leaving.retain(|node| self.frame.is_left_of(*node, at));
+            sides.with_new_side(&leaving)
+        } else {
+            sides.with_merge(left, right)
+        };
+        self.set_sides(&next, snapshot)
+    }
+
+    /// Moves the dragged card to the side of the card that is nearest to the pointer.
+    fn drop_card(&mut self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
+        let Some((node, neighbour)) = self.dragged_card.take().zip(self.frame.card_near(at)) else {
+            return Vec::new();
+        };
+        let sides = Sides::of(snapshot);
+        if sides.side_of(node).contains(&neighbour) {
+            return Vec::new();
+        }
+        self.set_sides(&sides.with_move(node, neighbour), snapshot)
+    }
+
+    fn set_sides(&mut self, sides: &Sides, snapshot: &Snapshot) -> Vec<Effect> {
+        match CommandPlan::sides(sides, self.selection.replica, snapshot) {
+            Ok(plan) => self.execute(Action::Isolate, plan, snapshot),
+            Err(why) => self.refuse_action(why),
         }
     }
 
@@ -59,6 +106,13 @@ impl Ui {
         if let Overlay::Choice(_, list) = &mut self.overlay {
             list.move_selection(by);
             list.is_touched = true;
+        } else if self.selection.link.is_some() {
+            let action = if by < 0 {
+                Action::MoreLatency
+            } else {
+                Action::LessLatency
+            };
+            return self.on_action(action, snapshot);
         } else if self.side_panel == SidePanel::Settings {
             self.choose_setting(by.signum(), snapshot);
         } else if !self.move_in_panel(by.signum(), snapshot) {

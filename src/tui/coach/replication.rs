@@ -92,7 +92,11 @@ fn about_isolated_primary(
     let beyond = *members.iter().find(|member| !side.contains(member))?;
     let primary_name = name(snapshot, primary);
 
-    Some(if reachable * 2 > members.len() {
+    let has_majority = reachable * 2 > members.len();
+    let has_written = snapshot.is_stale(beyond);
+    Some(if has_majority && has_written {
+        advise(Tip::Heal)
+    } else if has_majority {
         let tip = Tip::WriteWithMajority {
             primary: primary_name,
             far: name(snapshot, beyond),
@@ -100,6 +104,8 @@ fn about_isolated_primary(
         advise_at(primary, tip, snapshot)
     } else if matches!(policy.failover, FailoverMode::Manual) {
         advise_at(beyond, Tip::PromoteBeyond(primary_name), snapshot)
+    } else if has_written {
+        about_missing_primary(policy, members, snapshot)
     } else {
         advise_at(primary, Tip::WriteAtIsolated(primary_name), snapshot)
     })

@@ -80,7 +80,7 @@ fn a_lost_write_is_shown_with_its_cause_within_eighty_columns() {
 #[test]
 fn the_key_line_offers_space_while_the_clock_is_paused_with_messages_in_flight() {
     for keys in [
-        "w ", " w", " wp", " wl2x", "w 2", "wp w,", "wc ", "w|2r", " wz", "2pw1w|P ",
+        "w ", " w", " wp", " wl2x⎋", "w 2", "wp w,", "wc ", "w|2r", " wz", "2pw1w|P ",
     ] {
         let mut stage = Stage::after(3, keys);
         let snapshot = stage.snapshot();

@@ -257,7 +257,9 @@ impl Judge<'_> {
                         message.blocked_by.is_none() && message.arrives == view.position.at + left
                     })
             }
-            CopyState::BehindPartition => messages.any(|message| self.0.blocks(message.from, node)),
+            CopyState::BehindPartition | CopyState::BehindCutLink => {
+                self.0.node_ids().any(|sender| self.0.blocks(sender, node))
+            }
             CopyState::ReceiverDown => self.0.replica(node).status == NodeStatus::Crashed,
             CopyState::ReceiverFrozen => self.0.replica(node).status == NodeStatus::Frozen,
             CopyState::HeldBack => !self.0.replica(node).held_back.is_empty(),

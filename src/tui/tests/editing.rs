@@ -3,16 +3,19 @@
 
 use std::sync::Arc;
 
+use crossterm::event::{MouseButton, MouseEventKind};
 use laggard_lab::{LinkCut, Snapshot, encode_session};
-use laggard_sim::{NodeId, OperationOutcome, SimDuration, action::Command};
+use laggard_sim::{NodeId, OperationOutcome, RunPosition, SimDuration, action::Command};
 use proptest::prelude::*;
+use ratatui::layout::{Position, Rect};
 
 use super::stage::{Stage, values};
 use crate::{link::RunLink, tui::caption::Caption};
 
-/// The keys that give the first preset five replicas, and that then set both levels to QUORUM.
+/// The keys that give the first preset five replicas.
 const FIVE: &str = "K►►⎋";
-const QUORUMS: &str = ":write-level⏎:read-level⏎";
+/// The keys that set both levels to QUORUM.
+const QUORUMS: &str = "K▼▼⏎quorum⏎▼⏎quorum⏎⎋";
 
 fn after(keys: &str) -> Stage {
     let mut stage = Stage::built_in("favorite-color");
@@ -172,7 +175,7 @@ fn a_client_stays_where_it_read_last_unless_the_user_asks() {
 
     assert_eq!(operations(&after("2piw")), ["Ann 2"]);
     assert_eq!(operations(&after("2pWred by=ben⏎")), ["Ben 2"]);
-    assert_eq!(operations(&after("2pWred at=tokyo⏎")), ["Ann 3"]);
+    assert_eq!(operations(&after("2pWred at=tokyo⏎")), ["Ben 3"]);
 }
 
 #[test]
@@ -231,6 +234,40 @@ fn the_keys_on_the_first_page_of_help_make_the_four_demonstrations() {
     assert_eq!(slow.link_latency(oslo, lima), SimDuration::secs(4));
 }
 
+/// Presses the mouse button at one place, and releases it at another.
+fn drag(stage: &mut Stage, from: Position, to: Position) {
+    stage.mouse(MouseEventKind::Down(MouseButton::Left), from.x, from.y);
+    stage.mouse(MouseEventKind::Up(MouseButton::Left), to.x, to.y);
+}
+
+/// Draws a frame, and returns the card of the replica with this number.
+fn card(stage: &mut Stage, number: usize) -> Rect {
+    stage.text(80, 24);
+    stage.ui.frame.cards[number - 1]
+}
+
+#[test]
+fn a_click_between_cards_sets_or_removes_a_wall_and_a_drag_crosses_it() {
+    let mut stage = after("");
+    let click_right_of = |stage: &mut Stage, number| {
+        let card = card(stage, number);
+        let at = Position::new(card.right(), card.y + 2);
+        drag(stage, at, at);
+    };
+    let drag_card = |stage: &mut Stage, from, to| {
+        let [from, to] = [from, to].map(|number| card(stage, number).as_position());
+        drag(stage, from, to);
+    };
+    drag_card(&mut stage, 1, 2);
+    assert_eq!(sides(&stage), "123");
+    click_right_of(&mut stage, 2);
+    assert_eq!(sides(&stage), "12|3");
+    drag_card(&mut stage, 2, 3);
+    assert_eq!(sides(&stage), "1|23");
+    click_right_of(&mut stage, 1);
+    assert_eq!(sides(&stage), "123");
+}
+
 /// Describes everything that the keys of this module can change.
 fn state(snapshot: &Snapshot) -> String {
     let view = &snapshot.view;
@@ -284,12 +321,13 @@ fn press_and_check(stage: &mut Stage, key: char) -> Result<(), TestCaseError> {
     Ok(())
 }
 
-/// Plays a saved session to its end.
-fn replayed(text: &str) -> Snapshot {
+/// Plays a saved session up to `end`.
+fn replayed(text: &str, end: RunPosition) -> Snapshot {
     let scenario = laggard_preset::parse("saved", text.as_bytes()).expect("a valid preset");
     let (seed, focus) = (scenario.seed, scenario.focus);
-    let report = laggard_lab::run(&Arc::new(scenario), seed, |_, _| ());
+    let mut report = laggard_lab::run(&Arc::new(scenario), seed, |_, _| ());
     assert_eq!(report.failed_steps, 0);
+    report.timeline.seek(end);
     laggard_lab::paused_snapshot(&report.timeline, focus, None)
 }
 
@@ -323,7 +361,7 @@ proptest! {
         let saved = encode_session(&end.scenario, end.seed, end.run.log(), end.view.position)?;
         let link = RunLink::parse(&RunLink::to_moment(&end)?.to_string())?;
         for text in [saved, link.preset_text()?.expect("a moment")] {
-            let again = replayed(&text);
+            let again = replayed(&text, end.view.position);
             prop_assert_eq!(again.view.position, end.view.position);
             prop_assert_eq!(state(&again), state(&end));
         }

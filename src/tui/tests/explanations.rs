@@ -199,8 +199,8 @@ fn a_lost_write_stops_the_clock_and_is_explained_however_fast_the_keys_come() {
             "{keys}"
         );
         stage.assert_shows(&[
-            "Why is Ann's green lost?",
-            "Ann wrote  green v2  at lima, timestamp",
+            "Why is Cleo's green lost?",
+            "Cleo wrote  green v2  at lima, timestamp",
             "Ben wrote  red v3  at tokyo, timestamp",
             "Last write wins keeps the later timestamp",
             "Siblings",

@@ -5,9 +5,7 @@ use std::{collections::BTreeSet, mem};
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use laggard_lab::sentences::Refusal;
-use laggard_sim::{
-    action::{NodeStatus, SessionGuarantee},
-};
+use laggard_sim::action::{NodeStatus, SessionGuarantee};
 use laggard_testkit::{
     keys::{
         Binding, ENDINGS, Effect, Layer, Opens, Row, Scene, has_line, keys_of, pressed_bindings,
@@ -335,9 +333,9 @@ fn copy_takes_what_is_selected() {
         ("w|⇥⇥:copy⏎", "the chosen event", "green"),
         ("w|⇥⇥⇥:copy⏎", "the chosen operation", "green"),
         (
-            "?Partition the link\u{19}",
+            "?Cut the picked link\u{19}",
             "the chosen line",
-            "Partition the link",
+            "Cut the picked link",
         ),
     ] {
         let mut stage = Stage::after(3, keys.trim_end_matches('\u{19}'));
@@ -446,5 +444,5 @@ fn every_rule_of_a_session_goes_round_and_its_list_shows_it() {
 
 #[test]
 fn the_caption_says_that_the_clock_runs_until_converged() {
-    Stage::after(3, " w2r.g").assert_shows(&["Running until converged"]);
+    Stage::after(3, " w2r.g").assert_shows(&["Running until all replicas agree"]);
 }

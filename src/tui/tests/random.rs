@@ -45,6 +45,7 @@ fn input() -> impl Strategy<Value = Input> {
     ]);
     let mouse = prop::sample::select(vec![
         MouseEventKind::Down(MouseButton::Left),
+        MouseEventKind::Up(MouseButton::Left),
         MouseEventKind::ScrollDown,
         MouseEventKind::ScrollUp,
         MouseEventKind::Moved,

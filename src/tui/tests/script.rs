@@ -97,11 +97,11 @@ fn the_selection_of_the_user_lasts_until_the_script_names_another() {
     stage.keys("2a");
     assert_eq!(
         shown(&stage),
-        "seat12b, bob at lon",
-        "nobody stands in London: Bob goes on"
+        "seat12b, alice at lon",
+        "London is on Alice's side of the partition"
     );
     stage.wait(1_000);
-    assert_eq!(shown(&stage), "seat12b, bob at lon");
+    assert_eq!(shown(&stage), "seat12b, alice at lon");
     play_step(&mut stage);
     assert_eq!(shown(&stage), "seat12a, alice at ams");
 }
@@ -161,7 +161,7 @@ fn the_picture_tells_who_asked_and_what_came_back() {
     stage.assert_shows(&["Alice wrote  150  OK", "2 confirmed", "Bob read  150"]);
     play_until(&mut stage, "What does she get?");
     stage.keys("⎋n|");
-    stage.assert_shows(&["Carol", "1 of 2"]);
+    stage.assert_shows(&["Carol", "●○"]);
     stage.keys("|||");
     stage.assert_shows(&["Carol", "TIMEOUT"]);
     play_until(&mut stage, "Unavailable");

@@ -65,7 +65,11 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
     // No replica is stale, and no operation that could fail is pending.
     stage.keys(" wu");
     stage.request(LaboratoryRequest::RunTo(AwaitedEvent::Failed));
-    assert!(stage.status().starts_with("never: "), "{}", stage.status());
+    assert!(
+        stage.status().starts_with("the wait would never end: "),
+        "{}",
+        stage.status()
+    );
 }
 
 #[test]

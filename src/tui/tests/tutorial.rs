@@ -95,10 +95,10 @@ fn the_tutorial_loses_a_write_in_a_partition_and_keeps_it_with_siblings() {
         stage.keys_slowly("P", pace);
         wait_for_pause(&mut stage, 10);
         assert_eq!(stage.values()[1..], ["red", "red"], "{pace} s");
-        stage.assert_shows(&["Ann saved green, and that acknowledged write is lost."]);
+        stage.assert_shows(&["Cleo saved green, and that acknowledged write is lost."]);
 
         stage.keys_slowly("e", pace);
-        stage.assert_shows(&["Why is Ann's green lost?", "readers must merge values"]);
+        stage.assert_shows(&["Why is Cleo's green lost?", "readers must merge values"]);
         stage.keys_slowly("▼▼⏎", pace);
         stage.assert_shows(&["with siblings", "PAUSED"]);
         assert_eq!(values(&other_run(&stage))[1], "green+red", "{pace} s");
@@ -127,7 +127,8 @@ fn at_quorum_only_the_larger_side_of_the_tutorial_gets_an_acknowledgement() {
         stage.assert_shows(&[
             "write waits for 2 · read asks 2",
             "Ben wrote  red  OK",
-            "Ann writes  green  1 of 2",
+            "●○",
+            "but Cleo got no OK for green.",
         ]);
     }
 }

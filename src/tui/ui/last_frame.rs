@@ -1,11 +1,15 @@
 //! The positions of cards, key hints and views in the last frame, for the mouse and the arrow keys.
 
+use laggard_sim::NodeId;
 use ratatui::layout::{Position, Rect, Size};
 
 use crate::tui::{
     cluster::NetworkLayout, footer::FooterHeight, list_window::ListWindow, registry::Action,
     ribbons::RibbonsLayout, views::View,
 };
+
+/// A card that is dropped further than this many columns from every other card stays on its side.
+const MAX_DROP_DISTANCE: u16 = 12;
 
 /// The areas of the last frame that the mouse and the arrow keys refer to.
 #[derive(Debug, Default)]
@@ -44,6 +48,46 @@ impl LastFrame {
             .iter()
             .find(|(area, _)| area.contains(at))
             .map(|(_, view)| *view)
+    }
+
+    /// Returns the replicas whose cards are nearest to the left and to the right of `at`, if it lies
+    /// in a gap between columns of cards.
+    pub(crate) fn cards_around(&self, at: Position) -> Option<(NodeId, NodeId)> {
+        let all = self
+            .drawn_cards()
+            .map(|(_, card)| card)
+            .reduce(Rect::union)?;
+        let is_in_column = |card: Rect| (card.left()..card.right()).contains(&at.x);
+        if !all.contains(at) || self.drawn_cards().any(|(_, card)| is_in_column(card)) {
+            return None;
+        }
+        let nearest = |is_left: bool| {
+            self.drawn_cards()
+                .filter(|(node, _)| self.is_left_of(*node, at) == is_left)
+                .min_by_key(|(_, card)| distance(*card, at))
+        };
+        Some((nearest(true)?.0, nearest(false)?.0))
+    }
+
+    pub(crate) fn is_left_of(&self, node: NodeId, at: Position) -> bool {
+        let card = self.cards.get(node.index());
+        card.is_some_and(|card| !card.is_empty() && card.right() <= at.x)
+    }
+
+    /// Returns the replica whose card is nearest to `at`, unless all cards are far from it.
+    pub(crate) fn card_near(&self, at: Position) -> Option<NodeId> {
+        let distances = self
+            .drawn_cards()
+            .map(|(node, card)| (distance(card, at), node));
+        let (nearest, node) = distances.min()?;
+        (nearest <= MAX_DROP_DISTANCE).then_some(node)
+    }
+
+    fn drawn_cards(&self) -> impl Iterator<Item = (NodeId, Rect)> {
+        let cards = self.cards.iter().enumerate();
+        cards
+            .filter(|(_, card)| !card.is_empty())
+            .map(|(index, card)| (NodeId::at(index), *card))
     }
 
     /// Returns the replica that an arrow key selects next, starting at replica `from` of `count`
@@ -89,6 +133,13 @@ impl LastFrame {
         let (_, nearest) = candidates.into_iter().min()?;
         Some(nearest)
     }
+}
+
+/// Returns how far `at` is from the edge of a card, in column widths.
+fn distance(card: Rect, at: Position) -> u16 {
+    let across = at.x.abs_diff(at.x.clamp(card.left(), card.right() - 1));
+    let down = at.y.abs_diff(at.y.clamp(card.top(), card.bottom() - 1));
+    across.saturating_add(down.saturating_mul(2))
 }
 
 /// Returns the centre of a card, measured in column widths. A row is twice as high as a column is wide.

@@ -3,15 +3,16 @@
 
 use laggard_run::check::run_history::{Fault, FaultKind};
 use laggard_sim::{
-    NodeId, PartitionId,
+    DropReason, NodeId, PartitionId,
     action::Command,
+    data::Version,
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
 };
 
 use super::news::is_acknowledged_write;
 use crate::{
     LinkCut, Snapshot, distinct,
-    sentences::{LinkNews, LinkTopic, News, SidesNews, Writers},
+    sentences::{CopyState, LinkNews, LinkTopic, News, SidesNews, Writers},
     snapshot::sides::single_link,
 };
 
@@ -94,15 +95,31 @@ impl Snapshot {
         if let [(from, to)] = links[..] {
             return self.link_news(from, to, LinkTopic::Restored);
         }
-        let is_confirmed = |writes: &[_; 2]| writes.iter().copied().all(is_acknowledged_write);
         News::Healed {
             links: links.len(),
             remaining: self.view.partitions.len(),
             differ: !self.convergence.converged(),
             conflict: self
-                .conflicting_writes()
-                .filter(is_confirmed)
+                .conflicting_writes_where(|writes| writes.into_iter().all(is_acknowledged_write))
                 .map(|_| self.conflict_rule(self.focus)),
+        }
+    }
+
+    /// Like [`Self::copy_state`], but it stays the same while a cut drops one copy after another,
+    /// and it tells a cut link from a partition.
+    pub(super) fn steady_copy_state(&self, version: &Version, node: NodeId) -> CopyState {
+        let state = self.copy_state(version, node);
+        let is_blocked = match state {
+            CopyState::BehindPartition => true,
+            CopyState::Dropped(DropReason::Partition(id), _) => {
+                self.view.partitions.iter().any(|cut| cut.id == id)
+            }
+            _ => false,
+        };
+        match self.walls().next() {
+            _ if !is_blocked => state,
+            Some(_) => CopyState::BehindPartition,
+            None => CopyState::BehindCutLink,
         }
     }
 

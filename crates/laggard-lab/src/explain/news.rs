@@ -205,6 +205,7 @@ impl Snapshot {
             Event::Operation(operation) if self.retry_news(operation).is_some() => None,
             Event::Operation(operation) if is_acknowledged_write(operation) => self
                 .two_leaders()
+                .filter(News::is_trouble)
                 .or_else(|| self.conflict_news(operation))
                 .or_else(|| self.convergence_after(event)),
             Event::Fault(Fault {
@@ -308,30 +309,21 @@ impl Snapshot {
         if latest.key != self.focus {
             return None;
         }
-        let [first, second] = self.conflicting_writes()?;
-        let other = match [first.op, second.op].map(|op| op == latest.op) {
-            [true, _] => second,
-            [_, true] => first,
-            _ => return None,
-        };
+        // A client's later write is meant to replace its earlier one.
+        let rule = self.view.settings.conflict_resolution(self.focus);
+        let replaces_own =
+            rule.uses_timestamps() && !self.run.simulation().is_keyboard(latest.client);
+        let [first, second] = self.conflicting_writes_where(|[first, second]| {
+            [first.op, second.op].contains(&latest.op)
+                && !(replaces_own && first.client == second.client)
+        })?;
+        let other = if first.op == latest.op { second } else { first };
         if !is_acknowledged_write(other) {
             return Some(News::OneConfirmed {
                 saved: self.write_words(latest)?,
                 unconfirmed: self.write_words(other)?,
                 writers: self.writers(),
             });
-        }
-        // A client's later write is meant to replace its earlier one.
-        let is_one_writer =
-            first.client == second.client && !self.run.simulation().is_keyboard(first.client);
-        if is_one_writer
-            && self
-                .view
-                .settings
-                .conflict_resolution(self.focus)
-                .uses_timestamps()
-        {
-            return None;
         }
         Some(News::Conflict {
             first: self.write_words(first)?,
@@ -417,7 +409,7 @@ impl Snapshot {
             Vec::new()
         };
 
-        let copy = match self.copy_state(version, stale.replica) {
+        let copy = match self.steady_copy_state(version, stale.replica) {
             // The replica already had the write, so the answer came from another replica or was
             // sent before the write arrived.
             CopyState::CaughtUp(Some(at)) if at < answered_at && answered.is_empty() => {
@@ -535,7 +527,7 @@ impl Snapshot {
         }
         let laggard = lacking.first().map(|node| Laggard {
             replica: self.short_replica_name(*node),
-            copy: self.copy_state(version, *node),
+            copy: self.steady_copy_state(version, *node),
         });
         Some(News::Saved {
             write,

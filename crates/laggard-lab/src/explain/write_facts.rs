@@ -277,6 +277,14 @@ impl Snapshot {
     /// Returns two concurrent writes of the focused key that different replicas hold, the earlier
     /// one first.
     pub(crate) fn conflicting_writes(&self) -> Option<[&RunOperation; 2]> {
+        self.conflicting_writes_where(|_| true)
+    }
+
+    /// Like [`Self::conflicting_writes`], but only for a pair that `is_wanted` accepts.
+    pub(super) fn conflicting_writes_where(
+        &self,
+        is_wanted: impl Fn([&RunOperation; 2]) -> bool,
+    ) -> Option<[&RunOperation; 2]> {
         let in_conflict =
             |node: &NodeId| matches!(self.freshness(*node), ReplicaFreshness::InConflict);
         let groups = self
@@ -301,10 +309,13 @@ impl Snapshot {
                             && first.relation(second) == CausalOrder::Concurrent
                     });
                     if let Some(second) = second {
-                        return Some([
+                        let pair = [
                             self.writing_operation(first.id)?,
                             self.writing_operation(second.id)?,
-                        ]);
+                        ];
+                        if is_wanted(pair) {
+                            return Some(pair);
+                        }
                     }
                 }
             }

@@ -12,6 +12,8 @@ use crate::{AnswerCount, LinkCut, Wait};
 
 /// The columns of a caption on a screen of 80.
 const ROW_WIDTH: usize = 78;
+/// A side with more replicas than this is counted, and not named.
+const MAX_NAMES: usize = 3;
 
 /// A partition that divides the replicas into sides.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -73,33 +75,47 @@ impl SidesNews {
     pub(super) fn headline(&self) -> Headline {
         let lead = match (&self.cut_off, &self.sides[..]) {
             (Some(replica), _) => format!("A partition cuts {replica} off."),
-            (None, [one, other]) => first_fitting([
+            (None, [one, other]) => two_sides_text(one, other),
+            (None, sides @ [_, _, _]) => {
+                let sizes: Vec<_> = sides.iter().map(|side| side.len().to_string()).collect();
                 format!(
-                    "A partition separates {} from {}.",
-                    name_list(one),
-                    name_list(other)
-                ),
-                format!(
-                    "A partition divides the replicas, {} against {}.",
-                    count_word(one.len()),
-                    count_word(other.len())
-                ),
-            ]),
-            (None, sides @ [_, _, ..]) => format!(
-                "The replicas are divided into {} sides.",
-                count_word(sides.len())
-            ),
+                    "The partition has three sides, of {} replicas.",
+                    name_list(&sizes)
+                )
+            }
+            (None, sides @ [_, _, ..]) => {
+                format!("The partition has {} sides.", count_word(sides.len()))
+            }
             (None, _) => "A partition divides the replicas.".into(),
         };
-        let rest = self.writers.text().unwrap_or_else(|| {
-            if self.sides.len() > 2 {
-                "No message passes between the sides.".into()
-            } else {
-                "No message crosses it.".into()
-            }
-        });
+        let rest = self.writers.text();
+        let rest = rest.unwrap_or_else(|| "No message crosses it.".into());
         Headline { lead, rest }
     }
+}
+
+/// Names the replicas on two sides, or counts them if they are many.
+fn two_sides_text(one: &[String], other: &[String]) -> String {
+    let (few, many) = if one.len() <= other.len() {
+        (one, other)
+    } else {
+        (other, one)
+    };
+    let counted = format!(
+        "A partition divides the replicas, {} against {}.",
+        count_word(few.len()),
+        count_word(many.len())
+    );
+    if few.len() > MAX_NAMES {
+        return counted;
+    }
+    let others = if many.len() > MAX_NAMES {
+        format!("the other {}", count_word(many.len()))
+    } else {
+        name_list(many)
+    };
+    let named = format!("A partition separates {} from {others}.", name_list(few));
+    first_fitting([named, counted])
 }
 
 impl Writers {

@@ -436,8 +436,13 @@ impl News {
                 replica,
                 guarantee,
             } if guarantee.is_read_guarantee() => {
+                let verb = if *guarantee == SessionGuarantee::ReadYourWrites {
+                    "written"
+                } else {
+                    "seen"
+                };
                 format!(
-                    "{} read at {replica} missed a version that {} had seen.",
+                    "{} read at {replica} missed a version that {} had {verb}.",
                     possessive(client),
                     mid_sentence(client)
                 )

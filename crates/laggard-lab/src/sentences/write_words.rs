@@ -78,8 +78,10 @@ impl WriteWords {
 pub enum CopyState {
     /// It is in flight, and arrives after this time.
     InFlight(SimDuration),
-    /// It is in flight, and a partition is in its way.
+    /// A partition is in its way.
     BehindPartition,
+    /// The cut of a single link is in its way.
+    BehindCutLink,
     /// It is in flight, and the link will lose it.
     WillBeLost,
     /// The user holds the message.
@@ -122,6 +124,7 @@ impl CopyState {
                 )
             }
             Self::BehindPartition => format!("A partition blocks the copy for {replica}."),
+            Self::BehindCutLink => format!("A cut link blocks the copy for {replica}."),
             Self::WillBeLost => format!("The link will lose the copy for {replica}."),
             Self::HeldByUser => format!("You hold the copy for {replica} back."),
             Self::Dropped(DropReason::Partition(_), _) => {

@@ -17,7 +17,7 @@ pub struct Wait {
     /// The answers so far, if the operation counts those of several replicas.
     pub answers: Option<AnswerCount>,
     /// The time until the client gives up. It is `None` while an answer is likely to come in time,
-    /// and if that time is not known.
+    /// while it could give away the answer to a question, and if that time is not known.
     pub time_left: Option<SimDuration>,
 }
 
@@ -55,7 +55,7 @@ impl Snapshot {
         Wait {
             answers,
             time_left: timeout
-                .filter(|timeout| is_stuck || is_late(timeout))
+                .filter(|timeout| (is_stuck || is_late(timeout)) && !self.has_question())
                 .map(|timeout| (operation.invoked.at.at + timeout).since(self.view.position.at)),
         }
     }
