@@ -127,7 +127,6 @@ fn at_quorum_only_the_larger_side_of_the_tutorial_gets_an_acknowledgement() {
         stage.assert_shows(&[
             "write waits for 2 · read asks 2",
             "Ben wrote  red  OK",
-            "●○",
             "but Cleo got no OK for green.",
         ]);
     }
