@@ -130,16 +130,13 @@ impl Ui {
         Ok(self.open_list(ListKind::Admin, entries))
     }
 
-    /// Lists the messages in flight, and pauses the clock so that they do not arrive meanwhile.
+    /// Lists the messages in flight.
     pub(super) fn open_messages(&mut self, snapshot: &Snapshot) -> ActionResult {
         if snapshot.view.messages.is_empty() && snapshot.cache_messages().is_empty() {
             return Err(Refusal::NoMessage);
         }
         self.overlay = Overlay::list(ListKind::Messages, message_entries(snapshot));
-        if snapshot.runs_by_itself() {
-            return Ok(vec![Effect::Request(LaboratoryRequest::Interrupt)]);
-        }
-        Ok(Vec::new())
+        Ok(hold_messages(snapshot).into_iter().collect())
     }
 
     pub(super) fn open_cache_faults(
@@ -167,4 +164,11 @@ impl Ui {
         }
         Ok(self.open_list(ListKind::MessageFault, message_fault_entries(id, snapshot)))
     }
+}
+
+/// Returns the effect that stops the clock, so that messages do not arrive while the user chooses.
+pub(super) fn hold_messages(snapshot: &Snapshot) -> Option<Effect> {
+    snapshot
+        .runs_by_itself()
+        .then_some(Effect::Request(LaboratoryRequest::Interrupt))
 }

@@ -6,11 +6,12 @@ use laggard_lab::Snapshot;
 use laggard_sim::NodeId;
 use ratatui::layout::Position;
 
+use super::cluster::hold_messages;
 use crate::{
     system::events::{MouseButton, MouseEvent, MouseEventKind},
     tui::{
         registry::Action,
-        ui::{CommandPlan, Effect, Overlay, SidePanel, Sides, Ui},
+        ui::{ActionResult, CommandPlan, Effect, Overlay, SidePanel, Sides, Ui},
         views,
     },
 };
@@ -54,17 +55,32 @@ impl Ui {
             return effects;
         }
         self.click_picture(at, snapshot)
+            .unwrap_or_else(|why| self.refuse_action(why))
     }
 
-    fn click_picture(&mut self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
+    fn click_picture(&mut self, at: Position, snapshot: &Snapshot) -> ActionResult {
         self.status.clear();
         self.previous_action = None;
+        self.selection.link = None;
         if let Some(index) = self.frame.cards.iter().position(|card| card.contains(at)) {
             self.dragged_card = Some(NodeId::at(index));
-            return self.select_replica(index);
+            return Ok(self.select_replica(index));
         }
-        self.selection.link = None;
-        self.click_gap(at, snapshot)
+        let network = &self.frame.network;
+        if let Some(message) = network.message_at(at) {
+            let mut effects = self.open_message_faults(message, snapshot)?;
+            effects.extend(hold_messages(snapshot));
+            return Ok(effects);
+        }
+        if network.walls.iter().any(|wall| wall.contains(at)) {
+            // A wall is higher than the cards.
+            return Ok(self.click_gap(self.frame.level_with_cards(at), snapshot));
+        }
+        match network.link_at(at) {
+            Some((other, end)) if end == self.selection.replica => self.pick_link(end, other),
+            Some((one, other)) => self.pick_link(one, other),
+            None => Ok(self.click_gap(at, snapshot)),
+        }
     }
 
     /// Removes the wall between the cards to the left and to the right, or sets one there.

@@ -268,6 +268,29 @@ fn a_click_between_cards_sets_or_removes_a_wall_and_a_drag_crosses_it() {
     assert_eq!(sides(&stage), "123");
 }
 
+#[test]
+fn a_click_picks_a_link_for_the_wheel_or_opens_a_message() {
+    let mut stage = after("w|·");
+    stage.text(80, 24);
+    let (_, cells) = &stage.ui.frame.network.links[0];
+    let (wire, (message, chip)) = (cells[1], stage.ui.frame.network.chips[0]);
+    drag(&mut stage, wire, wire);
+    let link = stage.ui.selection.link.expect("a picked link");
+    let before = stage.snapshot().link_latency(link.from, link.to);
+    stage.mouse(MouseEventKind::ScrollUp, 0, 0);
+    assert_eq!(
+        stage.snapshot().link_latency(link.from, link.to),
+        before.scaled(200)
+    );
+
+    drag(&mut stage, chip.as_position(), chip.as_position());
+    assert!(!stage.snapshot().is_running());
+    stage.keys("drop⏎");
+    let snapshot = stage.snapshot();
+    let last = &snapshot.run.log().last().expect("a command").command;
+    assert!(matches!(last, Command::Message { id, .. } if *id == message));
+}
+
 /// Describes everything that the keys of this module can change.
 fn state(snapshot: &Snapshot) -> String {
     let view = &snapshot.view;

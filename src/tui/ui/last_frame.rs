@@ -69,6 +69,15 @@ impl LastFrame {
         Some((nearest(true)?.0, nearest(false)?.0))
     }
 
+    /// Returns the position in the column of `at` that is nearest to the rows of the cards.
+    pub(crate) fn level_with_cards(&self, at: Position) -> Position {
+        let nearest = self
+            .drawn_cards()
+            .min_by_key(|(_, card)| distance(*card, at));
+        let y = nearest.map_or(at.y, |(_, card)| at.y.clamp(card.top(), card.bottom() - 1));
+        Position { y, ..at }
+    }
+
     pub(crate) fn is_left_of(&self, node: NodeId, at: Position) -> bool {
         let card = self.cards.get(node.index());
         card.is_some_and(|card| !card.is_empty() && card.right() <= at.x)
