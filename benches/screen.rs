@@ -41,12 +41,7 @@ use ratatui::layout::Size;
 use strum::VariantArray;
 
 const SIZES: [Size; 2] = [Size::new(80, 24), Size::new(200, 55)];
-const VIEWS: [View; 4] = [
-    View::Replicas,
-    View::Timeline,
-    View::Metrics,
-    View::Operations,
-];
+const VIEWS: [View; 4] = [View::Replicas, View::Timeline, View::Metrics, View::Events];
 const SEEK_STEPS: u64 = 100_000;
 
 fn main() {
@@ -253,7 +248,7 @@ fn measure_seeks(seeks: usize) {
         "{:12} {:>18} {:>18} {:>18}",
         "view", "random instant", "one event back", "a column back"
     );
-    for view in [View::Replicas, View::Timeline, View::Operations] {
+    for view in [View::Replicas, View::Timeline, View::Events] {
         let mut stage = Stage::new(busy(), Size::new(120, 36));
         stage.act(Action::PauseOrRun);
         let mut until = SimTime::ZERO;

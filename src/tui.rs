@@ -6,7 +6,7 @@
 //!
 //! app      connects the laboratory to the event loop
 //! act      what each action does       draw      divides one frame among the widgets
-//! widgets  cluster, ribbons, footer, header, panels, event_list, operations, metrics
+//! widgets  cluster, ribbons, footer, header, panels, events, metrics
 //! ui       the state of the screen     registry  the actions with their keys
 //! ```
 //!
@@ -20,7 +20,7 @@ mod cluster;
 mod coach;
 pub mod draw;
 mod drawings;
-mod event_list;
+mod events;
 pub(crate) mod find;
 mod flow;
 mod footer;
@@ -33,7 +33,6 @@ mod list_window;
 mod members;
 mod metrics;
 mod notice;
-mod operations;
 mod outage_label;
 mod panels;
 pub(crate) mod picture;

@@ -103,7 +103,7 @@ impl Ui {
         snapshot: &Snapshot,
     ) -> Option<ActionResult> {
         if self.overlay.is_open() {
-            // The table of operations can be scrolled while its filter is being typed.
+            // The table of events can be scrolled while its filter is being typed.
             if self.is_filtering() && matches!(action, Action::Up | Action::Down) {
                 return views::on_action(self, action, snapshot).map(Ok);
             }

@@ -28,13 +28,12 @@ use ratatui::{
 use super::{
     cluster::ClusterPicture,
     drawings::ScriptDrawing,
-    event_list::EventList,
+    events::EventTable,
     footer::{Footer, FooterHeight},
     header::Header,
     key_line::KeyLine,
     metrics::Metrics,
     notice::Notice,
-    operations::OperationsTable,
     panels,
     ribbons::{Bookmark, Ribbons},
     spacing::row_if,
@@ -225,7 +224,6 @@ impl Canvas<'_> {
             View::Replicas => self.draw_replicas_tab(area),
             View::Timeline => self.draw_ribbons(area),
             View::Events => self.draw_events(area),
-            View::Operations => self.draw_operations(area),
             View::Metrics => self.draw_metrics(area),
         }
     }
@@ -294,18 +292,8 @@ impl Canvas<'_> {
     }
 
     fn draw_events(&mut self, area: Rect) {
-        let list = EventList {
-            snapshot: self.snapshot,
-            styles: self.ui.styles(),
-            chosen: self.ui.views.chosen_event.as_ref(),
-            previous: &self.ui.frame.list,
-        };
-        list.render(area, self.buffer, &mut self.frame.list);
-    }
-
-    fn draw_operations(&mut self, area: Rect) {
-        let view = &self.ui.views.operations;
-        let table = OperationsTable {
+        let view = &self.ui.views.events;
+        let table = EventTable {
             snapshot: self.snapshot,
             styles: self.ui.styles(),
             state: &view.table,

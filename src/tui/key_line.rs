@@ -123,7 +123,7 @@ impl<'a> KeyLine<'a> {
         }
 
         match layer {
-            KeymapLayer::Main | KeymapLayer::Operations => add_main_keys(&mut hints, ui, snapshot),
+            KeymapLayer::Main | KeymapLayer::Events => add_main_keys(&mut hints, ui, snapshot),
             KeymapLayer::Question => {
                 match &snapshot.script.said {
                     Some(LessonPrompt::Question { choices, .. }) if !choices.is_empty() => {
@@ -351,18 +351,16 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         }
         View::Events => {
             hints.add_group("↑↓", "choose");
-            hints.add(Action::Inspect, "go there");
-            hints.add_all(&[Action::Explain, Action::PauseOrRun], snapshot);
-        }
-        View::Operations => {
-            hints.add_group("↑↓", "choose");
-            let label = if ui.views.operations.is_explaining {
+            let label = if ui.views.events.is_explaining {
                 "go there"
             } else {
                 "explain"
             };
             hints.add(Action::Inspect, label);
-            hints.add_all(&[Action::Explain, Action::Filter], snapshot);
+            hints.add_all(
+                &[Action::Explain, Action::Filter, Action::PauseOrRun],
+                snapshot,
+            );
         }
         View::Metrics => hints.add_all(
             &[

@@ -196,11 +196,7 @@ mod tests {
             then.replay_to(&finished, RunPosition::end_of_instant(middle));
             finished.seek_time(middle);
             assert_eq!(then.position(), finished.position(), "{name}");
-            for view in View::VARIANTS
-                .iter()
-                .copied()
-                .filter(|view| *view != View::Events)
-            {
+            for view in View::VARIANTS.iter().copied() {
                 let options = RenderOptions {
                     size: Size {
                         width: 80,

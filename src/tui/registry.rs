@@ -101,7 +101,7 @@ pub(crate) fn main_key(action: Action) -> String {
 pub fn hints(layer: KeymapLayer) -> impl Iterator<Item = &'static ActionEntry> {
     let is_main = matches!(
         layer,
-        KeymapLayer::Main | KeymapLayer::Operations | KeymapLayer::Remote
+        KeymapLayer::Main | KeymapLayer::Events | KeymapLayer::Remote
     );
     let is_shown = move |entry: &&ActionEntry| {
         let is_visible = match entry.hint {

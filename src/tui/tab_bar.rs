@@ -1,8 +1,8 @@
 //! The tab bar, which names the views. A click on a name shows that view.
 //!
 //! ```text
-//!  Replicas  Timeline  Events  Operations  Metrics  ──────────────────────── Tab
-//!  Replicas  1/5 ─────────────────── Tab
+//!  Replicas  Timeline  Events  Metrics  ──────────────────────────────────── Tab
+//!  Replicas  1/4 ─────────────────── Tab
 //! ```
 
 use ratatui::{

@@ -207,7 +207,7 @@ impl Ui {
         self.class.reset();
         self.question = QuestionPanel::default();
         self.selection.link = None;
-        self.views.operations = ViewStates::default().operations;
+        self.views.events = ViewStates::default().events;
         if !matches!(self.layer(), KeymapLayer::Help | KeymapLayer::Prompt) {
             self.overlay = Overlay::None;
         }
@@ -248,7 +248,7 @@ impl Ui {
     pub(crate) fn base_layer(&self) -> KeymapLayer {
         match self.options.remote {
             Toggle::On => KeymapLayer::Remote,
-            Toggle::Off if self.view == View::Operations => KeymapLayer::Operations,
+            Toggle::Off if self.view == View::Events => KeymapLayer::Events,
             Toggle::Off => KeymapLayer::Main,
         }
     }

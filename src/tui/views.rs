@@ -4,7 +4,6 @@
 mod compare;
 mod events;
 mod join;
-mod operations;
 mod states;
 mod table;
 mod timeline;
@@ -38,8 +37,7 @@ pub(super) fn on_action(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Opt
             ends_comparison.then(|| ui.end_comparison())
         }
         View::Timeline => ui.on_timeline_action(action, snapshot),
-        View::Events => ui.on_events_action(action, snapshot),
-        View::Operations => ui.on_table_action(action, snapshot),
+        View::Events => ui.on_table_action(action, snapshot),
         View::Metrics => None,
     }
 }
@@ -47,8 +45,7 @@ pub(super) fn on_action(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Opt
 /// Lets the view under the pointer handle a click. Returns `None` if the view ignores it.
 pub(super) fn on_click(ui: &mut Ui, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
     match ui.frame.view_at(at)? {
-        View::Events => ui.click_event(at, snapshot),
-        View::Operations => ui.click_operation(at, snapshot),
+        View::Events => ui.click_row(at, snapshot),
         View::Replicas | View::Timeline | View::Metrics => None,
     }
 }
@@ -56,8 +53,7 @@ pub(super) fn on_click(ui: &mut Ui, at: Position, snapshot: &Snapshot) -> Option
 /// Scrolls the current view down by `by` rows, or up if `by` is negative.
 pub(super) fn on_scroll(ui: &mut Ui, by: isize, snapshot: &Snapshot) {
     match ui.view {
-        View::Events => ui.move_event_choice(by, snapshot),
-        View::Operations => operations::scroll(ui, by, snapshot),
+        View::Events => events::scroll(ui, by, snapshot),
         View::Replicas | View::Timeline | View::Metrics => {}
     }
 }
@@ -69,7 +65,6 @@ pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, Strin
     }
     match (ui.side_panel, ui.view) {
         (SidePanel::Closed, View::Events) => events::copied_text(ui, snapshot),
-        (SidePanel::Closed, View::Operations) => operations::copied_text(ui, snapshot),
         _ => Some(selected_replica_summary(ui, snapshot)),
     }
 }

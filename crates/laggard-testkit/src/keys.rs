@@ -65,7 +65,7 @@ pub enum Layer {
     Choice,
     Help,
     Question,
-    Operations,
+    Events,
     Remote,
     RemoteQuestion,
 }

@@ -55,7 +55,6 @@ impl Ui {
         self.view = view;
         self.side_panel = SidePanel::Closed;
         self.views.join.is_open = false;
-        self.views.chosen_event = None;
         Vec::new()
     }
 
@@ -99,7 +98,7 @@ impl Ui {
                 kind: PromptKind::Filter,
                 ..
             }) => {
-                self.views.operations.table.set_filter("");
+                self.views.events.table.set_filter("");
             }
             Overlay::Choice(..) | Overlay::Prompt(_) => {}
         }

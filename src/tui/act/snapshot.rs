@@ -58,7 +58,7 @@ impl Ui {
             Some(StepFocus {
                 shows_history: true,
                 ..
-            }) => Some(View::Operations),
+            }) => Some(View::Events),
             Some(focus) if focus.drawing.has_clocks() => Some(View::Timeline),
             _ => None,
         };

@@ -128,7 +128,7 @@ pub enum KeymapLayer {
     /// A question to the class.
     Question,
     /// The table of operations. Its keys come before those of `Main`.
-    Operations,
+    Events,
     /// A presenter's remote. Its few keys come before those of `Main`.
     Remote,
     /// A question to the class, while a remote is in use.
@@ -139,7 +139,7 @@ impl KeymapLayer {
     /// Returns the layer that receives the keys which this one does not bind.
     pub(super) fn fallback(self) -> Option<Self> {
         match self {
-            Self::Operations | Self::Remote => Some(Self::Main),
+            Self::Events | Self::Remote => Some(Self::Main),
             Self::RemoteQuestion => Some(Self::Question),
             Self::Main | Self::Prompt | Self::Choice | Self::Help | Self::Question => None,
         }

@@ -156,7 +156,7 @@ actions! {
     Inspect "inspect" Move Aside "explain", Main: Key(Enter) =>
         "Show the details of the selected replica. In a panel, a tab or the join page, act on what is chosen there.",
     Filter "filter" Views Aside "filter", Main: key('/') =>
-        "Show only the operations with these words: client:bob key:cart kind:read outcome:unknown stale.",
+        "Show only the operations and events with these words: client:bob key:cart kind:read outcome:unknown stale.",
     Close "close" Move Aside "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
         "Close what is open.",
     WriteTyped "write-typed" Data Hidden "write …", Main: key('W') =>
@@ -296,13 +296,13 @@ actions! {
         "Move the cursor to the next word.",
     EraseAll "erase-all" Typing Hidden "erase all", Prompt Choice Help: Control('u') =>
         "Erase the line.",
-    ToFirst "to-first" Typing Hidden "first", Prompt Choice Help Operations: Key(Home) =>
+    ToFirst "to-first" Typing Hidden "first", Prompt Choice Help Events: Key(Home) =>
         "Go to the beginning of the line or list.",
-    ToLast "to-last" Typing Hidden "last", Prompt Choice Help Operations: Key(End) =>
+    ToLast "to-last" Typing Hidden "last", Prompt Choice Help Events: Key(End) =>
         "Go to the end of the line or list.",
-    PageUp "page-up" Typing Hidden "page up", Choice Help Operations: Key(PageUp) =>
+    PageUp "page-up" Typing Hidden "page up", Choice Help Events: Key(PageUp) =>
         "Move up a page.",
-    PageDown "page-down" Typing Hidden "page down", Choice Help Operations: Key(PageDown) =>
+    PageDown "page-down" Typing Hidden "page down", Choice Help Events: Key(PageDown) =>
         "Move down a page.",
     Answer(u8 = 0) "answer" Question Shown "answer", Question: Range('a', 'e') =>
         "Answer the question.",

@@ -206,7 +206,7 @@ fn the_other_tabs_keep_the_cache_beside_the_replicas() {
 
 #[test]
 fn the_table_of_operations_says_that_the_cache_answered() {
-    let mut stage = Stage::played(shop(ONE_DATABASE, ""), "r|||r|⇥⇥⇥");
+    let mut stage = Stage::played(shop(ONE_DATABASE, ""), "r|||r|⇥⇥");
     let text = stage.text(80, 24);
     let reads = text.lines().filter(|row| row.contains("read  10 v1"));
     let from_cache: Vec<bool> = reads.map(|row| row.contains("cache")).collect();

@@ -13,7 +13,7 @@ use crate::tui::{
 
 #[test]
 fn the_metrics_show_what_was_measured_beside_what_was_to_be_expected() {
-    let mut stage = Stage::after(3, "w|2r |||⇥⇥⇥⇥");
+    let mut stage = Stage::after(3, "w|2r |||⇥⇥⇥");
     for (width, height) in [(80, 24), (120, 36), (200, 55)] {
         let text = stage.text(width, height);
         assert!(text.contains("measured  │ predicted (PBS)"), "{text}");
@@ -55,7 +55,7 @@ fn where_the_model_does_not_apply_the_screen_says_why() {
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     scenario.settings.anti_entropy = None;
     let mut stage = Stage::new(scenario);
-    stage.keys("w||2r⇥⇥⇥⇥");
+    stage.keys("w||2r⇥⇥⇥");
     let text = stage.text(80, 24);
     assert!(text.contains("none: "), "{text}");
     assert!(!text.contains("(PBS)"), "{text}");

@@ -103,14 +103,14 @@ fn clicks_change_the_tab_and_the_latency() {
 }
 
 #[test]
-fn tab_goes_round_five_views_and_a_phone_names_only_the_current_one() {
+fn tab_goes_round_four_views_and_a_phone_names_only_the_current_one() {
     let mut stage = Stage::after(3, "⇥⇥");
     let bar = row(&mut stage, 40, 28, 26);
     assert!(
-        bar.starts_with("Events 3/5") && bar.ends_with("Tab"),
+        bar.starts_with("Events 3/4") && bar.ends_with("Tab"),
         "{bar}"
     );
-    stage.keys("⇥⇥⇥");
+    stage.keys("⇥⇥");
     assert_eq!(stage.ui.view, View::Replicas);
 }
 

@@ -175,7 +175,7 @@ fn keymap_layer(layer: Layer) -> KeymapLayer {
         Layer::Choice => KeymapLayer::Choice,
         Layer::Help => KeymapLayer::Help,
         Layer::Question => KeymapLayer::Question,
-        Layer::Operations => KeymapLayer::Operations,
+        Layer::Events => KeymapLayer::Events,
         Layer::Remote => KeymapLayer::Remote,
         Layer::RemoteQuestion => KeymapLayer::RemoteQuestion,
     }
@@ -330,8 +330,8 @@ fn copy_takes_what_is_selected() {
         ("2:copy⏎", "the line of lon", "2 lon"),
         ("w|2re:copy⏎", "the explanation of lon", "lon is STALE"),
         ("w|⏎:copy⏎", "all about ams", "green"),
-        ("w|⇥⇥:copy⏎", "the chosen event", "green"),
-        ("w|⇥⇥⇥:copy⏎", "the chosen operation", "green"),
+        ("w||⇥⇥:copy⏎", "the chosen event", "green"),
+        ("w|⇥⇥:copy⏎", "the chosen operation", "green"),
         (
             "?Cut the picked link\u{19}",
             "the chosen line",

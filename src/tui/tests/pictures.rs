@@ -161,16 +161,16 @@ pub(super) fn states() -> Vec<State> {
         state("settings-primary", || Stage::played(monitored(), "K►")),
         state("settings", || Stage::after(3, "wK▼►►|")),
         state("timeline", || Stage::after(3, "w|2r ||2pw1w|P||3r⇥")),
-        state("metrics", || Stage::after(3, "w|2r |||w1r||3pw|3r ||⇥⇥⇥⇥")),
+        state("metrics", || Stage::after(3, "w|2r |||w1r||3pw|3r ||⇥⇥⇥")),
         state("cause-and-effect", || {
             Stage::after(3, "w|2r ||||2w|3w||,2⇥⏎")
         }),
-        state("operations", || Stage::after(3, "w|2r3r1p2w|1w|⇥⇥⇥")),
+        state("operations", || Stage::after(3, "w|2r3r1p2w|1w|⇥⇥")),
         state("events", || {
             Stage::after(3, "w|2r3p|P►:write-level⏎:write-level⏎1w⇥⇥")
         }),
         state("details", || Stage::played(crowded(), "2pw1w|3⏎")),
-        state("operation", || Stage::after(3, "w|2r⇥⇥⇥⏎")),
+        state("operation", || Stage::after(3, "w|2r⇥⇥⏎")),
         state("question", || Stage::played(lesson(), "nnb++++a++b")),
         state("compare", || Stage::after(3, "Vread level all⏎w|2r| ||")),
         state("compare-branch", || {

@@ -214,14 +214,7 @@ fn a_click_picks_a_card_or_runs_a_hint_and_the_wheel_scrolls() {
         (action, stage.snapshot().view.partitions.len()),
         (Action::Isolate, 1)
     );
-    stage.keys("⇥⇥");
     let snapshot = stage.snapshot();
-    stage
-        .ui
-        .on_mouse(mouse(MouseEventKind::ScrollUp, 5, 5), &snapshot);
-    assert!(stage.ui.views.chosen_event.is_some());
-    stage.keys("⎋");
-    assert_eq!(stage.ui.views.chosen_event, None);
     assert!(
         stage
             .ui
@@ -298,14 +291,23 @@ fn the_list_of_session_rules_shows_all_of_them_on_the_projector() {
 
 #[test]
 fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
-    for keys in ["w|||?", "w|||:"] {
+    for keys in ["w|||⇥⇥?", "w|||⇥⇥:"] {
         let mut stage = Stage::after(3, keys);
         let bar = |stage: &Stage| match &stage.ui.overlay {
             Overlay::Choice(_, list) => list.selected,
             other => panic!("a list is up, not {other:?}"),
         };
         let before = bar(&stage);
-        let scroll = stage.ui.views.chosen_event.clone();
+        let row = |stage: &Stage| {
+            let snapshot = stage.snapshot();
+            stage
+                .ui
+                .views
+                .events
+                .table
+                .selected(&crate::tui::events::RunRows::of(&snapshot))
+        };
+        let scroll = row(&stage);
         let snapshot = stage.snapshot();
         assert!(
             stage
@@ -313,10 +315,7 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
                 .on_mouse(mouse(MouseEventKind::ScrollDown, 40, 10), &snapshot)
                 .is_empty()
         );
-        assert!(
-            bar(&stage) > before && stage.ui.views.chosen_event == scroll,
-            "{keys}"
-        );
+        assert!(bar(&stage) > before && row(&stage) == scroll, "{keys}");
         stage
             .ui
             .on_mouse(mouse(MouseEventKind::ScrollUp, 40, 10), &snapshot);

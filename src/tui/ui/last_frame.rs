@@ -25,7 +25,7 @@ pub struct LastFrame {
     pub(crate) choices: Vec<Rect>,
     pub(crate) footer: Option<FooterHeight>,
     pub(crate) views: Vec<(Rect, View)>,
-    /// The rows of the Events tab or of the Operations tab.
+    /// The rows of the Events tab.
     pub(crate) list: ListWindow,
     pub(crate) ribbons: Option<RibbonsLayout>,
     /// The number of rows of the details panel that did not fit.

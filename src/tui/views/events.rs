@@ -1,79 +1,141 @@
-//! The keys of the Events tab. Up and Down choose an event, and Enter goes to its moment.
+//! The keys and the state of the Events tab.
 
-use laggard_lab::{EventLine, LaboratoryRequest, Snapshot};
+use laggard_lab::{LaboratoryRequest, Snapshot, text::join};
 use ratatui::layout::Position;
 
+use super::states::EventsViewState;
 use crate::tui::{
-    event_list::{place_of, shown_events},
+    events::RunRows,
     registry::Action,
-    ui::{Effect, Ui},
+    ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
 };
 
-/// Returns a label and the chosen event's line, for the clipboard.
+/// Returns a label and the description of the chosen row, for the clipboard.
 pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {
-    let event = ui.chosen_event(snapshot)?;
-    let cause = event.cause.as_ref();
-    let key = cause.map_or_else(String::new, |cause| format!(" [{cause}]"));
-    let time = snapshot.time_precision().format(event.at.at);
-    let line = format!("{time} {}{key}", event.text);
-    Some(("the chosen event".into(), line))
+    let rows = RunRows::of(snapshot);
+    let index = ui.views.events.table.selected(&rows)?;
+    let lines = rows.describe(Some(index)).into_iter().map(|(line, _)| line);
+    let label = match rows.event(index) {
+        Some(_) => "the chosen event",
+        None => "the chosen operation",
+    };
+    Some((label.into(), join(lines, "\n")))
+}
+
+pub(super) fn scroll(ui: &mut Ui, by: isize, snapshot: &Snapshot) {
+    ui.views
+        .events
+        .table
+        .move_selection(&RunRows::of(snapshot), by);
 }
 
 impl Ui {
-    pub(super) fn on_events_action(
+    /// Opens the prompt for the table's filter.
+    pub(crate) fn open_filter(&mut self) -> Vec<Effect> {
+        self.view = View::Events;
+        let typed = self.views.events.table.filter_text().to_owned();
+        self.open_prompt(PromptKind::Filter, typed)
+    }
+
+    /// Handles an action of the table. Returns `None` for other actions.
+    pub(crate) fn on_table_action(
         &mut self,
         action: Action,
         snapshot: &Snapshot,
     ) -> Option<Vec<Effect>> {
+        let EventsViewState {
+            table,
+            is_explaining,
+        } = &mut self.views.events;
+        let rows = &RunRows::of(snapshot);
         match action {
-            Action::Up => self.move_event_choice(-1, snapshot),
-            Action::Down => self.move_event_choice(1, snapshot),
-            Action::Close if self.views.chosen_event.is_some() => self.views.chosen_event = None,
-            Action::Inspect => return Some(self.go_to_chosen_event(snapshot)),
+            Action::Up => table.move_selection(rows, -1),
+            Action::Down => table.move_selection(rows, 1),
+            Action::PageUp => table.move_selection(rows, -self.frame.list.page()),
+            Action::PageDown => table.move_selection(rows, self.frame.list.page()),
+            Action::ToFirst => table.move_selection(rows, isize::MIN),
+            Action::ToLast => table.move_selection(rows, isize::MAX),
+            Action::Inspect if !*is_explaining => *is_explaining = true,
+            Action::Close if *is_explaining => *is_explaining = false,
+            Action::Close if table.is_filtered() => table.set_filter(""),
+            Action::Inspect => return Some(self.go_to_row(snapshot)),
+            Action::Explain => return Some(self.explain_row(snapshot)),
             _ => return None,
         }
         Some(Vec::new())
     }
 
-    fn chosen_event<'a>(&self, snapshot: &'a Snapshot) -> Option<&'a EventLine> {
-        let events = shown_events(snapshot);
-        let place = place_of(self.views.chosen_event.as_ref(), &events);
-        events.get(place).copied()
-    }
-
-    pub(super) fn move_event_choice(&mut self, by: isize, snapshot: &Snapshot) {
-        let place = place_of(self.views.chosen_event.as_ref(), &shown_events(snapshot));
-        self.choose_event(place.saturating_add_signed(by), snapshot);
-    }
-
-    /// Chooses the event at index `place`. Choosing the last one makes the choice follow the newest
-    /// event.
-    fn choose_event(&mut self, place: usize, snapshot: &Snapshot) {
-        let mut events = shown_events(snapshot);
-        events.pop();
-        self.views.chosen_event = events.get(place).copied().cloned();
-    }
-
-    fn go_to_chosen_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let Some(event) = self.chosen_event(snapshot) else {
-            return self.refuse_action("nothing has happened yet");
+    /// Goes to the selected event, or to the end of the selected operation.
+    fn go_to_row(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let table = &mut self.views.events.table;
+        let rows = RunRows::of(snapshot);
+        let Some(index) = table.selected(&rows) else {
+            return self.refuse_action("nothing is chosen");
         };
-        if let Some(node) = event.node {
+        let Some((at, node)) = rows.moment(index) else {
+            return self.refuse_action("its client still waits");
+        };
+        // Going back removes the later rows from the table, so pin the selection to this one.
+        table.select(&rows, index);
+        if let Some(node) = node {
             self.select_replica(node.index() % snapshot.view.replicas.len());
         }
-        // The list ends at the playhead, so after the seek this event is the newest one in the
-        // list.
-        self.views.chosen_event = None;
-        vec![Effect::Request(LaboratoryRequest::Seek(event.at))]
+        vec![Effect::Request(match rows.event(index) {
+            Some(_) => LaboratoryRequest::Seek(at),
+            None => LaboratoryRequest::SeekAnomaly(at),
+        })]
     }
 
-    /// Chooses the clicked event. A click on the chosen event moves the playhead to it.
-    pub(super) fn click_event(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
-        let place = self.frame.list.item_at(at)?;
-        if place == place_of(self.views.chosen_event.as_ref(), &shown_events(snapshot)) {
-            return Some(self.go_to_chosen_event(snapshot));
+    /// Moves the playhead to the selected row, and explains the state of its replica at that moment.
+    fn explain_row(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let effects = self.go_to_row(snapshot);
+        if !effects.is_empty() {
+            self.view = View::Replicas;
+            self.side_panel = SidePanel::Explanation;
         }
-        self.choose_event(place, snapshot);
+        effects
+    }
+
+    pub(crate) fn is_filtering(&self) -> bool {
+        matches!(
+            &self.overlay,
+            Overlay::Prompt(Prompt {
+                kind: PromptKind::Filter,
+                ..
+            })
+        )
+    }
+
+    /// Applies the filter while the user types it.
+    pub(crate) fn filter_as_typed(&mut self) {
+        if let Overlay::Prompt(Prompt {
+            kind: PromptKind::Filter,
+            input,
+        }) = &self.overlay
+            && let text = input.value()
+            && text != self.views.events.table.filter_text()
+        {
+            self.views.events.table.set_filter(text);
+        }
+    }
+
+    /// Filters the rows again, because the rows of a run change.
+    pub(crate) fn refilter(&mut self, snapshot: &Snapshot) {
+        let table = &mut self.views.events.table;
+        if self.view == View::Events && table.is_filtered() {
+            table.refilter(&RunRows::of(snapshot));
+        }
+    }
+
+    /// A click selects a row. A click on the selected row explains it.
+    pub(crate) fn click_row(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+        let table = &mut self.views.events.table;
+        let index = self.frame.list.item_at(at)?;
+        let shown = RunRows::of(snapshot);
+        if table.selected(&shown) == Some(index) {
+            return self.on_table_action(Action::Inspect, snapshot);
+        }
+        table.select(&shown, index);
         Some(Vec::new())
     }
 }

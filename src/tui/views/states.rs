@@ -1,16 +1,12 @@
 //! The state of each view and page.
 
-use laggard_lab::EventLine;
-
 use super::join::JoinViewState;
-use crate::tui::{operations::TableState, settings::SettingId};
+use crate::tui::{events::TableState, settings::SettingId};
 
 #[derive(Debug, Default)]
 pub(crate) struct ViewStates {
     pub(crate) timeline: TimelineViewState,
-    /// The chosen line of the Events tab. With `None`, the choice follows the newest event.
-    pub(crate) chosen_event: Option<EventLine>,
-    pub(crate) operations: OperationsViewState,
+    pub(crate) events: EventsViewState,
     pub(crate) join: JoinViewState,
     /// The setting in which the two compared runs differ, if they differ in a setting.
     pub(crate) compare: Option<SettingId>,
@@ -25,8 +21,8 @@ pub(crate) struct TimelineViewState {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct OperationsViewState {
+pub(crate) struct EventsViewState {
     pub(crate) table: TableState,
-    /// True if a panel below the table explains the selected operation.
+    /// True if a panel below the table explains the selected row.
     pub(crate) is_explaining: bool,
 }

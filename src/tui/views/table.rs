@@ -1,4 +1,4 @@
-//! The five views, in the order of the tab bar.
+//! The four views, in the order of the tab bar.
 
 use strum::{IntoStaticStr, VariantArray};
 
@@ -12,7 +12,6 @@ pub enum View {
     Replicas,
     Timeline,
     Events,
-    Operations,
     Metrics,
 }
 
@@ -28,7 +27,6 @@ impl View {
             Self::Replicas => "Replicas",
             Self::Timeline => "Timeline",
             Self::Events => "Events",
-            Self::Operations => "Operations",
             Self::Metrics => "Metrics",
         }
     }
@@ -38,9 +36,8 @@ impl View {
         match self {
             Self::Replicas => "The value of each replica, and messages in flight",
             Self::Timeline => "Which value each replica held when, with the messages between them",
-            Self::Events => "What happened, in order",
-            Self::Operations => "Every read and write",
-            Self::Metrics => "Plots: how long it took, how stale it was",
+            Self::Events => "Every read and write with its verdict, and the events between them",
+            Self::Metrics => "The time to consistency, and the share of stale reads",
         }
     }
 }

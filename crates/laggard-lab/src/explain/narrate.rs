@@ -41,6 +41,8 @@ pub struct EventLine {
     pub number: Option<u32>,
     /// The replica at which it happened.
     pub node: Option<NodeId>,
+    /// True if the event is the acceptance of a write or the answer to an operation.
+    pub is_operation: bool,
 }
 
 /// The kind of an event; the screen gives each a glyph and a style.
@@ -110,6 +112,7 @@ impl Narrator<'_> {
             value,
             number: number_read(&fact.kind),
             node: self.place(&fact.kind),
+            is_operation: matches!(fact.kind, Accepted { .. } | Answered { .. }),
         })
     }
 

@@ -88,6 +88,7 @@ pub(crate) fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
             value: None,
             number: None,
             node: Some(anomaly.node),
+            is_operation: false,
         }
     };
     timeline

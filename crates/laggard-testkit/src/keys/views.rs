@@ -1,7 +1,7 @@
 //! Keys that change the view, and keys that control the program itself.
 
 use super::{
-    Layer::{Main, Operations},
+    Layer::{Events, Main},
     Opens, PAUSE, Scene, close, hides,
     laboratory::TWO_KEYS,
     lead, redraws, shows,
@@ -68,11 +68,11 @@ pub(super) const SCENES: &[Scene] = &[
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" wwwwwwwwwwwwwwwwwwwwwwww", &["version 25"]),
-            lead("⇥⇥⇥", &["►", " v25 "]),
-            shows(Operations, "to-first", "Home", &["►", " v2 "]),
-            shows(Operations, "to-last", "End", &["►", " v25 "]),
-            hides(Operations, "page-up", "PageUp", &["►", " v25 "]),
-            shows(Operations, "page-down", "PageDown", &["►", " v25 "]),
+            lead("⇥⇥", &["►", " v25 "]),
+            shows(Events, "to-first", "Home", &["►", " v2 "]),
+            shows(Events, "to-last", "End", &["►", " v25 "]),
+            hides(Events, "page-up", "PageUp", &["►", " v25 "]),
+            shows(Events, "page-down", "PageDown", &["►", " v25 "]),
         ],
     },
 ];

@@ -29,7 +29,7 @@ fn cards_hints_and_tabs_take_clicks() {
     for (target, result) in [
         ("2 lima", "► 2 lima"),
         ("w write", "version 2"),
-        ("Events", "wrote  green v2"),
+        ("Events", "write  green v2"),
         ("Space run", "running"),
     ] {
         click(&mut program, target);
@@ -55,7 +55,6 @@ fn the_wheel_moves_by_three_events_and_a_click_chooses_a_row() {
     program.send(WHEEL_DOWN);
     assert_chosen(&program, " v6 ");
 
-    program.send("\t");
     program.send(WHEEL_UP);
     assert_chosen(&program, " v3 ");
     click(&mut program, " v4 ");

@@ -1,39 +1,39 @@
-//! The Operations tab: a table, and below it the chosen operation in sentences. A wide screen has a
+//! A table of operations and events, and below it the chosen row in sentences. A wide screen has a
 //! time axis beside the table, which covers the intervals of the visible rows.
 //!
 //! ```text
 //! 0.00s                  2.40s
-//!        ×          ×     faults
 //! ├────┤
+//!   ×                     a fault
 //!    ┣━━━━━━━━━┫          heavy: an anomaly
 //!          ├───────────►  no end
 //! ```
 
-use laggard_lab::Snapshot;
+use laggard_lab::{MAX_EVENTS, Snapshot, text::clip};
 use laggard_sim::SimTime;
 use ratatui::{
     buffer::Buffer,
     layout::{
         Constraint::{Fill, Length},
-        Layout, Rect,
+        Layout, Rect, Size,
     },
+    style::Color,
     text::{Line, Span},
-    widgets::{
-        self, Block, Borders, HighlightSpacing, Paragraph, Row, StatefulWidget, Table, Widget,
-    },
+    widgets::{Block, Borders, Paragraph, StatefulWidget, Widget},
 };
 
 use super::{
     browser::TableState,
     live::RunRows,
     row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow},
+    sentence::{SentenceStyler, is_routine, is_trouble},
 };
 use crate::{
     terminal::{
         paint::{cells, wrap},
         theme::{ColourRole, Styles},
     },
-    tui::{event_list::raise, list_window::ListWindow, spacing::row_if},
+    tui::{flow::wrap_spans, list_window::ListWindow, spacing::row_if},
 };
 
 /// From this width on, a time axis is drawn beside the table.
@@ -41,8 +41,26 @@ const MIN_WIDTH_WITH_AXIS: u16 = 104;
 const MIN_AXIS_WIDTH: u16 = 24;
 /// The columns of the selection mark, in front of every row.
 const GUTTER: u16 = 2;
+/// The sentence of an event takes at most this many lines, and that of a routine event only one
+/// until it is chosen. Enter shows all of it.
+const MAX_SENTENCE_LINES: usize = 3;
 
-pub(crate) struct OperationsTable<'a> {
+/// A row with the lines that it takes.
+struct VisibleRow {
+    /// The index in the source.
+    index: usize,
+    row: TableRow,
+    /// The sentence of an event. It is empty for an operation.
+    sentence: Vec<Line<'static>>,
+}
+
+impl VisibleRow {
+    fn height(&self) -> u16 {
+        cells(self.sentence.len().max(1))
+    }
+}
+
+pub(crate) struct EventTable<'a> {
     pub(crate) snapshot: &'a Snapshot,
     pub(crate) styles: Styles<'a>,
     pub(crate) state: &'a TableState,
@@ -50,7 +68,7 @@ pub(crate) struct OperationsTable<'a> {
     pub(crate) previous: &'a ListWindow,
 }
 
-impl StatefulWidget for OperationsTable<'_> {
+impl StatefulWidget for EventTable<'_> {
     type State = ListWindow;
 
     fn render(self, area: Rect, buffer: &mut Buffer, window: &mut ListWindow) {
@@ -77,15 +95,15 @@ impl StatefulWidget for OperationsTable<'_> {
         let block = Block::new()
             .borders(Borders::TOP)
             .border_style(self.styles.style(ColourRole::Border))
-            .title_style(ratatui::style::Color::Reset)
-            .title(self.styles.span("The chosen operation ", ColourRole::Title));
+            .title_style(Color::Reset)
+            .title(self.styles.span("The chosen row ", ColourRole::Title));
         Paragraph::new(explanation)
             .block(block)
             .render(below, buffer);
     }
 }
 
-impl OperationsTable<'_> {
+impl EventTable<'_> {
     fn explanation(&self, source: &RunRows<'_>, width: u16) -> Vec<Line<'static>> {
         let mut lines = Vec::new();
         if self.is_explaining {
@@ -97,18 +115,19 @@ impl OperationsTable<'_> {
         lines
     }
 
-    /// Says which operations the table leaves out, if any.
+    /// Says which rows the table leaves out, if any.
     fn summary(&self, source: &RunRows<'_>) -> Option<String> {
         let count = source.count();
         if self.state.is_filtered() {
             let filter = self.state.filter_text();
             let found = self.state.count(source);
-            return Some(format!("/{filter}: {found} of {count} operations"));
+            return Some(format!("/{filter}: {found} of {count} rows"));
         }
-        match self.snapshot.operations.operations.forgotten() {
-            0 => None,
-            _ => Some("Older operations are no longer kept.".to_owned()),
+        if self.snapshot.operations.operations.forgotten() > 0 {
+            return Some("Older operations and events are no longer kept.".to_owned());
         }
+        (self.snapshot.events.len() >= MAX_EVENTS)
+            .then(|| "Of the older events, only the operations are kept.".to_owned())
     }
 
     fn draw_table(
@@ -121,8 +140,8 @@ impl OperationsTable<'_> {
         let count = self.state.count(source);
         if count == 0 || area.is_empty() {
             let text = match source.count() {
-                0 => "Nobody has read or written yet.",
-                _ => "No operation matches. Esc drops the filter.",
+                0 => "Nothing has happened yet.",
+                _ => "No row matches. Esc drops the filter.",
             };
             return self.styles.span(text, ColourRole::Dim).render(area, buffer);
         }
@@ -130,88 +149,150 @@ impl OperationsTable<'_> {
         let has_axis = area.width >= MIN_WIDTH_WITH_AXIS;
         let room = area.width - if has_axis { MIN_AXIS_WIDTH } else { 0 };
         let widths = column_widths(source.columns(), room.saturating_sub(GUTTER));
-        let faults = source.fault_times();
-        let header_height = if has_axis && area.height > 5 && !faults.is_empty() {
-            2
-        } else {
-            1
-        };
-        let [header, body] = Layout::vertical([Length(header_height), Fill(1)]).areas(area);
+        let [header, body] = Layout::vertical([Length(1), Fill(1)]).areas(area);
+        let table_width = GUTTER + total_width(&widths);
+        let titles = source.columns().iter().map(|column| {
+            let title = column.title.to_owned();
+            vec![(title, CellStyle::Plain(ColourRole::Dim))]
+        });
+        self.draw_cells(&titles.collect::<Vec<_>>(), &widths, header, buffer);
 
-        let selected = self.state.selected_row(source);
-        window.height = usize::from(body.height);
-        let shown = self.previous.scrolled_to(selected, count, window.height);
-        window.top = shown.start;
-        let indexes = shown.filter_map(|place| self.state.source_index(source, place));
-        window.items = body.rows().zip(indexes).collect();
-        let rows: Vec<TableRow> = window
-            .items
-            .iter()
-            .map(|&(_, index)| source.row(index))
-            .collect();
-
-        let titles = source
-            .columns()
-            .iter()
-            .map(|column| Line::from(column.title));
-        let titles = Row::new(visible(titles, &widths))
-            .style(self.styles.style(ColourRole::Dim))
-            .height(header_height);
-        let row = |row: &TableRow| {
-            let lines = row.cells.iter().map(|cell| self.cell_line(cell));
-            Row::new(visible(lines, &widths))
-        };
-        let constraints = visible(widths.iter().copied().map(Length), &widths);
-        let table = Table::new(rows.iter().map(row), constraints)
-            .header(titles)
-            .highlight_symbol(self.styles.span("► ", ColourRole::Accent))
-            .highlight_spacing(HighlightSpacing::Always);
-        let selected = selected.saturating_sub(window.top);
-        let mut state = widgets::TableState::new().with_selected(selected);
-        StatefulWidget::render(table, area, buffer, &mut state);
-
-        if has_axis {
-            let [_, right] =
-                Layout::horizontal([Length(GUTTER + total_width(&widths)), Fill(1)]).areas(header);
-            let now = self.snapshot.view.position.at.0;
-            let mut intervals: Vec<Interval> = rows.iter().map(|row| row.interval).collect();
-            // If the newest operation is visible, the axis goes on to the present.
-            if window
-                .items
-                .last()
-                .is_some_and(|&(_, index)| index + 1 == source.count())
-            {
-                intervals.push(Interval {
-                    from: now,
-                    to: None,
-                });
-            }
-            let axis = Axis::over(right, intervals.into_iter(), now);
-            axis.draw_header(&faults, self.styles, buffer);
-            for (line, row) in body.rows().zip(&rows) {
-                axis.draw_interval(line.y, row, self.styles, buffer);
-            }
+        let indent = GUTTER + widths[0] + 1;
+        let sentence_end = if has_axis { table_width } else { area.width };
+        let room = Size::new(sentence_end.saturating_sub(indent), body.height);
+        let rows = self.visible_rows(source, room, window);
+        let [_, right] = Layout::horizontal([Length(table_width), Fill(1)]).areas(header);
+        let axis = has_axis.then(|| self.axis(right, &rows, source));
+        if let Some(axis) = axis {
+            axis.draw_header(self.styles, buffer);
         }
-        if let Some((row, _)) = window.items.get(selected) {
-            raise(*row, self.styles, buffer);
+
+        let selected = self.state.selected(source);
+        let mut y = body.y;
+        for visible in rows {
+            let place = Rect::new(body.x, y, body.width, visible.height()).intersection(body);
+            if place.is_empty() {
+                break;
+            }
+            y = place.bottom();
+            let event = source.event(visible.index);
+            match (axis, event) {
+                (Some(axis), None) => {
+                    axis.draw_interval(place.y, &visible.row, self.styles, buffer)
+                }
+                (Some(axis), Some(event)) if is_trouble(event.category) => {
+                    axis.draw_fault(place.y, event.at.at, self.styles, buffer);
+                }
+                _ => {}
+            }
+            if event.is_some() {
+                self.draw_cells(&visible.row.cells[..1], &widths, place, buffer);
+                let [_, text] = Layout::horizontal([Length(indent), Fill(1)]).areas(place);
+                Paragraph::new(visible.sentence).render(text, buffer);
+            } else {
+                self.draw_cells(&visible.row.cells, &widths, place, buffer);
+            }
+            if selected == Some(visible.index) {
+                let mark = self.styles.span("►", ColourRole::Accent);
+                mark.render(place, buffer);
+                raise(place, self.styles, buffer);
+            }
+            window.items.push((place, visible.index));
         }
     }
 
-    fn cell_line(&self, cell: &TableCell) -> Line<'static> {
-        let span = |(text, style): &(String, CellStyle)| -> Span<'static> {
-            match style {
+    /// Returns the rows from the top of the window on, which is scrolled so that the selected row
+    /// fits. `room` has the width of a sentence and the height of the window.
+    fn visible_rows(
+        &self,
+        source: &RunRows<'_>,
+        room: Size,
+        window: &mut ListWindow,
+    ) -> Vec<VisibleRow> {
+        let selected = self.state.selected_row(source);
+        window.height = usize::from(room.height);
+        let count = self.state.count(source);
+        let shown = self.previous.scrolled_to(selected, count, window.height);
+        window.top = shown.start;
+
+        let styler = SentenceStyler::new(self.snapshot, self.styles);
+        let mut rows = Vec::new();
+        let chosen = self.state.selected(source);
+        for index in shown.filter_map(|place| self.state.source_index(source, place)) {
+            let sentence = source.event(index).map_or_else(Vec::new, |event| {
+                let is_brief = is_routine(event.category) && chosen != Some(index);
+                let lines = if is_brief { 1 } else { MAX_SENTENCE_LINES };
+                wrap_spans(styler.words(event), room.width, lines).lines
+            });
+            rows.push(VisibleRow {
+                index,
+                row: source.row(index),
+                sentence,
+            });
+        }
+
+        // The window was scrolled as if each row took one line.
+        while window.top < selected && !rows.is_empty() {
+            let up_to_selected = rows.iter().take(selected - window.top + 1);
+            if up_to_selected.map(VisibleRow::height).sum::<u16>() <= room.height {
+                break;
+            }
+            rows.remove(0);
+            window.top += 1;
+        }
+        rows
+    }
+
+    /// Returns the axis for `rows`. If the newest row is among them, it goes on to the present.
+    fn axis(&self, area: Rect, rows: &[VisibleRow], source: &RunRows<'_>) -> Axis {
+        let now = self.snapshot.view.position.at.0;
+        let mut intervals: Vec<Interval> = rows.iter().map(|it| it.row.interval).collect();
+        if rows.last().is_some_and(|it| it.index + 1 == source.count()) {
+            intervals.push(Interval {
+                from: now,
+                to: None,
+            });
+        }
+        Axis::over(area, intervals.into_iter(), now)
+    }
+
+    /// Draws each cell into its column, in the first line of `area`.
+    fn draw_cells(&self, row: &[TableCell], widths: &[u16], area: Rect, buffer: &mut Buffer) {
+        let mut x = area.x + GUTTER;
+        for (cell, width) in row.iter().zip(widths).filter(|(_, width)| **width > 0) {
+            let place = Rect::new(x, area.y, *width, 1).intersection(area);
+            self.cell_line(cell, place.width).render(place, buffer);
+            x += width + 1;
+        }
+    }
+
+    /// Returns a cell as a line of at most `width` columns. Text that does not fit ends in `…`.
+    fn cell_line(&self, cell: &TableCell, width: u16) -> Line<'static> {
+        let mut line = Line::default();
+        for (text, style) in cell {
+            let mut span: Span<'static> = match style {
                 CellStyle::Plain(role) => self.styles.span(text, *role),
                 CellStyle::Value(value) => self.styles.chip(value, text),
-            }
-        };
-        cell.iter().map(span).collect()
+            };
+            let left = usize::from(width).saturating_sub(line.width());
+            span.content = clip(&span.content, left, "…").into();
+            line.push_span(span);
+        }
+        line
     }
 }
 
-/// Returns the items of the columns that have a width.
-fn visible<T>(items: impl Iterator<Item = T>, widths: &[u16]) -> Vec<T> {
-    let items = items.zip(widths).filter(|(_, width)| **width > 0);
-    items.map(|(item, _)| item).collect()
+/// Highlights a row by its background. Chips keep their own background.
+fn raise(row: Rect, styles: Styles<'_>, buffer: &mut Buffer) {
+    let Some(background) = styles.style(ColourRole::Raised).bg else {
+        return;
+    };
+    for position in row.positions() {
+        let cell = &mut buffer[position];
+        if cell.bg == Color::Reset {
+            cell.set_bg(background);
+        }
+    }
 }
 
 /// Returns the width of the visible columns, with a space after each.
@@ -297,17 +378,18 @@ impl Axis {
         Some(self.area.x + u16::try_from(cell).unwrap_or(self.area.width - 1))
     }
 
-    /// Draws the times at both ends, and the faults below them.
-    fn draw_header(&self, faults: &[u64], styles: Styles<'_>, buffer: &mut Buffer) {
+    /// Draws the times at both ends.
+    fn draw_header(&self, styles: Styles<'_>, buffer: &mut Buffer) {
         let label = |at| Line::from(styles.span(SimTime(at).to_string(), ColourRole::Dim));
         if label(self.from) != label(self.to) {
             label(self.to).right_aligned().render(self.area, buffer);
         }
         label(self.from).render(self.area, buffer);
-        if self.area.height > 1 {
-            for x in faults.iter().filter_map(|at| self.column(*at)) {
-                buffer.set_string(x, self.area.y + 1, "×", styles.style(ColourRole::Trouble));
-            }
+    }
+
+    fn draw_fault(&self, y: u16, at: SimTime, styles: Styles<'_>, buffer: &mut Buffer) {
+        if let Some(x) = self.column(at.0) {
+            buffer.set_string(x, y, "×", styles.style(ColourRole::Trouble));
         }
     }
 

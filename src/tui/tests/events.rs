@@ -1,4 +1,4 @@
-//! The Operations tab: its table, its filter and its keys.
+//! The Events tab: its table, its filter and its keys.
 
 use crossterm::event::{MouseButton, MouseEventKind};
 
@@ -7,7 +7,7 @@ use super::{
     stage::{Stage, favourite_colour},
 };
 use crate::tui::{
-    operations::RunRows,
+    events::RunRows,
     registry::{Action, KeymapLayer},
     ui::{SidePanel, View},
 };
@@ -17,7 +17,7 @@ fn rows(stage: &mut Stage, width: u16, height: u16) -> Vec<String> {
     let text = stage.text(width, height);
     let begin = text
         .lines()
-        .position(|line| line.contains("asked  ") && line.contains("verdict"))
+        .position(|line| line.contains("time  ") && line.contains("verdict"))
         .expect("titles");
     text.lines()
         .skip(begin + 1)
@@ -30,14 +30,14 @@ fn chosen(stage: &Stage) -> Option<usize> {
     stage
         .ui
         .views
-        .operations
+        .events
         .table
         .selected(&RunRows::of(&stage.snapshot()))
 }
 
 #[test]
 fn each_row_shows_the_level_and_the_verdict_of_its_operation() {
-    let mut stage = Stage::after(3, "w|2r⇥⇥⇥");
+    let mut stage = Stage::after(3, "w|2r⇥⇥");
     let text = stage.text(80, 24);
     let write = text
         .lines()
@@ -48,18 +48,14 @@ fn each_row_shows_the_level_and_the_verdict_of_its_operation() {
         .lines()
         .find(|line| line.contains("read  blue v1"))
         .expect("the read");
-    for word in ["1.00s", "ONE", "1/1", "STALE, breaks read your writes"] {
+    for word in ["1.00 s", "ONE", "lon", "STALE, breaks read your writes"] {
         assert!(read.contains(word), "no {word} in {read}");
     }
-    assert!(
-        text.contains(&format!("{:16} level", "operation")),
-        "{text}"
-    );
 }
 
 #[test]
 fn a_lost_write_is_marked_on_the_write_and_a_refused_one_says_why() {
-    let mut stage = Stage::after(3, "2pw1w|||Pg||||||||||⇥⇥⇥");
+    let mut stage = Stage::after(3, "2pw1w|||Pg||||||||||⇥⇥");
     let text = stage.text(80, 24);
     assert!(
         text.lines()
@@ -67,7 +63,7 @@ fn a_lost_write_is_marked_on_the_write_and_a_refused_one_says_why() {
         "{text}"
     );
     let mut stage = Stage::new(favourite_colour(3));
-    stage.keys(":write-level⏎:write-level⏎2c3c1w⇥⇥⇥");
+    stage.keys(":write-level⏎:write-level⏎2c3c1w⇥⇥");
     let text = stage.text(120, 36);
     assert!(text.contains("refused: UNAVAILABLE "), "{text}");
 }
@@ -77,7 +73,7 @@ fn a_pending_operation_differs_from_one_with_an_unknown_outcome() {
     let mut scenario = hinting();
     scenario.settings.timeout = laggard_sim::SimDuration::secs(2);
     let mut stage = Stage::new(scenario);
-    stage.keys(":write-level⏎:write-level⏎1pw⇥⇥⇥");
+    stage.keys(":write-level⏎:write-level⏎1pw⇥⇥");
     stage.assert_shows(&["waiting"]);
     stage.keys("|||");
     stage.assert_shows(&["unknown: TIMEOUT 1/3"]);
@@ -85,8 +81,8 @@ fn a_pending_operation_differs_from_one_with_an_unknown_outcome() {
 
 #[test]
 fn enter_explains_and_again_goes_to_the_moment_and_e_says_why_there() {
-    let mut stage = Stage::after(3, "w|2r |||||⇥⇥⇥⏎");
-    assert!(stage.ui.views.operations.is_explaining);
+    let mut stage = Stage::after(3, "w|2r |||||⇥⇥▲▲⏎");
+    assert!(stage.ui.views.events.is_explaining);
     let text = stage.text(120, 36);
     for word in [
         "to read, key user123, level ONE (1 must answer)",
@@ -115,33 +111,33 @@ fn enter_explains_and_again_goes_to_the_moment_and_e_says_why_there() {
 
 #[test]
 fn the_table_takes_its_own_keys_and_leaves_the_others_to_the_main_layer() {
-    let mut stage = Stage::after(3, "wwwwwwwwwwwwwwwwwwwwww⇥⇥⇥");
+    let mut stage = Stage::after(3, "wwwwwwwwwwwwwwwwwwwwww⇥⇥");
     stage.text(80, 24);
     assert_eq!(
         (stage.ui.layer(), chosen(&stage)),
-        (KeymapLayer::Operations, Some(21))
+        (KeymapLayer::Events, Some(21))
     );
-    stage.act(KeymapLayer::Operations, Action::Up);
+    stage.act(KeymapLayer::Events, Action::Up);
     assert_eq!(chosen(&stage), Some(20));
-    stage.act(KeymapLayer::Operations, Action::PageUp);
+    stage.act(KeymapLayer::Events, Action::PageUp);
     let page = chosen(&stage).expect("one");
     assert!(page < 15, "{page}");
-    stage.act(KeymapLayer::Operations, Action::ToFirst);
+    stage.act(KeymapLayer::Events, Action::ToFirst);
     assert_eq!(chosen(&stage), Some(0));
-    stage.act(KeymapLayer::Operations, Action::PageDown);
-    stage.act(KeymapLayer::Operations, Action::Down);
+    stage.act(KeymapLayer::Events, Action::PageDown);
+    stage.act(KeymapLayer::Events, Action::Down);
     assert_eq!(chosen(&stage), Some(21 - page));
     // The selection stays on its row when an operation is added.
     stage.keys("w");
     assert_eq!(chosen(&stage), Some(21 - page));
-    stage.act(KeymapLayer::Operations, Action::ToLast);
+    stage.act(KeymapLayer::Events, Action::ToLast);
     stage.keys("r");
     assert_eq!(chosen(&stage), Some(23), "the newest is followed");
     assert_eq!(stage.snapshot().operations.operations.len(), 24);
     stage.run("previous-view");
     assert_eq!(
         (stage.ui.view, stage.ui.layer()),
-        (View::Events, KeymapLayer::Main)
+        (View::Timeline, KeymapLayer::Main)
     );
 }
 
@@ -149,7 +145,7 @@ fn the_table_takes_its_own_keys_and_leaves_the_others_to_the_main_layer() {
 fn a_filter_applies_while_it_is_typed_and_dropped_by_escape() {
     let mut stage = Stage::after(3, "w2r3r/lost");
     stage.assert_shows(&["/lost: 0 of 3"]);
-    stage.assert_shows(&["No operation matches"]);
+    stage.assert_shows(&["No row matches"]);
     stage.act(KeymapLayer::Prompt, Action::EraseAll);
     stage.keys("read");
     stage.assert_shows(&["/read: 2 of 3"]);
@@ -159,17 +155,17 @@ fn a_filter_applies_while_it_is_typed_and_dropped_by_escape() {
         "new ones are asked, too"
     );
     stage.keys("⎋");
-    assert!(!stage.ui.views.operations.table.is_filtered() && stage.ui.view == View::Operations);
+    assert!(!stage.ui.views.events.table.is_filtered() && stage.ui.view == View::Events);
     stage.keys("⎋");
     assert_eq!(stage.ui.view, View::Replicas);
     stage.keys("/k");
     stage.act(KeymapLayer::Prompt, Action::Complete);
-    assert_eq!(stage.ui.views.operations.table.filter_text(), "key:");
+    assert_eq!(stage.ui.views.events.table.filter_text(), "key:");
 }
 
 #[test]
-fn where_it_is_wide_intervals_are_bars_and_faults_are_marks_above_them() {
-    let mut stage = Stage::after(3, ":write-level⏎:write-level⏎w|2p3c|||⇥⇥⇥");
+fn where_it_is_wide_intervals_are_bars_and_faults_are_marks_among_them() {
+    let mut stage = Stage::after(3, ":write-level⏎:write-level⏎w|2p3c|||⇥⇥");
     assert!(!stage.text(107, 36).contains("├"), "no room");
     let text = stage.text(110, 36);
     let begin = text
@@ -177,9 +173,9 @@ fn where_it_is_wide_intervals_are_bars_and_faults_are_marks_above_them() {
         .position(|line| line.contains("verdict"))
         .expect("titles");
     let titles = text.lines().nth(begin).expect("one");
-    let marks = text.lines().nth(begin + 1).expect("one");
+    let fault = text.lines().find(|line| line.contains("partition 1"));
     assert!(titles.contains("0.00s"), "{text}");
-    assert!(marks.contains('×'), "{text}");
+    assert!(fault.is_some_and(|line| line.ends_with('×')), "{text}");
     assert!(
         rows(&mut stage, 110, 36)
             .iter()
@@ -190,7 +186,7 @@ fn where_it_is_wide_intervals_are_bars_and_faults_are_marks_above_them() {
 
 #[test]
 fn a_click_chooses_a_row_and_the_wheel_scrolls() {
-    let mut stage = Stage::after(3, "wwwwww⇥⇥⇥");
+    let mut stage = Stage::after(3, "wwwwww⇥⇥");
     stage.text(80, 24);
     let (place, third) = stage.ui.frame.list.items[2];
     let mut mouse = |kind| {
@@ -201,18 +197,18 @@ fn a_click_chooses_a_row_and_the_wheel_scrolls() {
     assert_eq!(mouse(MouseEventKind::ScrollDown), Some(third + 3));
     assert_eq!(mouse(MouseEventKind::ScrollUp), Some(third));
     mouse(MouseEventKind::Down(MouseButton::Left));
-    assert!(stage.ui.views.operations.is_explaining);
+    assert!(stage.ui.views.events.is_explaining);
 }
 
 #[test]
 fn each_write_says_what_became_of_it() {
-    let mut stage = Stage::after(3, "2pw1w|||P|||||||||⇥⇥⇥");
-    let text = stage.text(80, 24);
+    let mut stage = Stage::after(3, "2pw1w|||P|||||||||⇥⇥");
+    let text = stage.text(80, 36);
     assert!(
         text.contains("LOST: overwritten") && text.contains("visible"),
         "{text}"
     );
-    let mut stage = Stage::after(3, "1pw||⇥⇥⇥");
+    let mut stage = Stage::after(3, "1pw||⇥⇥/kind:write⏎");
     stage.assert_shows(&["stranded"]);
     stage.keys("⏎");
     let text = stage.text(80, 24);
@@ -221,6 +217,39 @@ fn each_write_says_what_became_of_it() {
         "{text}"
     );
     // A write is superseded by a later write that has seen it.
-    let mut stage = Stage::after(3, "w||||1w|||||⇥⇥⇥");
+    let mut stage = Stage::after(3, "w||||1w|||||⇥⇥");
     stage.assert_shows(&["superseded"]);
+}
+
+#[test]
+fn events_stand_between_the_operations_and_no_operation_is_listed_twice() {
+    let mut stage = Stage::after(3, "3pw|||P2r⇥⇥");
+    let text = stage.text(80, 24);
+    let line_of = |words: &str| {
+        let found = text.lines().position(|line| line.contains(words));
+        found.unwrap_or_else(|| panic!("no {words} in\n{text}"))
+    };
+    let lines = ["partition 1", "write  green v2", "healed", "read  "].map(line_of);
+    assert!(lines.is_sorted(), "{text}");
+    assert!(!text.contains("wrote"), "{text}");
+
+    stage.keys("▲⏎");
+    stage.assert_shows(&["At 3.00 s: partition 1 healed", "Caused by: P"]);
+    stage.keys("⏎");
+    assert!(stage.snapshot().is_in_past());
+}
+
+#[test]
+fn the_chosen_row_is_on_the_screen_however_many_lines_the_events_take() {
+    let mut stage = Stage::after(3, "2pw1w|||Pg||||||||||⇥⇥");
+    for _ in 0..12 {
+        stage.buffer(40, 28);
+        let items = &stage.ui.frame.list.items;
+        assert!(
+            items
+                .iter()
+                .any(|(_, index)| Some(*index) == chosen(&stage))
+        );
+        stage.keys("▲");
+    }
 }

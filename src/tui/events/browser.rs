@@ -1,4 +1,4 @@
-//! The filter and the selection of the table. The selection is an operation's ID, so it stays when
+//! The filter and the selection of the table. The selection is a row's ID, so it stays when
 //! rows are added or forgotten. A row must match all words of the filter:
 //! `client:bob kind:read stale`.
 
@@ -6,7 +6,7 @@ use super::row::{RowSource, TableRow};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TableState {
-    /// The ID of the selected operation. With `None`, the selection follows the newest.
+    /// The ID of the selected row. With `None`, the selection follows the newest.
     selected: Option<u64>,
     filter_text: String,
     /// The IDs of the matching rows.
@@ -68,12 +68,12 @@ impl TableState {
         row.min(last)
     }
 
-    /// Returns the index of the selected operation in `source`.
+    /// Returns the index of the selected row in `source`.
     pub(crate) fn selected(&self, source: &dyn RowSource) -> Option<usize> {
         self.source_index(source, self.selected_row(source))
     }
 
-    /// Selects an operation of the source. Drops a filter that hides it.
+    /// Selects a row of the source. Drops a filter that hides it.
     pub(crate) fn select(&mut self, source: &dyn RowSource, index: usize) {
         if index >= source.count() {
             return;
@@ -85,7 +85,7 @@ impl TableState {
         }
     }
 
-    /// Moves the selection by `by` rows. A selection on the last row follows the newest operation.
+    /// Moves the selection by `by` rows. A selection on the last row follows the newest one.
     pub(crate) fn move_selection(&mut self, source: &dyn RowSource, by: isize) {
         let last = self.count(source).saturating_sub(1);
         let to = self
@@ -100,7 +100,7 @@ impl TableState {
     }
 }
 
-/// Returns the index of the first operation whose ID is at least `id`.
+/// Returns the index of the first row whose ID is at least `id`.
 fn index_of(source: &dyn RowSource, id: u64) -> usize {
     let mut low = 0;
     let mut high = source.count();

@@ -1,4 +1,4 @@
-//! One operation as a row of a table, and the source of such rows.
+//! One operation or event as a row of a table, and the source of such rows.
 
 use std::fmt::{self, Write as _};
 
@@ -7,13 +7,13 @@ use crate::terminal::theme::ColourRole;
 /// Longer texts are cut, so that a huge value from a hostile file cannot delay a frame.
 const MAX_CHARS: usize = 120;
 
-/// A list of operations, in the order of their invocation.
+/// A list of operations and events, in the order in which they began.
 pub(crate) trait RowSource {
     fn count(&self) -> usize;
     /// Returns the row at `index`, which must be below `count`.
     fn row(&self, index: usize) -> TableRow;
     /// Returns the ID of a row. IDs increase with the index, and do not change when older
-    /// operations are forgotten.
+    /// rows are forgotten.
     fn id(&self, index: usize) -> u64;
 }
 
@@ -45,7 +45,7 @@ impl TableColumn {
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TableRow {
-    /// One cell for each column.
+    /// One cell for each column. An event has only two: its time and its sentence.
     pub(crate) cells: Vec<TableCell>,
     /// Filters such as `client:bob` look at this field and the next three.
     pub(crate) client: String,

@@ -1,9 +1,9 @@
-//! Turns the operations that the run still keeps into table rows with their verdicts, and describes
-//! one operation in sentences.
+//! Turns the operations and events that the run still keeps into table rows, and describes one row
+//! in sentences.
 
 use laggard_history::HistoryOutcome;
 use laggard_lab::{
-    Snapshot, TimePrecision,
+    EventCategory, EventLine, Snapshot, TimePrecision,
     sentences::{
         anomaly_text, answer_text, guarantee_text, outcome_text, request_text, standing_text,
         write_outcome_text,
@@ -11,11 +11,10 @@ use laggard_lab::{
 };
 use laggard_run::check::{
     AnomalyKind, WriteOutcome,
-    run_history::{Fault, FaultKind, RunOperation, Standing, Wrongs},
+    run_history::{RunOperation, Standing, Wrongs},
 };
 use laggard_sim::{
-    OperationOutcome,
-    action::NodeStatus,
+    NodeId, OperationOutcome, RunPosition, SharedSort,
     data::{Value, Version},
 };
 use unicode_width::UnicodeWidthStr;
@@ -25,7 +24,7 @@ use crate::terminal::{
     paint::cells,
     theme::{
         ColourRole,
-        ColourRole::{Dim, Text, Trouble},
+        ColourRole::{Dim, Text, Title, Trouble},
     },
 };
 
@@ -34,9 +33,21 @@ const VERDICT_WIDTH: u16 = 24;
 /// The width of `STALE, breaks read your writes`.
 const GUARANTEE_VERDICT_WIDTH: u16 = 30;
 
-/// The operations of a snapshot as table rows. It is built anew for each frame or key press.
+/// The number of row IDs that each step of the run has.
+const IDS_PER_STEP: u64 = 1 << 12;
+
+/// What a row is about.
+#[derive(Clone, Copy)]
+enum Subject<'a> {
+    Operation(&'a RunOperation),
+    Event(&'a EventLine),
+}
+
+/// The operations and events of a snapshot as table rows. It is built anew for each frame or key press.
 pub(crate) struct RunRows<'a> {
     snapshot: &'a Snapshot,
+    /// The ID and the subject of each row.
+    rows: Vec<(u64, Subject<'a>)>,
     wrongs: Wrongs,
     columns: Vec<TableColumn>,
     precision: TimePrecision,
@@ -46,6 +57,7 @@ impl<'a> RunRows<'a> {
     pub(crate) fn of(snapshot: &'a Snapshot) -> Self {
         Self {
             snapshot,
+            rows: subjects(snapshot),
             wrongs: Wrongs::of(&snapshot.operations, snapshot.run.ledger().anomalies()),
             columns: columns(snapshot),
             precision: snapshot.time_precision(),
@@ -56,19 +68,47 @@ impl<'a> RunRows<'a> {
         &self.columns
     }
 
-    /// Returns the times at which a partition began or a replica failed.
-    pub(super) fn fault_times(&self) -> Vec<u64> {
-        let is_fault = |fault: &&Fault| match &fault.kind {
-            FaultKind::Partition { .. } => true,
-            FaultKind::Node { fault, .. } => fault.info().status_after != NodeStatus::Up,
-            FaultKind::Membership { .. } | FaultKind::Healed { .. } | FaultKind::Turned(_) => false,
-        };
-        let faults = self.snapshot.operations.faults.iter().filter(is_fault);
-        faults.map(|fault| fault.at.at.at.0).collect()
+    fn operation(&self, index: usize) -> Option<&'a RunOperation> {
+        match self.rows.get(index)?.1 {
+            Subject::Operation(operation) => Some(operation),
+            Subject::Event(_) => None,
+        }
     }
 
-    pub(crate) fn operation(&self, index: usize) -> Option<&'a RunOperation> {
-        self.snapshot.operations.operations.get(index)
+    /// Returns the event of a row, or `None` for the row of an operation.
+    pub(crate) fn event(&self, index: usize) -> Option<&'a EventLine> {
+        match self.rows.get(index)?.1 {
+            Subject::Operation(_) => None,
+            Subject::Event(event) => Some(event),
+        }
+    }
+
+    /// Returns the position of an event or of an operation's answer, and the replica there. Returns
+    /// `None` while the operation has no answer.
+    pub(crate) fn moment(&self, index: usize) -> Option<(RunPosition, Option<NodeId>)> {
+        match self.rows.get(index)?.1 {
+            Subject::Operation(operation) => Some((operation.returned?.at, replica_of(operation))),
+            Subject::Event(event) => Some((event.at, event.node)),
+        }
+    }
+
+    fn time_cell(&self, at: RunPosition) -> TableCell {
+        let width = usize::from(self.columns[0].min_width);
+        let time = time_text(self.precision, at);
+        plain(format!("{time:>width$}"), Dim)
+    }
+
+    fn event_row(&self, event: &EventLine) -> TableRow {
+        let at = event.at.at.0;
+        TableRow {
+            cells: vec![self.time_cell(event.at), plain(event.text.clone(), Text)],
+            kind: "event".to_owned(),
+            interval: Interval {
+                from: at,
+                to: Some(at),
+            },
+            ..TableRow::default()
+        }
     }
 
     /// Returns the verdict on an operation in a few words, and its colour.
@@ -128,12 +168,13 @@ impl<'a> RunRows<'a> {
 
 impl RowSource for RunRows<'_> {
     fn count(&self) -> usize {
-        self.snapshot.operations.operations.len()
+        self.rows.len()
     }
 
     fn row(&self, index: usize) -> TableRow {
         let Some(operation) = self.operation(index) else {
-            return TableRow::default();
+            let event = self.event(index);
+            return event.map_or_else(TableRow::default, |event| self.event_row(event));
         };
         let (verdict, role) = self.verdict(operation);
         let outcome = match operation.outcome() {
@@ -145,21 +186,20 @@ impl RowSource for RunRows<'_> {
         let names = &self.snapshot.view.names;
         let client = names.client(operation.client);
         let key = names.key(operation.key);
-        let time = self.precision.format(operation.invoked.at.at);
         let client_name = self.snapshot.client_name(operation.client);
-        let answers = match operation.cached {
-            Some(_) => "cache".to_owned(),
-            None => format!("{}/{}", operation.answered.len(), operation.asked.len()),
+        let replica = match operation.cached {
+            Some(_) => "cache",
+            None => replica_of(operation).map_or("", |node| self.snapshot.replica_name(node)),
         };
 
         TableRow {
             cells: vec![
-                plain(format!("{time:>8}"), Dim),
-                plain(truncated(&client_name), Text),
+                self.time_cell(operation.invoked.at),
+                plain(truncated(&client_name), Title),
                 plain(truncated(&key), Text),
                 operation_cell(operation),
+                plain(truncated(&replica), Text),
                 plain(operation.level.to_string(), Dim),
-                plain(answers, Dim),
                 plain(verdict, role),
             ],
             client: client.to_owned(),
@@ -175,8 +215,55 @@ impl RowSource for RunRows<'_> {
     }
 
     fn id(&self, index: usize) -> u64 {
-        self.operation(index)
-            .map_or(u64::MAX, |operation| u64::from(operation.op.0))
+        self.rows[index].0
+    }
+}
+
+/// Returns the operations in the order of their invocation, with the other events between them.
+fn subjects(snapshot: &Snapshot) -> Vec<(u64, Subject<'_>)> {
+    let operations = snapshot.operations.operations.iter();
+    let mut rows: Vec<_> = operations
+        .map(|operation| (operation.invoked.at.step, Subject::Operation(operation)))
+        .collect();
+    let events = snapshot.events.iter().rev();
+    let events = events.filter(|event| is_listed(event, snapshot));
+    rows.extend(events.map(|event| (event.at.step, Subject::Event(event))));
+    rows.shared_sort_by_key(|(step, _)| *step);
+
+    let mut next_id = 0;
+    for (id, _) in &mut rows {
+        *id = id.saturating_mul(IDS_PER_STEP).max(next_id);
+        next_id = id.saturating_add(1);
+    }
+    rows
+}
+
+/// Returns false for an event that the row of its operation covers, or that would give away the
+/// answer to an open question. A script that shows a history gets only what the clients saw.
+fn is_listed(event: &EventLine, snapshot: &Snapshot) -> bool {
+    let focus = snapshot.script.focus.as_ref();
+    if event.is_operation || focus.is_some_and(|focus| focus.shows_history) {
+        return false;
+    }
+    match event.category {
+        EventCategory::Dropped | EventCategory::Anomaly => !snapshot.has_question(),
+        EventCategory::Stored => snapshot
+            .hidden_replica()
+            .is_none_or(|hidden| event.node != Some(hidden)),
+        _ => true,
+    }
+}
+
+/// Returns the replica that handled an operation, or else the last one that its client tried.
+fn replica_of(operation: &RunOperation) -> Option<NodeId> {
+    operation.coordinator.or(operation.contacts.last().copied())
+}
+
+fn time_text(precision: TimePrecision, at: RunPosition) -> String {
+    let time = precision.format(at.at);
+    match time.strip_suffix('s') {
+        Some(seconds) => format!("{seconds} s"),
+        None => time,
     }
 }
 
@@ -194,11 +281,9 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
         .iter()
         .map(|operation| operation.level.to_string().len());
     let level = widest(levels).clamp(5, 12);
-    let precision = snapshot.time_precision();
-    let last_time = operations
-        .last()
-        .map(|last| precision.format(last.invoked.at.at));
-    let time = cells(last_time.map_or(0, |time| time.len())).clamp(8, 14);
+    let now = time_text(snapshot.time_precision(), view.position);
+    let time = cells(now.width()).min(14);
+    let replica = widest(view.replicas.iter().map(|replica| replica.name.width())).clamp(5, 12);
     let mut anomalies = snapshot.run.ledger().anomalies().iter();
     let verdict = if anomalies.any(|anomaly| matches!(anomaly.kind, AnomalyKind::Broken(_))) {
         GUARANTEE_VERDICT_WIDTH
@@ -207,12 +292,12 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
     };
 
     vec![
-        TableColumn::new("asked", time, time, 0),
+        TableColumn::new("time", time, time, 0),
         TableColumn::new("client", client.clamp(6, 8), client.clamp(6, 16), 1),
         TableColumn::new("key", key.min(6), key.min(20), 3),
         TableColumn::new("operation", 16, 28, 0),
+        TableColumn::new("at", replica.min(7), replica, 4),
         TableColumn::new("level", level.min(5), level, 5),
-        TableColumn::new("heard", 5, 5, 4),
         TableColumn::new("verdict", verdict, 34, 0),
     ]
 }
@@ -286,10 +371,18 @@ fn write_outcome_role(outcome: WriteOutcome) -> ColourRole {
 }
 
 impl RunRows<'_> {
-    /// Describes the operation at `index` in sentences, each with its colour.
+    /// Describes the row at `index` in sentences, each with its colour.
     pub(crate) fn describe(&self, index: Option<usize>) -> Vec<(String, ColourRole)> {
+        if let Some(event) = index.and_then(|index| self.event(index)) {
+            let time = time_text(self.precision, event.at);
+            let mut lines = vec![(format!("At {time}: {}", event.text), Text)];
+            if let Some(cause) = &event.cause {
+                lines.push((format!("Caused by: {cause}"), Dim));
+            }
+            return lines;
+        }
         let Some(operation) = index.and_then(|index| self.operation(index)) else {
-            return vec![("no operation is chosen: w and r make some".into(), Dim)];
+            return vec![("nothing is chosen".into(), Dim)];
         };
         let names = &self.snapshot.view.names;
         let mut lines = vec![
