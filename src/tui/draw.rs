@@ -305,6 +305,7 @@ impl Canvas<'_> {
 
     fn draw_metrics(&mut self, area: Rect) {
         let metrics = Metrics {
+            has_advice: !self.ui.is_export,
             snapshot: self.snapshot,
             styles: self.ui.styles(),
         };

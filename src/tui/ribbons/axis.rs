@@ -5,11 +5,8 @@ use std::{cmp::Reverse, ops::Range};
 
 use laggard_sim::{SharedSort, SimTime};
 
-use crate::tui::scale::round_up;
+use crate::tui::scale::{SECOND, tick_label, tick_step};
 
-const MILLISECOND: u64 = 1_000_000;
-const SECOND: u64 = 1_000 * MILLISECOND;
-const MINUTE: u64 = 60 * SECOND;
 /// The length of the axis while nothing has happened.
 const FIRST_SPAN: u64 = 5 * SECOND;
 /// The minimum and the maximum number of columns of a compressed stretch.
@@ -221,41 +218,12 @@ fn round_span(nanos: u64) -> u64 {
     span.unwrap_or(u64::MAX)
 }
 
-/// Returns the smallest round distance between ticks that is at least `min_step`.
-fn tick_step(min_step: u64) -> u64 {
-    if min_step <= 20 * SECOND {
-        round_up(min_step)
-    } else if min_step <= 30 * SECOND {
-        30 * SECOND
-    } else {
-        round_up(min_step.div_ceil(MINUTE)).saturating_mul(MINUTE)
-    }
-}
-
-/// Formats a time with enough decimals to tell apart ticks at a distance of `step`: `2.5 s`,
-/// `40 ms`.
-fn tick_label(time: u64, step: u64) -> String {
-    let (unit, name) = match time {
-        0 => return "0".to_owned(),
-        _ if step >= MINUTE && time.is_multiple_of(MINUTE) => (MINUTE, "min"),
-        _ if time < SECOND && step < 100 * MILLISECOND => (MILLISECOND, "ms"),
-        _ => (SECOND, "s"),
-    };
-    let decimals = unit.ilog10().saturating_sub(step.ilog10());
-    let scale = 10_u64.pow(decimals);
-    let rounded = time.saturating_add(unit / scale / 2) / (unit / scale);
-    let fraction = format!("{:0width$}", rounded % scale, width = decimals as usize);
-    match fraction.trim_end_matches('0') {
-        "" => format!("{} {name}", rounded / scale),
-        fraction => format!("{}.{fraction} {name}", rounded / scale),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
 
     use super::*;
+    use crate::tui::scale::MILLISECOND;
 
     fn millis(period: Range<u64>) -> Range<SimTime> {
         SimTime(period.start * MILLISECOND)..SimTime(period.end * MILLISECOND)

@@ -12,21 +12,27 @@ use crate::tui::{
 };
 
 #[test]
-fn the_metrics_show_what_was_measured_beside_what_was_to_be_expected() {
-    let mut stage = Stage::after(3, "w|2r |||⇥⇥⇥");
-    for (width, height) in [(80, 24), (120, 36), (200, 55)] {
-        let text = stage.text(width, height);
-        assert!(text.contains("measured  │ predicted (PBS)"), "{text}");
-        assert!(text.contains("any coordinator"), "{text}");
-        // Every message takes 2 s. Until the write arrives, a read is stale at two of the three
-        // replicas.
-        let line = text
-            .lines()
-            .find(|line| line.contains("1 of 1"))
-            .expect("a stale read");
-        assert!(line.contains("│ 67 %") || line.contains("│ 66 %"), "{line}");
-        assert!(text.contains("0 %"), "{text}");
-    }
+fn the_metrics_count_only_writes_that_every_replica_has_and_say_so() {
+    let mut stage = Stage::after(3, "⇥⇥⇥");
+    stage.assert_shows(&["Press w to write.", "no reads yet"]);
+    stage.keys("w|2r");
+    stage.assert_shows(&["Not counted: 1 write", "A chart", "100 %, 1 of 1"]);
+    stage.keys(" |||r");
+    stage.assert_shows(&[
+        "median           2 s",
+        "slowest          2 s",
+        "50 %, 1 of 2",
+        "time since the write",
+    ]);
+    assert!(!stage.text(80, 24).contains("Not counted"));
+}
+
+#[test]
+fn the_99th_percentile_appears_with_the_hundredth_write() {
+    let mut stage = Stage::after(3, &format!("{}|||⇥⇥⇥", "w".repeat(99)));
+    stage.assert_shows(&["Of 99 writes.", "slowest"]);
+    stage.keys("w|||");
+    stage.assert_shows(&["Of 100 writes.", "99th percentile  2 s"]);
 }
 
 #[test]
@@ -49,16 +55,15 @@ fn turning_a_level_turns_the_prediction() {
 }
 
 #[test]
-fn where_the_model_does_not_apply_the_screen_says_why() {
+fn where_the_model_does_not_apply_nothing_is_predicted() {
     let mut scenario = favourite_colour(3);
     scenario.settings.protocol = Protocol::Primary(Box::new(PrimaryPolicy::of(3)));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     scenario.settings.anti_entropy = None;
     let mut stage = Stage::new(scenario);
-    stage.keys("w||2r⇥⇥⇥");
-    let text = stage.text(80, 24);
-    assert!(text.contains("none: "), "{text}");
-    assert!(!text.contains("(PBS)"), "{text}");
+    stage.keys("K▼▼");
+    assert!(stage.snapshot().forecast().is_err());
+    assert!(!stage.text(200, 55).contains("Predicted"));
 }
 
 #[test]
