@@ -22,7 +22,7 @@ use ratatui::{
         Constraint::{Fill, Length},
         Layout, Margin, Position, Rect, Size,
     },
-    widgets::{Paragraph, StatefulWidget, Widget, Wrap},
+    widgets::{Clear, Paragraph, StatefulWidget, Widget, Wrap},
 };
 
 use super::{
@@ -37,7 +37,7 @@ use super::{
     panels,
     ribbons::{Bookmark, Ribbons},
     spacing::row_if,
-    ui::{LastFrame, ListKind, Overlay, SidePanel, SummaryPage, Ui, View},
+    ui::{LastFrame, ListKind, Overlay, SidePanel, StatusLine, SummaryPage, Ui, View},
     views::{self, ComparisonPicture},
 };
 use crate::terminal::{paint::cells, theme::replace_with_ascii};
@@ -128,7 +128,7 @@ impl Canvas<'_> {
         if matches!(self.ui.overlay, Overlay::Choice(kind, _) if kind.is_page() || is_over_page) {
             // The list covers the hints, so they must not react to clicks.
             self.frame.hints.clear();
-            self.draw_list(page);
+            self.draw_list_page(page);
         }
         if !key_line.is_empty() {
             self.draw_key_line(key_line);
@@ -202,12 +202,14 @@ impl Canvas<'_> {
         below
     }
 
-    /// Draws the current tab. While a panel about the cluster is open, draws the Replicas tab
+    /// Draws the current tab. While a panel other than a prompt is open, draws the Replicas tab
     /// instead.
     fn draw_body(&mut self, area: Rect, panel: Option<Panel>) {
         let view = match panel {
-            Some(Panel::Settings | Panel::Explanation | Panel::Details) => View::Replicas,
-            Some(Panel::Prompt | Panel::List) | None => self.ui.view,
+            Some(Panel::Settings | Panel::Explanation | Panel::Details | Panel::List) => {
+                View::Replicas
+            }
+            Some(Panel::Prompt) | None => self.ui.view,
         };
         let has_cards_above = !matches!(view, View::Replicas | View::Timeline)
             && area.height >= LOW_CARDS + self.blank() + MIN_TAB_HEIGHT;
@@ -457,6 +459,20 @@ impl Canvas<'_> {
             let list = panels::ListPanel::new(*kind, list, self.ui, self.snapshot);
             list.render(area, self.buffer, &mut self.frame);
         }
+    }
+
+    /// Draws the open list over the whole page, with the reason for a refusal below it.
+    fn draw_list_page(&mut self, area: Rect) {
+        let is_refused = matches!(self.ui.status.line, Some(StatusLine::Refused(_)));
+        let status_rows = if is_refused {
+            self.status_height(area.width)
+        } else {
+            0
+        };
+        let [list, status] = Layout::vertical([Fill(1), Length(status_rows)]).areas(area);
+        Clear.render(status, self.buffer);
+        self.draw_list(list);
+        self.draw_status(status);
     }
 
     fn draw_summary_page(&mut self, area: Rect) {

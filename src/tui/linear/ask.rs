@@ -311,7 +311,11 @@ fn find_entry(list: &FilterList, words: &str, command: &str, say: LineOutput<'_>
     for (index, number) in all.into_iter().zip(1..) {
         if matching.is_empty() || matching.contains(&index) {
             let entry = &list.entries[index];
-            let text = format!("{} {}", entry.label.trim(), entry.text.trim());
+            let mut text = format!("{} {}", entry.name().trim(), entry.text.trim());
+            if let Some(about) = entry.preview.first() {
+                text = format!("{text}; {about}");
+            }
+            let text = text.trim_start();
             if is_numbered {
                 say(&format!("  {number}. {text}"));
             } else {
@@ -335,5 +339,5 @@ fn indices_where(list: &FilterList, matches: impl Fn(&ListEntry) -> bool) -> Vec
 fn is_named(entry: &ListEntry, name: &str) -> bool {
     let title = entry.text.split(':').next().unwrap_or_default();
     let is_name = |text: &str| text.trim().to_lowercase() == name;
-    !name.is_empty() && (is_name(&entry.label) || is_name(title))
+    !name.is_empty() && (is_name(entry.name()) || is_name(title))
 }

@@ -8,7 +8,9 @@ use ratatui::{
         Layout, Position, Rect,
     },
     text::{Line, Span},
-    widgets::{Clear, HighlightSpacing, List, ListState, Paragraph, StatefulWidget, Widget},
+    widgets::{
+        Block, Borders, Clear, HighlightSpacing, List, ListState, Paragraph, StatefulWidget, Widget,
+    },
 };
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
@@ -18,18 +20,18 @@ use crate::{
         paint::cells,
         theme::{ColourRole, Styles},
     },
-    tui::ui::{FilterList, LastFrame, ListEntry, ListKind, Ui},
+    tui::ui::{FilterList, LastFrame, ListChoice, ListEntry, ListKind, Ui},
 };
 
 /// Labels are cut to this width, unless two of them would then look the same.
 const MIN_LABEL_WIDTH: usize = 19;
 const MAX_LABEL_WIDTH: usize = 32;
-/// The columns of the selection mark and of the gap after the label.
-const GAPS: usize = 4;
+/// The columns between a label and its text.
+const LABEL_GAP: usize = 2;
 /// The rows of the title and the filter.
 const HEAD_HEIGHT: u16 = 2;
-/// The rows that repeat the chosen entry in full.
-const DETAIL_HEIGHT: u16 = 2;
+/// The preview of the chosen entry leaves at least this many rows to the list.
+const MIN_LIST_HEIGHT: u16 = 3;
 /// A list below the cards shows at most this many entries. On a tall screen it may instead take up
 /// to a third of the height.
 const MAX_ENTRIES: u16 = 10;
@@ -59,16 +61,50 @@ impl<'a> ListPanel<'a> {
     /// filter.
     pub(crate) fn height(&self, width: u16, screen_height: u16) -> u16 {
         let max_entries = MAX_ENTRIES.max(screen_height / 3);
-        let entries = cells(self.list.entries.len()).clamp(1, max_entries);
-        let detail = if self.is_cut(width) { DETAIL_HEIGHT } else { 0 };
-        HEAD_HEIGHT + entries + detail
+        let listed = self.list.entries.iter().filter(|entry| !entry.is_rare);
+        let entries = cells(listed.count()).clamp(1, max_entries);
+        HEAD_HEIGHT + entries + self.preview_height(width)
     }
 
-    /// Returns true if the text of an entry does not fit its row.
-    fn is_cut(&self, width: u16) -> bool {
-        let room = usize::from(width).saturating_sub(self.label_width(width) + GAPS);
-        let mut entries = self.list.entries.iter();
-        entries.any(|entry| entry.text.width() > room)
+    /// Returns the rows of the longest preview, with the rule above it. They stay the same for all
+    /// entries, so that the list does not move.
+    fn preview_height(&self, width: u16) -> u16 {
+        let room = self.text_width(width);
+        let entries = self.list.entries.iter();
+        let longest = entries
+            .map(|entry| self.preview(entry, room, width).len())
+            .max();
+        match longest {
+            None | Some(0) => 0,
+            Some(rows) => cells(rows + 1),
+        }
+    }
+
+    /// Returns the preview of an entry, which begins with the entry's text if that is wider than
+    /// the `room` in its row.
+    fn preview(&self, entry: &ListEntry, room: usize, width: u16) -> Vec<Line<'static>> {
+        let mut lines = Vec::new();
+        if entry.text.width() > room {
+            lines = wrapped(&entry.text, width, ColourRole::Text, self.styles);
+        }
+        for (index, paragraph) in entry.preview.iter().enumerate() {
+            let role = if index == 0 {
+                ColourRole::Text
+            } else {
+                ColourRole::Dim
+            };
+            lines.extend(wrapped(paragraph, width, role, self.styles));
+        }
+        lines
+    }
+
+    /// Returns the columns that a row leaves for the text of its entry.
+    fn text_width(&self, width: u16) -> usize {
+        let label = match self.label_width(width) {
+            0 => 0,
+            label => label + LABEL_GAP,
+        };
+        usize::from(width).saturating_sub(MARK.width() + label)
     }
 
     /// Returns the columns for labels: enough to tell different labels apart, within the limits.
@@ -97,7 +133,11 @@ impl<'a> ListPanel<'a> {
         let mut line = self.styles.span("/ ", ColourRole::Accent) + Span::raw(filter);
         let cursor = Position::new(area.x.saturating_add(cells(line.width())), area.y);
         if self.list.filter.is_empty() {
-            line.push_span(self.styles.span("type to search", ColourRole::Dim));
+            let hint = match self.list.entries.iter().filter(|it| it.is_rare).count() {
+                0 => "type to search".to_owned(),
+                rare => format!("type to search {rare} more"),
+            };
+            line.push_span(self.styles.span(hint, ColourRole::Dim));
         }
         line.render(area, buffer);
         area.contains(cursor).then_some(cursor)
@@ -119,14 +159,16 @@ impl<'a> ListPanel<'a> {
             .saturating_sub(height)
             .min(self.list.selected);
         let label_width = self.label_width(area.width);
-        let text_width = usize::from(area.width).saturating_sub(label_width + GAPS);
+        let text_width = self.text_width(area.width);
+        let text_column = usize::from(area.width).saturating_sub(text_width + MARK.width());
         let visible = shown.iter().enumerate().skip(first).take(height);
         let lines = visible.map(|(index, entry)| {
             if entry.is_heading() {
-                return Line::from(self.styles.span(&entry.label, ColourRole::Title));
+                let heading = clip(&entry.label, text_column + text_width, "…");
+                return Line::from(self.styles.span(heading, ColourRole::Title));
             }
             let label = clip(&entry.label, label_width, "…");
-            let gap = " ".repeat(label_width.saturating_sub(label.width()) + 2);
+            let gap = " ".repeat(text_column.saturating_sub(label.width()));
             let role = if index == self.list.selected {
                 ColourRole::Selected
             } else {
@@ -135,7 +177,7 @@ impl<'a> ListPanel<'a> {
             Line::from(vec![
                 self.styles.span(label, ColourRole::Accent),
                 Span::raw(gap),
-                self.styles.span(clip(&entry.text, text_width, "…"), role),
+                self.styles.span(row_text(entry, text_width), role),
             ])
         });
         let list = List::new(lines)
@@ -145,14 +187,32 @@ impl<'a> ListPanel<'a> {
         StatefulWidget::render(list, area, buffer, &mut state);
     }
 
-    /// Repeats the text of an entry that does not fit its row.
-    fn render_detail(&self, entry: &ListEntry, area: Rect, buffer: &mut Buffer) {
-        let room = usize::from(area.width).saturating_sub(self.label_width(area.width) + GAPS);
-        if entry.text.width() > room {
-            let lines = wrapped(&entry.text, area.width, ColourRole::Title, self.styles);
-            Paragraph::new(lines).render(area, buffer);
+    fn render_preview(&self, entry: &ListEntry, area: Rect, buffer: &mut Buffer) {
+        let lines = self.preview(entry, self.text_width(area.width), area.width);
+        if lines.is_empty() {
+            return;
+        }
+        let rule = Block::new()
+            .borders(Borders::TOP)
+            .border_style(self.styles.style(ColourRole::Border));
+        Paragraph::new(lines).block(rule).render(area, buffer);
+    }
+}
+
+/// Returns the text of an entry in at most `width` columns. The description of an action is
+/// shortened to whole clauses if it can be, since the preview has all of it.
+fn row_text(entry: &ListEntry, width: usize) -> String {
+    let text = entry.text.as_str();
+    if text.width() > width && matches!(entry.choice, ListChoice::Action(_)) {
+        for signs in [['.', ';'], [':', ',']] {
+            let ends = text.rmatch_indices(signs).map(|(end, _)| end);
+            let mut ends = ends.filter(|end| text[end + 1..].starts_with(' '));
+            if let Some(end) = ends.find(|end| text[..*end].width() < width) {
+                return format!("{}.", &text[..end]);
+            }
         }
     }
+    clip(text, width, "…")
 }
 
 impl StatefulWidget for ListPanel<'_> {
@@ -161,16 +221,12 @@ impl StatefulWidget for ListPanel<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         Clear.render(area, buffer);
         let shown = self.list.filtered();
-        let detail_height = match area.height {
-            _ if !self.is_cut(area.width) => 0,
-            0..5 => 0,
-            5..18 => DETAIL_HEIGHT,
-            // A full-screen list has rows to spare for long texts, even on a screen as narrow as a
-            // phone's.
-            _ => (200 / area.width.max(1) + 1).clamp(DETAIL_HEIGHT, 5),
-        };
-        let [rule, filter, entries, detail] =
-            Layout::vertical([Length(1), Length(1), Fill(1), Length(detail_height)]).areas(area);
+        let spare = area
+            .height
+            .saturating_sub(HEAD_HEIGHT + MIN_LIST_HEIGHT.min(cells(self.list.entries.len())));
+        let preview_height = self.preview_height(area.width).min(spare);
+        let [rule, filter, entries, preview] =
+            Layout::vertical([Length(1), Length(1), Fill(1), Length(preview_height)]).areas(area);
 
         let note = if shown.len() > usize::from(entries.height) {
             let count =
@@ -184,7 +240,7 @@ impl StatefulWidget for ListPanel<'_> {
         frame.cursor = self.render_filter(filter, buffer);
         self.render_entries(&shown, entries, buffer);
         if let Some(entry) = shown.get(self.list.selected) {
-            self.render_detail(entry, detail, buffer);
+            self.render_preview(entry, preview, buffer);
         }
     }
 }
@@ -217,7 +273,7 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         ListKind::Compare => "Side by side, on one clock: Enter chooses",
         ListKind::Cures => "Cures, no prices yet: Enter shows one beside this run",
         ListKind::Copy => "Share this run: Enter copies",
-        ListKind::Palette => "Everything, by name: type, Enter",
+        ListKind::Palette => "Actions and settings: type a name",
         ListKind::Session => &format!("Session of {client}: Enter changes, Esc closes"),
     };
     title.to_owned()

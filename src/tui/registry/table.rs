@@ -51,13 +51,23 @@ impl ActionEntry {
     }
 
     /// Returns true if the palette offers the action. The other actions only work in a prompt, a
-    /// list or a question, or need the number of their key.
+    /// list or a question, need the number of their key, or would only move within the palette.
     pub fn is_in_palette(&self) -> bool {
         let needs_layer = matches!(
             self.group,
             ActionGroup::Typing | ActionGroup::Question | ActionGroup::Remote
         );
-        !needs_layer && !matches!(self.action, Action::Pick(_))
+        let is_navigation = matches!(
+            self.action,
+            Action::Pick(_)
+                | Action::Left
+                | Action::Right
+                | Action::Up
+                | Action::Down
+                | Action::Close
+                | Action::Palette
+        );
+        !needs_layer && !is_navigation
     }
 
     /// Returns what the user types to run an action that has no key on the main screen: `:redo`.
@@ -262,9 +272,9 @@ actions! {
     CopyCommand "copy-command" Program Hidden "share" =>
         "Copy the link to this moment, or a command line that opens the run again.",
     Palette "palette" Program Hidden "palette", Main Question: key(':') =>
-        "Run any action by its name, also one without a key; find views, themes and presets.",
+        "Run any action by its name, also one without a key, or change a setting of the screen.",
     OpenPreset "open-preset" Program Hidden "presets" also "load", Main Help: Control('o') =>
-        "Open a preset.",
+        "List the presets and lessons with a preview, and open one.",
     Save "save" Program Hidden "save" =>
         "Save the session up to now as a preset in the working directory: it replays identically.",
     Resume "resume" Program Hidden "resume" =>

@@ -322,3 +322,49 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
         assert_eq!(bar(&stage), before, "{keys}");
     }
 }
+
+#[test]
+fn the_palette_has_no_presets() {
+    let mut stage = Stage::after(3, ":");
+    let list = stage.ui.overlay.list_of(ListKind::Palette).expect("open");
+    let is_preset = |entry: &crate::tui::ui::ListEntry| {
+        matches!(entry.choice, crate::tui::ui::ListChoice::Name(_))
+    };
+    assert!(!list.entries.iter().any(is_preset));
+}
+
+#[test]
+fn every_preset_is_listed_with_its_whole_title_and_description() {
+    let mut stage = Stage::after(3, ":open-preset⏎");
+    let list = stage.ui.overlay.list_of(ListKind::Preset).expect("open");
+    let entries = list.entries.clone().into_iter().enumerate();
+    let presets = entries.filter(|(_, entry)| !entry.is_heading());
+    for (index, entry) in laggard_testkit::sample(presets, 5) {
+        stage
+            .ui
+            .overlay
+            .list_of(ListKind::Preset)
+            .expect("open")
+            .selected = index;
+        for (width, height) in [(80, 24), (40, 28)] {
+            let text = stage.text(width, height);
+            let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+            for part in entry.preview.iter().chain([&entry.text]) {
+                assert!(words.contains(part.as_str()), "no {part:?} in\n{text}");
+            }
+            assert!(width < 80 || !text.contains('…'), "{text}");
+        }
+    }
+}
+
+#[test]
+fn the_list_of_comparisons_fits_without_scrolling_and_a_search_finds_the_rest() {
+    let mut stage = Stage::after(3, "V");
+    let text = stage.text(80, 24);
+    assert!(
+        !text.contains("1 of ") && !text.contains("timeout"),
+        "{text}"
+    );
+    stage.keys("timeo");
+    stage.assert_shows(&["► timeout"]);
+}

@@ -36,10 +36,10 @@ impl FilterList {
     }
 
     /// Returns the entries that match the filter, the best first. Headings are included only while
-    /// the filter is empty.
+    /// the filter is empty, and rare entries only while it is not.
     pub(crate) fn filtered(&self) -> Vec<&ListEntry> {
         if self.filter.trim().is_empty() {
-            return self.entries.iter().collect();
+            return self.entries.iter().filter(|entry| !entry.is_rare).collect();
         }
         let entries = self.entries.iter().filter(|entry| !entry.is_heading());
         ranked_matches(entries, |entry| entry.match_rank(&self.filter))

@@ -3,12 +3,12 @@
 use laggard_lab::Snapshot;
 use laggard_preset::terms::TERMS;
 use laggard_run::{Branch, check::pluralize};
-use laggard_sim::SharedSort;
+use laggard_sim::{SharedSort, scenario::Scenario};
 use strum::VariantArray;
 
 use super::{ListChoice, ListEntry, Motion, UiOptions};
 use crate::{
-    classroom::{course::lesson_name, parts::Part},
+    classroom::parts::Part,
     presets::{builtin_presets, find_preset},
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
@@ -79,71 +79,79 @@ pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
         .collect()
 }
 
-/// Returns the lessons of the course, each with what it teaches, and then all other presets.
+/// Returns the lessons of the course, and then all other presets, each with its title and a preview.
 pub(crate) fn preset_entries() -> Vec<ListEntry> {
     let parts = Part::all();
     let mut course = Vec::new();
     let mut others = Vec::new();
     for (name, title) in builtin_presets() {
-        let lesson = find_preset(name).ok().and_then(|scenario| scenario.lesson);
-        let entry = |text| ListEntry::new(ListChoice::Name(name.into()), lesson_name(name), text);
-        if let Some(lesson) = lesson {
-            if let Some(part) = parts.iter().find(|part| part.lessons[0] == name) {
-                let heading = format!("The course, part {}: {}", part.number, part.title);
-                course.push(ListEntry::heading(&heading));
-            }
-            let minutes = lesson.minutes;
-            let predict = &lesson.predict;
-            course.push(entry(format!(
-                "{title}, {minutes} min. After it one can predict {predict}."
-            )));
-        } else {
-            others.push(entry(title));
+        let Ok(scenario) = find_preset(name) else {
+            continue;
+        };
+        let mut entry = ListEntry::new(ListChoice::Name(name.into()), "", title);
+        entry.preview = preset_preview(name, &scenario);
+        if scenario.lesson.is_none() {
+            others.push(entry);
+            continue;
         }
+        if let Some(part) = parts.iter().find(|part| part.lessons[0] == name) {
+            let heading = format!("The course, part {}: {}", part.number, part.title);
+            course.push(ListEntry::heading(&heading));
+        }
+        course.push(entry);
     }
     [course, with_heading("More to explore", others)].concat()
 }
 
-/// Returns the entries of the palette: actions, views, themes, options and presets.
+/// Returns what a preset is about, what a lesson teaches, and the name and size of the preset.
+fn preset_preview(name: &str, scenario: &Scenario) -> Vec<String> {
+    let mut about = scenario.about.trim().to_owned();
+    let mut facts = vec![
+        name.to_owned(),
+        pluralize(scenario.replicas.len() as u64, "replica"),
+    ];
+    if let Some(lesson) = &scenario.lesson {
+        about = format!("{about} After it one can predict {}.", lesson.predict);
+        facts.push(format!("{} min", lesson.minutes));
+    }
+    vec![about, facts.join(" · ")]
+}
+
+/// Returns the entries of the palette: the actions, and the settings of the screen.
 pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
     let mut entries = palette_actions();
-    entries.extend(palette_options(options));
-    for (name, title) in builtin_presets() {
-        let text = format!("open {name}: {title}");
-        entries.push(ListEntry::new(ListChoice::Name(name.into()), "open", text));
-    }
+    entries.extend(with_heading(
+        "Settings of the screen",
+        palette_options(options),
+    ));
     entries
 }
 
+/// Returns the actions under the headings of their groups.
 fn palette_actions() -> Vec<ListEntry> {
-    let mut actions: Vec<&ActionEntry> = ActionGroup::VARIANTS
-        .iter()
-        .copied()
-        .flat_map(registry::group)
-        .filter(|entry| entry.is_in_palette())
-        .collect();
-    // The palette is the only way to the actions without a key, so they come first.
-    actions.shared_sort_by_key(|entry| entry.palette_command().is_none());
-
-    let mut entries = Vec::new();
-    for entry in actions {
+    let list_entry = |entry: &ActionEntry| {
         let text = match entry.palette_command() {
             Some(_) => entry.doc.to_owned(),
             None => format!("({}) {}", registry::main_key(entry.action), entry.doc),
         };
-        entries.push(ListEntry::new(
-            ListChoice::Action(entry.action),
-            entry.name,
-            text,
+        ListEntry::new(ListChoice::Action(entry.action), entry.name, text)
+    };
+    let mut entries = Vec::new();
+    let mut groups = ActionGroup::VARIANTS.to_vec();
+    // The actions on the cluster come before those that only move the selection.
+    groups.shared_sort_by_key(|group| *group == ActionGroup::Move);
+    for group in groups {
+        let actions = registry::group(group).filter(|entry| entry.is_in_palette());
+        entries.extend(with_heading(
+            group.name(),
+            actions.map(list_entry).collect(),
         ));
     }
     entries
 }
 
 fn palette_options(options: &UiOptions) -> Vec<ListEntry> {
-    let entry = |choice, label: &str, value: &str| {
-        ListEntry::new(choice, label, format!("{label} {value}"))
-    };
+    let entry = |choice, label: &str, value: &str| ListEntry::new(choice, label, value);
     let mut entries = Vec::new();
     for &view in View::VARIANTS {
         entries.push(entry(ListChoice::View(view), "view", view.name()));

@@ -11,6 +11,7 @@ use laggard_sim::{
 
 use super::{CommandPlan, Motion, Toggle};
 use crate::{
+    classroom::course::lesson_name,
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
         find::{MatchRank, PRESETS, match_rank},
@@ -27,6 +28,11 @@ pub(crate) struct ListEntry {
     /// A word or a key before the text.
     pub(crate) label: String,
     pub(crate) text: String,
+    /// The paragraphs that stand below the list while the entry is chosen. If there are none, a
+    /// text that is too long for its row stands there.
+    pub(crate) preview: Vec<String>,
+    /// True if the entry is listed only when a search finds it.
+    pub(crate) is_rare: bool,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -94,11 +100,22 @@ impl ListEntry {
             choice,
             label: label.into(),
             text: text.into(),
+            preview: Vec::new(),
+            is_rare: false,
         }
     }
 
     pub(crate) fn heading(text: &str) -> Self {
         Self::new(ListChoice::Heading, text, "")
+    }
+
+    /// Returns the word by which a typed line names the entry: its label, or else the short name of
+    /// its preset.
+    pub(crate) fn name(&self) -> &str {
+        match &self.choice {
+            ListChoice::Name(preset) if self.label.is_empty() => lesson_name(preset),
+            _ => &self.label,
+        }
     }
 
     pub(crate) fn is_heading(&self) -> bool {

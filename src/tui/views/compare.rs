@@ -19,6 +19,9 @@ use crate::tui::{
     },
 };
 
+/// The list of comparisons shows this many changes. A search finds the others.
+const COMMON_CHANGES: usize = 7;
+
 impl Ui {
     /// Lists the runs to compare with. If a comparison already exists, shows it instead. If that
     /// comparison is already shown, ends it.
@@ -86,13 +89,18 @@ impl Ui {
 /// Returns the list of all runs that this one can be compared with.
 fn comparison_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = with_heading("What would have prevented it", prevention_entries(snapshot));
-    entries.push(ListEntry::heading(
-        "The same seed and commands, from the beginning, with",
-    ));
-    entries.extend(cluster_wide_candidates(snapshot));
-    entries.extend(setting_candidates(snapshot));
-    let branches = branch_candidates(snapshot).collect();
-    entries.extend(with_heading("An abandoned future", branches));
+    let mut changes: Vec<_> = cluster_wide_candidates(snapshot).collect();
+    changes.extend(setting_candidates(snapshot));
+    changes.retain(|change| entries.iter().all(|known| known.text != change.text));
+    for change in changes.iter_mut().skip(COMMON_CHANGES) {
+        change.is_rare = true;
+    }
+    entries.extend(with_heading("This run again, with", changes));
+    let branches = branch_candidates(snapshot).map(|branch| ListEntry {
+        label: String::new(),
+        ..branch
+    });
+    entries.extend(with_heading("An abandoned future", branches.collect()));
     entries
 }
 
@@ -106,7 +114,7 @@ fn change_entry(change: PresetChange) -> ListEntry {
     let text = change.description.clone();
     ListEntry::new(
         ListChoice::Compare(CompareWith::Change(change), None),
-        "with",
+        "",
         text,
     )
 }
@@ -196,8 +204,14 @@ fn setting_candidates(snapshot: &Snapshot) -> Vec<ListEntry> {
                 .unwrap_or_else(|| setting_text(setting, &snapshot.view.names));
             let choice =
                 ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(setting_id));
-            let text = format!("{value}, not {}", state.value);
-            entries.push(ListEntry::new(choice, setting_id.name().trim_start(), text));
+            let name = setting_id.name().trim_start();
+            let change = format!("{value}, not {}", state.value);
+            let text = if value.contains(name) {
+                change
+            } else {
+                format!("{name}: {change}")
+            };
+            entries.push(ListEntry::new(choice, "", text));
         }
     }
     entries
