@@ -1,6 +1,7 @@
 //! Colours and glyphs. A fill means a value, amber means trouble, and one accent marks keys and the
 //! selection. Ordinary text keeps the terminal's own foreground and background.
 
+mod ansi_fills;
 mod ascii;
 mod colour;
 mod glyphs;

@@ -136,7 +136,7 @@ pub(crate) struct ValueColours {
     owners: [Option<ColourOwner>; PALETTE.len()],
     /// Values that name a colour outside the palette.
     named: Vec<(String, &'static Swatch)>,
-    /// The value that is highlighted on a terminal with 16 colours or none.
+    /// The value that is highlighted on a terminal without colours.
     newest: Option<String>,
     /// The number of calls of [`Self::assign`].
     round: u64,
@@ -185,9 +185,14 @@ impl ValueColours {
         }
     }
 
-    /// Marks the value that stands out on terminals with 16 colours or none.
+    /// Marks the value that stands out on terminals without colours.
     pub(crate) fn set_newest(&mut self, value: Option<String>) {
         self.newest = value;
+    }
+
+    /// Returns the colours outside the palette that values have, in the order of their first use.
+    pub(super) fn named_swatches(&self) -> impl Iterator<Item = &'static Swatch> {
+        self.named.iter().map(|(_, swatch)| *swatch)
     }
 
     pub(super) fn is_newest(&self, value: &str) -> bool {

@@ -164,13 +164,14 @@ impl Theme {
 
     /// Returns true if the theme has enough colours to give each value a background.
     pub(super) fn has_fills(self) -> bool {
-        self.kind != ThemeKind::Mono && self.depth >= ColourDepth::Indexed
+        self.kind != ThemeKind::Mono && self.depth >= ColourDepth::Sixteen
     }
 
     fn muted(self, colour: &RoleColour) -> Style {
         if self.kind == ThemeKind::HighContrast {
             Style::new()
-        } else if self.has_fills() {
+        } else if self.has_fills() && self.depth >= ColourDepth::Indexed {
+            // Some schemes of 16 colours have a grey that equals their background.
             Style {
                 fg: self.role_colour(colour),
                 ..Style::new()

@@ -6,6 +6,7 @@ use ratatui::{
 };
 
 use super::{
+    ansi_fills::ansi_style,
     colour::{ColourDepth, Rgb},
     glyphs::Glyphs,
     palette::{Fill, GREY, Swatch, ValueColours},
@@ -29,7 +30,7 @@ impl Styles<'_> {
         Span::styled(text.into(), self.style(role))
     }
 
-    /// Returns true if values have coloured backgrounds. With 16 colours or none they do not, so
+    /// Returns true if values have coloured backgrounds. Without colours they do not, so
     /// the newest value is in reverse video and the others are outlined.
     pub(crate) fn has_fills(self) -> bool {
         self.theme.has_fills()
@@ -48,7 +49,7 @@ impl Styles<'_> {
     /// Returns the background and the text colour of a value.
     pub(crate) fn fill(self, value: &str) -> Style {
         if self.has_fills() {
-            self.fill_style(self.fill_of(value))
+            self.fill_style(self.colours.swatch_of(value).unwrap_or(&GREY))
         } else if self.colours.is_newest(value) {
             Style::new().add_modifier(Modifier::REVERSED)
         } else {
@@ -101,7 +102,7 @@ impl Styles<'_> {
     /// Returns a chip for an absent value, or for a value of another key.
     pub(crate) fn grey_chip(self, label: impl AsRef<str>) -> Span<'static> {
         if self.has_fills() {
-            filled_chip(label.as_ref(), self.fill_style(self.shade(&GREY)))
+            filled_chip(label.as_ref(), self.fill_style(&GREY))
         } else {
             outlined_chip(label.as_ref(), self.style(ColourRole::Dim))
         }
@@ -119,11 +120,13 @@ impl Styles<'_> {
         }
     }
 
-    fn fill_style(self, fill: Fill) -> Style {
-        if self.theme.depth == ColourDepth::True {
-            fill.true_style()
-        } else {
-            fill.indexed_style()
+    fn fill_style(self, swatch: &Swatch) -> Style {
+        match self.theme.depth {
+            ColourDepth::True => self.shade(swatch).true_style(),
+            ColourDepth::Indexed => self.shade(swatch).indexed_style(),
+            ColourDepth::Sixteen | ColourDepth::None => {
+                ansi_style(swatch, self.colours, self.theme.kind)
+            }
         }
     }
 }

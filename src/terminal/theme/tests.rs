@@ -156,18 +156,34 @@ proptest! {
 fn without_colours_the_newest_value_is_reversed_and_others_are_in_brackets() {
     let mut colours = ValueColours::default();
     colours.set_newest(Some("green".to_owned()));
-    for depth in [ColourDepth::None, ColourDepth::Sixteen] {
-        let styles = Styles {
-            theme: Theme::new(ThemeKind::Dark, depth),
-            glyphs: &UNICODE,
-            colours: &colours,
-        };
-        assert_eq!(
-            styles.fill("green"),
-            Style::new().add_modifier(Modifier::REVERSED)
-        );
-        assert_eq!(styles.chip("blue", "blue").content, "[blue]");
-    }
+    let styles = Styles {
+        theme: Theme::new(ThemeKind::Dark, ColourDepth::None),
+        glyphs: &UNICODE,
+        colours: &colours,
+    };
+    assert_eq!(
+        styles.fill("green"),
+        Style::new().add_modifier(Modifier::REVERSED)
+    );
+    assert_eq!(styles.chip("blue", "blue").content, "[blue]");
+}
+
+#[test]
+fn with_16_colours_values_have_different_colours_of_the_terminal() {
+    let values = [
+        "blue", "green", "red", "a", "b", "c", "yellow", "gold", "orange", "teal", "navy", "pink",
+    ];
+    let mut colours = ValueColours::default();
+    assign(&mut colours, &values);
+    let styles = Styles {
+        theme: Theme::new(ThemeKind::Dark, ColourDepth::Sixteen),
+        glyphs: &UNICODE,
+        colours: &colours,
+    };
+    let fills = values.map(|value| styles.fill(value).bg.expect("a fill"));
+    assert_eq!(fills[..3], [Color::Blue, Color::Green, Color::Red]);
+    let indices = fills.map(|fill| ansi_index(fill).expect("one of the sixteen"));
+    assert_eq!(BTreeSet::from(indices).len(), values.len());
 }
 
 #[test]
