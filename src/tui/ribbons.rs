@@ -14,6 +14,7 @@ mod axis;
 mod bands;
 mod clocks;
 mod grid;
+mod lag;
 mod marks;
 mod rows;
 mod ruler;
@@ -25,6 +26,7 @@ use std::ops::Range;
 use axis::TimeAxis;
 use clocks::ClockLabels;
 use grid::{Content, Grid};
+use lag::LagBars;
 use laggard_lab::{
     Snapshot,
     chart::{CausalPast, Holding, KeyChart},
@@ -272,11 +274,17 @@ impl StatefulWidget for Ribbons<'_> {
             causes: past.as_ref(),
         };
 
-        for lane in &layout.rows.lanes {
-            bands::draw(scene, lane, buffer);
+        let lag = LagBars::of(scene);
+        if let Some(lag) = &lag {
+            lag.draw(buffer);
+        } else {
+            for lane in &layout.rows.lanes {
+                bands::draw(scene, lane, buffer);
+            }
         }
         self.draw_names(&layout.rows, names, buffer);
-        draw_between_ribbons(scene, buffer);
+        let note = lag.map(|lag| lag.note()).or_else(|| note(scene));
+        draw_between_ribbons(scene, note, buffer);
         ruler::draw(scene, &self.bookmarks, buffer);
         Paragraph::new(self.styles.span(legend, ColourRole::Dim))
             .wrap(Wrap { trim: true })
@@ -302,7 +310,7 @@ fn sort_by_side(nodes: &mut [NodeId], shape: &PartitionShape) {
 }
 
 /// Draws the partitions, the messages, the marks and the note in the rows between the ribbons.
-fn draw_between_ribbons(scene: Scene<'_>, buffer: &mut Buffer) {
+fn draw_between_ribbons(scene: Scene<'_>, note: Option<String>, buffer: &mut Buffer) {
     let layout = scene.layout;
     let mut grid = Grid::new(layout.area, &layout.rows, buffer);
     let clocks = ClockLabels::of(scene);
@@ -316,7 +324,7 @@ fn draw_between_ribbons(scene: Scene<'_>, buffer: &mut Buffer) {
         }
         wires::label_walls(scene, &mut grid);
     }
-    if let Some(note) = clocks.map(|clocks| clocks.note()).or_else(|| note(scene)) {
+    if let Some(note) = clocks.map(|clocks| clocks.note()).or(note) {
         let note = Line::from(scene.styles.span(format!(" {note}"), ColourRole::Dim));
         let width = cells(note.width());
         let y = layout.area.y;

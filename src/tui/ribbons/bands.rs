@@ -31,9 +31,9 @@ const MAX_SIBLINGS: usize = 3;
 const MAX_VALUE_WIDTH: usize = 28;
 
 /// A run of columns in which a ribbon shows the same value and status.
-struct Stretch<'a> {
-    columns: Range<u16>,
-    holding: &'a Holding,
+pub(super) struct Stretch<'a> {
+    pub(super) columns: Range<u16>,
+    pub(super) holding: &'a Holding,
 }
 
 pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
@@ -109,7 +109,7 @@ fn bright_end(scene: Scene<'_>, lane: &Lane) -> u16 {
 
 /// Divides the first `width` columns into stretches. A group of replicas shows the oldest value
 /// among them.
-fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
+pub(super) fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
     let mut shown: Vec<Option<&Holding>> = vec![None; usize::from(width)];
     let added = scene.snapshot.scenario.replicas.len()..scene.snapshot.view.replicas.len();
     for node in &lane.nodes {
@@ -159,7 +159,7 @@ fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> 
     stretches
 }
 
-fn newest_number(holding: &Holding) -> Option<u32> {
+pub(super) fn newest_number(holding: &Holding) -> Option<u32> {
     let versions = holding.held.as_ref()?.versions();
     versions.iter().map(|version| version.number).max()
 }

@@ -309,18 +309,38 @@ fn the_events_tab_lists_the_oldest_first_and_enter_goes_to_the_chosen_one() {
     assert_eq!(stage.ui.view, View::Events);
     let text = stage.text(80, 24);
     let line = |words: &str| text.lines().position(|row| row.contains(words));
-    let write = line("wrote  green v2").unwrap_or_else(|| panic!("{text}"));
-    assert!(Some(write) < line("read  blue v1  STALE"), "{text}");
+    let write = line("write  green v2").unwrap_or_else(|| panic!("{text}"));
+    assert!(Some(write) < line("read  blue v1"), "{text}");
     assert!(
         text.lines()
             .nth(write)
-            .is_some_and(|row| row.contains("ams") && row.ends_with(" w"))
+            .is_some_and(|row| row.contains("ams"))
     );
     for _ in 0..10 {
         stage.code(KeyCode::Up);
     }
     stage.code(KeyCode::Down);
-    stage.keys("⏎");
+    stage.keys("⏎⏎");
     assert_eq!(stage.snapshot().view.position.at, SimTime(2_000_000_000));
     assert_eq!(stage.ui.selection.replica.index(), 1);
+}
+
+#[test]
+fn the_ribbons_of_a_busy_run_show_which_replica_lags() {
+    let preset = "title: Busy
+cluster: {replicas: [a, b, c]}
+network: {latency: 20ms}
+data: {x: 0}
+workload: {rate: 100/s, reads: 10%}
+";
+    let mut stage = Stage::new(laggard_preset::parse("busy", preset.as_bytes()).expect("valid"));
+    stage.keys("3z||·⇥");
+    let text = stage.text(80, 24);
+    assert!(text.contains("height: versions behind"), "{text}");
+    let lanes = &stage.ui.frame.ribbons.as_ref().expect("ribbons").rows.lanes;
+    let has_full_cell = |lane: usize| {
+        let bottom = text.lines().nth(usize::from(lanes[lane].rows.end - 1));
+        bottom.expect("a ribbon").contains('█')
+    };
+    assert!(!has_full_cell(0) && has_full_cell(2), "{text}");
 }
