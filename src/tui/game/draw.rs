@@ -33,7 +33,7 @@ use crate::{
 
 /// From this width on the margins are three columns.
 const WIDE: u16 = 100;
-/// The number of rows for the last events while the player still has a turn.
+/// Beside a verdict, the last events are shown only if they get more rows than this.
 const EVENT_ROWS: u16 = 2;
 /// The number of rows for messages in the picture. They are not needed before the script begins.
 const WIRE_ROWS: u16 = 2;
@@ -94,7 +94,7 @@ impl StatefulWidget for PageWidget<'_> {
         };
         if snapshot.is_some() {
             wanted.picture = ClusterPicture::preferred_height(body.as_size());
-            wanted.events = self.event_rows();
+            wanted.moves = self.move_rows();
             if self.page.log().is_empty() && !self.page.is_turn() {
                 wanted.picture = wanted.picture.saturating_sub(WIRE_ROWS);
             }
@@ -184,18 +184,10 @@ impl PageWidget<'_> {
         lines
     }
 
-    /// Returns the rows that the moves and the last events need.
-    fn event_rows(&self) -> u16 {
-        let moves = self
-            .page
-            .timeline()
-            .map(|timeline| self.page.moves(timeline).len());
-        let moves = cells(moves.unwrap_or(0));
-        if self.page.is_turn() {
-            moves + EVENT_ROWS
-        } else {
-            moves
-        }
+    /// Returns the rows that the player's moves need.
+    fn move_rows(&self) -> u16 {
+        let timeline = self.page.timeline();
+        cells(timeline.map_or(0, |timeline| self.page.moves(timeline).len()))
     }
 
     /// Draws the picture. Below it, draws the last events and any moves that the picture does not
@@ -293,7 +285,7 @@ impl PageWidget<'_> {
             let width: usize = hint.iter().map(Span::width).sum();
             if line.width() + width <= usize::from(left.width) {
                 line.extend(hint);
-                line.push_span("  ");
+                line.push_span("   ");
             }
         }
         line.render(left, buffer);

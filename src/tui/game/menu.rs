@@ -108,7 +108,8 @@ impl ChoiceMenu<'_> {
         };
         Line::from(vec![
             self.styles.span(number, ColourRole::Accent),
-            self.styles.span(format!(" {text} "), role),
+            Span::raw(" "),
+            self.styles.span(text, role),
             self.styles.span(votes, ColourRole::Title),
         ])
     }

@@ -17,8 +17,8 @@ const LOW_PICTURE: u16 = 7;
 pub(super) struct PageRows {
     pub(super) text: u16,
     pub(super) picture: u16,
-    /// The player's moves and the last events.
-    pub(super) events: u16,
+    /// The player's moves.
+    pub(super) moves: u16,
     /// The verdict, the hint and the question.
     pub(super) prompt: u16,
     pub(super) menu: u16,
@@ -56,8 +56,8 @@ impl FreeRows {
 
 impl PageRows {
     /// Divides `area` among the parts, each of which wants the number of rows given in `self`. If
-    /// there are too few rows, the question and its choices come first. Rows that are left over go
-    /// to the events.
+    /// there are too few rows, the question and its choices come first. The last events get only
+    /// the rows that are left over, because the picture shows them too.
     pub(super) fn divide(self, area: Rect) -> PageAreas {
         let mut free = FreeRows(area.height);
         let mut rows = Self::default();
@@ -68,24 +68,24 @@ impl PageRows {
         free.grow(&mut rows.text, self.text);
         free.grow(&mut rows.picture, self.picture.min(LOW_PICTURE));
         let has_picture = self.picture > 0;
-        let above_prompt = free.gap(!has_picture);
+        let early_gap = free.gap(!has_picture);
         free.grow(&mut rows.menu, self.menu);
-        free.grow(&mut rows.events, self.events);
+        free.grow(&mut rows.moves, self.moves);
+        let above_prompt = early_gap + free.gap(has_picture);
         let above_picture = free.gap(has_picture);
-        // The last row of the picture is mostly blank.
-        free.grow(&mut rows.picture, self.picture.saturating_sub(1));
         let below_menu = free.gap(true);
-        let above_menu = free.gap(self.prompt > 0);
         free.grow(&mut rows.picture, self.picture);
-        let below_events = free.gap(has_picture);
+        let above_events = free.gap(has_picture);
+        let above_menu = free.gap(self.prompt > 0);
 
         let events = if has_picture { Fill(1) } else { Length(0) };
-        let [text, _, picture, events, _, prompt, _, menu, _] = Layout::vertical([
+        let [text, _, picture, _, events, _, prompt, _, menu, _] = Layout::vertical([
             Length(rows.text),
             Length(above_picture),
             Length(rows.picture),
+            Length(above_events),
             events,
-            Length(above_prompt + below_events),
+            Length(above_prompt),
             Length(rows.prompt),
             Length(above_menu),
             Length(rows.menu),

@@ -15,7 +15,9 @@ use super::{
     position::OpenTurn,
     run::{GameRun, PLAYER},
     turn::TurnSubject,
-    words::{message_text, move_text, subject_text, time_text, with_full_stop, write_value},
+    words::{
+        as_caption, message_text, move_text, subject_text, time_text, with_full_stop, write_value,
+    },
 };
 use crate::{
     EventCategory, Narrator, sentences::split_version_name, snapshot::events::anomaly_lines,
@@ -191,11 +193,11 @@ fn write_answer(fact: &Fact, timeline: &Timeline) -> Option<(EventCategory, Stri
 
 fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
     let names = timeline.simulation().names();
-    let line = |category, text| {
+    let line = |category, text: String| {
         Some(LogLine {
             at: fact.at,
             kind: LogKind::Event(category),
-            text,
+            text: as_caption(&text, timeline),
         })
     };
     if let Some((category, text)) = write_answer(fact, timeline) {

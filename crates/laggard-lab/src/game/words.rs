@@ -38,6 +38,23 @@ pub(super) fn client_name(client: ClientId, timeline: &Timeline) -> String {
     capitalize(timeline.simulation().names().client(client))
 }
 
+/// Words a sentence as the laboratory's captions do. A client at its beginning gets a capital
+/// letter, and `color=green` becomes `green` if the run has only one key.
+pub(super) fn as_caption(sentence: &str, timeline: &Timeline) -> String {
+    let simulation = timeline.simulation();
+    let sentence = match simulation.keys() {
+        [key] => sentence.replace(&format!(" {key}="), " "),
+        _ => sentence.to_owned(),
+    };
+    let subject = sentence.split([' ', '\'']).next().unwrap_or_default();
+    let mut clients = simulation.scenario().clients.iter();
+    if clients.any(|client| *client.name == *subject) {
+        capitalize(&sentence)
+    } else {
+        sentence
+    }
+}
+
 /// The value of a write as text.
 pub(super) fn write_value(write: WriteId, timeline: &Timeline) -> Option<String> {
     let mut accepted = timeline
@@ -130,7 +147,7 @@ fn cache_arrival_text(name: CacheMessageName, timeline: &Timeline) -> String {
 pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
     let simulation = run.timeline.simulation();
     let names = simulation.names();
-    match subject {
+    let text = match subject {
         TurnSubject::Timer => "a timer fires".into(),
         TurnSubject::CacheArrival(name) => cache_arrival_text(name, &run.timeline),
         TurnSubject::Arrival {
@@ -177,7 +194,8 @@ pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
                 |command| command_text(command, run),
             )
         }
-    }
+    };
+    as_caption(&text, &run.timeline)
 }
 
 fn command_text(command: &Command, run: &GameRun) -> String {
