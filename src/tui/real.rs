@@ -14,7 +14,7 @@
 //! STALE      select color from demo where name = 'ann'
 //!
 //! × You read blue at the replica. That read was stale.                       caption
-//! psql ───────────────────────────────────────────────────────────           two lines to copy
+//! psql ───────────────────────────────────────────────────────────           after Enter
 //! w write   r read   p stop the stream                     ? help            key line
 //! ```
 //!

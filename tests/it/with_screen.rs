@@ -75,8 +75,10 @@ fn press(pty: &mut Pty, keys: &str, expected: &[&str]) {
 }
 
 /// Runs the line that the screen shows for the replica, as a user who has copied it would.
-fn ask_replica_with_psql(pty: &Pty, sql: &str) -> String {
+fn ask_replica_with_psql(pty: &mut Pty, sql: &str) -> String {
+    press(pty, "\r", &["PGPASSWORD=", "hide psql"]);
     let text = pty.look().text();
+    pty.send("\r");
     let line = text.lines().rfind(|line| line.contains("PGPASSWORD="));
     let psql = Programs::find().expect("PostgreSQL").path("psql");
     let line = line.expect("a line for psql").replace(" psql ", " \"$0\" ");
@@ -108,7 +110,7 @@ fn a_teacher_saves_green_and_reads_blue() {
     ];
     press(&mut pty, "wr", &stale);
     assert_eq!(
-        ask_replica_with_psql(&pty, "select upper(color) from demo"),
+        ask_replica_with_psql(&mut pty, "select upper(color) from demo"),
         "BLUE\n"
     );
     pty.wait_text("STALE      select upper(color) from demo");

@@ -146,13 +146,15 @@ impl Frame<'_> {
         budget.take(MIN_LIST_HEIGHT);
         heights.command = budget.take(row_if(self.state.command.is_some()));
         let fits_psql = self.psql_width() <= area.width;
-        heights.psql = budget.take(if fits_psql { PSQL_HEIGHT } else { 1 });
+        if self.state.shows_psql {
+            heights.psql = budget.take(if fits_psql { PSQL_HEIGHT } else { 1 });
+        }
         heights.pair.grow_for_letters(&mut budget);
         heights.above_list = budget.take(1);
         heights.above_caption = budget.take(1);
         heights.pair.above_logs = budget.take(1);
         heights.above_pair = budget.take(1);
-        heights.above_psql = budget.take(1);
+        heights.above_psql = budget.take(row_if(self.state.shows_psql));
         heights.above_keys = budget.take(1);
         heights.pair.stems = budget.take(1);
         heights.pair.grow_to_usual(&mut budget);
@@ -263,6 +265,11 @@ impl Frame<'_> {
         }
         if status.is_paused || status.replayed < status.committed {
             keys.push((Action::StepForward, "let one through"));
+        }
+        if self.state.shows_psql {
+            keys.push((Action::Inspect, "hide psql"));
+        } else {
+            keys.push((Action::Inspect, "psql"));
         }
         if self.state.is_help_open {
             keys = vec![(Action::Close, "close")];

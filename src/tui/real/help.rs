@@ -16,8 +16,8 @@ use crate::terminal::{
 };
 
 /// The width of the keys, including the space after them.
-const KEY_WIDTH: u16 = 5;
-const KEYS: [(&str, &str); 8] = [
+const KEY_WIDTH: u16 = 7;
+const KEYS: [(&str, &str); 9] = [
     (
         "w",
         "write the next colour to the table demo, at the primary",
@@ -30,6 +30,10 @@ const KEYS: [(&str, &str); 8] = [
     ),
     (".", "let the oldest held commit through"),
     ("- +", "change the lag"),
+    (
+        "Enter",
+        "show or hide the lines that open psql, with the password",
+    ),
     ("Esc", "return from a stale read to the newest statement"),
     ("q", "quit, which removes the servers and their data"),
 ];

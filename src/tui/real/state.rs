@@ -118,6 +118,8 @@ pub(super) struct State {
     pub(super) news: News,
     pub(super) selected: Port,
     pub(super) is_help_open: bool,
+    /// True while the lines that open `psql` are shown. They contain the password.
+    pub(super) shows_psql: bool,
     pub(super) colours: ValueColours,
 }
 
@@ -141,6 +143,7 @@ impl State {
             news: News::Start,
             selected: Port::Replica,
             is_help_open: false,
+            shows_psql: false,
             colours: ValueColours::default(),
         };
         state.assign_colours();
@@ -161,7 +164,9 @@ impl State {
             Action::Pick(1) | Action::Left | Action::Up => self.selected = Port::Primary,
             Action::Pick(2) | Action::Right | Action::Down => self.selected = Port::Replica,
             Action::Help => self.is_help_open = !was_help_open,
+            Action::Inspect => self.shows_psql = !self.shows_psql,
             Action::Close if was_help_open => {}
+            Action::Close if self.shows_psql => self.shows_psql = false,
             Action::Close => {
                 let newest = self.statements.back().cloned();
                 self.news = newest.map_or(News::Start, News::Statement);
@@ -323,7 +328,7 @@ fn refusal(action: Action) -> String {
         Action::StepBack | Action::TellBack => "Real servers cannot be rewound.",
         Action::Undo => "A real commit cannot be undone. Press w to write another value.",
         Action::PauseOrRun => "Real time cannot be paused. Press p to stop the stream instead.",
-        Action::WriteTyped => "To write a value of your own, use psql.",
+        Action::WriteTyped => "To write a value of your own, press Enter and use psql.",
         _ if entry.is_some_and(|entry| entry.group == ActionGroup::Time) => {
             "Real time cannot be skipped. Press . to let one commit through."
         }

@@ -325,3 +325,21 @@ fn the_lag_moves_to_the_next_step_and_ends_at_both_sides() {
     assert_eq!(next_lag(lag(0), Request::LessLag), None);
     assert_eq!(next_lag(lag(60_000), Request::MoreLag), None);
 }
+
+#[test]
+fn the_password_is_on_the_screen_only_on_request() {
+    let mut scene = Scene::new(None);
+    for closing in [Action::Inspect, Action::Close] {
+        assert!(!scene.text(80, 24).contains("PGPASSWORD"));
+        scene.state.on_action(Action::Inspect);
+        assert_eq!(
+            rows(&scene.buffer(80, 24))
+                .concat()
+                .matches("PGPASSWORD")
+                .count(),
+            2
+        );
+        scene.state.on_action(closing);
+    }
+    assert!(!scene.text(80, 24).contains("PGPASSWORD"));
+}
