@@ -107,9 +107,26 @@ pub fn run() -> u8 {
 
     let _output = OutputGuard;
     run_command_line().unwrap_or_else(|error| {
+        if is_page_address()
+            && let Ok(status) = screen::run_preset_list(&error)
+        {
+            return status;
+        }
         error.print();
         EXIT_REFUSED
     })
+}
+
+/// Returns true if the web page has opened a screen by an address that has only names and options.
+/// A mistake in it leads to the list of presets, because the visitor has no shell. The mistakes of
+/// a preset that a link carries are printed as usual.
+fn is_page_address() -> bool {
+    let is_plain = |address: &str| {
+        let others = ["--linear", "preset=", "moment="];
+        RunLink::is_link(address) && !others.iter().any(|other| address.contains(other))
+    };
+    let address = std::env::args_os().nth(1).unwrap_or_default();
+    !cfg!(feature = "native") && address.to_str().is_some_and(is_plain)
 }
 
 fn run_command_line() -> CliResult {
@@ -151,6 +168,9 @@ fn report_usage(error: &clap::Error, first: Option<&OsString>) -> CliResult {
         return Err(misplaced_argument_error(&first.to_string_lossy()));
     }
 
+    if error.use_stderr() && is_page_address() {
+        return Err(CliError::new(error.to_string()));
+    }
     drop(error.print());
     match error.kind() {
         ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => Ok(0),

@@ -182,9 +182,11 @@ function onExit(status) {
   const again = element("a", { href: "", textContent: "Begin again" });
   again.addEventListener("click", (event) => {
     event.preventDefault();
-    location.reload();
+    // The same address would fail again. A change of the address reloads the page.
+    if (status !== 0 && location.hash) location.hash = "";
+    else location.reload();
   });
-  showNotice(status === 0 ? "laggard has ended. " : `laggard has ended with an error (status ${status}). `, again);
+  showNotice(status === 0 ? "laggard has ended. " : "laggard has ended with an error. ", again);
 }
 
 // A preset or a saved session that is dropped on the page opens as a link.

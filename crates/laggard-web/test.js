@@ -222,6 +222,14 @@ test("a link carries a preset of one's own, and says if it is from another versi
   await (await open(t, `${link}&moment=AAAA`)).shows(/damaged/);
 });
 
+test("a wrong address gets the list of presets, below a header that fits a phone", async (t) => {
+  const { page, shows } = await open(t, `${site}#nonsense`, PHONE);
+  const text = await shows(/Presets: Enter opens/);
+  assert.match(text, /nonsense/);
+  assert.doesNotMatch(text, /laggard list|help:/);
+  assert.ok(await page.locator("header").evaluate((header) => header.scrollWidth <= header.clientWidth));
+});
+
 test("a playable handout opens its lesson, and a handout links to it", async (t) => {
   const playable = join(scratch, "laggard.html");
   const handout = join(scratch, "handout.html");

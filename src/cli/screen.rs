@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use clap::Parser as _;
 use laggard_lab::{
     ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, ServerInfo,
     StaleReadAction, spawn_with_journal,
@@ -10,7 +11,7 @@ use laggard_sim::Seed;
 
 use super::{
     admin_code::startup_text,
-    args::{AppearanceArgs, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
+    args::{AppearanceArgs, Args, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
     config,
     edition::{self, Server},
     error::{CliError, CliResult},
@@ -49,9 +50,32 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
         preset,
         seed: args.seed.map(Seed),
         course,
-        bookmark: None,
+        menu: None,
     };
     open_screen(options, &args.presentation)
+}
+
+/// Opens the list of presets, and says below it why the requested screen did not open.
+pub(super) fn run_preset_list(error: &CliError) -> CliResult {
+    let message = error.to_string();
+    // The further lines of an error are advice for a shell.
+    let reason = message.lines().next().unwrap_or_default();
+    let options = LaunchOptions {
+        preset: DEFAULT_PRESET,
+        seed: None,
+        course: lesson_names().collect(),
+        menu: Some(OpeningMenu::Presets(reason.trim_start_matches("error: "))),
+    };
+    let args = Args::try_parse_from(["laggard"])?;
+    open_screen(options, &args.screen.presentation)
+}
+
+/// A list that covers the first screen.
+enum OpeningMenu<'a> {
+    /// The lessons, and the place where the user left the course.
+    Course(Bookmark),
+    /// All presets, and the reason why they are offered.
+    Presets(&'a str),
 }
 
 /// The preset that a screen opens first, and the course that the preset belongs to.
@@ -60,8 +84,7 @@ struct LaunchOptions<'a> {
     seed: Option<Seed>,
     /// The lessons in their order.
     course: Vec<String>,
-    /// The place where the user left the course.
-    bookmark: Option<Bookmark>,
+    menu: Option<OpeningMenu<'a>>,
 }
 
 /// Opens the `wanted` lessons. If there are none, continues where the user left the course.
@@ -73,7 +96,7 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
             preset: DEFAULT_PRESET,
             seed: None,
             course: bookmark.course.clone(),
-            bookmark: Some(bookmark),
+            menu: Some(OpeningMenu::Course(bookmark)),
         };
         return open_screen(options, presentation);
     }
@@ -107,7 +130,7 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
             preset: &first,
             seed: None,
             course,
-            bookmark: None,
+            menu: None,
         },
         presentation,
     )
@@ -118,7 +141,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         preset,
         seed,
         course,
-        bookmark,
+        menu,
     } = options;
     let appearance = resolve_appearance(&args.appearance)?;
     // The preset may come from standard input, so it is read before the screen takes the terminal.
@@ -155,8 +178,10 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let mut ui = Ui::new(appearance.theme, appearance.glyphs)
         .with_options(modes)
         .with_preset(preset);
-    if let Some(bookmark) = &bookmark {
-        ui = ui.with_lesson_menu(bookmark);
+    match &menu {
+        Some(OpeningMenu::Course(bookmark)) => ui = ui.with_lesson_menu(bookmark),
+        Some(OpeningMenu::Presets(reason)) => ui = ui.with_preset_list(reason),
+        None => {}
     }
     if watcher.is_some() {
         ui.status.show("each save of the file plays it again");

@@ -1,9 +1,9 @@
 //! The opening menu of `laggard lesson`. It offers to resume the course at its bookmark, or to
-//! begin any lesson.
+//! begin any lesson. A wrong address of the web page opens the list of presets instead.
 
 use std::path::Path;
 
-use super::ui::{ListChoice, ListEntry, ListKind, Ui};
+use super::ui::{ListChoice, ListEntry, ListKind, Ui, preset_entries};
 use crate::{
     classroom::{
         bookmark::{Bookmark, BookmarkError},
@@ -14,6 +14,14 @@ use crate::{
 };
 
 impl Ui {
+    /// Opens the list of all presets, with the reason why the requested one did not open.
+    #[must_use]
+    pub(crate) fn with_preset_list(mut self, reason: &str) -> Self {
+        self.open_list(ListKind::Preset, preset_entries());
+        self.status.refuse(reason.to_owned());
+        self
+    }
+
     /// Opens the menu of the course that `bookmark` belongs to.
     #[must_use]
     pub(crate) fn with_lesson_menu(mut self, bookmark: &Bookmark) -> Self {

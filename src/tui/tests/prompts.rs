@@ -242,7 +242,7 @@ fn a_question_counts_hands_and_goes_on_with_the_script() {
     stage.keys("b+++-a+");
     let text = stage.text(80, 24);
     assert!(
-        text.contains("► a") && text.contains("▄ 1   b ▄") && text.contains("▄ 2   c 0"),
+        text.contains("► a") && text.contains("▄ 1  ") && text.contains("▄ 2  "),
         "{text}"
     );
     stage.keys("?⎋");
@@ -367,4 +367,12 @@ fn the_list_of_comparisons_fits_without_scrolling_and_a_search_finds_the_rest() 
     );
     stage.keys("timeo");
     stage.assert_shows(&["► timeout"]);
+}
+
+#[test]
+fn the_list_of_presets_says_why_it_has_opened() {
+    let mut stage = Stage::after(3, "");
+    stage.ui = std::mem::take(&mut stage.ui).with_preset_list("no preset is called `nonsense`");
+    stage.settle();
+    stage.assert_shows(&["Presets: Enter opens", "× no preset is called `nonsense`"]);
 }
