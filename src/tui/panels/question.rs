@@ -3,7 +3,7 @@
 //! ```text
 //! What does Ann read?                        Oslo. The standby has not applied her write.
 //!   a Rome    ► b Oslo      c an error         a Rome      b Oslo (correct)     c an error
-//! a ███ 3   b ████████ 9   c 0               a ███ 3   b ████████ 9   c 0
+//!   a ▄ 3     b ▄▄▄ 9     c 0                  a ▄ 3       b ▄▄▄ 9              c 0
 //! ```
 
 use std::sync::Arc;
@@ -143,8 +143,8 @@ impl<'a> QuestionWidget<'a> {
             Some(explanation) => explanation.lines(width),
             None => flow(&[self.styles.span(&*self.text, ColourRole::Title)], width),
         };
-        let votes = self.vote_lines(width);
         let mut all = self.choice_lines(width);
+        let votes = self.vote_lines(&all, width);
 
         let fits = lines.len() + all.lines.len() + votes.len() <= usize::from(rows);
         let is_vote_over = self.correct.is_some() || self.explanation.is_some();
@@ -229,14 +229,45 @@ impl<'a> QuestionWidget<'a> {
         }
     }
 
-    /// Returns the votes and the note. The bars share the columns that the figures leave free.
-    fn vote_lines(&self, width: u16) -> Vec<Line<'static>> {
-        let without_bars: usize = self.votes_and_note(0).iter().map(padded_width).sum();
+    /// Returns the votes and the note. The votes stand below their choices if that takes no more
+    /// rows. Otherwise the bars share the columns that the figures leave free.
+    fn vote_lines(&self, choices: &QuestionLines, width: u16) -> Vec<Line<'static>> {
+        let figures = self.votes_and_note(0);
+        let without_bars: usize = figures.iter().map(padded_width).sum();
         let free = usize::from(width).saturating_sub(without_bars + self.choices.len());
         let parts = self.votes_and_note(free.min(MAX_BARS_WIDTH));
         let slots: Vec<usize> = parts.iter().map(padded_width).collect();
         let blocks: Vec<_> = parts.into_iter().map(|part| vec![part]).collect();
-        side_by_side(&blocks, &slots, width).lines
+        let packed = side_by_side(&blocks, &slots, width).lines;
+        self.votes_below(choices, width)
+            .filter(|aligned| aligned.len() <= packed.len())
+            .unwrap_or(packed)
+    }
+
+    /// Returns the votes in the columns of `choices`, or `None` if these take several rows or leave
+    /// no room for bars.
+    fn votes_below(&self, choices: &QuestionLines, width: u16) -> Option<Vec<Line<'static>>> {
+        if choices.lines.len() != 1 || !self.has_votes() {
+            return None;
+        }
+        let pairs = choices.choices.windows(2);
+        let mut slots: Vec<usize> = pairs.map(|it| usize::from(it[1].x - it[0].x)).collect();
+        let figures = self.votes_and_note(0);
+        let widest = figures
+            .iter()
+            .take(self.choices.len())
+            .map(Line::width)
+            .max()?;
+        let bars = slots.iter().min()?.checked_sub(MARK_WIDTH + widest + 2)?;
+
+        let indented = |mut part: Line<'static>| {
+            part.spans.insert(0, Span::raw("  "));
+            vec![part]
+        };
+        let parts = self.votes_and_note(bars.min(MAX_BARS_WIDTH));
+        let blocks: Vec<_> = parts.into_iter().map(indented).collect();
+        slots.resize(blocks.len(), 0);
+        Some(side_by_side(&blocks, &slots, width).lines)
     }
 
     /// Returns the votes for each choice, and the note. A bar of all votes would be `bars` wide.

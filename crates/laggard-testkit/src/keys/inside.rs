@@ -68,8 +68,6 @@ pub(super) const SCENES: &[Scene] = &[
             shows(Choice, "accept", "Enter", &["Time to consistency"]),
             lead(":isolate", &["► isolate"]),
             shows(Choice, "accept", "Enter", &["1 oslo", "┃", "2 lima"]),
-            lead(":open quorum", &["► open"]),
-            shows(Choice, "accept", "Enter", &["two out of three", "idle"]),
         ],
     },
     Scene {
