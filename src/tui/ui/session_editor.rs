@@ -67,13 +67,11 @@ fn guarantee_entry(guarantee: SessionGuarantee, policy: &ClientPolicy, result: &
     } else {
         "[ ]"
     };
-    // The result comes before the description, because a narrow list cuts off the end.
-    let text = format!(
-        "{}: {result}; {}",
-        guarantee_text(guarantee),
-        describe(GUARANTEES, guarantee)
-    );
-    ListEntry::new(ListChoice::Session(change), mark, text)
+    let text = format!("{}: {result}", guarantee_text(guarantee));
+    ListEntry {
+        preview: vec![describe(GUARANTEES, guarantee).to_owned()],
+        ..ListEntry::new(ListChoice::Session(change), mark, text)
+    }
 }
 
 fn mechanism_entry(mechanism: SessionMechanism) -> ListEntry {
