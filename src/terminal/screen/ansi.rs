@@ -42,10 +42,15 @@ const MODIFIERS: [(Modifier, u8); 9] = [
 
 impl AnsiStyle {
     fn of(cell: &Cell) -> Self {
+        let mut modifier = visible_modifier(cell.modifier);
+        // Many terminals draw bold black as grey, which is hard to read on a fill.
+        if cell.fg == Color::Black {
+            modifier.remove(Modifier::BOLD);
+        }
         Self {
             foreground: cell.fg,
             background: cell.bg,
-            modifier: visible_modifier(cell.modifier),
+            modifier,
         }
     }
 }

@@ -17,7 +17,7 @@ use ratatui::{
         Constraint::{Fill, Length},
         Layout, Rect, Size,
     },
-    style::Color,
+    style::{Color, Modifier},
     text::{Line, Span},
     widgets::{Block, Borders, Paragraph, StatefulWidget, Widget},
 };
@@ -291,6 +291,8 @@ fn raise(row: Rect, styles: Styles<'_>, buffer: &mut Buffer) {
         let cell = &mut buffer[position];
         if cell.bg == Color::Reset {
             cell.set_bg(background);
+            // With 16 colours, dim text has the grey of this background.
+            cell.modifier.remove(Modifier::DIM);
         }
     }
 }
