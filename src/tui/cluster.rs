@@ -30,6 +30,7 @@ mod letters;
 pub(super) mod logs;
 mod mesh;
 mod network;
+mod other_keys;
 mod quorum;
 #[cfg(all(feature = "native", unix))]
 pub(super) mod real_pair;

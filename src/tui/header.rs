@@ -100,10 +100,28 @@ impl<'a> Header<'a> {
             "…",
         );
         let number = self.snapshot.focus.index() + 1;
-        let forms = [format!("{name}, key {number} of {keys}"), name];
+        let place = format!("{name}, key {number} of {keys}");
+        let mut forms = Vec::new();
+        if let Some(note) = self.other_keys_note() {
+            forms.extend([format!("{place} · {note}"), format!("{name} · {note}")]);
+        }
+        forms.extend([place, name]);
         match step {
-            Some(step) => forms.map(|key| format!("{step}  {key}")).into(),
-            None => forms.into(),
+            Some(step) => forms.iter().map(|key| format!("{step}  {key}")).collect(),
+            None => forms,
+        }
+    }
+
+    /// Says that the replicas differ in keys that are not shown. Under a workload they always do.
+    fn other_keys_note(&self) -> Option<String> {
+        let snapshot = self.snapshot;
+        if snapshot.has_question() || snapshot.scenario.workload.is_some() {
+            return None;
+        }
+        match snapshot.convergence.other_keys_diverged {
+            0 => None,
+            1 => Some("1 other key differs".to_owned()),
+            count => Some(format!("{count} other keys differ")),
         }
     }
 

@@ -144,7 +144,7 @@ impl Card {
     }
 
     /// Returns the value in one line.
-    fn summary(&self) -> String {
+    pub(super) fn summary(&self) -> String {
         match &self.face {
             Face::Value(text) => text.clone(),
             Face::Absent(word) => (*word).to_owned(),

@@ -13,6 +13,7 @@ use super::{
     fork::Fork,
     key_view::KeyView,
     logs::ReplicaLogs,
+    other_keys::draw_bands,
 };
 use crate::{
     terminal::{
@@ -265,6 +266,7 @@ impl<'a> Scene<'a> {
 
     /// Draws the cards of one key, all with letters of one size.
     pub(super) fn draw_cards(&self, view: &KeyView, placements: &[Placement], buffer: &mut Buffer) {
+        let placements = draw_bands(self, placements, buffer);
         let cards: Vec<Card> = placements
             .iter()
             .map(|placement| view.card(placement.node, self.styles))
