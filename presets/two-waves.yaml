@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# Sixty-four replicas stand on a square of eight by eight, and a message takes longer the farther it goes. So a write
+# Sixty-four replicas stand on a square of eight by eight, and a message takes longer the longer its way. So a write
 # spreads as a wave. Two writes begin in opposite corners. Where they meet, the later timestamp wins.
 #
 # Things to try while it runs: select a replica with the arrow keys, and write or read there.
@@ -25,7 +25,7 @@ clients:
 data: {color: blue}
 
 script:
-  - say: Sixty-four replicas hold blue. A message takes half a second to a neighbour, and five seconds to the far corner.
+  - say: Sixty-four replicas hold blue. A message takes half a second to a neighbour, and five seconds to the opposite corner.
   - write: {by: ann, key: color, value: green}
   - pause: 500ms
   - write: {by: ben, key: color, value: red}

@@ -108,6 +108,12 @@ impl<'a> ClusterPicture<'a> {
         snapshot.run.simulation().owners(snapshot.focus).count() > MAX_OWNER_CARDS
     }
 
+    /// Returns the part of `area` that a grid leaves free for the ribbons, if it leaves any.
+    pub(crate) fn ribbons_beside_grid(snapshot: &Snapshot, area: Rect) -> Option<Rect> {
+        let has_whole_area = !snapshot.has_cache() && snapshot.view.transfer.is_none();
+        grid::ribbons_area(area, snapshot.view.replicas.len()).filter(|_| has_whole_area)
+    }
+
     /// Marks the selected replica, and shows the digit that selects each replica.
     pub(crate) fn selected(mut self, node: NodeId) -> Self {
         self.options.selected = Some(node);

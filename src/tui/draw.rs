@@ -53,12 +53,6 @@ const MIN_HEIGHT_FOR_BLANKS: u16 = 22;
 const MIN_HEIGHT_FOR_RIBBONS: u16 = 36;
 /// A refusal or a warning below a panel or a page takes at most this many rows.
 const MAX_NOTICE_ROWS: u16 = 4;
-/// The rows that eight rows of cards need.
-const GRID_HEIGHT: u16 = 32;
-/// The ribbons below a grid need at least this many rows.
-const MIN_GRID_RIBBON_ROWS: u16 = 10;
-/// The rows above and below the ribbons, for their marks and their axis.
-const RIBBON_MARGINS: u16 = 3;
 /// The rows that cards give up so that the ribbons fit.
 const SPARE_CARD_ROWS: u16 = 2;
 /// The height of the smallest cards: a row of names and a row of values.
@@ -244,7 +238,11 @@ impl Canvas<'_> {
         }
 
         if ClusterPicture::is_grid(self.snapshot) {
-            return self.draw_grid_and_ribbons(area);
+            self.draw_cluster(area);
+            if let Some(ribbons) = ClusterPicture::ribbons_beside_grid(self.snapshot, area) {
+                self.draw_ribbons(ribbons);
+            }
+            return;
         }
 
         // Each ribbon needs two rows, and so does the axis.
@@ -263,22 +261,6 @@ impl Canvas<'_> {
         } else {
             self.draw_cluster(area);
         }
-    }
-
-    /// Draws a large cluster. The ribbons get the rows that eight rows of cards leave, if there are
-    /// enough.
-    fn draw_grid_and_ribbons(&mut self, area: Rect) {
-        let spare = area.height.saturating_sub(GRID_HEIGHT + 1);
-        if spare < MIN_GRID_RIBBON_ROWS {
-            return self.draw_cluster(area);
-        }
-        let wanted = cells(self.snapshot.view.replicas.len()).saturating_add(RIBBON_MARGINS);
-        let rows = spare.min(wanted).min(area.height / 3);
-        let [picture, ribbons] = Layout::vertical([Fill(1), Length(rows)])
-            .spacing(1)
-            .areas(area);
-        self.draw_cluster(picture);
-        self.draw_ribbons(ribbons);
     }
 
     fn draw_cluster(&mut self, area: Rect) {

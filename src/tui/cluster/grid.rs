@@ -32,7 +32,10 @@ use super::{
     scene::{Placement, Scene},
     sides::Sides,
 };
-use crate::{terminal::theme::ColourRole, tui::spacing::row_if};
+use crate::{
+    terminal::{paint::cells, theme::ColourRole},
+    tui::spacing::row_if,
+};
 
 /// From this width on, the legend is beside the square. Otherwise it is below.
 const MIN_WIDTH_FOR_SIDE_LEGEND: u16 = 56;
@@ -40,12 +43,20 @@ const MIN_WIDTH_FOR_SIDE_LEGEND: u16 = 56;
 const MIN_LEGEND_WIDTH: u16 = 21;
 const MAX_LEGEND_WIDTH: u16 = 52;
 const MAX_LEGEND_HEIGHT: u16 = 12;
+/// The rows that the legend keeps if the ribbons are below it.
+const LEGEND_HEIGHT_ABOVE_RIBBONS: u16 = 16;
+const MIN_RIBBONS_WIDTH: u16 = 40;
+/// The rows above and below the ribbons, for their title and their axis.
+const RIBBON_MARGINS: u16 = 3;
 /// In an area that is lower than this, the legend is wider, because it has few rows.
 const LOW_HEIGHT: u16 = 5;
 
 /// Draws all replicas and the legend. Returns the area of each replica.
 pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
-    let [room, legend_area] = divide(area);
+    let [room, mut legend_area] = divide(area);
+    if let Some(ribbons) = ribbons_area(area, scene.snapshot.view.replicas.len()) {
+        legend_area.height -= ribbons.height + 1;
+    }
     let square = Square::new(scene, room);
     let census = Census::of(scene);
     let quorums = Quorums::of(scene);
@@ -74,6 +85,17 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
     square.placements()
 }
 
+/// Returns the part of `area` below the legend that a grid of `count` replicas leaves free for their
+/// ribbons. Returns `None` unless there is room for a ribbon for each replica.
+pub(super) fn ribbons_area(area: Rect, count: usize) -> Option<Rect> {
+    let [_, legend] = divide(area);
+    let spare = legend.height.checked_sub(LEGEND_HEIGHT_ABOVE_RIBBONS + 1)?;
+    let rows = |per_ribbon: usize| cells(per_ribbon * count).saturating_add(RIBBON_MARGINS);
+    let height = [2, 1].map(rows).into_iter().find(|rows| *rows <= spare)?;
+    let ribbons = Rect::new(legend.x, legend.bottom() - height, legend.width, height);
+    (legend.width >= MIN_RIBBONS_WIDTH).then_some(ribbons)
+}
+
 /// Divides an area between the square and the legend. The legend gets its part first, because it
 /// shows the latest operation if the square cannot.
 fn divide(area: Rect) -> [Rect; 2] {
@@ -89,10 +111,10 @@ fn divide(area: Rect) -> [Rect; 2] {
         legend.x = area.right() - legend.width;
         square.width -= legend.width + 2 + area.width / 100 * 2;
     } else {
-        let share = (area.height / 4).clamp(1, MAX_LEGEND_HEIGHT);
+        let share = ((area.height + 1) / 4).clamp(1, MAX_LEGEND_HEIGHT);
         legend.height = share.min(area.height);
         legend.y = area.bottom() - legend.height;
-        square.height -= legend.height + row_if(legend.height > 1);
+        square.height -= legend.height + row_if(legend.height > 2);
     }
     [square, legend]
 }

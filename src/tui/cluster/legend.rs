@@ -20,6 +20,7 @@ use super::{
     canvas::first_fitting,
     census::{Census, Class},
     clients::ClientLine,
+    fork::Fork,
     ink::without_fills,
     quorum::{NO_OVERLAP, Quorums},
     scene::Scene,
@@ -135,6 +136,14 @@ impl<'a> Legend<'a> {
         let mut fork = Vec::new();
         if let Some(conflict) = &self.scene.fork {
             fork = conflict.lines_within(area.width, height.saturating_sub(main_rows));
+        }
+
+        if !is_column && fork.len() < Fork::MIN_HEIGHT.into() {
+            // Such a low legend may touch the cards.
+            let lines = fork.into_iter();
+            fork = lines
+                .map(|line| without_fills(line, self.scene.styles))
+                .collect();
         }
 
         let rows = height - fork.len();

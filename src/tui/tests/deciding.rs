@@ -2,6 +2,6 @@
 //! Each test plays a short script.
 
 mod fork;
+mod grid;
 mod logs;
 mod moment;
-mod tiles;

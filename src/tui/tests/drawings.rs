@@ -84,7 +84,7 @@ fn the_lesson_on_gossip_quotes_the_figures_of_its_run() {
     assert_drawn(
         "lesson-gossip",
         &[
-            ("Only 1 of 64", &["rain v2 1 fog v1 63"]),
+            ("Only 1 of 64", &["rain v2 1 ", "fog v1 63"]),
             ("three rounds, 15 replicas", &[" 15 ", "round 0 1 2 3"]),
             (
                 "2.6 rounds on average, and 16 need 6.4",

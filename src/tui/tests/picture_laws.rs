@@ -197,6 +197,10 @@ impl<'a> Picture<'a> {
                     continue;
                 }
                 let text: String = run.iter().map(|at| self.buffer[*at].symbol()).collect();
+                let is_curve = text.starts_with('█');
+                if is_curve {
+                    continue;
+                }
                 if !text.starts_with(' ') || !text.ends_with(' ') {
                     self.fail(&format!("the chip {text:?} is covered"));
                 }

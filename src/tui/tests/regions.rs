@@ -31,10 +31,12 @@ fn advises(stage: &mut Stage, keys: &str, expected: &str) {
     );
 }
 
-/// Returns true if the role beside a replica's name is that of a leader.
+/// Returns true if the role beside a replica's name is that of a leader, or if a legend names it as
+/// one.
 fn is_called_leader(screen: &str, name: &str) -> bool {
     let mut rests = screen.split(name).skip(1);
     rests.any(|rest| rest.trim_start().starts_with("LEAD"))
+        || screen.contains(&format!("LEADER {name}"))
 }
 
 #[test]

@@ -37,10 +37,15 @@ fn each_zone_has_a_row_with_its_name_its_clients_and_their_quorum() {
         let row = text.lines().position(|line| line.contains(word));
         row.unwrap_or_else(|| panic!("no {word:?} in\n{text}"))
     };
-    assert_eq!(row_of(" eu "), row_of("Ann wrote  15  OK"), "{text}");
-    assert_eq!(row_of(" eu ") + 1, row_of("via ams+ber"), "{text}");
-    assert_eq!(row_of(" asia "), row_of("Ben read  12  STALE"), "{text}");
-    assert_eq!(row_of(" asia ") + 1, row_of("via hkg+sin"), "{text}");
-    let order = ["3 par", "6 yul", "PARTITION", "9 tyo"].map(row_of);
+    let first_cards = [(" eu ", "1 ams"), (" us ", "4 nyc"), (" asia ", "7 hkg")];
+    for (zone, card) in first_cards {
+        assert_eq!(row_of(zone), row_of(card), "{text}");
+    }
+    assert_eq!(row_of("Ann wrote 15 OK") + 1, row_of("1 ams"), "{text}");
+    assert_eq!(row_of("Ben read 12 STALE") + 1, row_of("7 hkg"), "{text}");
+    let names = |card| text.lines().nth(row_of(card)).expect("a row");
+    assert_eq!(names("1 ams").matches(" W ").count(), 2, "{text}");
+    assert_eq!(names("7 hkg").matches(" R ").count(), 2, "{text}");
+    let order = ["6 yul", "━━━", "9 tyo"].map(row_of);
     assert!(order.is_sorted_by(|one, other| one < other), "{text}");
 }

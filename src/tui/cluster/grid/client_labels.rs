@@ -117,7 +117,7 @@ impl Gaps<'_> {
             }
         }
         spots.into_iter().filter(|spot| {
-            let margin = with_margin(spot.area);
+            let margin = with_margin(with_margin(spot.area));
             self.square.area.intersection(spot.area) == spot.area
                 && self.taken.iter().all(|taken| !taken.intersects(margin))
         })

@@ -160,7 +160,9 @@ impl Widget for SpreadCurve<'_> {
         self.label("0").right_aligned().render(bottom, buffer);
         self.label("0").render(times, buffer);
         let half = short_duration(SimDuration(self.span.0 / 2));
-        self.label(half).centered().render(times, buffer);
+        if 3 * (half.len() + 1) <= usize::from(times.width) {
+            self.label(half).centered().render(times, buffer);
+        }
         self.label(short_duration(self.span))
             .right_aligned()
             .render(times, buffer);

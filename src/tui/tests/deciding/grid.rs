@@ -1,0 +1,252 @@
+//! The grid shows every replica of a large cluster, in any area.
+
+use laggard_sim::NodeId;
+use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
+
+use super::moment::{Moment, assert_rows, text};
+use crate::tui::{cluster::ClusterPicture, tests::stage::Stage};
+
+const WRITE: &str = "write: {key: news, value: new}";
+
+fn gossip(replicas: usize, steps: &[&str]) -> Moment {
+    let names: Vec<String> = (1..=replicas).map(|number| format!("n{number}")).collect();
+    let preset = format!(
+        "seed: 3
+cluster:
+  replicas: {names:?}
+  replication:
+    leaderless:
+      {{n: {replicas}, write: one, read: one, replicate: gossip, anti_entropy: {{every: 500ms, style: push}}}}
+network: {{latency: 100ms}}
+data: {{news: old}}"
+    );
+    Moment::after(&preset, steps)
+}
+
+fn picture(moment: &Moment, width: u16, height: u16) -> (Buffer, Vec<Rect>) {
+    let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
+    let mut places = Vec::new();
+    let tiles = ClusterPicture::new(&moment.snapshot, moment.ui.styles()).selected(NodeId(2));
+    tiles.render(buffer.area, &mut buffer, &mut places);
+    (buffer, places)
+}
+
+fn has_new_value(moment: &Moment, node: NodeId) -> bool {
+    let held = moment
+        .snapshot
+        .run
+        .simulation()
+        .held(node, moment.snapshot.focus);
+    held.versions()[0].number == 2
+}
+
+#[test]
+fn sixty_four_tiles_have_a_legend_and_a_curve() {
+    let moment = gossip(64, &[WRITE, "pause: 3s"]);
+    let (buffer, places) = picture(&moment, 78, 15);
+    assert_rows(
+        &buffer,
+        &[
+            " v2     v2    ►v2     v2     v1     v2     v2     v2      new v2          54",
+            " ▲ You wrote new OK  ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀   old v1     10",
+            " v1     v2     v2     v2     v1     v1     v2     v2",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀  ► n3 has new v2",
+            " v2     v2     v2     v2     v2     v1     v2     v1",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀  replicas that have v2",
+            " v2     v2     v2     v2     v2     v1     v2     v2     64 │",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀     │          ▁▄▇",
+            " v2     v2     v1     v2     v2     v2     v2     v2        │          ███",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀     │         ████",
+            " v2     v2     v1     v2     v2     v2     v2     v2        │       ▂▇████",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀     │     ▁▆██████",
+            " v2     v2     v1     v2     v2     v2     v2     v2        │▁▁▃▄▇████████",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀   0 ╰─────────────────",
+            " v2     v2     v2     v2     v2     v2     v2     v2        0      2 s     4 s",
+        ],
+    );
+    for (node, place) in moment.snapshot.node_ids().zip(places) {
+        let value = if has_new_value(&moment, node) {
+            "new"
+        } else {
+            "old"
+        };
+        let fill = moment.ui.styles().fill(value);
+        assert_eq!(Some(buffer[place.as_position()].bg), fill.bg, "{node:?}");
+    }
+}
+
+#[test]
+fn a_wall_parts_the_sides_and_a_crashed_replica_is_a_cross() {
+    let steps = [
+        "partition: [[n1, n4, n9]]",
+        "crash: n2",
+        "freeze: n5",
+        WRITE,
+        "pause: 9s",
+    ];
+    assert_rows(
+        &picture(&gossip(30, &steps), 38, 15).0,
+        &[
+            " v2 A┃ v1 × ►v1  ┃ v2 A┃ v1 z  v1",
+            " ▲ You wrote new OK ━━━┛      ▀▀▀▀▀",
+            " v1    v1  ┃ v1 A┃ v1    v1    v1",
+            "▀▀▀▀▀ ▀▀▀▀▀┗━━━━━┛▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀",
+            " v1    v1    v1    v1    v1    v1",
+            "▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀",
+            " v1    v1    v1    v1    v1    v1",
+            "▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀",
+            " v1    v1    v1    v1    v1    v1",
+            "▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀",
+            "",
+            "PARTITION × 100 stopped",
+            "A can write and read",
+            "rest can write and read   new v2 2",
+            "old v1 28   × 1 down   z 1 frozen",
+        ],
+    );
+}
+
+#[test]
+fn cells_differ_without_colours() {
+    let moment = gossip(64, &[WRITE, "pause: 3s"]).without_colours();
+    let (buffer, places) = picture(&moment, 38, 3);
+    for (node, place) in moment.snapshot.node_ids().zip(places).skip(3) {
+        let is_dot = buffer[place.as_position()].symbol() == "·";
+        assert_eq!(is_dot, !has_new_value(&moment, node), "{node:?}");
+    }
+}
+
+#[test]
+fn a_thousand_replicas_fit_every_area_and_a_group_shows_its_oldest_value() {
+    let moment = gossip(1_000, &[WRITE, "pause: 6s"]);
+    for (width, height) in [(38, 2), (38, 20), (78, 7), (78, 15), (114, 26), (194, 45)] {
+        let (buffer, places) = picture(&moment, width, height);
+        let is_inside =
+            |place: &Rect| !place.is_empty() && buffer.area.union(*place) == buffer.area;
+        assert!(
+            places.len() == 1_000 && places.iter().all(is_inside),
+            "{width}x{height}"
+        );
+        assert!(text(&buffer).contains("wrote new OK"), "{}", text(&buffer));
+        let old = moment.ui.styles().fill("old").bg;
+        for (node, place) in moment.snapshot.node_ids().zip(places) {
+            let cell = &buffer[place.as_position()];
+            let shows_old = old == Some(cell.bg) || old == Some(cell.fg);
+            assert!(
+                shows_old || has_new_value(&moment, node),
+                "{node:?} at {width}x{height}"
+            );
+        }
+    }
+}
+
+#[test]
+fn no_size_panics() {
+    let moment = gossip(30, &["isolate: n7", "isolate: n8", WRITE, "pause: 2s"]);
+    for width in (0..12).chain([38, 59, 60]) {
+        for height in 0..18 {
+            picture(&moment, width, height);
+        }
+    }
+}
+
+/// Returns the screen as text, with one blank between its words.
+fn words(stage: &mut Stage, width: u16, height: u16) -> String {
+    let text = stage.text(width, height);
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn the_latest_verdict_is_shown_in_any_area_and_no_conflict_or_wall_moves_a_card() {
+    const RED: &str = "write: {key: news, value: red, at: n7}";
+    const READ: &str = "read: {key: news, at: n5}";
+    for replicas in [7, 16, 64, 200] {
+        let calm = gossip(replicas, &["pause: 1s"]);
+        let stale = gossip(replicas, &["isolate: n5", WRITE, "pause: 1ms", READ]);
+        let conflict = gossip(replicas, &[WRITE, "pause: 1ms", RED, "pause: 5s"]);
+        for (width, height) in [
+            (38, 2),
+            (38, 17),
+            (58, 9),
+            (78, 2),
+            (78, 6),
+            (78, 15),
+            (194, 46),
+        ] {
+            let (_, places) = picture(&calm, width, height);
+            for (moment, verdict) in [(&stale, "old STALE"), (&conflict, "red OK")] {
+                let (buffer, moved) = picture(moment, width, height);
+                assert!(text(&buffer).contains(verdict), "{}", text(&buffer));
+                assert_eq!(moved, places, "{replicas} in {width}x{height}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_grid_has_the_columns_of_the_square_that_decides_the_latencies() {
+    for (replicas, columns) in [
+        (7, 3),
+        (9, 3),
+        (10, 4),
+        (25, 5),
+        (26, 6),
+        (64, 8),
+        (200, 15),
+    ] {
+        let moment = gossip(replicas, &["pause: 1ms"]);
+        for (width, height) in [(78, 15), (114, 27), (194, 46)] {
+            let (_, places) = picture(&moment, width, height);
+            let first_row = places.iter().filter(|place| place.y == places[0].y);
+            assert_eq!(first_row.count(), columns, "{replicas} in {width}x{height}");
+        }
+    }
+}
+
+#[test]
+fn exactly_the_members_of_the_quorums_are_marked() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys("K⏎9⏎▼▼⏎quorum⏎▼⏎quorum⏎⎋w||||||9r|||||");
+    let snapshot = stage.snapshot();
+    let mut operations = snapshot.operations.operations.iter();
+    let write = operations.next().expect("a write");
+    let read = operations.next().expect("a read");
+    assert_eq!((write.answered.len(), read.answered.len()), (5, 5));
+
+    let buffer = stage.buffer(120, 36);
+    for (node, card) in snapshot.node_ids().zip(&stage.ui.frame.cards) {
+        let name_row = Rect { height: 1, ..*card };
+        let name: String = name_row.positions().map(|at| buffer[at].symbol()).collect();
+        let expected = [write, read].map(|operation| operation.answered.contains(&node));
+        let marks =
+            ["confirmed", "answered"].map(|mark| name.contains(mark) || name.contains("BOTH"));
+        assert_eq!(marks, expected, "{name}");
+    }
+    stage.assert_shows(&["W 5 confirmed", "R 5 answered", " in both"]);
+}
+
+#[test]
+fn a_grid_names_its_primary() {
+    let mut stage = Stage::built_in("redis-failover");
+    stage.keys("K⏎25⏎⎋");
+    stage.assert_shows(&["PRIMARY redis1"]);
+}
+
+#[test]
+fn a_large_card_has_a_band_for_each_key_and_a_small_screen_counts_those_that_differ() {
+    for replicas in [3, 9] {
+        let mut stage = Stage::after(replicas, "");
+        stage.text(200, 55);
+        let cards = stage.ui.frame.cards.clone();
+        stage.keys("Wxl key=size⏎iWtea key=cart⏎");
+        let text = words(&mut stage, 200, 55);
+        assert!(
+            text.contains("size xl") && text.contains("size nothing"),
+            "{text}"
+        );
+        assert_eq!(stage.ui.frame.cards, cards);
+        stage.assert_shows(&["2 other keys differ"]);
+        stage.keys("|||");
+        assert!(!stage.text(80, 24).contains("other key"));
+    }
+}
