@@ -110,8 +110,7 @@ impl<'a> ClusterPicture<'a> {
 
     /// Returns the part of `area` that a grid leaves free for the ribbons, if it leaves any.
     pub(crate) fn ribbons_beside_grid(snapshot: &Snapshot, area: Rect) -> Option<Rect> {
-        let has_whole_area = !snapshot.has_cache() && snapshot.view.transfer.is_none();
-        grid::ribbons_area(area, snapshot.view.replicas.len()).filter(|_| has_whole_area)
+        grid::ribbons_area(area, snapshot.view.replicas.len()).filter(|_| !snapshot.has_cache())
     }
 
     /// Marks the selected replica, and shows the digit that selects each replica.
@@ -154,7 +153,9 @@ impl<'a> ClusterPicture<'a> {
         }
         let scene = Scene::new(self.snapshot, self.styles, self.options);
         let mut area = area;
+        // A grid has the progress of a copy in its legend.
         if let Some(transfer) = Transfer::of(&scene)
+            && !Self::is_grid(self.snapshot)
             && area.height >= MIN_HEIGHT_WITH_PROGRESS
         {
             let progress;

@@ -27,6 +27,7 @@ use square::{MAX_ZONE_WIDTH, Square};
 use super::{
     canvas::Canvas,
     census::Census,
+    cuts::cut_links,
     legend::Legend,
     quorum::Quorums,
     scene::{Placement, Scene},
@@ -67,6 +68,7 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
         census: &census,
         quorums: &quorums,
         sides: &sides,
+        cut_links: cut_links(scene),
     };
     cells.draw(&square, buffer);
     flights::draw(scene, &census, &square, buffer);

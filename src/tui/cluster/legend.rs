@@ -6,8 +6,11 @@
 mod curve;
 
 use curve::SpreadCurve;
-use laggard_lab::text::{clip, join};
-use laggard_sim::{NodeId, NodeStatus, SharedSort, net::PartitionShape};
+use laggard_lab::{
+    sentences::short_duration,
+    text::{clip, join},
+};
+use laggard_sim::{NodeId, NodeStatus, SharedSort};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -17,14 +20,17 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    ClusterPicture,
     canvas::first_fitting,
     census::{Census, Class},
     clients::ClientLine,
+    cuts,
     fork::Fork,
     ink::without_fills,
     quorum::{NO_OVERLAP, Quorums},
     scene::Scene,
     sides::Sides,
+    transfer::Transfer,
 };
 use crate::{
     terminal::{paint::cells, theme::ColourRole},
@@ -48,10 +54,12 @@ const MAX_NAMED_REPLICAS: usize = 3;
 enum Topic {
     LatestOperation,
     Cuts,
+    PickedLink,
     Primary,
     Sides,
     Counts,
     Quorums,
+    Transfer,
     /// This topic and the following ones give their rows to a fork.
     OlderOperations,
     Outages,
@@ -64,8 +72,8 @@ impl Topic {
     fn paragraph(self) -> u8 {
         match self {
             Self::Counts | Self::MoreCounts | Self::Outages => 0,
-            Self::Primary | Self::Selection => 1,
-            Self::Cuts | Self::Sides => 2,
+            Self::Primary | Self::Transfer | Self::Selection => 1,
+            Self::Cuts | Self::PickedLink | Self::Sides => 2,
             Self::Quorums => 3,
             Self::LatestOperation | Self::OlderOperations => 4,
         }
@@ -179,12 +187,17 @@ impl<'a> Legend<'a> {
             lines: Vec::new(),
         };
         self.add_operations(&mut entries, is_column);
-        self.add_cuts(&mut entries);
+        self.add_links(&mut entries);
         self.add_sides(&mut entries);
         self.add_quorums(&mut entries);
         if let Some((census, members)) = self.counts {
             self.add_counts(census, members, is_column, &mut entries);
             self.add_replicas(census, &mut entries);
+        }
+        if let Some(transfer) = Transfer::of(self.scene)
+            && ClusterPicture::is_grid(self.scene.snapshot)
+        {
+            entries.add(Topic::Transfer, transfer.forms());
         }
         entries.lines.shared_sort_by_key(|(topic, _)| *topic);
         entries.lines
@@ -242,24 +255,19 @@ impl<'a> Legend<'a> {
         }
     }
 
-    fn add_cuts(&self, entries: &mut Entries) {
+    /// Counts the cut links, and names the link that the user has picked.
+    fn add_links(&self, entries: &mut Entries) {
         let scene = self.scene;
-        let is_cut = |partition: &&laggard_sim::net::Partition| {
-            matches!(
-                partition.shape,
-                PartitionShape::Link(..) | PartitionShape::OneWay { .. }
-            )
-        };
-        let count = scene.snapshot.view.partitions.iter().filter(is_cut).count();
-        if count > 0 {
-            let noun = if count == 1 { "link" } else { "links" };
-            entries.add(
-                Topic::Cuts,
-                vec![
-                    self.span(format!("{count} {noun} cut"), ColourRole::Trouble)
-                        .into(),
-                ],
-            );
+        entries.add(Topic::Cuts, cuts::summary(scene));
+        if let Some([from, to]) = scene.picked_link {
+            let latency = scene.snapshot.run.simulation().network().typical(from, to);
+            let latency = short_duration(latency);
+            let texts = [
+                format!("{} ↔ {} {latency}", self.name(from), self.name(to)),
+                format!("↔ {latency}"),
+            ];
+            let forms = texts.map(|text| self.span(text, ColourRole::Accent).into());
+            entries.add(Topic::PickedLink, forms.into());
         }
         if self.sides.has_wall() && self.counts.is_some() {
             entries.add(Topic::Cuts, scene.wall_labels());
@@ -273,24 +281,24 @@ impl<'a> Legend<'a> {
         }
         let (largest, others) = self.sides.groups.split_at(1);
         for side in others.iter().chain(largest) {
-            let availability = self.scene.focus().snapshot.side_availability(side);
+            let mut forms = self.scene.availability(side[0]);
             // A stack has its sides between walls, so it has no letters and needs no list of them.
-            let (lead, role) = match (self.counts, self.sides.letter_of(side[0])) {
-                (Some(_), Some(letter)) => (format!("{letter} "), ColourRole::Title),
-                (Some(_), None) => ("rest ".to_owned(), ColourRole::Title),
-                (None, _) if availability.is_none() => continue,
-                (None, _) => (format!("{}'s side ", self.name(side[0])), ColourRole::Dim),
+            let lead = match (self.counts, self.sides.letter_of(side[0])) {
+                (Some(_), letter) => format!("{} ", letter.unwrap_or("rest")),
+                (None, _) if forms.is_empty() => continue,
+                (None, _) => format!("{}'s side ", self.name(side[0])),
             };
-            let lead = self.span(lead, role);
-            let (texts, role) = match availability {
-                Some(can) if can.can_write && can.can_read => (can.forms(), ColourRole::Text),
-                Some(can) => (can.forms(), ColourRole::Trouble),
-                None => (self.side_members(side), ColourRole::Text),
-            };
-            let forms = texts
-                .into_iter()
-                .map(|text| lead.clone() + self.span(text, role));
-            entries.add(Topic::Sides, forms.collect());
+            if forms.is_empty() {
+                forms = self
+                    .side_members(side)
+                    .into_iter()
+                    .map(Line::from)
+                    .collect();
+            }
+            for form in &mut forms {
+                form.spans.insert(0, self.span(&lead, ColourRole::Title));
+            }
+            entries.add(Topic::Sides, forms);
         }
     }
 

@@ -18,15 +18,10 @@ pub(super) struct Sides {
 
 impl Sides {
     pub(super) fn of(scene: &Scene<'_>) -> Self {
-        let view = &scene.snapshot.view;
-        let mut groups = view.sides.clone();
-        for side in &mut groups {
-            side.retain(|node| scene.replicas.binary_search(node).is_ok());
-        }
-        groups.retain(|side| !side.is_empty());
+        let mut groups = scene.sides(&scene.replicas);
         groups.shared_sort_by_key(|side| Reverse(side.len()));
 
-        let mut index_of = vec![0; view.replicas.len()];
+        let mut index_of = vec![0; scene.snapshot.view.replicas.len()];
         for (index, side) in groups.iter().enumerate() {
             for node in side {
                 index_of[node.index()] = index;

@@ -11,7 +11,7 @@ use ratatui::{
 
 use super::{
     canvas::{Canvas, first_fitting},
-    chips::Chip,
+    chips::{Chip, arrival_forms},
     clients::ClientLine,
     fork::Fork,
     ink::without_fills,
@@ -162,17 +162,13 @@ impl<'a> CardStack<'a> {
 
     /// Draws the next message for each card beside it, if there are too many for wires.
     fn draw_arrivals(&self, canvas: &mut Canvas<'_>, cards: &[Placement]) {
-        let styles = self.scene.styles;
         for Placement { node, area } in cards {
             let Some(chip) = self.wired_chips().find(|chip| chip.message.to == *node) else {
                 continue;
             };
-            let label = chip.label(&self.scene.views);
-            let arrow = styles.span(" ◄", ColourRole::Dim);
-            let forms = label.forms.iter();
-            let forms = forms.map(|text| arrow.clone() + label.span(text, styles));
-            if let Some(line) = first_fitting(forms, WIRE_COLUMNS) {
-                canvas.put(area.right(), area.y + area.height / 2, line);
+            let forms = arrival_forms(self.scene, chip, "◄ ");
+            if let Some(line) = first_fitting(forms, WIRE_COLUMNS - 1) {
+                canvas.put(area.right() + 1, area.y + area.height / 2, line);
             }
         }
     }
@@ -181,7 +177,7 @@ impl<'a> CardStack<'a> {
         self.scene
             .chips
             .iter()
-            .filter(|chip| !chip.message.is_blocked())
+            .filter(|chip| chip.is_arriving(self.scene.snapshot))
     }
 
     /// Draws a wire for each message on the right of a stack, the shortest next to the cards.

@@ -51,7 +51,10 @@ impl<'a> Transfer<'a> {
             let now = self.scene.snapshot.view.position.at;
             let time = short_duration(self.view.copy_begins.since(now));
             let time = styles.span(time, ColourRole::Text);
-            return vec![dim("the copy begins in ") + time];
+            return vec![
+                dim("the copy begins in ") + time.clone(),
+                dim("copy begins in ") + time,
+            ];
         }
         let Some(filled) = (copied * BAR_WIDTH as u64).checked_div(total) else {
             return vec![dim("nothing to copy").into()];
@@ -67,22 +70,21 @@ impl<'a> Transfer<'a> {
         ]);
         vec![with_bar, dim("copied ") + count]
     }
-}
 
-/// Draws the line that says who copies to whom, and how far the copy has come.
-impl Widget for Transfer<'_> {
-    fn render(self, area: Rect, buffer: &mut Buffer) {
+    /// Returns the forms of the line that says who copies to whom, and how far the copy has come.
+    pub(super) fn forms(self) -> Vec<Line<'static>> {
         let snapshot = self.scene.snapshot;
         let names =
             |nodes: Vec<NodeId>| join(nodes.iter().map(|node| snapshot.replica_name(*node)), ", ");
         let mut forms = Vec::new();
         if self.view.streams.is_empty() {
             let replica = snapshot.replica(self.view.node);
-            let mut text = format!("{} is {}", replica.name, replica.membership.name());
+            let text = format!("{} is {}", replica.name, replica.membership.name());
+            let dim = |text| Line::from(self.scene.styles.span(text, ColourRole::Dim));
             if snapshot.view.settings.protocol.has_no_leader() {
-                text += ", and no key is copied";
+                forms.push(dim(format!("{text}, and no key is copied")));
             }
-            forms.push(self.scene.styles.span(text, ColourRole::Dim).into());
+            forms.push(dim(text));
         } else {
             let progress = self.progress_forms();
             let senders = names(self.ends(|stream| stream.from));
@@ -95,7 +97,13 @@ impl Widget for Transfer<'_> {
             }
             forms.extend(progress);
         }
-        if let Some(line) = first_fitting(forms, area.width) {
+        forms
+    }
+}
+
+impl Widget for Transfer<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        if let Some(line) = first_fitting(self.forms(), area.width) {
             line.right_aligned().render(area, buffer);
         }
     }

@@ -1,8 +1,10 @@
 //! Draws each replica as large as its cell allows: as a card, as a tile with its version, or as a
 //! single sign.
 
+use std::collections::BTreeSet;
+
 use laggard_lab::text::clip;
-use laggard_sim::{NodeId, NodeStatus, net::PartitionShape};
+use laggard_sim::{NodeId, NodeStatus};
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Rect},
@@ -46,6 +48,8 @@ pub(super) struct Cells<'a> {
     pub(super) census: &'a Census,
     pub(super) quorums: &'a Quorums<'a>,
     pub(super) sides: &'a Sides,
+    /// The ends of the links that are cut without a wall.
+    pub(super) cut_links: BTreeSet<[NodeId; 2]>,
 }
 
 /// A word about a replica at the right end of its cell.
@@ -198,6 +202,13 @@ impl Cells<'_> {
             let sign = if is_frozen { "z" } else { "×" };
             tags.push(tag(&[outage.large, sign], Some(ColourRole::Trouble)));
         }
+        if self
+            .scene
+            .picked_link
+            .is_some_and(|ends| ends.contains(&node))
+        {
+            tags.push(tag(&[" ↔ ", "↔"], Some(ColourRole::Accent)));
+        }
         if let Some(letter) = self.sides.letter_of(node) {
             tags.push(tag(&[&format!("side {letter}"), letter], None));
         }
@@ -214,7 +225,7 @@ impl Cells<'_> {
             let forms = marks.iter().map(ToString::to_string).collect();
             tags.push(Tag { forms, role: None });
         }
-        if self.has_cut_link(node) {
+        if self.cut_links.iter().any(|ends| ends.contains(&node)) {
             tags.push(tag(&[" CUT ", "/"], Some(ColourRole::Trouble)));
         }
         let membership = membership_words(snapshot, node);
@@ -222,17 +233,6 @@ impl Cells<'_> {
             tags.push(tag(membership, None));
         }
         tags
-    }
-
-    /// Returns true if a link from or to a replica is cut, although no wall stands between its ends.
-    fn has_cut_link(&self, node: NodeId) -> bool {
-        let partitions = &self.scene.snapshot.view.partitions;
-        partitions.iter().any(|partition| match partition.shape {
-            PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => {
-                [from, to].contains(&node) && self.sides.index_of(from) == self.sides.index_of(to)
-            }
-            PartitionShape::Groups(_) | PartitionShape::Isolate(_) => false,
-        })
     }
 
     /// Draws a cell that has room for one sign. It has the colour of the oldest value among its

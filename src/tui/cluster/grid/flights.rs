@@ -4,6 +4,8 @@
 //! colour of a copy fills that lip from the left. It does so mostly at the end of the flight, so that
 //! the filling tiles form the front of a wave.
 
+use std::collections::BTreeSet;
+
 use laggard_sim::{MessageView, NodeId, SimTime, protocol::MessageKind};
 use ratatui::{
     buffer::Buffer,
@@ -93,11 +95,15 @@ pub(super) fn draw(scene: &Scene<'_>, census: &Census, square: &Square, buffer: 
 fn next_flights<'a>(scene: &Scene<'a>) -> Vec<Option<Flight<'a>>> {
     let view = &scene.snapshot.view;
     let mut flights: Vec<Option<Flight<'a>>> = vec![None; view.replicas.len()];
+    let waiting: BTreeSet<NodeId> = view.open.iter().map(|(_, node)| *node).collect();
     for message in &view.messages {
-        if message.is_blocked() || message.from == message.to {
+        // A message that its link will lose does not say whether it is also cut off.
+        let is_cut_off = message.is_blocked()
+            || (message.is_lost() && scene.snapshot.blocks(message.from, message.to));
+        if is_cut_off || message.from == message.to {
             continue;
         }
-        let Some((node, purpose)) = purpose_of(scene, message) else {
+        let Some((node, purpose)) = purpose_of(scene, message, &waiting) else {
             continue;
         };
         let shown = &mut flights[node.index()];
@@ -114,10 +120,15 @@ fn next_flights<'a>(scene: &Scene<'a>) -> Vec<Option<Flight<'a>>> {
 }
 
 /// Returns the replica whose cell may show a message, and what the message does for it.
-fn purpose_of(scene: &Scene<'_>, message: &MessageView) -> Option<(NodeId, Purpose)> {
+/// `waiting` has the coordinators of the open operations.
+fn purpose_of(
+    scene: &Scene<'_>,
+    message: &MessageView,
+    waiting: &BTreeSet<NodeId>,
+) -> Option<(NodeId, Purpose)> {
     use MessageKind::{HintAck, Read, ReadReply, RegionAck, RepairAck, StreamAck, WriteAck};
     let snapshot = scene.snapshot;
-    let waits = |node| snapshot.view.open.iter().any(|(_, open)| *open == node);
+    let waits = |node| waiting.contains(&node);
     match message.kind {
         Read => waits(message.from).then_some((message.to, Purpose::Request)),
         WriteAck | ReadReply | StreamAck => {

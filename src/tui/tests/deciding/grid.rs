@@ -250,3 +250,25 @@ fn a_large_card_has_a_band_for_each_key_and_a_small_screen_counts_those_that_dif
         assert!(!stage.text(80, 24).contains("other key"));
     }
 }
+
+#[test]
+fn a_grid_counts_its_cut_links_and_marks_the_ends_of_the_picked_one() {
+    let steps = ["partition: {from: n1, to: n2}", "pause: 1s"];
+    let moment = gossip(64, &steps);
+    let mut buffer = Buffer::empty(Rect::new(0, 0, 78, 15));
+    let mut places = Vec::new();
+    ClusterPicture::new(&moment.snapshot, moment.ui.styles())
+        .picked_link(NodeId(4), NodeId(40))
+        .render(buffer.area, &mut buffer, &mut places);
+    let marked = |sign: &str| -> Vec<usize> {
+        let has_sign = |place: &Rect| place.positions().any(|at| buffer[at].symbol() == sign);
+        (0..64).filter(|index| has_sign(&places[*index])).collect()
+    };
+    assert_eq!((marked("/"), marked("↔")), (vec![0, 1], vec![4, 40]));
+    let text = text(&buffer);
+    assert!(
+        text.contains("1 link cut one way") && !text.contains("PARTITION"),
+        "{text}"
+    );
+    assert!(text.contains("n5 ↔ n41 100 ms"), "{text}");
+}
