@@ -75,6 +75,13 @@ pub(super) struct ClientLine {
     pub(super) is_faded: bool,
 }
 
+impl ClientLine {
+    /// Returns the forms that have the client, the value and the verdict.
+    pub(super) fn whole_forms(&self) -> &[Line<'static>] {
+        &self.forms[..=Detail::Bare as usize]
+    }
+}
+
 /// The operations whose quorums are drawn.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct BracketedOperations {

@@ -153,7 +153,7 @@ impl<'a> CardStack<'a> {
         let Some(card) = self.cards.iter().find(|card| card.node == client.node) else {
             return false;
         };
-        client.forms.iter().skip(1).any(|form| {
+        client.whole_forms().iter().skip(1).any(|form| {
             let line = without_fills(form.clone(), self.scene.styles);
             let x = card.area.right().saturating_sub(cells(line.width()));
             canvas.put_if_free(x, card.area.y, &line)

@@ -50,7 +50,7 @@ pub(super) fn draw<'a>(
     };
     let mut left_over = Vec::new();
     for client in &scene.clients {
-        let forms = client.forms.iter();
+        let forms = client.whole_forms().iter();
         let forms = forms.map(|form| without_fills(form.clone(), scene.styles));
         let Some((spot, mut line)) = gaps.find_spot(client.node, forms.collect()) else {
             left_over.push(client);
