@@ -2,7 +2,6 @@
 //! of a counter.
 
 use ratatui::{
-    buffer::Buffer,
     layout::{Constraint, Layout, Rect},
     widgets::Widget,
 };
@@ -11,7 +10,7 @@ use super::{
     counter_sums::CounterSums,
     fork::Fork,
     logs::ReplicaLogs,
-    network::{Wire, arcs::Arcs, links::Link},
+    network::{Wire, arcs::Arcs, links::Link, surface::Surface},
     scene::{Placement, Scene},
 };
 use crate::tui::spacing::row_if;
@@ -48,14 +47,21 @@ impl<'a> Band<'a> {
         let (least, most) = details
             .as_ref()
             .map_or((0, 0), |it| it.heights(area.height));
-        let arcs = Arcs::new(links, cards, area.height - least);
-
         let mut free = area.height - least;
-        let mut link_rows = arcs.height(free).min(arcs.lanes() + 1);
+        // Directly above a fork, ordinary links would look like a part of it. So they share one row,
+        // and leave the next one blank.
+        let is_crowded = matches!(details, Some(Details::Fork(_)))
+            && free <= 2
+            && !links.iter().any(Link::needs_own_line);
+        let room = if is_crowded { 1 } else { free };
+        let arcs = Arcs::new(links, cards, room);
+
+        let mut link_rows = arcs.height(room).min(arcs.lanes() + 1);
         free -= link_rows;
         // The last row has the labels of the walls, or says that the replicas have converged.
         let needs_labels = scene.has_walls() || details.is_none();
-        free -= row_if(needs_labels && area.height >= MIN_HEIGHT_FOR_LABELS).min(free);
+        free -=
+            row_if(needs_labels && !is_crowded && area.height >= MIN_HEIGHT_FOR_LABELS).min(free);
         let mut detail_rows = (least + free).min(most);
         if matches!(details, Some(Details::Fork(_))) && detail_rows < most {
             detail_rows = least;
@@ -74,7 +80,11 @@ impl<'a> Band<'a> {
     }
 
     /// Draws the details. Returns their area.
-    pub(super) fn draw_details(&mut self, buffer: &mut Buffer) -> Rect {
+    pub(super) fn draw_details(&mut self, surface: &mut Surface<'_>) -> Rect {
+        if matches!(self.details, Some(Details::Fork(_))) {
+            surface.reserve(self.details_area);
+        }
+        let buffer = &mut *surface.canvas().buffer;
         match self.details.take() {
             Some(Details::Fork(fork)) => fork.render(self.details_area, buffer),
             Some(Details::Logs(logs)) => logs.render(self.details_area, buffer),

@@ -70,12 +70,17 @@ pub(super) enum Cargo {
 struct Waiting {
     readers: BTreeSet<NodeId>,
     writers: BTreeSet<NodeId>,
+    /// True if each coordinator collects the replies to its own operations.
+    are_equals: bool,
 }
 
 impl Waiting {
     /// Under a workload nobody counts as waiting, because the requests could not be followed.
     fn of(snapshot: &Snapshot) -> Self {
-        let mut waiting = Self::default();
+        let mut waiting = Self {
+            are_equals: snapshot.view.settings.protocol.has_no_leader(),
+            ..Self::default()
+        };
         if snapshot.run.simulation().workload_running() {
             return waiting;
         }
@@ -98,9 +103,9 @@ impl Waiting {
         match message.kind {
             Read | ConfirmLeader => self.readers.contains(&message.from),
             ReadReply | Digest | RepairAck | LeaderConfirmed => self.readers.contains(&message.to),
-            WriteAck => self.writers.contains(&message.to),
-            // A write may have been forwarded to the replica that collects these.
-            StreamAck | RegionAck => !self.writers.is_empty(),
+            WriteAck if self.are_equals => self.writers.contains(&message.to),
+            // A leader may collect these for a write that was forwarded, and a chain passes them on.
+            WriteAck | StreamAck | RegionAck => !self.writers.is_empty(),
             Forward | ForwardReply => !self.writers.is_empty() || !self.readers.is_empty(),
             _ => false,
         }

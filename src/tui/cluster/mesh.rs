@@ -54,6 +54,8 @@ const MIN_HEIGHT: u16 = 11;
 const TIER_MARGIN: u16 = 2;
 /// From this height on, every link is labelled with its latency, and a fork has its full height.
 const SPACIOUS_HEIGHT: u16 = 20;
+/// The columns between two cards that a wall with a chip on each side needs.
+const WALL_GAP: u16 = 17;
 /// The width of the narrowest fork.
 const MIN_FORK_WIDTH: u16 = 38;
 
@@ -82,6 +84,18 @@ impl Seat {
             node: self.card.node,
             area: Rect::new(area.x, y, area.width, 1),
         }
+    }
+
+    /// Returns the part of the card at whose centre the link to `other` aims. A link to the middle
+    /// tier aims at the inner row, so that it passes the next column.
+    fn port(self, other: Self) -> Rect {
+        let area = self.card.area;
+        let y = match (self.tier, other.tier) {
+            (Tier::Top, Tier::Middle) => area.bottom() - 1,
+            (Tier::Bottom, Tier::Middle) => area.y,
+            _ => return area,
+        };
+        Rect::new(area.x, y, area.width, 1)
     }
 
     fn with_name(self) -> Placement {
@@ -194,11 +208,12 @@ impl<'a> Mesh<'a> {
     }
 
     fn route(&self, link: &Link) -> Route {
-        let [from, to] = link.ends.map(|node| {
-            let seat = self.seats.iter().find(|seat| seat.card.node == node);
-            seat.map_or(Rect::ZERO, |seat| seat.card.area)
-        });
-        Route::straight(from, to)
+        let seat_of = |node| self.seats.iter().find(|seat| seat.card.node == node);
+        let [Some(from), Some(to)] = link.ends.map(seat_of) else {
+            return Route::straight(Rect::ZERO, Rect::ZERO, [Rect::ZERO; 2]);
+        };
+        let cards = [from.card.area, to.card.area];
+        Route::straight(from.port(*to), to.port(*from), cards)
     }
 
     /// Draws all parts. Returns the area of each replica.
@@ -333,7 +348,10 @@ fn columns(scene: &Scene<'_>, sides: &[Vec<NodeId>]) -> Vec<Vec<NodeId>> {
 /// Returns the width and the height of the cards, or `None` if they would be too narrow. A card is
 /// either low, or large enough for block letters.
 fn card_size(stage: Rect, columns: u16) -> Option<(u16, u16)> {
-    let width = stage.width / 3 * 2 / columns;
+    // Cards beside a wall leave room for the chips that wait at it.
+    let max_width = (stage.width + WALL_GAP) / columns;
+    let max_width = max_width.saturating_sub(WALL_GAP).max(MIN_CARD_WIDTH + 1);
+    let width = (stage.width / 3 * 2 / columns).min(max_width);
     let between = (stage.height / 4).max(3);
     let room = (stage.height - between) / 2 - TIER_MARGIN;
     let size = match (width, room) {

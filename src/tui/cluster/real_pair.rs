@@ -10,9 +10,9 @@ use ratatui::{
     buffer::Buffer,
     layout::{
         Constraint::{Fill, Length},
-        Layout, Rect,
+        Layout, Position, Rect,
     },
-    text::Line,
+    text::{Line, Span},
     widgets::Widget,
 };
 
@@ -20,7 +20,11 @@ use super::{
     canvas::{Canvas, first_fitting, middle},
     card::{Card, CardName, Face, draw_cards, version_forms},
     logs::log_strip::{Entry, EntryContent, LogStrip},
-    row::{CARD_HEIGHT, LOW_CARD_HEIGHT},
+    network::{
+        route::Route,
+        surface::{Surface, WHOLE_WAY},
+    },
+    row::{CARD_HEIGHT, DOUBLED_CARD_HEIGHT, LOW_CARD_HEIGHT},
 };
 use crate::{
     terminal::{
@@ -42,6 +46,7 @@ const MAX_CHIP_WIDTH: usize = 12;
 pub(crate) struct PairHeights {
     pub(crate) stems: u16,
     cards: u16,
+    /// The row of the stems of the stream.
     pub(crate) above_logs: u16,
 }
 
@@ -65,12 +70,12 @@ impl PairHeights {
     }
 
     pub(crate) fn grow_to_double(&mut self, budget: &mut RowBudget) {
-        self.cards += budget.take_up_to(2 * CARD_HEIGHT - self.cards);
+        self.cards += budget.take_up_to(DOUBLED_CARD_HEIGHT - self.cards);
     }
 
-    /// Returns the rows of the picture, including one for the clients and one for the names.
+    /// Returns the rows of the picture, including one each for the clients, the names and the stream.
     pub(crate) fn total(self) -> u16 {
-        2 + self.stems + self.cards + self.above_logs + LOG_HEIGHT
+        3 + self.stems + self.cards + self.above_logs + LOG_HEIGHT
     }
 }
 
@@ -93,11 +98,11 @@ pub(crate) struct RealPair<'a> {
 
 impl Widget for RealPair<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
-        let [clients, names, cards, _, logs, notes] = area.layout(&Layout::vertical([
+        let [clients, names, cards, stream, logs, notes] = area.layout(&Layout::vertical([
             Length(1 + self.heights.stems),
             Length(1),
             Length(self.heights.cards),
-            Length(self.heights.above_logs),
+            Length(1 + self.heights.above_logs),
             Length(1),
             Fill(1),
         ]));
@@ -126,9 +131,10 @@ impl Widget for RealPair<'_> {
             note: self.replica_note(),
             ..card(&status.replica)
         };
+        let areas = [left.intersection(cards), right.intersection(cards)];
         draw_cards(
             &[card(&status.primary), replica],
-            &[left.intersection(cards), right.intersection(cards)],
+            &areas,
             self.words.iter().map(ToString::to_string).collect(),
             self.styles,
             buffer,
@@ -136,9 +142,15 @@ impl Widget for RealPair<'_> {
         if let Some(note) = first_fitting(self.held_note(), width) {
             note.render(right.intersection(notes), buffer);
         }
-        if status.is_paused {
-            self.draw_wall(middle(gap), area, buffer);
+        if stream.is_empty() {
+            return;
         }
+
+        let start = Position::new(middle(left), stream.y);
+        let route = Route::arc(start, middle(right), stream.bottom() - 1);
+        let mut surface = Surface::new(area, areas.into(), buffer);
+        let wall = status.is_paused.then(|| middle(gap));
+        self.draw_stream(&route, wall, &mut surface);
     }
 }
 
@@ -210,18 +222,49 @@ impl RealPair<'_> {
             return forms.map(line).into();
         };
 
-        let next = status.replayed + 1;
-        let commit = status.commits.iter().find(|commit| commit.number == next);
-        let chip = match commit.and_then(|commit| commit.demo_value.as_deref()) {
-            Some(value) => styles.chip(value, clip(value, MAX_CHIP_WIDTH, "…")),
-            None => styles.grey_chip(format!("#{next}")),
-        };
         // Whole tenths of a second keep the countdown calm.
         let tenths = lag.saturating_sub(age).as_millis().div_ceil(100);
-        let delay = format!(" in {}.{} s", tenths / 10, tenths % 10);
+        let delay = format!("{}.{} s", tenths / 10, tenths % 10);
         let delay = styles.span(delay, ColourRole::Text);
-        let verb = styles.span("gets ", ColourRole::Dim);
-        vec![verb + chip.clone() + delay.clone(), chip + delay]
+        let start = format!("gets #{} in ", status.replayed + 1);
+        vec![styles.span(start, ColourRole::Dim) + delay]
+    }
+
+    /// Draws the stream with the oldest commit that is held. `wall` is the column at which the stream
+    /// is stopped, if it is.
+    fn draw_stream(&self, route: &Route, wall: Option<u16>, surface: &mut Surface<'_>) {
+        let Self { status, styles, .. } = *self;
+        let next = status.replayed + 1;
+        let commit = status.commits.iter().find(|commit| commit.number == next);
+        let value = commit.and_then(|commit| commit.demo_value.as_deref());
+        let style = match (value, wall) {
+            (Some(value), None) => styles.ink(value),
+            _ => styles.style(ColourRole::Border),
+        };
+        route.draw(surface, style);
+        route.draw_tip(surface, style);
+        if let Some(x) = wall {
+            self.draw_wall(x, surface.area(), surface.canvas().buffer);
+        }
+        let Some(age) = status.oldest_held_age else {
+            return;
+        };
+
+        let heading = route.heading();
+        let text = value.map_or_else(|| format!("#{next}"), |it| clip(it, MAX_CHIP_WIDTH, "…"));
+        let text = heading.attach(&text);
+        let colour = value.unwrap_or_default();
+        let unfilled = Span::styled(format!(" {text} "), styles.ink(colour).bold());
+        let forms = [styles.chip(colour, &text), unfilled].map(Line::from);
+        let lag = status.lag.unwrap_or_default().as_millis().max(1);
+        let progress = age.as_millis().min(lag) * u128::from(WHOLE_WAY) / lag;
+        let limit = wall.map_or(usize::MAX, |x| route.cells_before(x));
+        surface.put_traveller(
+            route,
+            &forms,
+            progress.try_into().unwrap_or(WHOLE_WAY),
+            limit,
+        );
     }
 
     /// Draws the wall of a stopped stream, with its label at the bottom.

@@ -48,7 +48,7 @@ pub(super) const CARD_HEIGHT: u16 = 8;
 /// The smallest height of a card whose block letters have a margin.
 pub(super) const LOW_CARD_HEIGHT: u16 = 7;
 /// The height of a card with block letters of twice the size.
-const DOUBLED_CARD_HEIGHT: u16 = 13;
+pub(super) const DOUBLED_CARD_HEIGHT: u16 = 13;
 /// The lowest band that has room for a link and a fork.
 const LOW_BAND_HEIGHT: u16 = 4;
 /// A band of this height has room for everything, with blank rows between.
@@ -319,7 +319,7 @@ impl<'a> CardRow<'a> {
         let links = Link::between_all(scene, &nodes);
         let fork = scene.fork.as_ref().filter(|_| quorums.read.is_none());
         let mut band = Band::new(scene, fork, &links, cards, area);
-        let details = band.draw_details(surface.canvas().buffer);
+        let details = band.draw_details(surface);
         let network = Network {
             scene,
             wires: band.wires,

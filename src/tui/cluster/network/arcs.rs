@@ -88,7 +88,7 @@ impl<'a> Arcs<'a> {
         }
 
         let mut special = wanted;
-        special.retain(|link| link.is_picked || link.is_cut() || link.is_unusual);
+        special.retain(|link| link.needs_own_line() || link.is_unusual);
         special.shared_sort_by_key(|link| (!link.is_picked, !link.is_cut()));
         for link in special {
             let mut trial = groups.clone();
@@ -98,7 +98,7 @@ impl<'a> Arcs<'a> {
             trial.retain(|group| !group.is_empty());
             trial.push(vec![link]);
             // Only a fault or the user's choice is worth the row of the stems.
-            let room = rows.saturating_sub(u16::from(!link.is_picked && !link.is_cut()));
+            let room = rows.saturating_sub(u16::from(!link.needs_own_line()));
             if Self::of_groups(trial.clone(), cards).lanes() <= room {
                 groups = trial;
             }
@@ -189,11 +189,7 @@ impl<'a> Arcs<'a> {
 }
 
 fn is_wanted(link: &Link) -> bool {
-    link.purpose != Purpose::None
-        || link.is_picked
-        || link.is_cut()
-        || link.has_traffic
-        || link.was_changed
+    link.purpose != Purpose::None || link.needs_own_line() || link.has_traffic || link.was_changed
 }
 
 fn share_arc(one: &Link, other: &Link) -> bool {

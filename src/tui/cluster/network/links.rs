@@ -110,6 +110,11 @@ impl Link {
         self.is_picked || self.is_unusual || matches!(self.purpose, Purpose::Keys { .. })
     }
 
+    /// Returns true if the link must be told apart from the others.
+    pub(in crate::tui::cluster) fn needs_own_line(&self) -> bool {
+        self.is_picked || self.is_cut()
+    }
+
     pub(super) fn joins(&self, one: NodeId, other: NodeId) -> bool {
         self.ends == [one, other] || self.ends == [other, one]
     }

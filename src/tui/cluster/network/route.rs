@@ -72,9 +72,9 @@ impl Route {
         }
     }
 
-    /// Returns the part of the straight line between the centres of two cards that lies outside
-    /// them.
-    pub(in crate::tui::cluster) fn straight(from: Rect, to: Rect) -> Self {
+    /// Returns the straight line between the centres of two areas, without the cells that lie inside
+    /// `cards`.
+    pub(in crate::tui::cluster) fn straight(from: Rect, to: Rect, cards: [Rect; 2]) -> Self {
         let (start_x, start_y) = centre_dot(from);
         let (end_x, end_y) = centre_dot(to);
         let steps = (end_x - start_x).abs().max((end_y - start_y).abs()).max(1);
@@ -89,7 +89,7 @@ impl Route {
             let Some((cell, bit)) = cell_of_dot(x, y) else {
                 continue;
             };
-            if from.contains(cell) || to.contains(cell) {
+            if cards.iter().any(|card| card.contains(cell)) {
                 continue;
             }
             if let Some(last) = dots.last_mut()
@@ -119,6 +119,12 @@ impl Route {
 
     pub(in crate::tui::cluster) fn crosses(&self, area: Rect) -> bool {
         self.track.iter().any(|cell| area.contains(*cell))
+    }
+
+    /// Returns the number of cells of the track before it reaches the column `x`.
+    #[cfg(all(feature = "native", unix))]
+    pub(in crate::tui::cluster) fn cells_before(&self, x: u16) -> usize {
+        self.track.iter().take_while(|cell| cell.x != x).count()
     }
 
     pub(super) fn is_arc(&self) -> bool {

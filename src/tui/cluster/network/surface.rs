@@ -75,6 +75,17 @@ impl<'a> Surface<'a> {
             .then(|| self.put(at, text))
     }
 
+    /// Draws a text if it would neither cover nor touch anything, not even a line. Returns its area
+    /// in that case.
+    pub(super) fn put_if_blank(&mut self, at: Position, text: &Line<'_>) -> Option<Rect> {
+        let spot = Rect::new(at.x, at.y, cells(text.width()), 1);
+        if self.is_taken(spot) || !self.canvas.put_if_free(at.x, at.y, text) {
+            return None;
+        }
+        self.taken.push(spot);
+        Some(spot)
+    }
+
     /// Draws a text at the free place of a route that is nearest to the cell `target`, and at most
     /// `reach` cells from it. Only the first `limit` cells are tried.
     pub(super) fn put_along(

@@ -78,7 +78,7 @@ impl Walls {
             let count = scene
                 .styles
                 .span(format!("× {count} stopped"), ColourRole::Dim);
-            surface.put_if_clear(Position::new(word.right() + 1, word.y), &count.into());
+            surface.put_if_blank(Position::new(word.right() + 1, word.y), &count.into());
         }
     }
 
@@ -94,9 +94,7 @@ impl Walls {
                 continue;
             }
             let brick = std::mem::take(cell);
-            if surface.canvas().put_if_free(x, y, word) {
-                let spot = Rect::new(x, y, cells(word.width()), 1);
-                surface.reserve(spot);
+            if let Some(spot) = surface.put_if_blank(Position::new(x, y), word) {
                 return Some(spot);
             }
             surface.canvas().buffer[at] = brick;
@@ -125,8 +123,8 @@ impl Walls {
                 } else {
                     spare / 2
                 };
-                if surface.canvas().put_if_free(area.x + offset, y, form) {
-                    surface.reserve(Rect::new(area.x + offset, y, cells(form.width()), 1));
+                let at = Position::new(area.x + offset, y);
+                if surface.put_if_blank(at, form).is_some() {
                     return;
                 }
             }
