@@ -27,6 +27,7 @@ mod joining;
 mod keys;
 mod live;
 mod members;
+mod network_laws;
 mod picture_laws;
 pub(crate) mod pictures;
 mod presenter;

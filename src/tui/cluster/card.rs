@@ -486,7 +486,11 @@ impl CardWidget<'_> {
 
     /// Returns the value with its version, as a chip of at most `width` columns.
     fn value_chip(&self, width: u16) -> Line<'static> {
-        let has_version = !matches!(self.card.face, Face::Absent(_) | Face::Siblings(_));
+        let has_version = match self.card.face {
+            Face::Absent(_) => self.card.short_version().starts_with('v'),
+            Face::Siblings(_) => false,
+            _ => true,
+        };
         let version = if has_version {
             self.card.short_version()
         } else {

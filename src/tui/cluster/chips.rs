@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use laggard_lab::{DroppedMessage, Snapshot, text::clip};
 use laggard_sim::{
-    MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId, data::Value,
+    DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId, data::Value,
     protocol::MessageKind,
 };
 use ratatui::text::{Line, Span};
@@ -180,8 +180,13 @@ fn cargo(kind: MessageKind, carries: Option<WriteId>) -> Cargo {
 /// Returns the messages with data that have just been dropped. A question hides them.
 pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &DroppedMessage> {
     snapshot.dropped_messages.iter().filter(|dropped| {
-        let has_data = !matches!(cargo(dropped.kind, dropped.carries), Cargo::Signal(_));
-        has_data && !snapshot.has_question()
+        let matters = match cargo(dropped.kind, dropped.carries) {
+            Cargo::Write | Cargo::Answer => true,
+            // Gossip tries a replica that is down again and again, with or without new data.
+            Cargo::Gossip => dropped.reason != DropReason::Down,
+            Cargo::Signal(_) => false,
+        };
+        matters && !snapshot.has_question()
     })
 }
 

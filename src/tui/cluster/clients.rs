@@ -82,13 +82,6 @@ impl ClientLine {
     }
 }
 
-/// The operations whose quorums are drawn.
-#[derive(Debug, Clone, Copy, Default)]
-pub(super) struct BracketedOperations {
-    pub(super) write: Option<OperationId>,
-    pub(super) read: Option<OperationId>,
-}
-
 /// Returns the operations of the shown keys, the newest first.
 pub(super) fn recent_operations(
     views: &[KeyView],
@@ -106,27 +99,17 @@ pub(super) fn recent_operations(
 ///
 /// A client appears only with its last read and its last write, because an older operation would
 /// look like the present answer. It appears only on its present side of a partition.
-///
-/// A write with a quorum bracket takes precedence at its replica. A read with a bracket is left
-/// out, because it is drawn below the cards.
-pub(super) fn client_lines(
-    views: &[KeyView],
-    bracketed: BracketedOperations,
-    styles: Styles<'_>,
-) -> Vec<ClientLine> {
+pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientLine> {
     let snapshot = &views[0].snapshot;
     let mut lines: Vec<ClientLine> = Vec::new();
     let mut seen = Vec::new();
-    let mut operations: Vec<_> = recent_operations(views).collect();
-    // Move the bracketed write to the front.
-    operations.shared_sort_by_key(|(_, operation)| Some(operation.op) != bracketed.write);
-    for (view, operation) in operations {
+    for (view, operation) in recent_operations(views) {
         let kind = (operation.client, operation.act.is_read());
         if seen.contains(&kind) {
             continue;
         }
         seen.push(kind);
-        if bracketed.read == Some(operation.op) || is_left_behind(snapshot, operation) {
+        if is_left_behind(snapshot, operation) {
             continue;
         }
         if let Some(line) = operation_line(view, operation, styles)
@@ -196,7 +179,7 @@ pub(super) fn operation_line(
 }
 
 /// Returns how long a client waited for an answer that did not come at once: `· took 280 ms`.
-pub(super) fn waiting_time(operation: &RunOperation) -> Option<String> {
+fn waiting_time(operation: &RunOperation) -> Option<String> {
     let waited = operation.returned?.at.at.since(operation.invoked.at.at);
     (waited.0 > 0).then(|| format!("· took {}", short_duration(waited)))
 }

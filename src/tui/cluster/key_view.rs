@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     terminal::theme::{ColourRole, Styles},
-    tui::members::waits_for_copy,
+    tui::{members::waits_for_copy, ui::absence_word},
 };
 
 /// A value in a note or a badge is clipped to this width.
@@ -185,6 +185,9 @@ impl KeyView {
     fn face(&self, value: &Value) -> Face {
         if value.is_tombstone() {
             return Face::Absent("deleted");
+        }
+        if let Some(word) = absence_word(value) {
+            return Face::Absent(word);
         }
         match self.labels.fields(value) {
             Some(fields) => Face::Fields(fields),

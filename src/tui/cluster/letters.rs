@@ -19,7 +19,7 @@ const FULL_HEIGHT: usize = 10;
 const MARGIN: usize = 2;
 
 /// The letters that can be widened by repeating their middle column.
-const STRETCHABLE: &str = "abcdeghnopqrsuyABCDEFHJLOPQRSU023456789-";
+const STRETCHABLE: &str = "abcdeghnopqrsuyABCDEFHJLOPQRSU02345689-";
 
 const DESCENDERS: [char; 6] = ['g', 'j', 'p', 'q', 'y', 'Q'];
 
@@ -84,12 +84,12 @@ const LETTERS: &[(char, &str)] = &[
     ('4', "#.# #.# #.# #.# #.# ### ..# ..#"),
     ('5', "### #.. #.. ##. ..# ..# ..# ###"),
     ('6', "### #.. #.. #.. ### #.# #.# ###"),
-    ('7', "### ..# ..# ..# ..# ..# ..# ..#"),
+    ('7', "#### ...# ..#. ..#. .#.. .#.. .#.. .#.."),
     ('8', "### #.# #.# ### #.# #.# #.# ###"),
     ('9', "### #.# #.# ### ..# ..# ..# ###"),
     ('-', "... ... ... ... ###"),
     ('.', ". . . . . . # #"),
-    ('?', "#### ...# ...# ...# .##. .#.. .... .#.."),
+    ('?', "#### #..# ...# ...# .##. .#.. .... .#.."),
     ('+', "... ... .#. .#. ### .#."),
     (' ', "."),
 ];

@@ -144,7 +144,7 @@ impl<'a> ReplicaLogs<'a> {
             let width = self.width_of(index);
             // A branch may extend up to the next branch or wall.
             let stop = (index + 1..self.cards.len()).find(|next| {
-                has_branch(*next) || !self.are_on_one_side(node, self.cards[*next].node)
+                has_branch(*next) || self.snapshot.has_wall(node, self.cards[*next].node)
             });
             let last = stop.unwrap_or(self.cards.len()) - 1;
             let right = self.cards[last].area.x + self.width_of(last);
@@ -180,11 +180,6 @@ impl<'a> ReplicaLogs<'a> {
         limit
             .min(card.right().saturating_add(1))
             .saturating_sub(card.x)
-    }
-
-    fn are_on_one_side(&self, one: NodeId, other: NodeId) -> bool {
-        let mut sides = self.snapshot.wall_sides().into_iter();
-        sides.any(|side| side.contains(&one) && side.contains(&other))
     }
 
     /// Returns the entries of a log, and below them its notes with the most important first.

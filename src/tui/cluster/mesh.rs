@@ -11,7 +11,7 @@
 //! 2 of 5: no quorum  PARTITION    3 of 5: a quorum
 //! ```
 //!
-//! The cards stand in columns of one or two. Each zone and each side of a partition has its own
+//! The cards stand in columns of one or two. Each side of a partition has its own
 //! columns. Names and clients are on the outside, so that the inside is left to the links.
 
 use std::ops::RangeInclusive;
@@ -34,8 +34,7 @@ use super::{
         walls::Walls,
     },
     quorum::Quorums,
-    ring::KeyRing,
-    row::{draw_client_row, draw_convergence, draw_zone_rule},
+    row::{draw_client_row, draw_convergence},
     scene::{Placement, Scene},
 };
 use crate::{
@@ -113,8 +112,6 @@ pub(super) struct Mesh<'a> {
     stage: Rect,
     seats: Vec<Seat>,
     walls: Walls,
-    /// The first replica of each zone on each side, with the columns of its group.
-    zones: Vec<Placement>,
     links: Vec<Link>,
 }
 
@@ -122,25 +119,18 @@ impl<'a> Mesh<'a> {
     /// Arranges all replicas. Returns `None` if they are not equals, if they do not fit, or if a
     /// link would pass behind a card.
     pub(super) fn new(scene: &'a Scene<'a>, area: Rect) -> Option<Self> {
-        let are_equals = scene.snapshot.view.settings.protocol.has_no_leader();
-        if !REPLICAS.contains(&scene.replicas.len()) || !are_equals || scene.has_cache() {
-            return None;
-        }
-        // The ring explains the order of a row of cards, and needs the rows of the mesh.
-        if KeyRing::new(scene, area).is_some() {
+        if !REPLICAS.contains(&scene.replicas.len()) || !are_equals(scene) {
             return None;
         }
         let sides = scene.sides(&scene.replicas);
-        let zone_rows = row_if(scene.has_zones());
-        let height = area
-            .height
-            .checked_sub(zone_rows + row_if(sides.len() > 1))?;
-        let columns = columns(scene, &sides);
+        // The last row has the labels of the walls.
+        let height = area.height.checked_sub(row_if(sides.len() > 1))?;
+        let columns = columns(&sides);
         if height < MIN_HEIGHT || columns.len() > MAX_COLUMNS {
             return None;
         }
 
-        let stage = Rect::new(area.x, area.y + zone_rows, area.width, height);
+        let stage = Rect { height, ..area };
         let (width, rows) = card_size(stage, cells(columns.len()))?;
         let mut mesh = Self {
             scene,
@@ -151,7 +141,6 @@ impl<'a> Mesh<'a> {
                 columns: Vec::new(),
                 area,
             },
-            zones: Vec::new(),
             links: Link::between_all(scene, &scene.replicas),
         };
         let distance = usize::from(area.width - width);
@@ -172,24 +161,11 @@ impl<'a> Mesh<'a> {
 
     /// Seats the replicas of the next column. `card` gives its position and the size of its cards.
     fn add_column(&mut self, nodes: &[NodeId], card: Rect) {
-        let scene = self.scene;
-        let previous = self.seats.last().map(|seat| seat.card);
-        let mut is_new_group = true;
-        if let Some(previous) = previous {
-            let has_wall = scene.has_wall_between(previous.node, nodes[0]);
-            if has_wall {
-                self.walls
-                    .columns
-                    .push(previous.area.right().midpoint(card.x));
-            }
-            is_new_group = has_wall || scene.zone_name(previous.node) != scene.zone_name(nodes[0]);
-        }
-        match self.zones.last_mut() {
-            Some(zone) if !is_new_group => zone.area = zone.area.union(card),
-            _ => self.zones.push(Placement {
-                node: nodes[0],
-                area: card,
-            }),
+        if let Some(Seat { card: previous, .. }) = self.seats.last()
+            && self.scene.has_wall_between(previous.node, nodes[0])
+        {
+            let wall = previous.area.right().midpoint(card.x);
+            self.walls.columns.push(wall);
         }
 
         let top = self.stage.y + TIER_MARGIN;
@@ -227,7 +203,6 @@ impl<'a> Mesh<'a> {
             scene.draw_name(seat.name(), marks, buffer);
         }
         scene.draw_keys(&cards, buffer);
-        self.draw_zones(buffer);
         self.draw_clients(buffer);
 
         let is_spacious = self.stage.height >= SPACIOUS_HEIGHT;
@@ -249,17 +224,6 @@ impl<'a> Mesh<'a> {
         *layout = network.draw_details(&mut surface);
         draw_convergence(scene, &mut surface, self.area.bottom() - 1);
         places
-    }
-
-    fn draw_zones(&self, buffer: &mut Buffer) {
-        let row = Rect {
-            height: self.stage.y - self.area.y,
-            ..self.area
-        };
-        let mut canvas = Canvas::new(row, buffer);
-        for zone in &self.zones {
-            draw_zone_rule(self.scene, *zone, &mut canvas);
-        }
     }
 
     /// Draws the clients of the lower cards below them, and all others in the first row.
@@ -325,20 +289,24 @@ impl<'a> Mesh<'a> {
     }
 }
 
+/// Returns true if every replica holds every key and none has a role or a zone. Otherwise the order
+/// of a row of cards tells more than a mesh.
+fn are_equals(scene: &Scene<'_>) -> bool {
+    let settings = &scene.snapshot.view.settings;
+    settings.protocol.has_no_leader()
+        && usize::from(settings.copies) >= scene.replicas.len()
+        && !scene.has_zones()
+        && !scene.has_cache()
+}
+
 /// Divides the replicas into columns, from left to right. A card that is alone in its column stands
 /// on the outside, where no link passes it.
-fn columns(scene: &Scene<'_>, sides: &[Vec<NodeId>]) -> Vec<Vec<NodeId>> {
-    let in_one_zone =
-        |one: &NodeId, other: &NodeId| scene.zone_name(*one) == scene.zone_name(*other);
-    let groups: Vec<&[NodeId]> = sides
-        .iter()
-        .flat_map(|it| it.chunk_by(in_one_zone))
-        .collect();
+fn columns(sides: &[Vec<NodeId>]) -> Vec<Vec<NodeId>> {
     let mut columns = Vec::new();
-    for (index, group) in groups.iter().enumerate() {
-        let is_leftmost = index == 0 && groups.len() > 1;
-        let begins_alone = group.len() == *REPLICAS.end() || (is_leftmost && group.len() % 2 == 1);
-        let (alone, rest) = group.split_at(usize::from(begins_alone));
+    for (index, side) in sides.iter().enumerate() {
+        let is_leftmost = index == 0 && sides.len() > 1;
+        let begins_alone = side.len() == *REPLICAS.end() || (is_leftmost && side.len() % 2 == 1);
+        let (alone, rest) = side.split_at(usize::from(begins_alone));
         columns.extend(alone.iter().map(|node| vec![*node]));
         columns.extend(rest.chunks(2).map(<[NodeId]>::to_vec));
     }

@@ -49,6 +49,11 @@ impl<'a> Quorums<'a> {
         if !quorums.write.is_some_and(needs_several) && !quorums.read.is_some_and(needs_several) {
             return Self::default();
         }
+        // Beside a read that was refused, the write's quorum would seem to be the read's.
+        let is_refused = |read: &RunOperation| read.answer.is_some() && read.answered.is_empty();
+        if quorums.read.is_some_and(is_refused) {
+            return Self::default();
+        }
         quorums.write.take_if(|write| write.answered.is_empty());
         quorums.read.take_if(|read| read.answered.is_empty());
         // Once the cards have changed, the brackets no longer explain the answer.
@@ -93,8 +98,8 @@ impl<'a> Quorums<'a> {
         {
             _ if self.is_in_both(node) => (&["IN BOTH", "BOTH", "WR"], ColourRole::Title),
             (true, true) => (&["confirmed, answered", "WR"], ColourRole::Text),
-            (true, false) => (&["confirmed", "W"], ColourRole::Text),
-            (false, true) => (&["answered", "R"], ColourRole::Text),
+            (true, false) => (&["confirmed", "acked", "W"], ColourRole::Text),
+            (false, true) => (&["answered", "read", "R"], ColourRole::Text),
             (false, false) => return Vec::new(),
         };
         let line = |form: &&str| Line::from(styles.span(*form, role));

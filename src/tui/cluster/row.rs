@@ -47,6 +47,10 @@ const MAX_CARD_WIDTH: u16 = 96;
 pub(super) const CARD_HEIGHT: u16 = 8;
 /// The smallest height of a card whose block letters have a margin.
 pub(super) const LOW_CARD_HEIGHT: u16 = 7;
+/// A narrower card would hold block letters for hardly any value.
+const MIN_WIDTH_FOR_LETTERS: u16 = 16;
+/// The height of such a card, which has room for two badges.
+const NARROW_CARD_HEIGHT: u16 = 5;
 /// The height of a card with block letters of twice the size.
 pub(super) const DOUBLED_CARD_HEIGHT: u16 = 13;
 /// The lowest band that has room for a link and a fork.
@@ -181,15 +185,21 @@ impl<'a> CardRow<'a> {
         }
         heights.ring_gap = budget.take(row_if(self.ring.is_some()));
         band += budget.take(row_if(has_band));
-        heights.cards += budget.take_up_to(LOW_CARD_HEIGHT - heights.cards);
+        let width = self.columns[0].area.width;
+        let usual = if width < MIN_WIDTH_FOR_LETTERS {
+            NARROW_CARD_HEIGHT
+        } else {
+            LOW_CARD_HEIGHT
+        };
+        heights.cards += budget.take_up_to(usual - heights.cards);
 
         budget.take_up_to(FULL_BAND_HEIGHT * row_if(has_band) - band);
         if scene.has_logs() {
             heights.stems = budget.take(client_rows);
         }
-        let is_wide = self.columns[0].area.width >= 3 * DOUBLED_CARD_HEIGHT;
-        let doubled = budget.take((DOUBLED_CARD_HEIGHT - heights.cards) * row_if(is_wide));
-        heights.cards += doubled.max(budget.take(row_if(doubled == 0)));
+        if width >= 3 * DOUBLED_CARD_HEIGHT {
+            heights.cards += budget.take(DOUBLED_CARD_HEIGHT - heights.cards);
+        }
         heights
     }
 
@@ -364,8 +374,16 @@ impl<'a> CardRow<'a> {
             !has_wall && scene.zone_name(one.node) == scene.zone_name(other.node)
         };
         for zone in self.columns.chunk_by(is_together) {
-            let area = zone[0].area.union(zone[zone.len() - 1].area);
-            draw_zone_rule(scene, Placement { area, ..zone[0] }, &mut canvas);
+            let left = zone[0].area.left();
+            let width = usize::from(zone[zone.len() - 1].area.right() - left);
+            let name = clip(scene.zone_name(zone[0].node), width, "…");
+            let rule = format!(" {}", "─".repeat(width.saturating_sub(name.width() + 1)));
+            let name = scene.styles.span(name, ColourRole::Title);
+            canvas.put(
+                left,
+                row.y,
+                name + scene.styles.span(rule, ColourRole::Border),
+            );
         }
     }
 
@@ -401,17 +419,6 @@ impl<'a> CardRow<'a> {
         }
         canvas.put(start, row.y, label);
     }
-}
-
-/// Writes the name of a replica's zone into the first row of `canvas`, with a rule across the
-/// columns of `zone`.
-pub(super) fn draw_zone_rule(scene: &Scene<'_>, zone: Placement, canvas: &mut Canvas<'_>) {
-    let width = usize::from(zone.area.width);
-    let name = clip(scene.zone_name(zone.node), width, "…");
-    let rule = format!(" {}", "─".repeat(width.saturating_sub(name.width() + 1)));
-    let name = scene.styles.span(name, ColourRole::Title);
-    let rule = scene.styles.span(rule, ColourRole::Border);
-    canvas.put(zone.area.x, canvas.area.y, name + rule);
 }
 
 /// Draws the clients of `cards`, each on its side of the walls. Returns the lines that had room.

@@ -8,7 +8,7 @@ use super::{
     canvas::first_fitting,
     card::{Card, CardName, draw_cards},
     chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded},
-    clients::{BracketedOperations, ClientLine, client_lines},
+    clients::{ClientLine, client_lines},
     cuts::cut_links,
     fork::Fork,
     key_view::KeyView,
@@ -74,13 +74,14 @@ impl<'a> Scene<'a> {
         } else {
             options.keys
         };
+        let replicas = present_replicas(snapshot);
         let mut scene = Self {
             snapshot,
             styles,
             selected: options.selected,
             picked_link: options.picked_link,
-            wall_sides: snapshot.wall_sides(),
-            replicas: present_replicas(snapshot),
+            wall_sides: snapshot.divide_by_walls(&replicas),
+            replicas,
             ring_places: ring_places(snapshot),
             views: keys
                 .into_iter()
@@ -91,7 +92,7 @@ impl<'a> Scene<'a> {
             fork: None,
         };
         if !scene.has_cache() {
-            scene.clients = client_lines(&scene.views, BracketedOperations::default(), styles);
+            scene.clients = client_lines(&scene.views, styles);
         }
         scene.chips = chips(snapshot, options.note.as_ref());
         keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
@@ -243,7 +244,7 @@ impl<'a> Scene<'a> {
         if count == 1 || height < count {
             return self.draw_cards(self.focus(), placements, buffer);
         }
-        let spacing = row_if(height + 1 >= 3 * count);
+        let spacing = row_if(height + 1 >= 3 * count || height + 1 == 2 * count);
         let pitch = (height + spacing) / count;
         for (index, view) in (0..).zip(&self.views) {
             let mut cards = Vec::new();

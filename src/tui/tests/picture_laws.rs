@@ -20,7 +20,10 @@ use super::{
 use crate::{
     presets::builtin_presets,
     terminal::theme::{ColourDepth, ColourRole, Theme, ThemeKind, UNICODE},
-    tui::{cluster::ClusterPicture, ui::Ui},
+    tui::{
+        cluster::ClusterPicture,
+        ui::{Ui, absence_word},
+    },
 };
 
 /// The size of the cluster's picture on screens of 80x24, 40x28, 60x18, 120x36 and 200x55, and
@@ -75,7 +78,12 @@ impl<'a> Picture<'a> {
                 && is_shown
                 && card.height > 1
             {
-                let body = Rect::new(card.x, card.y + 1, card.width, card.height - 1);
+                // The name stands above the card, or below it in the lower tier of a mesh.
+                let corner = |y| self.buffer[(card.right() - 1, y)].bg;
+                let is_name_below = corner(card.bottom() - 1) == Color::Reset;
+                let has_name = is_name_below || corner(card.y) == Color::Reset;
+                let top = card.y + u16::from(has_name && !is_name_below);
+                let body = Rect::new(card.x, top, card.width, card.height - u16::from(has_name));
                 cards.push((node, &version.value, body));
             }
         }
@@ -98,7 +106,7 @@ impl<'a> Picture<'a> {
     fn check_colours(&self) {
         let styles = self.ui.styles();
         let mut cards = self.plain_cards();
-        cards.retain(|(_, value, _)| !value.is_tombstone());
+        cards.retain(|(_, value, _)| !value.is_tombstone() && absence_word(value).is_none());
         let mut values: Vec<&Value> = cards.iter().map(|(_, value, _)| *value).collect();
         values.sort();
         values.dedup();

@@ -55,10 +55,21 @@ impl ColourAssignment {
     }
 }
 
-/// Returns true if a value gets its own colour. A deleted value does not, because it is grey like
-/// an absent value. Nor does the update of a counter, because no replica holds it as its value.
+/// Returns the text of a value that stands for a missing value, such as `none`.
+pub(crate) fn absence_word(value: &Value) -> Option<&'static str> {
+    let Value::Text(text) = value else {
+        return None;
+    };
+    ["none", "nothing"]
+        .into_iter()
+        .find(|word| **text == **word)
+}
+
+/// Returns true if a value gets its own colour. A deleted value and a word such as `none` do not,
+/// because they are grey like an absent value. Nor does the update of a counter, because no replica
+/// holds it as its value.
 fn has_colour(value: &Value) -> bool {
-    !matches!(value, Value::Tombstone | Value::Update(_))
+    !matches!(value, Value::Tombstone | Value::Update(_)) && absence_word(value).is_none()
 }
 
 /// Returns the distinct values that the replicas and the cache hold, the newest first.

@@ -4,7 +4,6 @@ use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     ClientId, KeyId, NodeId, NodeStatus, OperationOutcome, ReplicaView, WriteId,
     action::{SessionGuarantee, SessionMechanism},
-    net::PartitionShape,
 };
 
 use super::related_keys::related_key;
@@ -78,29 +77,6 @@ impl Snapshot {
     /// Returns true if the replica handles messages.
     pub fn is_up(&self, node: NodeId) -> bool {
         self.replica(node).status == NodeStatus::Up
-    }
-
-    /// Returns the groups of replicas between which no message passes in either direction, each
-    /// sorted by id. Unlike the sides of the view, they are not divided by a one-way cut.
-    pub fn wall_sides(&self) -> Vec<Vec<NodeId>> {
-        let mut partitions = self.view.partitions.iter();
-        if !partitions.any(|partition| matches!(partition.shape, PartitionShape::OneWay { .. })) {
-            return self.view.sides.clone();
-        }
-        let cuts = self.run.simulation().partitions();
-        let mut groups: Vec<Vec<NodeId>> = Vec::new();
-        for side in &self.view.sides {
-            let is_linked = |one: &NodeId| {
-                let mut others = side.iter();
-                others.any(|other| !cuts.blocks(*one, *other) || !cuts.blocks(*other, *one))
-            };
-            let linked = groups.extract_if(.., |group| group.iter().any(is_linked));
-            let mut group: Vec<NodeId> = linked.flatten().chain(side.iter().copied()).collect();
-            group.sort();
-            groups.push(group);
-        }
-        groups.sort();
-        groups
     }
 
     /// True if a partition drops the messages from one replica to the other.

@@ -6,16 +6,16 @@
 //!    ╰─────────── 3 s ──────────╯
 //! ```
 //!
-//! Each arc runs in a row, its *lane*. Ordinary links with the same purpose share one arc, as the
-//! followers of a primary do, unless they are peers and there is a lane for each. A link that is cut,
-//! picked or unusual gets its own arc while there is room.
+//! Each arc runs in a row, its *lane*. Ordinary links with the same purpose share one arc: those
+//! to the followers of one primary, and those of peers between the same zones. But up to three peers
+//! have an arc for each pair. A link that is cut, picked or unusual gets its own arc while there is room.
 
 use laggard_sim::{NodeId, SharedSort};
 use ratatui::layout::{Position, Rect};
 
 use super::{
     Wire,
-    links::{Link, Purpose},
+    links::{Link, LinkState, Purpose},
     route::Route,
 };
 use crate::{
@@ -189,7 +189,10 @@ impl<'a> Arcs<'a> {
 }
 
 fn is_wanted(link: &Link) -> bool {
-    link.purpose != Purpose::None || link.needs_own_line() || link.has_traffic || link.was_changed
+    link.purpose != Purpose::None
+        || link.needs_own_line()
+        || (link.has_traffic && link.state != LinkState::Walled)
+        || link.was_changed
 }
 
 fn share_arc(one: &Link, other: &Link) -> bool {
@@ -198,6 +201,7 @@ fn share_arc(one: &Link, other: &Link) -> bool {
             let receiver = one.ends.iter().find(|end| **end != source);
             source == second || receiver.is_some_and(|it| *it != second && other.ends.contains(it))
         }
+        (Purpose::Peers, Purpose::Peers) => one.zones == other.zones,
         _ => one.purpose == other.purpose,
     }
 }

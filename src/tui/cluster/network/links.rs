@@ -1,7 +1,7 @@
 //! The links between the replicas that have cards, and what is notable about each.
 
 use laggard_lab::Snapshot;
-use laggard_sim::{NodeId, Probability, SimDuration, protocol::ReplicaRole};
+use laggard_sim::{NodeId, Probability, SimDuration, ZoneId, protocol::ReplicaRole};
 
 use crate::tui::{cluster::scene::Scene, settings::LatencyRange};
 
@@ -17,6 +17,8 @@ pub(in crate::tui::cluster) struct Link {
     /// True if a command has given the link a latency of its own.
     pub(super) was_changed: bool,
     pub(super) purpose: Purpose,
+    /// The zones of the ends, in order.
+    pub(super) zones: [Option<ZoneId>; 2],
     /// The share of messages that the link loses, unless it is zero or the same on all links.
     pub(super) loss: Option<Probability>,
     pub(super) is_picked: bool,
@@ -59,17 +61,21 @@ impl Link {
         }
         links.sort_unstable_by_key(|link| link.ends);
 
-        let mut latencies: Vec<SimDuration> =
-            links.iter().map(|link| link.latency.slowest).collect();
-        latencies.sort_unstable();
-        let middle = latencies.len().saturating_sub(1) / 2;
-        for link in &mut links {
-            let usual = latencies[middle].0;
-            let is_slow = link.latency.slowest.0 / 2 >= usual.max(1);
+        let usual: Vec<SimDuration> = links.iter().map(|link| link.median_among(&links)).collect();
+        for (link, SimDuration(usual)) in links.iter_mut().zip(usual) {
+            let is_slow = link.latency.slowest.0 / 2 > usual;
             let is_fast = link.latency.fastest.0 < usual / 2;
             link.is_unusual |= is_slow || is_fast;
         }
         links
+    }
+
+    /// Returns the median latency of the links between the same zones as this one.
+    fn median_among(&self, links: &[Self]) -> SimDuration {
+        let alike = links.iter().filter(|link| link.zones == self.zones);
+        let mut latencies: Vec<SimDuration> = alike.map(|link| link.latency.slowest).collect();
+        latencies.sort_unstable();
+        latencies[(latencies.len() - 1) / 2]
     }
 
     fn new(scene: &Scene<'_>, ends: [NodeId; 2]) -> Self {
@@ -83,7 +89,10 @@ impl Link {
             .into_iter()
             .find(|loss| !loss.is_never() && snapshot.view.links.loss.is_none());
         let was_changed = was_changed(snapshot, ends);
+        let mut zones = ends.map(|node| snapshot.zone_of(node));
+        zones.sort_unstable();
         let mut link = Self {
+            zones,
             ends,
             state: state(scene, ends),
             latency: LatencyRange {

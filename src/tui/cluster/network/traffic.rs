@@ -26,8 +26,10 @@ use crate::{
     },
 };
 
-/// A chip on a straight line takes at most this share of its length, so that it is seen to move.
-const MAX_SHARE_OF_LINE: usize = 5;
+/// With more chips than this, and in a mesh, chips have short forms.
+const MAX_LONG_CHIPS: usize = 3;
+/// A short form is so narrow that this many would fit into a row.
+const CROWDED_CHIPS_IN_A_ROW: usize = 10;
 
 pub(super) struct Traffic<'a, 'b> {
     pub(super) network: &'a Network<'a>,
@@ -136,8 +138,10 @@ impl Traffic<'_, '_> {
         let label = chip.label(&scene.views);
         let heading = route.heading();
         let mut texts: Vec<String> = label.forms.iter().map(|it| heading.attach(it)).collect();
-        if !route.is_arc() {
-            let room = usize::from(self.surface.area().width) / MAX_SHARE_OF_LINE / 2;
+        let width = usize::from(self.surface.area().width);
+        let is_crowded = !route.is_arc() || scene.chips.len() > MAX_LONG_CHIPS;
+        if is_crowded {
+            let room = width / CROWDED_CHIPS_IN_A_ROW;
             let fitting = label.forms.iter().position(|form| form.len() <= room);
             let shortest = if chip.cargo() == Cargo::Gossip { 2 } else { 1 };
             let longest_kept = texts.len().saturating_sub(shortest);
@@ -194,7 +198,7 @@ impl Traffic<'_, '_> {
         let styles = self.network.scene.styles;
         let texts: &[&str] = match dropped.reason {
             DropReason::Partition(_) => &["×"],
-            _ => &[" × lost ", "×"],
+            _ => &[" × dropped ", "×"],
         };
         let line = |text: &&str| Line::from(styles.span(*text, ColourRole::Trouble));
         let forms: Vec<Line<'_>> = texts.iter().map(line).collect();
