@@ -26,11 +26,11 @@ use laggard_lab::{
     text::clip,
 };
 use laggard_run::check::Loss;
-use laggard_sim::{NodeId, action::KeyOperation};
+use laggard_sim::{NodeId, action::KeyOperation, data::CrdtUpdate};
 use replication::{about_repair, advise, advise_at, clip_name, name};
 
 use super::{
-    members::waits_for_copy,
+    members::{present_replicas, waits_for_copy},
     registry::{self, Action, KeymapLayer},
     sql_status::SqlStatus,
     ui::{SidePanel, Ui, next_write},
@@ -40,7 +40,7 @@ use super::{
 type Topic = fn(&Ui, &Snapshot) -> Option<Advice>;
 
 /// The topics, the most urgent first.
-const TOPICS: [Topic; 10] = [
+const TOPICS: [Topic; 11] = [
     about_stale_read,
     about_script,
     about_outage,
@@ -49,6 +49,7 @@ const TOPICS: [Topic; 10] = [
     replication::about_primary,
     replication::about_regions,
     partition::about_partitions,
+    about_failure,
     about_beliefs,
     about_divergence,
 ];
@@ -150,6 +151,19 @@ fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         .then(|| advise(ReadRouted(clip_name(&client.name))))
 }
 
+/// Suggests bringing a replica back up if the last operation has failed, because the next one would
+/// fail too.
+fn about_failure(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    let answer = snapshot.operations.operations.last()?.answer.as_ref()?;
+    if answer.is_ok() {
+        return None;
+    }
+    let simulation = snapshot.run.simulation();
+    let mut replicas = present_replicas(snapshot).into_iter();
+    let recovery = replicas.find_map(|node| simulation.recovery(node))?;
+    Some(about_repair(&recovery, snapshot))
+}
+
 /// Suggests inspecting a replica that wrongly believes another to be down, although there is no
 /// partition.
 fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
@@ -227,6 +241,7 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
     } else if tally.writes == 0 {
         let write = match next_write(snapshot) {
             KeyOperation::Write { value, .. } => format!("write {}", clip_name(&value.to_string())),
+            KeyOperation::Update(CrdtUpdate::Increment(amount)) => format!("add {amount}"),
             KeyOperation::Update(update) => clip_name(&update.to_string()),
             KeyOperation::Read => "read".to_owned(),
         };

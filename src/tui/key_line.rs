@@ -399,7 +399,12 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
 
     let is_guided = coach::is_within_script(snapshot) || snapshot.goal_attempt.is_some();
     if !is_guided && !snapshot.is_busy() {
-        if let Some(action) = coach::advised_action(ui, snapshot) {
+        // During a partition the advice alternates between keys that have their places below.
+        let has_place = |action: &Action| {
+            !snapshot.view.partitions.is_empty()
+                && matches!(action, Action::Heal | Action::Write | Action::Read)
+        };
+        if let Some(action) = coach::advised_action(ui, snapshot).filter(|it| !has_place(it)) {
             hints.add_usual(action, snapshot);
         }
         if !snapshot.is_running() {

@@ -35,7 +35,7 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         })
     };
     if writes.is_empty() {
-        return Some(advise(Tip::WriteBehindPartition(name(snapshot, selected))));
+        return Some(advise(Tip::WriteInPartition(name(snapshot, selected))));
     }
     if !has_write(selected) {
         return Some(advise(Tip::WriteOnThisSide(name(snapshot, selected))));
@@ -51,7 +51,12 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         let answer = write.answer.as_ref();
         answer.is_some_and(OperationOutcome::is_ok)
     });
-    Some(advise(if all_confirmed {
+    let settings = &view.settings;
+    let keeps_both = settings.is_crdt(snapshot.focus)
+        || settings
+            .conflict_resolution(snapshot.focus)
+            .keeps_siblings();
+    Some(advise(if all_confirmed && !keeps_both {
         Tip::HealAndCompare
     } else {
         Tip::Heal

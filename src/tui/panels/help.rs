@@ -83,8 +83,8 @@ const GROUPS: [(&str, [KeyHelp; 4]); 6] = [
     ]),
     ("Try, key by key", [
         keys(&[Action::Pick(1), Action::Isolate, Action::Pick(2), Action::Isolate], "two sides", "two sides"),
-        keys(&[Action::Pick(1), Action::PickLink, Action::Pick(2), Action::CutOneWay], "a one-way cut", "one-way cut"),
-        keys(&[Action::Pick(1), Action::PickLink, Action::Pick(2), Action::MoreLatency], "a slow link", "slow link"),
+        keys(&[Action::Pick(2), Action::PickLink, Action::Pick(3), Action::CutOneWay], "one-way cut", "one way"),
+        keys(&[Action::Pick(2), Action::PickLink, Action::Pick(3), Action::MoreLatency], "slow link", "slow link"),
         keys(&[Action::Settings, Action::Right, Action::Right], "five replicas", "5 replicas"),
     ]),
     ("Time", [
@@ -159,7 +159,13 @@ impl HelpPage<'_> {
             ])
         });
         let longest = group.iter().map(|help| help.keys().chars().count()).max();
-        let key_width = cells(longest.unwrap_or(0) + 1).max(KEY_WIDTH);
+        // A long sequence of keys needs more than one space to stand apart from its label.
+        let longest = cells(longest.unwrap_or(0));
+        let key_width = if longest < KEY_WIDTH {
+            KEY_WIDTH
+        } else {
+            longest + 2
+        };
         Table::new(rows, [Length(key_width), Fill(1)])
             .column_spacing(0)
             .render(below, buffer);

@@ -206,6 +206,23 @@ fn a_write_without_a_quorum_counts_down_and_is_not_said_to_conflict() {
 }
 
 #[test]
+fn the_line_of_a_client_keeps_its_verdict_on_small_screens() {
+    for (keys, verdict) in [
+        ("w2r", "STALE"),
+        ("2pw1wP||||||||||||", "LOST"),
+        ("cw", "REFUSED"),
+        (&format!("{QUORUMS}pw||||||||||||||||"), "TIMEOUT"),
+        (&format!("{QUORUMS}pw"), "●○"),
+    ] {
+        let mut stage = after(keys);
+        for (width, height) in [(40, 28), (60, 18), (80, 24)] {
+            let text = stage.text(width, height);
+            assert!(text.contains(verdict), "{keys}\n{text}");
+        }
+    }
+}
+
+#[test]
 fn no_advice_asks_for_a_write_that_is_under_way() {
     let stage = after(&format!("{QUORUMS}w"));
     assert!(!caption(&stage).contains("Press"), "{}", caption(&stage));
@@ -225,13 +242,13 @@ fn the_keys_on_the_first_page_of_help_make_the_four_demonstrations() {
         assert!(keys.split(' ').count() <= 5, "{keys}");
         after(&keys.replace(' ', "").replace('→', "►"))
     };
-    let (oslo, lima) = (NodeId(0), NodeId(1));
+    let (lima, tokyo) = (NodeId(1), NodeId(2));
     assert_eq!(sides(&demonstrate("two sides")), "12|3");
     assert_eq!(sides(&demonstrate("five replicas")), "12345");
-    let cut = demonstrate("a one-way cut").snapshot();
-    assert!(cut.blocks(oslo, lima) && !cut.blocks(lima, oslo));
-    let slow = demonstrate("a slow link").snapshot();
-    assert_eq!(slow.link_latency(oslo, lima), SimDuration::secs(4));
+    let cut = demonstrate("one-way cut").snapshot();
+    assert!(cut.blocks(lima, tokyo) && !cut.blocks(tokyo, lima));
+    let slow = demonstrate("slow link").snapshot();
+    assert_eq!(slow.link_latency(lima, tokyo), SimDuration::secs(4));
 }
 
 /// Presses the mouse button at one place, and releases it at another.

@@ -56,6 +56,7 @@ impl Snapshot {
             ends: [from, to].map(|node| self.short_replica_name(node)),
             latencies: [self.link_latency(from, to), self.link_latency(to, from)],
             is_exact: is_fixed(from, to) && is_fixed(to, from),
+            timeout: self.view.settings.timeout,
             cut,
             has_wall: self.has_wall(from, to),
             is_silent: partitions.blocks(from, to) && partitions.blocks(to, from),

@@ -8,8 +8,8 @@ use Tip::{
     PromoteBeyond, ReachWriteRegion, ReadBeforeCatchUp, ReadInRegion, ReadRouted, Recover, Repair,
     ReplaceData, ReplaceMachine, RestartOne, Run, RunUntilAgreed, StopLoss, SwitchBranch,
     TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAtIsolated, WriteAtPrimary,
-    WriteBeforeHeal, WriteBehindPartition, WriteForwarded, WriteInPast, WriteOnThisSide,
-    WriteThenRead, WriteToBound, WriteWithMajority,
+    WriteBeforeHeal, WriteForwarded, WriteInPartition, WriteInPast, WriteOnThisSide, WriteThenRead,
+    WriteToBound, WriteWithMajority,
 };
 use laggard_run::check::pluralize;
 use laggard_sim::{
@@ -67,8 +67,8 @@ pub enum Tip {
     HealAndCompare,
     /// Write on the side of the partition that has no write yet.
     WriteOnThisSide(String),
-    /// Write at a replica that is cut off.
-    WriteBehindPartition(String),
+    /// Make the first write during a partition.
+    WriteInPartition(String),
     /// Write on the other side of the partition.
     WriteAcross,
     /// Repair a replica that will not catch up by itself.
@@ -257,7 +257,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
         HealOrWrite => ("heal", "heal, or write and see who gets it".into()),
         HealAndCompare => ("heal", "heal, and see which write survives".into()),
         WriteOnThisSide(at) => ("write", format!("write on this side too, at {at}")),
-        WriteBehindPartition(at) => ("write", format!("write at {at}, behind the partition")),
+        WriteInPartition(at) => ("write", format!("write at {at} during the partition")),
         WriteAcross => ("write", "write across the partition too".into()),
         Repair(replica) => (
             "repair-now",

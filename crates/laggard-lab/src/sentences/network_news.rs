@@ -50,6 +50,8 @@ pub struct LinkNews {
     pub latencies: [SimDuration; 2],
     /// False if the delays vary from message to message.
     pub is_exact: bool,
+    /// How long a client waits for an answer.
+    pub timeout: SimDuration,
     /// How the link itself is cut, as seen from the first end.
     pub cut: LinkCut,
     /// True if the ends are on different sides of a partition.
@@ -76,6 +78,9 @@ impl SidesNews {
         let lead = match (&self.cut_off, &self.sides[..]) {
             (Some(replica), _) => format!("A partition cuts {replica} off."),
             (None, [one, other]) => two_sides_text(one, other),
+            (None, sides @ [_, _, ..]) if sides.iter().all(|side| side.len() == 1) => {
+                "A partition cuts every replica off from the others.".into()
+            }
             (None, sides @ [_, _, _]) => {
                 let sizes: Vec<_> = sides.iter().map(|side| side.len().to_string()).collect();
                 format!(
@@ -169,7 +174,7 @@ impl LinkNews {
     fn effects(&self) -> [String; 2] {
         let (from, to) = match (self.cut, &self.ends) {
             _ if self.has_wall => return same("A partition separates the two."),
-            (LinkCut::Whole, _) => return same(""),
+            (LinkCut::Whole, _) => return [self.timeout_text(), String::new()],
             (LinkCut::Both, _) => return same("No message crosses it."),
             (LinkCut::Outgoing, [from, to]) | (LinkCut::Incoming, [to, from]) => (from, to),
         };
@@ -183,6 +188,16 @@ impl LinkNews {
             format!("Nothing from {from} reaches {to}. The other direction works."),
             format!("Only {to} → {from} works."),
         ]
+    }
+
+    /// Warns if no answer can come back over the link in time.
+    fn timeout_text(&self) -> String {
+        let [out, back] = self.latencies;
+        if !self.is_exact || out.0.saturating_add(back.0) <= self.timeout.0 {
+            return String::new();
+        }
+        let timeout = short_duration(self.timeout);
+        format!("A round trip takes longer than the timeout of {timeout}.")
     }
 
     fn other_cuts_text(&self) -> String {

@@ -19,8 +19,8 @@ const COLOURS: [&str; 5] = ["green", "red", "lilac", "plum", "blue"];
 const OTHER_COLOURS: [&str; 4] = ["yellow", "purple", "orange", "teal"];
 const WORDS: [&str; 8] = ["jam", "fig", "egg", "ham", "oat", "tea", "rye", "nut"];
 
-/// Returns the first suggested value that no replica holds and that is not an initial value. If the
-/// key holds numbers, returns one more than the largest number.
+/// Returns the first suggested value that no replica holds, that is not an initial value, and that
+/// has not just been lost. If the key holds numbers, returns one more than the largest number.
 pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
     let shown = shown(snapshot, key);
     let similar_values = similar_values(&shown);
@@ -36,8 +36,11 @@ pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
             similar_values[turn % similar_values.len()]
         ))
     };
+    // The screen still shows the latest lost value.
+    let lost = snapshot.losses.last().filter(|loss| loss.key == key);
+    let is_lost = |value: &Value| lost.is_some_and(|loss| *loss.value == value.to_string());
     fresh
-        .find(|value| !shown.contains(&value))
+        .find(|value| !shown.contains(&value) && !is_lost(value))
         .unwrap_or_else(numbered)
 }
 
