@@ -162,16 +162,16 @@ mod tests {
 
     #[test]
     fn every_word_counts_in_any_order_and_names_come_first() {
-        let name = "partition-link";
-        let text = "x Partition the link from the selected replica to a second one.";
+        let name = "cut-link";
+        let text = "x Cut the picked link in both directions, or restore it.";
         for (wanted, how) in [
             ("", Some(MatchRank::Name)),
-            ("link part", Some(MatchRank::Name)),
-            ("PARTITION_link", Some(MatchRank::Name)),
-            ("partition-", Some(MatchRank::Name)),
-            ("the link from", Some(MatchRank::Phrase)),
-            ("second part", Some(MatchRank::Words)),
-            ("part node", None),
+            ("link cu", Some(MatchRank::Name)),
+            ("CUT_link", Some(MatchRank::Name)),
+            ("cut-", Some(MatchRank::Name)),
+            ("the picked link", Some(MatchRank::Phrase)),
+            ("restore cu", Some(MatchRank::Words)),
+            ("cut node", None),
             ("-", None),
         ] {
             assert_eq!(match_rank(wanted, name, text), how, "{wanted:?}");

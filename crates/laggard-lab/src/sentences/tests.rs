@@ -305,7 +305,7 @@ fn tips() -> Vec<Tip> {
         Tip::HealOrWrite,
         Tip::HealAndCompare,
         Tip::WriteOnThisSide(ams.clone()),
-        Tip::WriteBehindPartition(ams.clone()),
+        Tip::WriteInPartition(ams.clone()),
         Tip::WriteAcross,
         Tip::Repair(nyc.clone()),
         Tip::DeliverHeldMessage,
@@ -333,7 +333,6 @@ fn tips() -> Vec<Tip> {
             role: "primary",
             by_election: true,
         },
-        Tip::IsolateForTwoClients,
         Tip::WriteThenRead(ams.clone()),
         Tip::IsolateAndWatch(nyc.clone()),
         Tip::AdministerDatabase(nyc.clone()),
@@ -605,8 +604,6 @@ fn setting_lines() -> Vec<String> {
 fn advice_lines() -> Vec<String> {
     let line = |tip| Advice { select: None, tip }.text("k");
     let mut lines: Vec<String> = tips().into_iter().map(line).collect();
-    lines.push(line(Tip::WriteAs("ann".into())));
-    lines.push(line(Tip::ChangeClient("ann".into())));
     for index in [1, 11] {
         let advice = Advice {
             select: Some((index, "lon".into())),
