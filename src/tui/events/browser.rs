@@ -8,6 +8,8 @@ use super::row::{RowSource, TableRow};
 pub(crate) struct TableState {
     /// The ID of the selected row. With `None`, the selection follows the newest.
     selected: Option<u64>,
+    /// True once the user has asked for the events that a folded row stands for.
+    pub(crate) is_unfolded: bool,
     filter_text: String,
     /// The IDs of the matching rows.
     matching: Vec<u64>,

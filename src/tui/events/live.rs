@@ -19,7 +19,11 @@ use laggard_sim::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow, truncated};
+use super::{
+    browser::TableState,
+    row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow, truncated},
+    sentence::is_routine,
+};
 use crate::terminal::{
     paint::cells,
     theme::{
@@ -36,11 +40,15 @@ const GUARANTEE_VERDICT_WIDTH: u16 = 30;
 /// The number of row IDs that each step of the run has.
 const IDS_PER_STEP: u64 = 1 << 12;
 
+/// A longer series of routine events is folded, so that the operations stay in sight.
+const MAX_ROUTINE_SERIES: usize = 3;
+
 /// What a row is about.
-#[derive(Clone, Copy)]
 enum Subject<'a> {
     Operation(&'a RunOperation),
     Event(&'a EventLine),
+    /// A line that stands for several routine events.
+    Folded(EventLine),
 }
 
 /// The operations and events of a snapshot as table rows. It is built anew for each frame or key press.
@@ -54,10 +62,14 @@ pub(crate) struct RunRows<'a> {
 }
 
 impl<'a> RunRows<'a> {
-    pub(crate) fn of(snapshot: &'a Snapshot) -> Self {
+    pub(crate) fn of(snapshot: &'a Snapshot, state: &TableState) -> Self {
+        let mut rows = subjects(snapshot);
+        if !state.is_unfolded && !state.is_filtered() {
+            rows = folded(rows);
+        }
         Self {
             snapshot,
-            rows: subjects(snapshot),
+            rows,
             wrongs: Wrongs::of(&snapshot.operations, snapshot.run.ledger().anomalies()),
             columns: columns(snapshot),
             precision: snapshot.time_precision(),
@@ -71,25 +83,32 @@ impl<'a> RunRows<'a> {
     fn operation(&self, index: usize) -> Option<&'a RunOperation> {
         match self.rows.get(index)?.1 {
             Subject::Operation(operation) => Some(operation),
-            Subject::Event(_) => None,
+            Subject::Event(_) | Subject::Folded(_) => None,
         }
     }
 
     /// Returns the event of a row, or `None` for the row of an operation.
-    pub(crate) fn event(&self, index: usize) -> Option<&'a EventLine> {
-        match self.rows.get(index)?.1 {
+    pub(crate) fn event(&self, index: usize) -> Option<&EventLine> {
+        match &self.rows.get(index)?.1 {
             Subject::Operation(_) => None,
             Subject::Event(event) => Some(event),
+            Subject::Folded(line) => Some(line),
         }
+    }
+
+    /// Returns true if a row stands for several events.
+    pub(crate) fn is_folded(&self, index: usize) -> bool {
+        matches!(self.rows.get(index), Some((_, Subject::Folded(_))))
     }
 
     /// Returns the position of an event or of an operation's answer, and the replica there. Returns
     /// `None` while the operation has no answer.
     pub(crate) fn moment(&self, index: usize) -> Option<(RunPosition, Option<NodeId>)> {
-        match self.rows.get(index)?.1 {
-            Subject::Operation(operation) => Some((operation.returned?.at, replica_of(operation))),
-            Subject::Event(event) => Some((event.at, event.node)),
+        if let Some(event) = self.event(index) {
+            return Some((event.at, event.node));
         }
+        let operation = self.operation(index)?;
+        Some((operation.returned?.at, replica_of(operation)))
     }
 
     fn time_cell(&self, at: RunPosition) -> TableCell {
@@ -236,6 +255,45 @@ fn subjects(snapshot: &Snapshot) -> Vec<(u64, Subject<'_>)> {
         next_id = id.saturating_add(1);
     }
     rows
+}
+
+/// Replaces each long series of routine events by one row, which has the ID of the first.
+fn folded(rows: Vec<(u64, Subject<'_>)>) -> Vec<(u64, Subject<'_>)> {
+    let mut kept = Vec::new();
+    let mut series = Vec::new();
+    for (id, subject) in rows {
+        match subject {
+            Subject::Event(event) if is_routine(event.category) => series.push((id, event)),
+            _ => {
+                kept.extend(series_rows(&series));
+                series.clear();
+                kept.push((id, subject));
+            }
+        }
+    }
+    kept.extend(series_rows(&series));
+    kept
+}
+
+fn series_rows<'a>(series: &[(u64, &'a EventLine)]) -> Vec<(u64, Subject<'a>)> {
+    if series.len() <= MAX_ROUTINE_SERIES {
+        let rows = series
+            .iter()
+            .map(|(id, event)| (*id, Subject::Event(event)));
+        return rows.collect();
+    }
+    let (id, first) = series[0];
+    let line = EventLine {
+        at: first.at,
+        category: EventCategory::Stored,
+        text: format!("… {} events of single copies and messages", series.len()),
+        cause: None,
+        value: None,
+        number: None,
+        node: first.node,
+        is_operation: false,
+    };
+    vec![(id, Subject::Folded(line))]
 }
 
 /// Returns false for an event that the row of its operation covers, or that would give away the

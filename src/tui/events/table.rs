@@ -72,7 +72,7 @@ impl StatefulWidget for EventTable<'_> {
     type State = ListWindow;
 
     fn render(self, area: Rect, buffer: &mut Buffer, window: &mut ListWindow) {
-        let source = RunRows::of(self.snapshot);
+        let source = RunRows::of(self.snapshot, self.state);
         let explanation = self.explanation(&source, area.width);
         let explanation_height = if self.is_explaining {
             cells(explanation.len() + 1).min(area.height.saturating_sub(3))

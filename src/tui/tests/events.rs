@@ -27,12 +27,10 @@ fn rows(stage: &mut Stage, width: u16, height: u16) -> Vec<String> {
 }
 
 fn chosen(stage: &Stage) -> Option<usize> {
-    stage
-        .ui
-        .views
-        .events
-        .table
-        .selected(&RunRows::of(&stage.snapshot()))
+    stage.ui.views.events.table.selected(&RunRows::of(
+        &stage.snapshot(),
+        &stage.ui.views.events.table,
+    ))
 }
 
 #[test]
@@ -203,7 +201,7 @@ fn a_click_chooses_a_row_and_the_wheel_scrolls() {
 #[test]
 fn each_write_says_what_became_of_it() {
     let mut stage = Stage::after(3, "2pw1w|||P|||||||||⇥⇥");
-    let text = stage.text(80, 36);
+    let text = stage.text(80, 24);
     assert!(
         text.contains("LOST: overwritten") && text.contains("visible"),
         "{text}"
@@ -252,4 +250,15 @@ fn the_chosen_row_is_on_the_screen_however_many_lines_the_events_take() {
         );
         stage.keys("▲");
     }
+}
+
+#[test]
+fn a_long_series_of_routine_events_is_folded_until_enter_is_pressed() {
+    let mut stage = Stage::after(6, "w|||⇥⇥");
+    let folded = "5 events of single copies";
+    stage.assert_shows(&[folded]);
+    stage.keys("⏎");
+    assert_eq!(stage.text(80, 24).matches(" has ").count(), 5);
+    stage.keys("⎋");
+    stage.assert_shows(&[folded]);
 }

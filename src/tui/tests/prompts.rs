@@ -305,7 +305,10 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
                 .views
                 .events
                 .table
-                .selected(&crate::tui::events::RunRows::of(&snapshot))
+                .selected(&crate::tui::events::RunRows::of(
+                    &snapshot,
+                    &stage.ui.views.events.table,
+                ))
         };
         let scroll = row(&stage);
         let snapshot = stage.snapshot();

@@ -12,7 +12,7 @@ use crate::tui::{
 
 /// Returns a label and the description of the chosen row, for the clipboard.
 pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {
-    let rows = RunRows::of(snapshot);
+    let rows = RunRows::of(snapshot, &ui.views.events.table);
     let index = ui.views.events.table.selected(&rows)?;
     let lines = rows.describe(Some(index)).into_iter().map(|(line, _)| line);
     let label = match rows.event(index) {
@@ -23,10 +23,8 @@ pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, Strin
 }
 
 pub(super) fn scroll(ui: &mut Ui, by: isize, snapshot: &Snapshot) {
-    ui.views
-        .events
-        .table
-        .move_selection(&RunRows::of(snapshot), by);
+    let table = &mut ui.views.events.table;
+    table.move_selection(&RunRows::of(snapshot, table), by);
 }
 
 impl Ui {
@@ -47,7 +45,13 @@ impl Ui {
             table,
             is_explaining,
         } = &mut self.views.events;
-        let rows = &RunRows::of(snapshot);
+        let rows = &RunRows::of(snapshot, table);
+        let folded = table.selected(rows).filter(|index| rows.is_folded(*index));
+        if let (Action::Inspect, Some(index)) = (action, folded) {
+            table.select(rows, index);
+            table.is_unfolded = true;
+            return Some(Vec::new());
+        }
         match action {
             Action::Up => table.move_selection(rows, -1),
             Action::Down => table.move_selection(rows, 1),
@@ -58,6 +62,7 @@ impl Ui {
             Action::Inspect if !*is_explaining => *is_explaining = true,
             Action::Close if *is_explaining => *is_explaining = false,
             Action::Close if table.is_filtered() => table.set_filter(""),
+            Action::Close if table.is_unfolded => table.is_unfolded = false,
             Action::Inspect => return Some(self.go_to_row(snapshot)),
             Action::Explain => return Some(self.explain_row(snapshot)),
             _ => return None,
@@ -68,7 +73,7 @@ impl Ui {
     /// Goes to the selected event, or to the end of the selected operation.
     fn go_to_row(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let table = &mut self.views.events.table;
-        let rows = RunRows::of(snapshot);
+        let rows = RunRows::of(snapshot, table);
         let Some(index) = table.selected(&rows) else {
             return self.refuse_action("nothing is chosen");
         };
@@ -123,7 +128,7 @@ impl Ui {
     pub(crate) fn refilter(&mut self, snapshot: &Snapshot) {
         let table = &mut self.views.events.table;
         if self.view == View::Events && table.is_filtered() {
-            table.refilter(&RunRows::of(snapshot));
+            table.refilter(&RunRows::of(snapshot, table));
         }
     }
 
@@ -131,7 +136,7 @@ impl Ui {
     pub(crate) fn click_row(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
         let table = &mut self.views.events.table;
         let index = self.frame.list.item_at(at)?;
-        let shown = RunRows::of(snapshot);
+        let shown = RunRows::of(snapshot, table);
         if table.selected(&shown) == Some(index) {
             return self.on_table_action(Action::Inspect, snapshot);
         }
