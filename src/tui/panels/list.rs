@@ -262,9 +262,9 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         ListKind::Help => "Help: all keys and words",
         ListKind::Preset => "Presets: Enter opens",
         ListKind::Branch => "Branches: Enter switches, and this run stays as a branch",
-        ListKind::Verdicts => &format!(
-            "Verdicts, {here} of {known} anomalies so far: Enter goes there, e then explains"
-        ),
+        ListKind::Verdicts => {
+            &format!("Verdicts, {here} of {known} anomalies so far: Enter goes there")
+        }
         ListKind::RunUntil => "Run until …",
         ListKind::Messages => "Messages in flight: Enter picks one",
         ListKind::Promotion => "How does it become the primary?",

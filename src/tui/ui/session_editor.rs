@@ -289,5 +289,5 @@ pub(crate) fn badges(client: ClientId, glyphs: &Glyphs, snapshot: &Snapshot) -> 
             text
         }
     };
-    tallies.iter().map(badge).collect::<Vec<_>>().join("  ")
+    tallies.iter().map(badge).collect::<Vec<_>>().join(" · ")
 }

@@ -33,9 +33,12 @@ pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListE
             anomaly.evidence.iter().rev().map(|evidence| &evidence.text),
             "; ",
         );
-        let text = format!("{}{ahead}: {evidence}", anomaly.kind.name());
+        let text = format!("{}{ahead}", anomaly.kind.name());
         let choice = ListChoice::Moment(anomaly.at, anomaly.node);
-        entries.push(ListEntry::new(choice, anomaly.at.at.to_string(), text));
+        entries.push(ListEntry {
+            preview: vec![evidence],
+            ..ListEntry::new(choice, anomaly.at.at.to_string(), text)
+        });
     }
 
     entries.push(ListEntry::heading("Stop the clock as soon as it comes"));
@@ -67,12 +70,14 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
         (None, Verdict::Violated(evidence)) if location.is_some() => evidence,
         _ => &[],
     };
-    let mut text = format!("{}: {says}", subject.name(&snapshot.view.keys));
-    if !evidence.is_empty() {
-        text = format!(
-            "{text} | {}",
-            join(evidence.iter().map(|evidence| &evidence.text), "; ")
-        );
+    let evidence = evidence.iter().map(|evidence| &evidence.text);
+    let mut about = says.to_string();
+    if evidence.len() > 0 {
+        about = format!("{about}: {}", join(evidence, "; "));
     }
-    ListEntry::new(choice, format!("{mark} {word}"), text)
+    let name = subject.name(&snapshot.view.keys);
+    ListEntry {
+        preview: vec![about],
+        ..ListEntry::new(choice, format!("{mark} {word}"), name)
+    }
 }

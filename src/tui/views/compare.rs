@@ -137,12 +137,11 @@ fn cure_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
 pub(crate) fn branch_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
     let entries = branch_entries(snapshot).into_iter().enumerate();
     entries.map(|(index, entry)| {
-        let text = format!("branch {}: {}", entry.label, entry.text);
-        ListEntry::new(
-            ListChoice::Compare(CompareWith::Branch(index), None),
-            "beside",
-            text,
-        )
+        let choice = ListChoice::Compare(CompareWith::Branch(index), None);
+        ListEntry {
+            preview: vec![entry.text],
+            ..ListEntry::new(choice, "beside", format!("branch {}", entry.label))
+        }
     })
 }
 

@@ -101,7 +101,7 @@ pub(crate) struct JoinPage<'a> {
 impl Widget for JoinPage<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let Some(server) = &self.ui.options.server else {
-            let text = self.text(&[(self.no_server_text(), ColourRole::Text)], area.width);
+            let text = self.text(&self.no_server_paragraphs(), area.width);
             return text.render(area, buffer);
         };
         let url = server.join_url(self.ui.views.join.address);
@@ -137,17 +137,18 @@ impl JoinPage<'_> {
         )
     }
 
-    fn no_server_text(&self) -> String {
+    fn no_server_paragraphs(&self) -> Vec<(String, ColourRole)> {
         if cfg!(not(feature = "native")) {
-            return format!(
-                "Nobody can join: {}.",
-                Refusal::NeedsNativeProgram("a class by phone")
-            );
+            let why = Refusal::NeedsNativeProgram("a class by phone");
+            return vec![(format!("Nobody can join: {why}."), ColourRole::Text)];
         }
-        format!(
-            "Nobody can join yet. Begin like this, and phones find a QR code here: {}",
-            self.serve_command()
-        )
+        let advice = "Start the program with this command, and phones find a QR code here:";
+        vec![
+            ("Nobody can join yet.".to_owned(), ColourRole::Title),
+            (advice.to_owned(), ColourRole::Text),
+            (String::new(), ColourRole::Text),
+            (self.serve_command(), ColourRole::Accent),
+        ]
     }
 
     /// Wraps paragraphs to `width`. An empty paragraph is a blank line.
