@@ -54,8 +54,9 @@ const LOW_HEIGHT: u16 = 5;
 
 /// Draws all replicas and the legend. Returns the area of each replica.
 pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
-    let [room, mut legend_area] = divide(area);
-    if let Some(ribbons) = ribbons_area(area, scene.snapshot.view.replicas.len()) {
+    let count = scene.snapshot.view.replicas.len();
+    let [room, mut legend_area] = divide(area, count);
+    if let Some(ribbons) = ribbons_area(area, count) {
         legend_area.height -= ribbons.height + 1;
     }
     let square = Square::new(scene, room);
@@ -90,7 +91,7 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
 /// Returns the part of `area` below the legend that a grid of `count` replicas leaves free for their
 /// ribbons. Returns `None` unless there is room for a ribbon for each replica.
 pub(super) fn ribbons_area(area: Rect, count: usize) -> Option<Rect> {
-    let [_, legend] = divide(area);
+    let [_, legend] = divide(area, count);
     let spare = legend.height.checked_sub(LEGEND_HEIGHT_ABOVE_RIBBONS + 1)?;
     let rows = |per_ribbon: usize| cells(per_ribbon * count).saturating_add(RIBBON_MARGINS);
     let height = [2, 1].map(rows).into_iter().find(|rows| *rows <= spare)?;
@@ -98,9 +99,9 @@ pub(super) fn ribbons_area(area: Rect, count: usize) -> Option<Rect> {
     (legend.width >= MIN_RIBBONS_WIDTH).then_some(ribbons)
 }
 
-/// Divides an area between the square and the legend. The legend gets its part first, because it
-/// shows the latest operation if the square cannot.
-fn divide(area: Rect) -> [Rect; 2] {
+/// Divides an area between the square of `count` replicas and the legend. The legend always gets a
+/// part, because it shows the latest operation if the square cannot.
+fn divide(area: Rect, count: usize) -> [Rect; 2] {
     let mut square = area;
     let mut legend = area;
     if area.width >= MIN_WIDTH_FOR_SIDE_LEGEND {
@@ -114,7 +115,14 @@ fn divide(area: Rect) -> [Rect; 2] {
         square.width -= legend.width + 2 + area.width / 100 * 2;
     } else {
         let share = ((area.height + 1) / 4).clamp(1, MAX_LEGEND_HEIGHT);
-        legend.height = share.min(area.height);
+        // The legend gives up rows if the square then has a gap between its rows.
+        let rows = count.div_ceil(laggard_preset::square::columns(count));
+        let spare = (area.height + 1).saturating_sub(cells(2 * rows));
+        legend.height = match spare {
+            0..=1 => share.min(area.height),
+            2..=3 => share.min(2),
+            _ => share.min(spare - 1),
+        };
         legend.y = area.bottom() - legend.height;
         square.height -= legend.height + row_if(legend.height > 2);
     }

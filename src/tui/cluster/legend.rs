@@ -274,14 +274,23 @@ impl<'a> Legend<'a> {
         }
     }
 
-    /// Adds a line for each side of a partition, with what its clients can do.
+    /// Adds a line for each side of a partition, with what its clients can do. Sides that can do
+    /// the same share a line.
     fn add_sides(&self, entries: &mut Entries) {
         if !self.sides.has_wall() {
             return;
         }
         let (largest, others) = self.sides.groups.split_at(1);
-        for side in others.iter().chain(largest) {
-            let mut forms = self.scene.availability(side[0]);
+        let sides = others.iter().chain(largest);
+        let abilities: Vec<_> = sides
+            .clone()
+            .map(|side| self.scene.availability(side[0]))
+            .collect();
+        if !abilities[0].is_empty() && abilities.iter().all(|forms| *forms == abilities[0]) {
+            let lead = self.span("each side ", ColourRole::Title);
+            return entries.add(Topic::Sides, with_lead(&lead, abilities[0].clone()));
+        }
+        for (side, mut forms) in sides.zip(abilities) {
             // A stack has its sides between walls, so it has no letters and needs no list of them.
             let lead = match (self.counts, self.sides.letter_of(side[0])) {
                 (Some(_), letter) => format!("{} ", letter.unwrap_or("rest")),
@@ -295,10 +304,8 @@ impl<'a> Legend<'a> {
                     .map(Line::from)
                     .collect();
             }
-            for form in &mut forms {
-                form.spans.insert(0, self.span(&lead, ColourRole::Title));
-            }
-            entries.add(Topic::Sides, forms);
+            let lead = self.span(lead, ColourRole::Title);
+            entries.add(Topic::Sides, with_lead(&lead, forms));
         }
     }
 
@@ -419,6 +426,13 @@ impl<'a> Legend<'a> {
             entries.add(Topic::Selection, forms);
         }
     }
+}
+
+fn with_lead(lead: &Span<'static>, mut forms: Vec<Line<'static>>) -> Vec<Line<'static>> {
+    for form in &mut forms {
+        form.spans.insert(0, lead.clone());
+    }
+    forms
 }
 
 /// Arranges the most important entries in paragraphs, with blank rows between them as far as `rows`

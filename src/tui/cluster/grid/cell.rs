@@ -235,7 +235,7 @@ impl Cells<'_> {
         tags
     }
 
-    /// Draws a cell that has room for one sign. It has the colour of the oldest value among its
+    /// Draws a cell that has room for one sign or for a version. It has the colour of the oldest value among its
     /// replicas, and two replicas get half of the cell each.
     fn draw_sign(&self, cell: &Cell, buffer: &mut Buffer) {
         let styles = self.scene.styles;
@@ -247,8 +247,14 @@ impl Cells<'_> {
         let trouble = styles.style(ColourRole::Trouble);
         buffer.set_style(cell.area, if is_crashed { trouble } else { fill });
 
+        let sign = cell.nodes.iter().find_map(|node| self.sign(*node));
+        if sign.is_none() && cells(class.label.width()) < cell.area.width {
+            return Line::raw(&class.label)
+                .right_aligned()
+                .render(cell.area, buffer);
+        }
         let place = &mut buffer[(middle(cell.area), cell.area.y)];
-        if let Some(sign) = cell.nodes.iter().find_map(|node| self.sign(*node)) {
+        if let Some(sign) = sign {
             place.set_char(sign);
         } else if let [upper, lower] = cell.nodes[..]
             && styles.has_half_blocks()

@@ -99,9 +99,9 @@ fn a_wall_parts_the_sides_and_a_crashed_replica_is_a_cross() {
             "▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀",
             "",
             "PARTITION × 100 stopped",
-            "A can write and read",
-            "rest can write and read   new v2 2",
-            "old v1 28   × 1 down   z 1 frozen",
+            "each side can write and read",
+            "new v2 2   old v1 28   × 1 down",
+            "z 1 frozen   ► n3 has old v1",
         ],
     );
 }
