@@ -37,7 +37,7 @@ async fn a_run_ends_at_the_very_event_that_fulfils_it() {
         .await;
     assert_eq!(
         (running.clock, running.run_until.as_deref()),
-        (ClockState::Running, Some("converged"))
+        (ClockState::Running, Some("all replicas agree"))
     );
 
     let end = actor.until(|snapshot| snapshot.run_until.is_none()).await;
