@@ -76,7 +76,7 @@ fn press(pty: &mut Pty, keys: &str, expected: &[&str]) {
 
 /// Runs the line that the screen shows for the replica, as a user who has copied it would.
 fn ask_replica_with_psql(pty: &mut Pty, sql: &str) -> String {
-    press(pty, "\r", &["PGPASSWORD=", "hide psql"]);
+    press(pty, "\r", &["then the replica", "PGPASSWORD="]);
     let text = pty.look().text();
     pty.send("\r");
     let line = text.lines().rfind(|line| line.contains("PGPASSWORD="));

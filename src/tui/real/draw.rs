@@ -267,7 +267,7 @@ impl Frame<'_> {
             keys.push((Action::StepForward, "let one through"));
         }
         if self.state.shows_psql {
-            keys.push((Action::Inspect, "hide psql"));
+            keys.push((Action::Inspect, "hide"));
         } else {
             keys.push((Action::Inspect, "psql"));
         }

@@ -16,7 +16,7 @@ pub(crate) enum PromptKind {
     Setting(SettingId),
     /// The number of replicas of a new run.
     Replicas,
-    /// The filter of the table of operations.
+    /// The filter of the Events tab.
     Filter,
     /// The value that a replica must hold for the clock to stop.
     Until,

@@ -179,7 +179,7 @@ fn names_votes_own_keys_and_the_script_survive_a_kill() {
         terminal
             .text()
             .lines()
-            .any(|line| line.contains("other") && line.contains(" 7"))
+            .any(|line| line.contains("b ▄") && line.contains("▄ 7"))
     });
     vote(&address, &ada, 0);
     ask(&address, &ada, r#"{"write": "mauve"}"#);
