@@ -70,6 +70,8 @@ pub(super) enum Cargo {
 struct Waiting {
     readers: BTreeSet<NodeId>,
     writers: BTreeSet<NodeId>,
+    /// The writes of the open operations.
+    writes: BTreeSet<WriteId>,
     /// True if each coordinator collects the replies to its own operations.
     are_equals: bool,
 }
@@ -85,11 +87,15 @@ impl Waiting {
             return waiting;
         }
         for (op, coordinator) in &snapshot.view.open {
-            match snapshot.operations.operation(*op) {
-                Some(operation) if operation.act.is_read() => waiting.readers.insert(*coordinator),
-                Some(_) => waiting.writers.insert(*coordinator),
-                None => false,
+            let Some(operation) = snapshot.operations.operation(*op) else {
+                continue;
             };
+            if operation.act.is_read() {
+                waiting.readers.insert(*coordinator);
+            } else {
+                waiting.writers.insert(*coordinator);
+                waiting.writes.extend(operation.write());
+            }
         }
         waiting
     }
@@ -103,7 +109,10 @@ impl Waiting {
         match message.kind {
             Read | ConfirmLeader => self.readers.contains(&message.from),
             ReadReply | Digest | RepairAck | LeaderConfirmed => self.readers.contains(&message.to),
-            WriteAck if self.are_equals => self.writers.contains(&message.to),
+            WriteAck if self.are_equals => {
+                let is_open = |write| self.writes.contains(&write);
+                self.writers.contains(&message.to) && message.carries.is_none_or(is_open)
+            }
             // A leader may collect these for a write that was forwarded, and a chain passes them on.
             WriteAck | StreamAck | RegionAck => !self.writers.is_empty(),
             Forward | ForwardReply => !self.writers.is_empty() || !self.readers.is_empty(),

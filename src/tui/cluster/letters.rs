@@ -21,7 +21,7 @@ const MARGIN: usize = 2;
 /// The letters that can be widened by repeating their middle column.
 const STRETCHABLE: &str = "abcdeghnopqrsuyABCDEFHJLOPQRSU02345689-";
 
-const DESCENDERS: [char; 6] = ['g', 'j', 'p', 'q', 'y', 'Q'];
+const DESCENDERS: [char; 5] = ['g', 'j', 'p', 'q', 'y'];
 
 /// The rows of each letter, from the top.
 const LETTERS: &[(char, &str)] = &[
@@ -67,7 +67,7 @@ const LETTERS: &[(char, &str)] = &[
     ('N', "##..# ##..# #.#.# #.#.# #..## #..## #...# #...#"),
     ('O', "### #.# #.# #.# #.# #.# #.# ###"),
     ('P', "### #.# #.# ### #.. #.. #.. #.."),
-    ('Q', "### #.# #.# #.# #.# #.# #.# ### ..#"),
+    ('Q', "###. #.#. #.#. #.#. #.#. #.#. #.#. ####"),
     ('R', "###. #.#. #.#. ###. #..# #..# #..# #..#"),
     ('S', "### #.. #.. #.. .## ..# ..# ###"),
     ('T', "##### ..#.. ..#.. ..#.. ..#.. ..#.. ..#.. ..#.."),

@@ -131,7 +131,7 @@ impl<'a> Mesh<'a> {
         }
 
         let stage = Rect { height, ..area };
-        let (width, rows) = card_size(stage, cells(columns.len()))?;
+        let (width, rows) = card_size(stage, cells(columns.len()), sides.len())?;
         let mut mesh = Self {
             scene,
             area,
@@ -205,21 +205,29 @@ impl<'a> Mesh<'a> {
         scene.draw_keys(&cards, buffer);
         self.draw_clients(buffer);
 
+        let areas = places.iter().map(|place| place.area).collect();
+        let mut surface = Surface::new(self.area, areas, buffer);
+        let fork = self.draw_fork(&mut surface);
         let is_spacious = self.stage.height >= SPACIOUS_HEIGHT;
-        let wires = self.links.iter().map(|link| Wire {
-            link,
-            route: self.route(link),
-            latency: (is_spacious || link.is_notable()).then_some(link.latency),
-        });
+        let mut wires = Vec::new();
+        for link in &self.links {
+            let route = self.route(link);
+            // The remains of idle links around a fork would only make it harder to read.
+            if !link.is_idle() || fork.is_none_or(|fork| !route.crosses(fork)) {
+                let latency = (is_spacious || link.is_notable()).then_some(link.latency);
+                wires.push(Wire {
+                    link,
+                    route,
+                    latency,
+                });
+            }
+        }
         let network = Network {
             scene,
-            wires: wires.collect(),
+            wires,
             walls: self.walls.clone(),
             cards: &cards,
         };
-        let areas = places.iter().map(|place| place.area).collect();
-        let mut surface = Surface::new(self.area, areas, buffer);
-        self.draw_fork(&mut surface);
         network.draw_lines(&mut surface);
         *layout = network.draw_details(&mut surface);
         draw_convergence(scene, &mut surface, self.area.bottom() - 1);
@@ -249,14 +257,10 @@ impl<'a> Mesh<'a> {
         }
     }
 
-    /// Draws the fork in the widest free space between the tiers, in front of the links.
-    fn draw_fork(&self, surface: &mut Surface<'_>) {
-        let Some(fork) = &self.scene.fork else {
-            return;
-        };
-        let Some(top) = self.seats.iter().find(|seat| seat.tier == Tier::Top) else {
-            return;
-        };
+    /// Draws the fork in the widest free space between the tiers. Returns its area.
+    fn draw_fork(&self, surface: &mut Surface<'_>) -> Option<Rect> {
+        let fork = self.scene.fork.as_ref()?;
+        let top = self.seats.iter().find(|seat| seat.tier == Tier::Top)?;
         let margin = top.card.area.bottom() - self.stage.y;
         let rows = self.stage.height - 2 * margin;
         let height = if rows >= Fork::HEIGHT + 2 {
@@ -278,14 +282,13 @@ impl<'a> Mesh<'a> {
             }
         }
         let widest = spaces.into_iter().max_by_key(|space| space.width);
-        let Some(space) = widest.filter(|space| space.width >= MIN_FORK_WIDTH) else {
-            return;
-        };
+        let space = widest.filter(|space| space.width >= MIN_FORK_WIDTH)?;
         let between = Rect::new(space.x, self.stage.y + margin, space.width, rows);
         let width = fork.width(space.width);
         let area = between.centered(Constraint::Length(width), Constraint::Length(height));
         fork.render(area, surface.canvas().buffer);
         surface.reserve(area.outer(Margin::new(1, 0)));
+        Some(area)
     }
 }
 
@@ -315,11 +318,13 @@ fn columns(sides: &[Vec<NodeId>]) -> Vec<Vec<NodeId>> {
 
 /// Returns the width and the height of the cards, or `None` if they would be too narrow. A card is
 /// either low, or large enough for block letters.
-fn card_size(stage: Rect, columns: u16) -> Option<(u16, u16)> {
-    // Cards beside a wall leave room for the chips that wait at it.
-    let max_width = (stage.width + WALL_GAP) / columns;
-    let max_width = max_width.saturating_sub(WALL_GAP).max(MIN_CARD_WIDTH + 1);
-    let width = (stage.width / 3 * 2 / columns).min(max_width);
+fn card_size(stage: Rect, columns: u16, sides: usize) -> Option<(u16, u16)> {
+    let mut width = stage.width / 3 * 2 / columns;
+    if sides > 1 {
+        // Leave room for the chips that wait at a wall.
+        let beside_wall = ((stage.width + WALL_GAP) / columns).saturating_sub(WALL_GAP);
+        width = width.min(beside_wall.max(MIN_CARD_WIDTH + 1));
+    }
     let between = (stage.height / 4).max(3);
     let room = (stage.height - between) / 2 - TIER_MARGIN;
     let size = match (width, room) {

@@ -1,8 +1,9 @@
 //! Generates `docs/gallery.md`, which shows real screens with the keys that lead to them.
-//! `UPDATE_DOCS=1 cargo test -p laggard --lib gallery` writes it again.
+//! `RUNS=all UPDATE_DOCS=1 cargo test -p laggard --lib gallery` writes it again.
 
 use std::{env, fmt::Write, fs, path::Path, time::Duration};
 
+use laggard_testkit::sample;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -63,6 +64,23 @@ const PLATES: &[Plate] = &[
               each replica held when.",
     },
     Plate {
+        name: "links",
+        title: "A slow link and a one-way cut",
+        preset: "favorite-color",
+        keys: "1l2++⎋2l3o⎋2w|",
+        size: PROJECTOR,
+        see: "A copy that cannot get through waits at the cut until it is due.",
+    },
+    Plate {
+        name: "five",
+        title: "Two against three",
+        preset: "favorite-color",
+        keys: "K►►▼▼►►▼►►⎋1p2pw3w||",
+        size: PROJECTOR,
+        see: "Four to six replicas stand around their links. Each side says whether it has a \
+              quorum.",
+    },
+    Plate {
         name: "lost-write",
         title: "A lost write",
         preset: "favorite-color",
@@ -86,7 +104,7 @@ const PLATES: &[Plate] = &[
         preset: "redis-failover",
         keys: "n|n||nnn|||",
         size: PROJECTOR,
-        see: "Under each card stands the end of its log.",
+        see: "Arrows show who follows whom, and under each card stands the end of its log.",
     },
     Plate {
         name: "siblings",
@@ -229,50 +247,99 @@ fn stage(preset: &str) -> Stage {
     stage
 }
 
-/// The keys of the README's animation, each with the time until the next one, in tenths of a
-/// second.
-const FIRST_MINUTE: [(&str, u16); 6] = [
-    ("", 8),
-    ("w", 12),
-    ("2", 6),
-    ("r", 20),
-    ("e", 45),
-    ("g", 50),
+/// A moving picture of the README.
+struct Film {
+    /// The stem of its file.
+    name: &'static str,
+    title: &'static str,
+    preset: &'static str,
+    /// The keys that are pressed before the film begins.
+    setup: &'static str,
+    /// Each key with the time until the next one, in tenths of a second. The first is empty.
+    keys: &'static [(&'static str, u16)],
+    /// The frame for viewers that show no animation, in seconds from the start.
+    still: u64,
+}
+
+const FILMS: [Film; 3] = [
+    Film {
+        name: "first-minute",
+        title: "a stale read, and why",
+        preset: "favorite-color",
+        setup: "",
+        keys: &[
+            ("", 8),
+            ("w", 12),
+            ("2", 6),
+            ("r", 20),
+            ("e", 45),
+            ("g", 50),
+        ],
+        still: 4,
+    },
+    Film {
+        name: "partition",
+        title: "writes on both sides of a partition, and the heal",
+        preset: "favorite-color",
+        setup: "K►►⎋",
+        keys: &[
+            ("", 10),
+            ("1", 3),
+            ("p", 10),
+            ("2", 3),
+            ("p", 15),
+            ("w", 10),
+            ("3", 3),
+            ("w", 50),
+            ("P", 10),
+            ("g", 110),
+        ],
+        still: 7,
+    },
+    Film {
+        name: "two-waves",
+        title: "two writes spread over 64 replicas and meet",
+        preset: "two-waves",
+        setup: "n",
+        keys: &[("", 15), ("n", 35), ("n", 60)],
+        still: 4,
+    },
 ];
 
-/// Renders the README's animation. The keys pressed so far are listed below the screen, and the
-/// newest is highlighted.
-fn first_minute() -> String {
-    let Size { width, height } = PROJECTOR;
-    let mut stage = stage("favorite-color");
-    let mut film = AnimatedSvg::new(ThemeKind::Dark, (width, height + 2).into());
-    let mut tenths = 0;
-    for (pressed, (key, lasts)) in FIRST_MINUTE.into_iter().enumerate() {
-        stage.keys(key);
-        for tenth in 0..lasts {
-            let mut picture = Buffer::empty(Rect::new(0, 0, width, height + 2));
-            picture.merge(&stage.buffer(width, height));
-            picture.set_string(1, height + 1, "you press", Style::new());
-            for (place, (key, _)) in (1..).zip(&FIRST_MINUTE[1..=pressed]) {
-                let is_new = usize::from(place) == pressed && tenth < 10;
-                let style = if is_new {
-                    Modifier::BOLD | Modifier::REVERSED
-                } else {
-                    Modifier::BOLD
-                };
-                picture.set_string(8 + 4 * place, height + 1, format!(" {key} "), style);
+impl Film {
+    /// Renders the film. The keys pressed so far are listed below the screen, and the newest is
+    /// highlighted.
+    fn draw(&self) -> String {
+        let Size { width, height } = PROJECTOR;
+        let mut stage = stage(self.preset);
+        stage.keys(self.setup);
+        let mut film = AnimatedSvg::new(ThemeKind::Dark, (width, height + 2).into());
+        let mut tenths = 0;
+        for (pressed, &(key, lasts)) in self.keys.iter().enumerate() {
+            stage.keys(key);
+            for tenth in 0..lasts {
+                let mut picture = Buffer::empty(Rect::new(0, 0, width, height + 2));
+                picture.merge(&stage.buffer(width, height));
+                picture.set_string(1, height + 1, "you press", Style::new());
+                for (place, (key, _)) in (1..).zip(&self.keys[1..=pressed]) {
+                    let is_new = usize::from(place) == pressed && tenth < 10;
+                    let style = if is_new {
+                        Modifier::BOLD | Modifier::REVERSED
+                    } else {
+                        Modifier::BOLD
+                    };
+                    picture.set_string(8 + 4 * place, height + 1, format!(" {key} "), style);
+                }
+                film.add(Duration::from_millis(100 * tenths), &picture);
+                tenths += 1;
+                stage.wait(100);
+                stage.frame();
             }
-            film.add(Duration::from_millis(100 * tenths), &picture);
-            tenths += 1;
-            stage.wait(100);
-            stage.frame();
         }
+        film.set_still_frame(Duration::from_secs(self.still));
+        let title = format!("laggard: {}", self.title);
+        film.render(Duration::from_millis(100 * tenths), &title)
     }
-    film.set_still_frame(Duration::from_secs(4));
-    film.render(
-        Duration::from_millis(100 * tenths),
-        "laggard: a stale read, and why",
-    )
 }
 
 /// Renders the moment at which the two sides of a partition have acknowledged different values.
@@ -299,7 +366,7 @@ fn check_drawn(file: &str, drawn: &str) {
         let known = fs::read_to_string(&path).unwrap_or_default();
         assert!(
             known == drawn,
-            "{file} is old: UPDATE_DOCS=1 cargo test -p laggard --lib gallery"
+            "{file} is old: RUNS=all UPDATE_DOCS=1 cargo test -p laggard --lib gallery"
         );
     }
 }
@@ -310,6 +377,8 @@ fn the_gallery_shows_what_the_program_draws() {
     for plate in PLATES {
         check_drawn(&format!("docs/{}", plate.file()), &plate.draw());
     }
-    check_drawn("docs/pictures/first-minute.svg", &first_minute());
+    for film in sample(&FILMS, FILMS.len()) {
+        check_drawn(&format!("docs/pictures/{}.svg", film.name), &film.draw());
+    }
     check_drawn("docs/pictures/split-brain.svg", &split_brain());
 }

@@ -130,7 +130,7 @@ fn a_joining_replica_takes_writes_but_no_reads_until_it_has_the_old_keys() {
     let mut stage = on_ring("aa3:add-replica⏎w|·");
     stage.assert_shows(&[
         "write waits for 2 + 1",
-        "3 confirmed",
+        "OK via par+ams+rome",
         "JOINING",
         "hands over",
         "no reads yet",

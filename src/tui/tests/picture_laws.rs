@@ -333,7 +333,7 @@ fn a_chip_has_covered_as_much_of_its_wire_as_of_its_latency() {
         (chip_start - start).cast_signed() - (end - chip_end).cast_signed()
     };
     assert!(column("w·") < -15);
-    assert!(column("w|·").abs() <= 1);
+    assert!(column("w|·").abs() <= 2);
 }
 
 #[test]

@@ -13,8 +13,8 @@ use crate::{
 fn card(stage: &mut Stage, number: usize, width: u16, height: u16) -> String {
     let buffer = stage.buffer(width, height);
     let mut area = stage.ui.frame.cards[number - 1];
-    area.height += 5;
-    text_of(&buffer, area)
+    area.height += 9;
+    text_of(&buffer, area.intersection(stage.ui.frame.views[0].0))
 }
 
 #[track_caller]

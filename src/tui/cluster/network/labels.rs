@@ -72,7 +72,7 @@ pub(super) fn draw_remark(wire: &Wire<'_>, styles: Styles<'_>, surface: &mut Sur
 /// Writes the latency in the middle of an ordinary link, if nothing else is there.
 pub(super) fn draw_usual_latency(wire: &Wire<'_>, styles: Styles<'_>, surface: &mut Surface<'_>) {
     let link = wire.link;
-    let is_plain = link.state == LinkState::Open && !link.has_traffic && !link.is_notable();
+    let is_plain = link.state == LinkState::Open && link.is_idle();
     let Some(latency) = wire.latency.filter(|_| is_plain) else {
         return;
     };

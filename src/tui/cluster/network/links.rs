@@ -119,6 +119,11 @@ impl Link {
         self.is_picked || self.is_unusual || matches!(self.purpose, Purpose::Keys { .. })
     }
 
+    /// Returns true if there is nothing to see on the link.
+    pub(in crate::tui::cluster) fn is_idle(&self) -> bool {
+        !self.has_traffic && !self.is_notable() && !self.is_cut()
+    }
+
     /// Returns true if the link must be told apart from the others.
     pub(in crate::tui::cluster) fn needs_own_line(&self) -> bool {
         self.is_picked || self.is_cut()

@@ -16,6 +16,8 @@ use crate::{
 
 /// The Braille character without dots.
 const BLANK_BRAILLE: u32 = 0x2800;
+/// A chip makes way for others by its own width and this many cells, before it gets shorter.
+const PUSH: usize = 6;
 /// Positions along a route are given in this many parts.
 pub(in crate::tui::cluster) const WHOLE_WAY: u16 = 1_000;
 
@@ -134,7 +136,7 @@ impl<'a> Surface<'a> {
                 reach: if is_last {
                     usize::MAX
                 } else {
-                    form.width() + 2
+                    form.width() + PUSH
                 },
                 limit,
             };

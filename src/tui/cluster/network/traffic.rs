@@ -4,8 +4,10 @@
 //! of a cut. It waits there until it is due, because the simulation drops a message only then. If the
 //! cut heals first, the chip goes on.
 
+use std::cmp::Reverse;
+
 use laggard_lab::DroppedMessage;
-use laggard_sim::{DropReason, NodeId, NodeStatus};
+use laggard_sim::{DropReason, NodeId, NodeStatus, SharedSort};
 use ratatui::{
     layout::{Position, Rect},
     text::{Line, Span},
@@ -55,13 +57,19 @@ impl Traffic<'_, '_> {
         for dropped in recent_drops(scene.snapshot) {
             self.draw_drop(dropped);
         }
-        // Writes get their places first.
-        let (writes, others): (Vec<&Chip>, Vec<&Chip>) = scene
-            .chips
-            .iter()
-            .partition(|chip| chip.cargo() == Cargo::Write || chip.note.is_some());
+        // Writes get their places first. Among them, a chip near an end of its way pushes the others
+        // towards the middle, so that no chip seems to have overtaken another.
+        let now = scene.snapshot.view.position.at;
+        let mut chips: Vec<&Chip> = scene.chips.iter().collect();
+        chips.shared_sort_by_key(|chip| {
+            let progress = chip.covered(WHOLE_WAY, now);
+            let has_left_lately = progress < WHOLE_WAY / 2;
+            let sent = has_left_lately.then_some(Reverse(chip.message.id));
+            let is_minor = chip.cargo() != Cargo::Write && chip.note.is_none();
+            (is_minor, progress.min(WHOLE_WAY - progress), sent)
+        });
         let mut announced = Vec::new();
-        for chip in writes.into_iter().chain(others) {
+        for chip in chips {
             let message = &chip.message;
             if let Some(wire) = self.network.wire_between(message.from, message.to) {
                 self.draw_chip(chip, &wire.route_from(message.from));

@@ -82,24 +82,26 @@ impl Walls {
         }
     }
 
-    /// Writes `word` across a wall. Returns its area.
+    /// Writes `word` across a wall, or else beside it. Returns its area.
     fn name_wall(&self, wall: Rect, word: &Line<'_>, surface: &mut Surface<'_>) -> Option<Rect> {
+        let rows = (self.area.top()..self.area.bottom()).rev();
         let x = surface.canvas().centred_on(wall.x, word.width());
-        for y in (self.area.top()..self.area.bottom()).rev() {
+        for y in rows.clone() {
             let at = Position::new(wall.x, y);
-            let Some(cell) = surface.canvas().buffer.cell_mut(at) else {
+            let cell = surface.canvas().buffer.cell_mut(at);
+            let Some(brick) = cell.filter(|cell| cell.symbol() == "┃").map(std::mem::take) else {
                 continue;
             };
-            if cell.symbol() != "┃" {
-                continue;
-            }
-            let brick = std::mem::take(cell);
             if let Some(spot) = surface.put_if_blank(Position::new(x, y), word) {
                 return Some(spot);
             }
             surface.canvas().buffer[at] = brick;
         }
-        None
+
+        let beside = [wall.x.saturating_sub(cells(word.width() + 1)), wall.x + 2];
+        let mut places = rows.flat_map(|y| beside.map(|x| Position::new(x, y)));
+        let blank = places.clone().find_map(|at| surface.put_if_blank(at, word));
+        blank.or_else(|| places.find_map(|at| surface.put_if_clear(at, word)))
     }
 
     /// Says whether the clients on the side of `node` can reach the levels that are set.

@@ -73,10 +73,7 @@ fn a_write_is_in_flight_then_received_then_applied() {
     let after = |pause| Moment::after(&preset, &[ROME, pause]);
     assert_rows(
         &picture(&after("pause: 4ms")),
-        &[
-            "log  #1 Rome               log empty                  log empty",
-            "                           gets  Rome  in 6 ms        gets  Rome  in 6 ms",
-        ],
+        &["log  #1 Rome               log empty                  log empty"],
     );
     assert_rows(
         &picture(&after("pause: 60ms")),
@@ -229,7 +226,6 @@ fn patroni_says_who_has_the_lock() {
         &picture(&Moment::after(&preset, &["pause: 1s"])),
         &[
             "log empty                  log empty                  log empty",
-            "",
             "Patroni: leader lock       Patroni: no lock           Patroni: no lock",
         ],
     );

@@ -119,5 +119,5 @@ fn an_unfinished_escape_sequence_does_not_hold_up_frames() {
 fn keys_typed_ahead_act_on_what_the_keys_before_them_did() {
     let mut program = open_paused();
     program.send("  ====1w2w");
-    program.assert_shows(&["PAUSED", "10–15 s", "green", "red", "version 3"]);
+    program.assert_shows(&["PAUSED", "10–15 s", "version 2", "red", "version 3"]);
 }
