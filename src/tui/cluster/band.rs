@@ -58,15 +58,15 @@ impl<'a> Band<'a> {
 
         let mut link_rows = arcs.height(room).min(arcs.lanes() + 1);
         free -= link_rows;
+        let detail_rows = match details {
+            Some(Details::Fork(_)) if least + free < most => least,
+            _ => (least + free).min(most),
+        };
+        free -= detail_rows - least;
         // The last row has the labels of the walls, or says that the replicas have converged.
         let needs_labels = scene.has_walls() || details.is_none();
         free -=
             row_if(needs_labels && !is_crowded && area.height >= MIN_HEIGHT_FOR_LABELS).min(free);
-        let mut detail_rows = (least + free).min(most);
-        if matches!(details, Some(Details::Fork(_))) && detail_rows < most {
-            detail_rows = least;
-        }
-        free -= detail_rows - least;
         let gap = row_if(details.is_some()).min(free);
         link_rows = arcs.height(link_rows + free - gap);
 

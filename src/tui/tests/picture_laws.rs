@@ -328,12 +328,12 @@ fn a_chip_has_covered_as_much_of_its_wire_as_of_its_latency() {
             .lines()
             .find(|line| line.contains("green v2 ►"))
             .expect("a chip");
-        let ends = ['╰', 'g', '►', '╯'].map(|sign| wire.chars().position(|symbol| symbol == sign));
-        let [start, chip_start, chip_end, end] = ends.map(|column| column.expect("a whole wire"));
-        (chip_start - start).cast_signed() - (end - chip_end).cast_signed()
+        let (before, after) = wire.split_once("green v2 ►").expect("a chip");
+        let covered = before.trim_start().chars().count();
+        covered.cast_signed() - after.chars().count().cast_signed()
     };
     assert!(column("w·") < -15);
-    assert!(column("w|·").abs() <= 2);
+    assert!(column("w|·").abs() <= 1);
 }
 
 #[test]

@@ -49,8 +49,10 @@ pub(super) fn draw_remark(wire: &Wire<'_>, styles: Styles<'_>, surface: &mut Sur
         for text in [format!(" - {latency} + "), latency.to_string()] {
             forms.push(styles.span(text, ColourRole::Selected).into());
         }
-    } else if matches!(link.purpose, Purpose::Keys { .. }) {
-        for text in [" old keys ", "keys"] {
+    } else if let Purpose::Keys { source } = link.purpose {
+        let heading = wire.route_from(source).heading();
+        for text in ["old keys", "keys"] {
+            let text = format!(" {} ", heading.attach(text));
             forms.push(styles.span(text, ColourRole::Text).into());
         }
     } else if link.is_unusual && link.state != LinkState::Walled {
