@@ -36,6 +36,9 @@ const MIN_LIST_HEIGHT: u16 = 3;
 /// to a third of the height.
 const MAX_ENTRIES: u16 = 10;
 
+/// The places at which a description can end. A comma alone may be part of an enumeration.
+const CLAUSE_BREAKS: [&str; 7] = [". ", "; ", ": ", ", as ", ", or ", ", even ", ", which "];
+
 /// The open list.
 pub(crate) struct ListPanel<'a> {
     list: &'a FilterList,
@@ -204,12 +207,14 @@ impl<'a> ListPanel<'a> {
 fn row_text(entry: &ListEntry, width: usize) -> String {
     let text = entry.text.as_str();
     if text.width() > width && matches!(entry.choice, ListChoice::Action(_)) {
-        for signs in [['.', ';'], [':', ',']] {
-            let ends = text.rmatch_indices(signs).map(|(end, _)| end);
-            let mut ends = ends.filter(|end| text[end + 1..].starts_with(' '));
-            if let Some(end) = ends.find(|end| text[..*end].width() < width) {
-                return format!("{}.", &text[..end]);
-            }
+        let ends = CLAUSE_BREAKS
+            .iter()
+            .flat_map(|sign| text.match_indices(sign));
+        let fitting = ends
+            .map(|(end, _)| end)
+            .filter(|end| text[..*end].width() < width);
+        if let Some(end) = fitting.max() {
+            return format!("{}.", &text[..end]);
         }
     }
     clip(text, width, "…")
