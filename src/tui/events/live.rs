@@ -289,7 +289,6 @@ fn series_rows<'a>(series: &[(u64, &'a EventLine)]) -> Vec<(u64, Subject<'a>)> {
         text: format!("… {} events of single copies and messages", series.len()),
         cause: None,
         value: None,
-        number: None,
         node: first.node,
         is_operation: false,
     };

@@ -37,8 +37,6 @@ pub struct EventLine {
     pub cause: Option<Arc<str>>,
     /// The value that the event is about, which determines its colour and shape.
     pub value: Option<String>,
-    /// The version that a read returned. `None` for a counter or a set, and for other events.
-    pub number: Option<u32>,
     /// The replica at which it happened.
     pub node: Option<NodeId>,
     /// True if the event is the acceptance of a write or the answer to an operation.
@@ -110,7 +108,6 @@ impl Narrator<'_> {
             text: String::new(),
             cause,
             value,
-            number: number_read(&fact.kind),
             node: self.place(&fact.kind),
             is_operation: matches!(fact.kind, Accepted { .. } | Answered { .. }),
         })
@@ -400,16 +397,6 @@ fn cache_category(event: &CacheEventKind) -> Option<EventCategory> {
         Kind::Dropped { .. } => EventCategory::Died,
         Kind::Faulted { .. } | Kind::FailedOver => EventCategory::Knob,
     })
-}
-
-fn number_read(event: &EventKind) -> Option<u32> {
-    match event {
-        Answered {
-            outcome: OperationOutcome::Found(held),
-            ..
-        } if held.as_crdt().is_none() => Some(held.versions().first()?.number),
-        _ => None,
-    }
 }
 
 fn operation_of(event: &EventKind) -> Option<OperationId> {

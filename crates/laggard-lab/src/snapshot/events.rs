@@ -86,7 +86,6 @@ pub(crate) fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
             text,
             cause: None,
             value: None,
-            number: None,
             node: Some(anomaly.node),
             is_operation: false,
         }
