@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use laggard_lab::{
-    LinkCut, Snapshot,
+    LinkCut, Snapshot, Wait,
     sentences::{
         CacheNews, CacheOutlook, CacheTopic, Contents, CopyState, Laggard, LinkNews, LossCause,
         MissedWrite, News, SidesNews, WriteWords, values_text,
@@ -12,7 +12,7 @@ use laggard_lab::{
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{
-    NodeId, OperationOutcome, SimDuration,
+    EventKind, NodeId, OperationOutcome, SimDuration,
     action::NodeStatus,
     protocol::{MemberNews, ReplicaRole},
 };
@@ -293,6 +293,29 @@ impl Judge<'_> {
             }
     }
 
+    /// Lets a clone of the run go on. The operation must end within its countdown, and exactly at
+    /// the end of it if too few replicas are within reach.
+    fn is_true_of_wait(&self, operation: &RunOperation, wait: Wait) -> bool {
+        let Some(left) = wait.time_left else {
+            return true;
+        };
+        let deadline = self.0.view.position.at + left;
+        let mut facts = Vec::new();
+        self.0
+            .run
+            .simulation()
+            .clone()
+            .advance_to(deadline, &mut facts);
+        let is_hopeless = wait.answers.is_some_and(|it| it.too_few.is_some());
+        facts.iter().any(|fact| match &fact.kind {
+            EventKind::Answered { op, outcome } if *op == operation.op => {
+                let has_timed_out = matches!(outcome, OperationOutcome::TimedOut { .. });
+                has_timed_out == (fact.at.at == deadline) && (has_timed_out || !is_hopeless)
+            }
+            _ => false,
+        })
+    }
+
     fn is_true_of_link(&self, link: &LinkNews) -> bool {
         let [from, to] = link.ends.each_ref().map(|name| self.node(name));
         let is_cut = match link.cut {
@@ -330,9 +353,9 @@ impl Judge<'_> {
         let snapshot = self.0;
         match news {
             News::Start { value, .. } => value.is_some() == snapshot.convergence.converged(),
-            News::Waiting { client, .. } => self
-                .operations_of(client)
-                .any(|operation| operation.answer.is_none()),
+            News::Waiting { client, wait, .. } => self.operations_of(client).any(|operation| {
+                operation.answer.is_none() && self.is_true_of_wait(operation, *wait)
+            }),
             News::Saved { write, laggard, .. } => {
                 self.is_acknowledged(write)
                     && laggard

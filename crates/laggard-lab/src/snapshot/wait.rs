@@ -2,7 +2,7 @@
 
 use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::{
-    NodeId, SimDuration,
+    MessageView, NodeId, SimDuration,
     action::{Command, ConsistencyLevel, SettingChange},
 };
 
@@ -48,8 +48,11 @@ impl Snapshot {
         });
 
         let waited = self.view.position.at.since(operation.invoked.at.at);
+        // Gossip answers no client, and would make the countdown come and go.
+        let may_help =
+            |message: &MessageView| message.blocked_by.is_none() && !message.kind.is_gossip();
         let is_stuck = answers.is_some_and(|answers| answers.too_few.is_some())
-            || self.view.messages.iter().all(|it| it.blocked_by.is_some());
+            || !self.view.messages.iter().any(may_help);
         let is_late = |timeout: &SimDuration| waited >= timeout.scaled(LATE_PERCENT);
         let timeout = self.timeout_of(operation);
         Wait {
