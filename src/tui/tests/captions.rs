@@ -296,7 +296,9 @@ impl Judge<'_> {
     /// Lets a clone of the run go on. The operation must end within its countdown, and exactly at
     /// the end of it if too few replicas are within reach.
     fn is_true_of_wait(&self, operation: &RunOperation, wait: Wait) -> bool {
-        let Some(left) = wait.time_left else {
+        // For a client that retries, the timeout ends only an attempt.
+        let policy = &self.0.view.clients[operation.client.index()].policy;
+        let Some(left) = wait.time_left.filter(|_| policy.on_timeout.gives_up()) else {
             return true;
         };
         let deadline = self.0.view.position.at + left;
