@@ -3,7 +3,7 @@
 # An arbiter votes but holds no data. It keeps a primary in office while the only secondary is down, and it lowers the
 # default write concern to w: 1. (MongoDB manual, "Replica Set Arbiter", "Default MongoDB Read Concerns/Write Concerns".)
 
-title: "A MongoDB arbiter: three votes, but only two copies"
+title: "A MongoDB arbiter: 3 votes, 2 copies"
 about: The secondary is down and every default write succeeds. Majority reads stand still, and an acknowledged write is lost.
 seed: 7
 system: mongodb

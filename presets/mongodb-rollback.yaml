@@ -4,7 +4,7 @@
 # primary has (w: 1) is rolled back when it rejoins, and kept aside in a file. (MongoDB manual, "Rollbacks During
 # Replica Set Failover", "Write Concern".)
 
-title: "A MongoDB rollback: w: 1 is lost, w: majority survives"
+title: "A MongoDB rollback: w: 1 is lost"
 about: A replica set of three loses its primary to a partition. One acknowledged write is rolled back, one is not.
 seed: 7
 system: mongodb

@@ -119,6 +119,13 @@ impl<'a> ClusterPicture<'a> {
         self
     }
 
+    /// Makes a row of cards as low as it would be without the last `rows` of its area. The links may
+    /// still use them.
+    pub(crate) fn reserving(mut self, rows: u16) -> Self {
+        self.options.reserved_rows = rows;
+        self
+    }
+
     /// Marks the link between two replicas as the one that the keys change.
     pub(crate) fn picked_link(mut self, from: NodeId, to: NodeId) -> Self {
         self.options.picked_link = Some([from, to]);

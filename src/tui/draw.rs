@@ -237,6 +237,10 @@ impl Canvas<'_> {
             return self.draw_cluster(cards);
         }
 
+        let reserved = ScriptDrawing::reserved_rows(self.snapshot);
+        if reserved > 0 && self.ui.side_panel == SidePanel::Closed {
+            return self.draw_cluster_above(reserved, area);
+        }
         if ClusterPicture::is_grid(self.snapshot) {
             self.draw_cluster(area);
             if let Some(ribbons) = ClusterPicture::ribbons_beside_grid(self.snapshot, area) {
@@ -264,8 +268,13 @@ impl Canvas<'_> {
     }
 
     fn draw_cluster(&mut self, area: Rect) {
+        self.draw_cluster_above(0, area);
+    }
+
+    /// Draws the cluster with cards that keep their size when the last `reserved` rows are taken.
+    fn draw_cluster_above(&mut self, reserved: u16, area: Rect) {
         let snapshot = self.ui.calm_picture.shown(self.snapshot);
-        let mut picture = ClusterPicture::new(snapshot, self.ui.styles());
+        let mut picture = ClusterPicture::new(snapshot, self.ui.styles()).reserving(reserved);
         if !self.ui.is_export {
             picture = picture.selected(self.ui.selection.replica);
         }

@@ -27,6 +27,8 @@ use crate::terminal::{paint::cells, theme::Styles};
 const MIN_CARD_ROWS: u16 = 2;
 /// A larger cluster has no cards above a drawing.
 const MAX_CARDS: usize = 6;
+/// The rows of a table below the cards, with the blank row above it.
+const TABLE_ROWS: u16 = 6;
 /// A value on a chip is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 14;
 /// The columns between two cells of a table.
@@ -57,6 +59,17 @@ impl ScriptDrawing {
         Some(Self { lines, has_cards })
     }
 
+    /// Returns the rows that the cards leave free at every step, because some step has a table.
+    pub(super) fn reserved_rows(snapshot: &Snapshot) -> u16 {
+        let mut drawings = snapshot.scenario.script.iter().filter_map(|step| step.show);
+        let is_table = |drawing| matches!(drawing, Drawing::VersionVectors | Drawing::Merge);
+        if drawings.any(is_table) {
+            TABLE_ROWS
+        } else {
+            0
+        }
+    }
+
     /// Draws it, and returns the part of `area` that is left for the cards. That may be empty.
     pub(super) fn draw(self, area: Rect, buffer: &mut Buffer) -> Rect {
         let height = cells(self.lines.len());
@@ -65,7 +78,7 @@ impl ScriptDrawing {
         let mut cards = Rect::ZERO;
         let mut place = area;
         if self.has_cards && spare >= MIN_CARD_ROWS {
-            let rows = Layout::vertical([Fill(1), Length(height)]);
+            let rows = Layout::vertical([Fill(1), Length(height.max(TABLE_ROWS - 1))]);
             [cards, place] = rows.spacing((spare - MIN_CARD_ROWS).min(1)).areas(area);
         }
         Paragraph::new(self.lines).render(place.centered(Length(width), Length(height)), buffer);

@@ -106,7 +106,7 @@ pub use text::{
     capitalize, guarantee_text, list_text, short_duration, split_version_name, values_text,
     version_text, versions_text,
 };
-pub use write_words::{ConflictRule, CopyState, LossCause, WriteKind, WriteWords};
+pub use write_words::{ConflictRule, CopyState, LossCause, WriteKind, WriteWords, possessive};
 pub use writes::{WriteEnding, WriteFinding};
 
 #[cfg(test)]

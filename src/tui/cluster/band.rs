@@ -48,9 +48,9 @@ impl<'a> Band<'a> {
             .as_ref()
             .map_or((0, 0), |it| it.heights(area.height));
         let mut free = area.height - least;
-        // Directly above a fork, ordinary links would look like a part of it. So they share one row,
+        // Directly above a fork or sums, ordinary links would look like a part of them. So they share one row,
         // and leave the next one blank.
-        let is_crowded = matches!(details, Some(Details::Fork(_)))
+        let is_crowded = matches!(details, Some(Details::Fork(_) | Details::Sums(_)))
             && free <= 2
             && !links.iter().any(Link::needs_own_line);
         let room = if is_crowded { 1 } else { free };

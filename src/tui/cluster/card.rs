@@ -14,6 +14,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     canvas::first_fitting,
+    ink::without_fills,
     labels::Fields,
     letters::{BlockLetters, LetterSize},
 };
@@ -130,7 +131,8 @@ impl Card {
                 sibling.version = format!("{key} {}", sibling.version);
             }
         }
-        self.version = vec![format!("{key} {}", self.short_version())];
+        let version = self.short_version().trim_start_matches('-');
+        self.version = vec![format!("{key} {version}").trim_end().to_owned()];
         self
     }
 
@@ -385,7 +387,10 @@ impl CardWidget<'_> {
         let area = area.inner(Margin::new(1, 0));
         for (row, forms) in area.rows().zip(&self.card.badges) {
             Clear.render(row, buffer);
-            if let Some(line) = first_fitting(forms.iter().cloned(), row.width) {
+            let forms = forms
+                .iter()
+                .map(|form| without_fills(form.clone(), self.styles));
+            if let Some(line) = first_fitting(forms, row.width) {
                 line.centered().render(row, buffer);
             }
         }

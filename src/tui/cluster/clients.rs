@@ -76,6 +76,14 @@ pub(super) struct ClientLine {
 }
 
 impl ClientLine {
+    /// Puts an older operation at the same replica before this one, in the longest form.
+    fn precede_by(&mut self, older: &Self, styles: Styles<'_>) {
+        let mut both = older.forms[Detail::Bare as usize].clone();
+        both.push_span(styles.span(" · ", ColourRole::Dim));
+        both.extend(self.forms[Detail::Brief as usize].spans.clone());
+        self.forms[Detail::Full as usize] = both;
+    }
+
     /// Returns the forms that have the client, the value and the verdict.
     pub(super) fn whole_forms(&self) -> &[Line<'static>] {
         &self.forms[..=Detail::Bare as usize]
@@ -98,11 +106,13 @@ pub(super) fn recent_operations(
 /// Returns at most one line for each replica, the newest first.
 ///
 /// A client appears only with its last read and its last write, because an older operation would
-/// look like the present answer. It appears only on its present side of a partition.
+/// look like the present answer. It appears only on its present side of a partition. An
+/// older operation that still waits shares the longest form of its replica's line.
 pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientLine> {
     let snapshot = &views[0].snapshot;
     let mut lines: Vec<ClientLine> = Vec::new();
     let mut seen = Vec::new();
+    let mut shared = Vec::new();
     for (view, operation) in recent_operations(views) {
         let kind = (operation.client, operation.act.is_read());
         if seen.contains(&kind) {
@@ -112,10 +122,16 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
         if is_left_behind(snapshot, operation) {
             continue;
         }
-        if let Some(line) = operation_line(view, operation, styles)
-            && lines.iter().all(|other| other.node != line.node)
-        {
-            lines.push(line);
+        let Some(line) = operation_line(view, operation, styles) else {
+            continue;
+        };
+        match lines.iter_mut().find(|newer| newer.node == line.node) {
+            None => lines.push(line),
+            Some(newer) if operation.answer.is_none() && !shared.contains(&line.node) => {
+                shared.push(line.node);
+                newer.precede_by(&line, styles);
+            }
+            Some(_) => {}
         }
     }
 

@@ -354,7 +354,7 @@ impl KeyView {
             badges.extend(self.write_badge(hint.write, &leads, styles));
         }
         for waiting in &replica.held_back {
-            let leads = ["holds back ".to_owned(), "waits".to_owned()];
+            let leads = ["holds back ".to_owned(), "waits ".to_owned()];
             badges.extend(self.write_badge(waiting.write, &leads, styles));
         }
 

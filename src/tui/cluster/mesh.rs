@@ -51,7 +51,7 @@ const MAX_LOW_CARD_WIDTH: u16 = 19;
 const MIN_HEIGHT: u16 = 11;
 /// The rows of a tier besides its cards: the clients and the names.
 const TIER_MARGIN: u16 = 2;
-/// From this height on, every link is labelled with its latency, and a fork has its full height.
+/// From this height on, every link is labelled with its latency. Those of four cards always are.
 const SPACIOUS_HEIGHT: u16 = 20;
 /// The columns between two cards that a wall with a chip on each side needs.
 const WALL_GAP: u16 = 17;
@@ -208,7 +208,7 @@ impl<'a> Mesh<'a> {
         let areas = places.iter().map(|place| place.area).collect();
         let mut surface = Surface::new(self.area, areas, buffer);
         let fork = self.draw_fork(&mut surface);
-        let is_spacious = self.stage.height >= SPACIOUS_HEIGHT;
+        let is_spacious = self.stage.height >= SPACIOUS_HEIGHT || cards.len() == *REPLICAS.start();
         let mut wires = Vec::new();
         for link in &self.links {
             let route = self.route(link);

@@ -2,6 +2,7 @@
 //! and another is below the replicas that answered the following read. The read is fresh if the two
 //! quorums share a replica.
 
+use laggard_lab::sentences::possessive;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{NodeId, OperationOutcome};
 use ratatui::{layout::Position, text::Line};
@@ -77,14 +78,14 @@ impl<'a> Quorums<'a> {
         is_in_order && write.answered.contains(&node) && read.answered.contains(&node)
     }
 
-    /// Returns true if both operations have ended, and no replica of the write answered the read.
+    /// Returns true if both operations have succeeded, and no replica of the write answered the read.
     pub(super) fn have_no_overlap(&self) -> bool {
         let (Some(write), Some(read)) = (self.write, self.read) else {
             return false;
         };
         let is_shared = |node| read.answered.contains(node);
         matches!(read.answer, Some(OperationOutcome::Found(_)))
-            && write.returned.is_some()
+            && write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
             && !write.answered.iter().any(is_shared)
     }
 
@@ -97,8 +98,8 @@ impl<'a> Quorums<'a> {
         let (forms, role): (&[&str], _) = match (has_answered(self.write), has_answered(self.read))
         {
             _ if self.is_in_both(node) => (&["IN BOTH", "BOTH", "WR"], ColourRole::Title),
-            (true, true) => (&["confirmed, answered", "WR"], ColourRole::Text),
-            (true, false) => (&["confirmed", "acked", "W"], ColourRole::Text),
+            (true, true) => (&["acked, answered", "acked, read", "WR"], ColourRole::Text),
+            (true, false) => (&["acked", "W"], ColourRole::Text),
             (false, true) => (&["answered", "read", "R"], ColourRole::Text),
             (false, false) => return Vec::new(),
         };
@@ -171,7 +172,13 @@ impl Quorums<'_> {
             return;
         };
         let count = format!("{} confirmed", write.answered.len());
-        let labels = [format!("write: {count}"), count];
+        let owner = possessive(&scene.snapshot.client_name(write.client));
+        let labels = [
+            format!("{owner} write: {count}"),
+            format!("write: {count}"),
+            count,
+            "write".to_owned(),
+        ];
         let bracket = Bracket {
             members: &write.answered,
             cards,
@@ -192,15 +199,22 @@ impl Quorums<'_> {
             return;
         };
         let count = format!("{} answered", read.answered.len());
+        let owner = possessive(&scene.snapshot.client_name(read.client));
         let labels = if self.have_no_overlap() && !scene.snapshot.has_question() {
             vec![
-                format!("read: {count}, {NO_OVERLAP} with the write"),
+                format!("{owner} read: {count}, {NO_OVERLAP} with the write"),
+                format!("{owner} read: {count}, {NO_OVERLAP}"),
                 format!("read: {count}, {NO_OVERLAP}"),
                 format!("read: {NO_OVERLAP}"),
                 NO_OVERLAP.to_owned(),
             ]
         } else {
-            vec![format!("read: {count}"), count]
+            vec![
+                format!("{owner} read: {count}"),
+                format!("read: {count}"),
+                count,
+                "read".to_owned(),
+            ]
         };
         let bracket = Bracket {
             members: &read.answered,
@@ -212,7 +226,8 @@ impl Quorums<'_> {
 }
 
 impl Bracket<'_> {
-    /// Draws the bracket in front of any links, with the first of `labels` that fits inside it.
+    /// Draws the bracket in front of any links, with the first of `labels` that fits. The label
+    /// lies over members only, so that it hides no dashes.
     fn draw_with_label(
         &self,
         labels: &[String],
@@ -227,8 +242,14 @@ impl Bracket<'_> {
         surface.put(Position::new(left, y), &Line::raw(" ".repeat(width.into())));
         self.draw(surface.canvas(), y, ColourRole::Text, styles);
         let forms = labels.iter().map(|text| Line::raw(format!(" {text} ")));
-        if let Some(label) = first_fitting(forms, width.saturating_sub(2)) {
-            let x = left + (width - cells(label.width())) / 2;
+        let is_member = |card: &Placement| self.members.contains(&card.node);
+        let runs = self.cards.split(|card| !is_member(card));
+        let Some(run @ [first, ..]) = runs.max_by_key(|run| run.len()) else {
+            return;
+        };
+        let room = first.area.union(run[run.len() - 1].area);
+        if let Some(label) = first_fitting(forms, room.width.saturating_sub(2)) {
+            let x = room.x + (room.width - cells(label.width())) / 2;
             surface.put(Position::new(x, y), &label);
         }
     }

@@ -150,9 +150,11 @@ impl<'a> CardRow<'a> {
     /// Divides the rows among the parts, the most important first. The band gets all that remain.
     fn heights(&self) -> Heights {
         let scene = self.scene;
-        let mut budget = RowBudget {
-            left: self.area.height,
+        let height = match self.area.height.checked_sub(scene.reserved_rows) {
+            Some(rest) if rest >= 2 => rest,
+            _ => self.area.height,
         };
+        let mut budget = RowBudget { left: height };
         let client_rows = row_if(!scene.has_cache());
         let mut heights = Heights {
             cards: budget.take(1),
@@ -169,7 +171,7 @@ impl<'a> CardRow<'a> {
         }
 
         let has_band = self.columns.len() > 1 || scene.has_logs();
-        if self.area.height < MIN_HEIGHT_FOR_BAND && !scene.has_cache() {
+        if height < MIN_HEIGHT_FOR_BAND && !scene.has_cache() {
             heights.cards += budget.take(1);
         }
         let mut band = budget.take_up_to(LOW_BAND_HEIGHT * row_if(has_band));
@@ -179,8 +181,10 @@ impl<'a> CardRow<'a> {
             heights.balancer = budget.take(client_rows);
         }
         heights.zones = budget.take(row_if(scene.has_zones()));
-        // Only a leaderless write has a bracket. Otherwise the stems are just an ornament.
-        if !scene.has_logs() {
+        // The row of the stems matters for the bracket of a leaderless write, but less than block
+        // letters do if the balancer has taken a row.
+        let prefers_stems = !scene.has_logs() && heights.balancer == 0;
+        if prefers_stems {
             heights.stems = budget.take(client_rows);
         }
         heights.ring_gap = budget.take(row_if(self.ring.is_some()));
@@ -194,7 +198,7 @@ impl<'a> CardRow<'a> {
         heights.cards += budget.take_up_to(usual - heights.cards);
 
         budget.take_up_to(FULL_BAND_HEIGHT * row_if(has_band) - band);
-        if scene.has_logs() {
+        if !prefers_stems {
             heights.stems = budget.take(client_rows);
         }
         if width >= 3 * DOUBLED_CARD_HEIGHT {

@@ -39,6 +39,7 @@ pub(super) struct SceneOptions {
     pub(super) keys: Vec<KeyId>,
     pub(super) note: Option<MessageNote>,
     pub(super) picked_link: Option<[NodeId; 2]>,
+    pub(super) reserved_rows: u16,
 }
 
 pub(super) struct Scene<'a> {
@@ -47,6 +48,8 @@ pub(super) struct Scene<'a> {
     pub(super) selected: Option<NodeId>,
     /// The ends of the link that the user is changing.
     pub(super) picked_link: Option<[NodeId; 2]>,
+    /// The rows at the bottom of the area that the cards must do without.
+    pub(super) reserved_rows: u16,
     /// The groups of replicas between which walls stand.
     wall_sides: Vec<Vec<NodeId>>,
     /// The replicas that are drawn, sorted by id.
@@ -80,6 +83,7 @@ impl<'a> Scene<'a> {
             styles,
             selected: options.selected,
             picked_link: options.picked_link,
+            reserved_rows: options.reserved_rows,
             wall_sides: snapshot.divide_by_walls(&replicas),
             replicas,
             ring_places: ring_places(snapshot),

@@ -2,7 +2,7 @@
 
 use laggard_run::script::LessonPrompt;
 use laggard_testkit::sample;
-use ratatui::style::Modifier;
+use ratatui::{layout::Rect, style::Modifier};
 
 use super::stage::{Stage, rows};
 use crate::presets::builtin_presets;
@@ -14,11 +14,33 @@ fn without_blanks(text: &str) -> String {
     text.split_whitespace().collect()
 }
 
-/// Plays the script with `n`. At each step, checks that the body has the area that it had at the
-/// start, and that the whole sentence or question is on the screen. Returns the body's height.
+/// The places of the cards, and everything that they may depend on.
+struct Seating {
+    cards: Vec<Rect>,
+    reason: String,
+}
+
+impl Seating {
+    fn of(stage: &Stage) -> Self {
+        let snapshot = stage.snapshot();
+        let cards = stage.ui.frame.cards.clone();
+        let replicas = snapshot.view.replicas.iter();
+        let members: Vec<_> = replicas.map(|replica| replica.membership).collect();
+        let walls: Vec<_> = snapshot.walls().map(|wall| &wall.shape).collect();
+        // Another tab, a comparison, or a drawing in place of the cards counts as an opened panel.
+        let has_cards = cards.iter().any(|card| !card.is_empty());
+        let panels = (stage.ui.view, snapshot.comparison.is_some(), has_cards);
+        let reason = format!("{members:?} {walls:?} {panels:?}");
+        Self { cards, reason }
+    }
+}
+
+/// Plays the script with `n`. At each step, checks that the body and the cards have kept their
+/// places, and that the whole sentence or question is on the screen. Returns the body's height.
 fn play_through(name: &str, mut stage: Stage, width: u16, height: u16) -> u16 {
     stage.buffer(width, height);
     let body = stage.ui.frame.views[0].0;
+    let mut previous = Seating::of(&stage);
     for _ in 0..MAX_PRESSES {
         let script = stage.snapshot().script.clone();
         if script.next == script.steps && !stage.ui.question.is_open() {
@@ -30,6 +52,13 @@ fn play_through(name: &str, mut stage: Stage, width: u16, height: u16) -> u16 {
         let text = stage.text(width, height);
         let area = stage.ui.frame.views[0].0;
         assert_eq!(area.bottom(), body.bottom(), "{name}\n{text}");
+        let seating = Seating::of(&stage);
+        let may_move = seating.reason != previous.reason;
+        assert!(
+            may_move || seating.cards == previous.cards,
+            "{name}: a card has moved\n{text}"
+        );
+        previous = seating;
         let Some(said) = stage.snapshot().script.said.clone() else {
             continue;
         };

@@ -281,7 +281,7 @@ pub(super) fn name_list(names: &[String]) -> String {
 }
 
 /// Returns `Ann's`, or `Your` for the client that is called you.
-pub(super) fn possessive(client: &str) -> String {
+pub fn possessive(client: &str) -> String {
     if client == "You" {
         "Your".into()
     } else {

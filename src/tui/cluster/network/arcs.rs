@@ -65,8 +65,12 @@ impl<'a> Arcs<'a> {
         cards: &'a [Placement],
         rows: u16,
     ) -> Self {
-        let wanted: Vec<&Link> = links.iter().filter(|link| is_wanted(link)).collect();
-        let are_peers = wanted.iter().all(|link| link.source().is_none());
+        let mut wanted: Vec<&Link> = links.iter().filter(|link| is_wanted(link)).collect();
+        if wanted.is_empty() {
+            // Nobody follows anybody, as during an election, but the network is still there.
+            wanted.extend(links);
+        }
+        let are_peers = wanted.iter().all(|link| link.purpose == Purpose::Peers);
         if cards.len() <= MAX_CARDS_WITH_OWN_ARCS && are_peers {
             let separate = Self::of_groups(wanted.iter().map(|link| vec![*link]).collect(), cards);
             if separate.lanes() <= rows {

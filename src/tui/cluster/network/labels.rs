@@ -21,7 +21,7 @@ pub(super) fn draw_fault(
         LinkState::Open | LinkState::Walled => return None,
         LinkState::Cut => {
             let forms = [" × cut ", "×"].map(str::to_owned);
-            (wire.route.clone(), length / 2, forms)
+            (wire.route.clone(), wire.route.place_for_label(), forms)
         }
         // The mark stands near the end that receives nothing, so that the messages which it stops
         // are seen to travel up to it.
@@ -63,7 +63,7 @@ pub(super) fn draw_remark(wire: &Wire<'_>, styles: Styles<'_>, surface: &mut Sur
         }
         forms.push(time.into());
     }
-    let aim = Aim::near(wire.route.track.len() / 2);
+    let aim = Aim::near(wire.route.place_for_label());
     for form in &forms {
         if surface.put_along(&wire.route, form, aim).is_some() {
             return;
@@ -81,7 +81,7 @@ pub(super) fn draw_usual_latency(wire: &Wire<'_>, styles: Styles<'_>, surface: &
     let text = styles.span(format!(" {latency} "), ColourRole::Dim);
     let aim = Aim {
         reach: 0,
-        ..Aim::near(wire.route.track.len() / 2)
+        ..Aim::near(wire.route.place_for_label())
     };
     surface.put_along(&wire.route, &text.into(), aim);
 }

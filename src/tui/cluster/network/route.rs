@@ -127,6 +127,16 @@ impl Route {
         self.track.iter().take_while(|cell| cell.x != x).count()
     }
 
+    /// Returns the index of the cell of the track at which a label is best understood. That is the
+    /// middle, except on a slanting line, which others cross there.
+    pub(super) fn place_for_label(&self) -> usize {
+        let length = self.track.len();
+        match self.track[..] {
+            [start, .., end] if start.x != end.x && start.y != end.y => length * 7 / 10,
+            _ => length / 2,
+        }
+    }
+
     pub(super) fn is_arc(&self) -> bool {
         matches!(self.stroke, Stroke::Arc(_))
     }

@@ -2,7 +2,7 @@
 
 use laggard_sim::NodeId;
 use ratatui::{
-    layout::{Position, Rect},
+    layout::{Margin, Position, Rect},
     text::Line,
 };
 
@@ -63,6 +63,10 @@ impl Walls {
         for wall in self.areas() {
             named = self.name_wall(wall, &word, surface);
             surface.reserve(wall);
+            if let Some(word) = named {
+                // Other amber words must not read as its continuation.
+                surface.reserve(word.outer(Margin::new(2, 0)));
+            }
         }
         if self.columns.is_empty() {
             return;
@@ -78,7 +82,7 @@ impl Walls {
             let count = scene
                 .styles
                 .span(format!("× {count} stopped"), ColourRole::Dim);
-            surface.put_if_blank(Position::new(word.right() + 1, word.y), &count.into());
+            surface.put_if_blank(Position::new(word.right() + 2, word.y), &count.into());
         }
     }
 
