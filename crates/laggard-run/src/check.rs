@@ -34,7 +34,7 @@ pub use cache_race::{CacheRace, CacheStep, CachedRead};
 pub(crate) use conditions::ConditionJudge;
 pub use duration_histogram::DurationHistogram;
 pub use ledger::{Atomicity, FinishedOperation, Ledger, Loss, ReadRecord, Tally, WriteRecord};
-pub use meters::{Bucket, Meters, Reads};
+pub use meters::{Meters, Reads};
 pub use models::ConsistencyChecker;
 pub use prediction::{
     CoordinatorModel, ForecastError, ForecastResult, StalenessForecast, TrialResult,

@@ -56,8 +56,7 @@ impl Timeline {
 
     /// Moves towards `until` without performing most events, if nothing can change on the way.
     /// Returns true if the playhead has moved. It is then at a position that single steps would
-    /// have reached too, and the ledger is the same. The journal lacks the facts of that time, and
-    /// the meters lack its peaks of messages in flight.
+    /// have reached too, and the ledger is the same. The journal lacks the facts of that time.
     ///
     /// Most calls return at once, so a driver can call this before every step.
     #[inline]

@@ -80,10 +80,6 @@ impl RunState {
             self.recorder.observe(fact, &self.simulation, &self.ledger);
         }
         self.ledger.end_step(facts.len(), &self.simulation);
-        if !facts.is_empty() {
-            self.meters
-                .end_step(self.simulation.position().at, &self.ledger);
-        }
     }
 
     /// The size of a clone, in units of about fifty bytes.
