@@ -119,8 +119,8 @@ impl<'a> ClusterPicture<'a> {
         self
     }
 
-    /// Makes a row of cards as low as it would be without the last `rows` of its area. The links may
-    /// still use them.
+    /// Arranges up to six cards as if the area lacked its last `rows`. The links below a row of cards
+    /// may still use them.
     pub(crate) fn reserving(mut self, rows: u16) -> Self {
         self.options.reserved_rows = rows;
         self
@@ -207,13 +207,14 @@ fn draw_scene(
     let owners: Vec<NodeId> = all.iter().copied().filter(is_owner).collect();
     let has_few_owners = all.len() > MAX_OWNER_CARDS && owners.len() <= MAX_OWNER_CARDS;
     let nodes = if has_few_owners { &owners } else { all };
+    let [above_reserve, _] = band::split_top(area, scene.height_for_cards(area));
     if nodes.len() > MAX_OWNER_CARDS {
         draw_grid(scene, area, buffer)
     } else if buffer.area.width < MIN_ROW_SCREEN_WIDTH
-        && let Some(stack) = CardStack::new(scene, nodes, area)
+        && let Some(stack) = CardStack::new(scene, nodes, above_reserve)
     {
         stack.draw(buffer)
-    } else if let Some(mesh) = Mesh::new(scene, area) {
+    } else if let Some(mesh) = Mesh::new(scene, above_reserve) {
         mesh.draw(buffer, layout)
     } else if let Some(row) = CardRow::new(scene, nodes, area) {
         row.draw(buffer, layout)

@@ -23,6 +23,7 @@ use links::{Link, LinkState};
 use ratatui::{
     layout::{Position, Rect},
     style::{Modifier, Style},
+    text::Line,
 };
 use route::Route;
 use surface::Surface;
@@ -30,14 +31,10 @@ use traffic::Traffic;
 use walls::Walls;
 
 use super::{
-    canvas::first_fitting,
     cuts,
     scene::{Placement, Scene},
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::settings::LatencyRange,
-};
+use crate::{terminal::theme::ColourRole, tui::settings::LatencyRange};
 
 /// Where the last frame drew the parts of the network.
 #[derive(Debug, Clone, Default)]
@@ -128,8 +125,9 @@ impl Network<'_> {
             }
         }
         if layout.cuts.len() < cuts::cut_links(scene).len() {
-            self.draw_cut_count(surface);
+            surface.put_anywhere(&cuts::summary(scene));
         }
+        surface.put_anywhere(&self.unseen_sides());
         self.walls.draw_labels(scene, self.cards, surface);
         for wire in &self.wires {
             labels::draw_remark(wire, scene.styles, surface);
@@ -166,24 +164,25 @@ impl Network<'_> {
         }
     }
 
-    /// Says how many links are cut. If there is no free place, the line covers the last row.
-    fn draw_cut_count(&self, surface: &mut Surface<'_>) {
-        let area = surface.area();
-        let forms = cuts::summary(self.scene);
-        let start = |width: usize| area.right().saturating_sub(cells(width));
-        for form in &forms {
-            for y in (area.top()..area.bottom()).rev() {
-                for x in [start(form.width()), area.x] {
-                    if surface.put_if_clear(Position::new(x, y), form).is_some() {
-                        return;
-                    }
-                }
-            }
+    /// Returns the forms of a line that names the replicas on the sides that have no card.
+    fn unseen_sides(&self) -> Vec<Line<'static>> {
+        let scene = self.scene;
+        let is_unseen = |node: &&NodeId| {
+            let mut cards = self.cards.iter();
+            cards.all(|card| scene.has_wall_between(card.node, **node))
+        };
+        let unseen = scene.replicas.iter().filter(is_unseen);
+        let names: Vec<&str> = unseen
+            .map(|node| scene.snapshot.replica_name(*node))
+            .collect();
+        if names.is_empty() {
+            return Vec::new();
         }
-        if let Some(form) = first_fitting(forms.into_iter().rev(), area.width) {
-            let at = Position::new(start(form.width()), area.bottom().saturating_sub(1));
-            surface.put(at, &form);
-        }
+        let line = |who| {
+            let text = format!("PARTITION cuts off {who}");
+            Line::from(scene.styles.span(text, ColourRole::Trouble))
+        };
+        vec![line(names.join(", ")), line(names.len().to_string())]
     }
 
     fn wire_between(&self, one: NodeId, other: NodeId) -> Option<&Wire<'_>> {

@@ -150,10 +150,7 @@ impl<'a> CardRow<'a> {
     /// Divides the rows among the parts, the most important first. The band gets all that remain.
     fn heights(&self) -> Heights {
         let scene = self.scene;
-        let height = match self.area.height.checked_sub(scene.reserved_rows) {
-            Some(rest) if rest >= 2 => rest,
-            _ => self.area.height,
-        };
+        let height = scene.height_for_cards(self.area);
         let mut budget = RowBudget { left: height };
         let client_rows = row_if(!scene.has_cache());
         let mut heights = Heights {

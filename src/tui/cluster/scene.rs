@@ -49,7 +49,7 @@ pub(super) struct Scene<'a> {
     /// The ends of the link that the user is changing.
     pub(super) picked_link: Option<[NodeId; 2]>,
     /// The rows at the bottom of the area that the cards must do without.
-    pub(super) reserved_rows: u16,
+    reserved_rows: u16,
     /// The groups of replicas between which walls stand.
     wall_sides: Vec<Vec<NodeId>>,
     /// The replicas that are drawn, sorted by id.
@@ -151,6 +151,14 @@ impl<'a> Scene<'a> {
         }
         sides.retain(|side| !side.is_empty());
         sides
+    }
+
+    /// Returns the rows of `area` without those that are reserved, unless too few would remain.
+    pub(super) fn height_for_cards(&self, area: Rect) -> u16 {
+        match area.height.checked_sub(self.reserved_rows) {
+            Some(rest @ 2..) => rest,
+            _ => area.height,
+        }
     }
 
     pub(super) fn is_drawn(&self, node: NodeId) -> bool {

@@ -22,8 +22,9 @@ use crate::{
 };
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 36), (200, 55)];
-/// Each entry is a line of a preset. The first two have no primary.
-const SYSTEMS: [&str; 4] = [
+/// The settings of `replication`. `N` stands for the number of replicas, and `M` for at most three.
+const SYSTEMS: [&str; 5] = [
+    "leaderless: {n: M, write: quorum, read: one, timeout: 8s}",
     "leaderless: {n: N, write: one, read: one, timeout: 8s, anti_entropy: {every: 5s}}",
     "leaderless: {n: N, write: quorum, read: quorum, timeout: 8s}",
     "primary: {}",
@@ -33,7 +34,9 @@ const SYSTEMS: [&str; 4] = [
 type Verdict = Result<(), String>;
 
 fn scenario(replicas: usize, system: &str) -> Scenario {
-    let replication = system.replace('N', &replicas.to_string());
+    let replication = system
+        .replace('N', &replicas.to_string())
+        .replace('M', &replicas.min(3).to_string());
     let names: Vec<String> = (1..=replicas).map(|number| format!("r{number}")).collect();
     let text = format!(
         "title: Improvised\n\
@@ -126,7 +129,7 @@ impl<'a> Frame<'a> {
         for one in self.snapshot.node_ids() {
             for other in self.snapshot.node_ids().filter(|other| *other > one) {
                 let is_walled = sides[one.index()] != sides[other.index()];
-                let is_drawn = !self.network.links.is_empty();
+                let is_drawn = self.has_wire(one) && self.has_wire(other);
                 let [from, to] = [one, other].map(|node| self.cards[node.index()].x);
                 if is_drawn && self.has_wall_between(from, to) != is_walled {
                     return Err(format!("the wall between {one} and {other} is wrong"));
@@ -225,6 +228,13 @@ impl<'a> Frame<'a> {
             }
         }
         Ok(())
+    }
+
+    fn has_wire(&self, node: NodeId) -> bool {
+        self.network
+            .links
+            .iter()
+            .any(|(ends, _)| ends.contains(&node))
     }
 
     fn blocks(&self, from: NodeId, to: NodeId) -> bool {

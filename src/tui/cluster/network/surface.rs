@@ -88,6 +88,28 @@ impl<'a> Surface<'a> {
         Some(spot)
     }
 
+    /// Draws the first of `forms` that has room, as low as possible. If none has, the last one covers
+    /// the end of the last row.
+    pub(super) fn put_anywhere(&mut self, forms: &[Line<'_>]) {
+        let area = self.area();
+        let start = |form: &Line<'_>| area.right().saturating_sub(cells(form.width())).max(area.x);
+        for form in forms {
+            for y in (area.top()..area.bottom()).rev() {
+                for x in [start(form), area.x] {
+                    if self.put_if_clear(Position::new(x, y), form).is_some() {
+                        return;
+                    }
+                }
+            }
+        }
+        if let Some(form) = forms.last() {
+            self.put(
+                Position::new(start(form), area.bottom().saturating_sub(1)),
+                form,
+            );
+        }
+    }
+
     /// Draws a text at the free place of a route that is nearest to the cell `target`, and at most
     /// `reach` cells from it. Only the first `limit` cells are tried.
     pub(super) fn put_along(
