@@ -50,6 +50,8 @@ use crate::{
 const MIN_STACKED_HEIGHT: u16 = 8;
 /// In a narrower area the steps are a list beside the cache.
 const MIN_WIDTH_FOR_RAILS: u16 = 56;
+/// The rows of that list, unless the area is low.
+const LIST_HEIGHT: u16 = 7;
 /// The rows between the cache and the store: one for the labels, and one for the tips of the wires.
 const LINK_HEIGHT: u16 = 2;
 /// The columns on each side of the cache that are enough for any step.
@@ -117,7 +119,7 @@ impl<'a> CacheAndStore<'a> {
         layout: &mut NetworkLayout,
     ) -> Vec<Placement> {
         let [head, rest] = split_top(area, 1);
-        let height = (rest.height / 2).min(cells(self.steps.len()).max(5));
+        let height = (rest.height / 2).min(LIST_HEIGHT);
         let [top, store] = rest.layout(&Layout::vertical([Length(height), Fill(1)]).spacing(1));
         let parts = Layout::horizontal([Length(MIN_CARD_WIDTH), Fill(1)]).spacing(1);
         let [cache, list] = top.layout(&parts);
