@@ -59,7 +59,7 @@ impl<'a> Band<'a> {
         let mut link_rows = arcs.height(room).min(arcs.lanes() + 1);
         free -= link_rows;
         let detail_rows = match details {
-            Some(Details::Fork(_)) if least + free < most => least,
+            Some(Details::Fork(_)) if least + free <= most => least,
             _ => (least + free).min(most),
         };
         free -= detail_rows - least;

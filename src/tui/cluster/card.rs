@@ -200,7 +200,7 @@ pub(super) fn draw_cards(
     words.push("?".to_owned());
     // Block letters cannot be drawn in ASCII, which has no half blocks, or in a low card whose
     // outline takes up a row.
-    if (!styles.has_fills() && room.height < 7) || styles.glyphs.is_ascii() {
+    if (!styles.has_fills() && room.height < 6) || styles.glyphs.is_ascii() {
         room = Size::ZERO;
     }
     let letters = LetterSize::largest(&words, room);

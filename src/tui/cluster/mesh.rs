@@ -263,11 +263,9 @@ impl<'a> Mesh<'a> {
         let top = self.seats.iter().find(|seat| seat.tier == Tier::Top)?;
         let margin = top.card.area.bottom() - self.stage.y;
         let rows = self.stage.height - 2 * margin;
-        let height = if rows >= Fork::HEIGHT + 2 {
-            Fork::HEIGHT
-        } else {
-            Fork::MIN_HEIGHT
-        };
+        // A blank row above and below keeps the fork's chips from the cards.
+        let mut heights = [Fork::HEIGHT, Fork::MIN_HEIGHT].into_iter();
+        let height = heights.find(|height| height + 2 <= rows)?;
 
         let mut spaces = self.walls.sides();
         for seat in self.seats.iter().filter(|seat| seat.tier == Tier::Middle) {

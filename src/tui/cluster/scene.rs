@@ -1,7 +1,7 @@
 //! Collects everything that the picture of the cluster shows, before it is arranged.
 
 use laggard_lab::Snapshot;
-use laggard_sim::{KeyId, NodeId, SharedSort};
+use laggard_sim::{KeyId, NodeId, SharedSort, protocol::ReplicaRole};
 use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 
 use super::{
@@ -344,7 +344,10 @@ impl<'a> Scene<'a> {
         let is_starting = self.snapshot.is_up(node) && waits_for_copy(self.snapshot, node);
         let words = match OutageLabel::of_replica(replica) {
             Some(outage) if !is_starting => vec![outage.large],
-            _ if senders.is_empty() => Vec::new(),
+            // The cut is also drawn or counted elsewhere, but the role of a leader is not.
+            _ if senders.is_empty() || replica.role.is_some_and(ReplicaRole::is_leader) => {
+                Vec::new()
+            }
             _ if is_cut_both_ways => vec!["LINK CUT", "CUT"],
             _ => vec!["ONE-WAY", "CUT"],
         };
