@@ -22,7 +22,7 @@ use crate::terminal::paint::cells;
 const MIN_SCREEN_WIDTH: u16 = 120;
 const MIN_CARD_WIDTH: u16 = 20;
 /// The rows that a card keeps for the shown key, which are enough for block letters.
-const MIN_MAIN_HEIGHT: u16 = 6;
+const MIN_MAIN_HEIGHT: u16 = 7;
 const MAX_BANDS: usize = 4;
 const MAX_KEY_WIDTH: usize = 9;
 

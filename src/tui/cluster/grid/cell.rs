@@ -20,6 +20,7 @@ use crate::{
     tui::{
         cluster::{
             canvas::middle,
+            card::Face,
             census::Census,
             quorum::Quorums,
             scene::{Placement, Scene},
@@ -34,6 +35,8 @@ use crate::{
 const MIN_CARD_WIDTH: u16 = 11;
 /// The rows of a card's name, value and version.
 const MIN_CARD_HEIGHT: u16 = 3;
+/// The rows of the lowest card with block letters.
+const LETTERS_CARD_HEIGHT: u16 = 7;
 /// The width of a name such as `3 tokyo`.
 const USUAL_NAME_WIDTH: usize = 7;
 const MIN_TILE_WIDTH: u16 = 4;
@@ -68,25 +71,47 @@ pub(super) fn is_card(area: Rect) -> bool {
 
 impl Cells<'_> {
     pub(super) fn draw(&self, square: &Square, buffer: &mut Buffer) {
-        let mut bodies = Vec::new();
+        let mut cards = Vec::new();
         for cell in &square.cells {
             let area = cell.area;
             match cell.nodes[..] {
                 [] => {}
-                [node] if is_card(area) => {
-                    let name = Rect { height: 1, ..area };
-                    buffer.set_style(name, self.card_fill(node));
-                    self.draw_row(node, &self.name(node), name, buffer);
-                    let area = Rect::new(area.x, area.y + 1, area.width, area.height - 1);
-                    bodies.push(Placement { node, area });
-                }
+                [node] if is_card(area) => cards.push(Placement { node, area }),
                 [node] if area.width >= MIN_TILE_WIDTH => self.draw_tile(node, area, buffer),
                 _ => self.draw_sign(cell, buffer),
             }
         }
-        if !bodies.is_empty() {
-            self.scene.draw_cards(self.scene.focus(), &bodies, buffer);
+        self.draw_cards(&cards, buffer);
+    }
+
+    /// Draws cards whose first row has the name.
+    fn draw_cards(&self, cards: &[Placement], buffer: &mut Buffer) {
+        let (whole, mut below_names): (Vec<Placement>, Vec<Placement>) = cards
+            .iter()
+            .partition(|card| self.shares_row_with_name(**card));
+        for card in &mut below_names {
+            card.area.y += 1;
+            card.area.height -= 1;
         }
+        for bodies in [whole, below_names] {
+            if !bodies.is_empty() {
+                self.scene.draw_cards(self.scene.focus(), &bodies, buffer);
+            }
+        }
+        for &Placement { node, area } in cards {
+            let name = Rect { height: 1, ..area };
+            buffer.set_style(name, self.card_fill(node));
+            self.draw_row(node, &self.name(node), name, buffer);
+        }
+    }
+
+    /// Returns true if a card has room for block letters only if the free row above them is the row
+    /// of its name.
+    fn shares_row_with_name(&self, Placement { node, area }: Placement) -> bool {
+        let face = || self.scene.focus().card(node, self.scene.styles).face;
+        area.height == LETTERS_CARD_HEIGHT
+            && self.card_fill(node).bg.is_some()
+            && matches!(face(), Face::Value(_) | Face::Unknown)
     }
 
     fn is_crashed(&self, node: NodeId) -> bool {
