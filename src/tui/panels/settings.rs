@@ -41,7 +41,7 @@ use crate::{
 /// The number of settings that are shown at once.
 const VISIBLE_ROWS: u16 = 6;
 const NAME_WIDTH: u16 = 16;
-const NOTE_WIDTH: u16 = 17;
+const NOTE_WIDTH: u16 = 20;
 /// The maximum width of the table. In a wider table, a note would be too far from its setting.
 const MAX_TABLE_WIDTH: u16 = 84;
 /// Below this width the rows have no notes.

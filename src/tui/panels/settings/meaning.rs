@@ -45,7 +45,7 @@ pub(super) fn sentences(
 
 fn replica_sentences(snapshot: &Snapshot) -> Vec<String> {
     let how = match Restart::Replicas(1).obstacle(&snapshot.scenario) {
-        None => "← and → begin a new run with one less or more. Enter types any number.",
+        None => "← and → begin a new run with one fewer or one more. Enter types any number.",
         Some(_) => "→ lets one join this run, and ← lets the newest leave.",
     };
     vec![
