@@ -219,7 +219,8 @@ fn resize(preset: &mut Value, count: usize, old: &Scenario) {
             replicas.truncate(count);
             replicas.extend(names[kept..].iter().map(|name| name.as_str().into()));
         }
-        None => cluster["replicas"] = count.into(),
+        // The names that a mere number gives depend on that number, so they are written out.
+        None => cluster["replicas"] = names.clone().into(),
     }
     if old.settings.protocol.has_no_leader() {
         // If every replica held a copy of each key before the change, the same is true afterwards.

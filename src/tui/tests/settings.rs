@@ -181,6 +181,12 @@ fn a_cluster_that_grows_and_shrinks_again_has_its_old_replicas_and_links() {
 }
 
 #[test]
+fn replicas_that_a_preset_only_counts_keep_their_names_at_any_size() {
+    let stage = opened("two-waves", "K⏎3⏎►");
+    assert_eq!(replica_names(&stage), ["n1", "n2", "n3", "n4"]);
+}
+
+#[test]
 fn the_default_preset_runs_with_any_number_of_replicas() {
     let mut stage = opened("favorite-color", "3K");
     for count in [2, 1, 12, 3] {
