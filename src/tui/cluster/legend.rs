@@ -43,6 +43,8 @@ const MIN_CURVE_HEIGHT: u16 = 6;
 const MAX_CURVE_HEIGHT: u16 = 16;
 /// The counts of this many values are more important than a fork.
 const MAIN_VALUES: usize = 3;
+/// From this width on, there is room for `the rest · 6 of 9: a quorum`.
+const MIN_WIDTH_FOR_LONG_SIDES: u16 = 30;
 const MAX_NAME_WIDTH: usize = 12;
 /// The shortest bar holds a text such as `green v2`.
 const MIN_BAR_WIDTH: usize = 8;
@@ -290,9 +292,12 @@ impl<'a> Legend<'a> {
             let lead = self.span("each side ", ColourRole::Title);
             return entries.add(Topic::Sides, with_lead(&lead, abilities[0].clone()));
         }
+        let is_wide = entries.width >= MIN_WIDTH_FOR_LONG_SIDES;
         for (side, mut forms) in sides.zip(abilities) {
             // A stack has its sides between walls, so it has no letters and needs no list of them.
             let lead = match (self.counts, self.sides.letter_of(side[0])) {
+                (Some(_), Some(letter)) if is_wide => format!("side {letter} · "),
+                (Some(_), None) if is_wide => "the rest · ".to_owned(),
                 (Some(_), letter) => format!("{} ", letter.unwrap_or("rest")),
                 (None, _) if forms.is_empty() => continue,
                 (None, _) => format!("{}'s side ", self.name(side[0])),

@@ -97,8 +97,11 @@ impl<'a> Quorums<'a> {
         };
         let (forms, role): (&[&str], _) = match (has_answered(self.write), has_answered(self.read))
         {
-            _ if self.is_in_both(node) => (&["IN BOTH", "BOTH", "WR"], ColourRole::Title),
-            (true, true) => (&["acked, answered", "acked, read", "WR"], ColourRole::Text),
+            _ if self.is_in_both(node) => (&["IN BOTH", "BOTH", "WR", "&"], ColourRole::Title),
+            (true, true) => (
+                &["acked, answered", "acked, read", "WR", "&"],
+                ColourRole::Text,
+            ),
             (true, false) => (&["acked", "W"], ColourRole::Text),
             (false, true) => (&["answered", "read", "R"], ColourRole::Text),
             (false, false) => return Vec::new(),
