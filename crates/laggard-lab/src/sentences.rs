@@ -81,7 +81,7 @@ pub use explanations::{
     ReplicaFinding, SuccessRate, commands_text, delivery_text, endless_wait_text, late_copy_text,
     missing_write_text, outlived_text, prevention_lines, read_text, repair_text,
 };
-pub use network_news::{LinkNews, LinkTopic, SidesNews, Writers, countdown_text};
+pub use network_news::{LinkNews, LinkTopic, SidesNews, UnheardReplica, Writers, countdown_text};
 pub use news::{Contents, Headline, Laggard, MissedWrite, News, Totals, split_first_sentence};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
 pub use outcomes::{

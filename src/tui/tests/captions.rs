@@ -251,7 +251,7 @@ impl Judge<'_> {
             CopyState::CaughtUp(at) => at <= Some(view.position.at),
             CopyState::Overridden => true,
             _ if self.holds(node, words) => false,
-            CopyState::InFlight(left) => {
+            CopyState::InFlight(left) | CopyState::Gossiped(left) => {
                 self.0.is_up(node)
                     && messages.any(|message| {
                         message.blocked_by.is_none() && message.arrives == view.position.at + left
@@ -612,4 +612,39 @@ fn a_confirmation_that_waited_for_the_disk_is_shown_for_its_full_time() {
     stage.keys("w");
     stage.wait(6_000);
     assert!(status.is_outdated(&stage.snapshot()));
+}
+
+#[test]
+fn a_caption_says_how_a_write_got_around_a_slow_or_cut_link() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys("1l2++++⎋w");
+    let is_told = (0..12).any(|_| {
+        stage.keys("|·");
+        stage
+            .text(80, 24)
+            .contains("Gossip brings version 2 to lima")
+    });
+    assert!(is_told);
+
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys("K▼▼►►►⎋1l3o⎋w||||||||||||·");
+    stage.assert_shows(&["tokyo got it indirectly", "2 of 3 confirmed"]);
+    stage.keys("||||·");
+    stage.assert_shows(&["TIMEOUT", "tokyo got it indirectly"]);
+}
+
+#[test]
+fn a_caption_counts_a_third_concurrent_write() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys("1p2pp1w2w");
+    stage.assert_shows(&["Neither write saw the other"]);
+    stage.keys("3w");
+    stage.assert_shows(&["A third write is concurrent with both"]);
+}
+
+#[test]
+fn a_grown_cluster_still_suggests_the_values_of_its_script() {
+    let mut stage = Stage::built_in("postgres-saved-profile");
+    stage.keys("K►►⎋w");
+    stage.assert_shows(&["saved Rome"]);
 }

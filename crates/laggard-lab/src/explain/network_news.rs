@@ -1,7 +1,7 @@
 //! Finds what to say about the network after it has changed. The news describes the network as it
 //! is now, because one key may end a partition and begin another.
 
-use laggard_run::check::run_history::{Fault, FaultKind};
+use laggard_run::check::run_history::{Fault, FaultKind, RunOperation};
 use laggard_sim::{
     DropReason, NodeId, PartitionId,
     action::Command,
@@ -12,7 +12,7 @@ use laggard_sim::{
 use super::news::is_acknowledged_write;
 use crate::{
     LinkCut, Snapshot, distinct,
-    sentences::{CopyState, LinkNews, LinkTopic, News, SidesNews, Writers},
+    sentences::{CopyState, LinkNews, LinkTopic, News, SidesNews, UnheardReplica, Writers},
     snapshot::sides::single_link,
 };
 
@@ -122,6 +122,37 @@ impl Snapshot {
             Some(_) => CopyState::BehindPartition,
             None => CopyState::BehindCutLink,
         }
+    }
+
+    /// Returns a replica that holds the write of `operation`, has not confirmed it, and is cut off
+    /// from the coordinator in at least one direction.
+    pub(super) fn unheard_replica(&self, operation: &RunOperation) -> Option<UnheardReplica> {
+        let simulation = self.run.simulation();
+        let write = operation.write()?;
+        let coordinator = operation.coordinator?;
+        if !self.view.settings.protocol.has_no_leader() {
+            return None;
+        }
+        let is_indirect = |node: NodeId| {
+            self.view.partitions.iter().any(|partition| {
+                partition.shape.blocks(coordinator, node)
+                    && partition.since <= operation.invoked.at.at
+            })
+        };
+        let is_answering = |node: NodeId| {
+            let mut messages = self.view.messages.iter();
+            messages.any(|it| (it.from, it.to, it.blocked_by) == (node, coordinator, None))
+        };
+        let node = simulation.owners(operation.key).find(|node| {
+            let is_muted = self.blocks(*node, coordinator) && !is_answering(*node);
+            simulation.held(*node, operation.key).contains_id(write)
+                && !operation.answered.contains(node)
+                && (is_indirect(*node) || is_muted)
+        })?;
+        Some(UnheardReplica {
+            name: self.short_replica_name(node),
+            is_indirect: is_indirect(node),
+        })
     }
 
     /// Returns which sides of the partition can confirm a write.

@@ -13,6 +13,7 @@ use laggard_run::check::{
 use laggard_sim::{
     NodeId, OperationOutcome, RunPosition, SimDuration, SimTime,
     action::NodeStatus,
+    data::CausalOrder,
     protocol::{ReplicaRole, sql::ProcessState},
 };
 
@@ -325,7 +326,14 @@ impl Snapshot {
                 writers: self.writers(),
             });
         }
+        let pair = [written_version(first)?, written_version(second)?];
+        let states = self.convergence.groups.iter();
+        let has_third = states.flat_map(|(held, _)| held.versions()).any(|third| {
+            pair.iter()
+                .all(|it| it.id != third.id && it.relation(third) == CausalOrder::Concurrent)
+        });
         Some(News::Conflict {
+            has_third,
             first: self.write_words(first)?,
             second: self.write_words(second)?,
             rule: self.conflict_rule(self.focus),
@@ -448,6 +456,7 @@ impl Snapshot {
                 replica,
                 is_read,
                 wait: self.wait_of(operation),
+                unheard: self.unheard_replica(operation),
             },
             Some(OperationOutcome::Found(found)) => {
                 let value = self.held_text(operation.key, found);
@@ -492,6 +501,7 @@ impl Snapshot {
                     is_read,
                     is_refusal: outcome.is_refusal(),
                     reason: text.reason,
+                    unheard: self.unheard_replica(operation),
                 }
             }
         }

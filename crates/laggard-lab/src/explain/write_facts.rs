@@ -5,9 +5,11 @@ use laggard_run::check::{
     run_history::RunOperation, trace_write,
 };
 use laggard_sim::{
-    DropReason, EventKind, KeyId, NodeId, OperationOutcome, RunPosition, SimDuration, WriteId,
+    DropReason, EventKind, KeyId, MessageView, NodeId, OperationOutcome, RunPosition, SimDuration,
+    WriteId,
     action::{KeyOperation, NodeStatus, SessionGuarantee},
     data::{CausalOrder, ClockKind, KeyState, Version},
+    protocol::MessageKind,
     protocol::{
         primary::{PromotionCause, ReplicationEvent},
         sql::SqlEvent,
@@ -159,6 +161,7 @@ impl Snapshot {
                 let trace = trace_write(version.id, node, version.key, simulation, ledger);
                 match trace.map_or(CopyState::Missing, |trace| self.traced_copy_state(&trace)) {
                     state @ (CopyState::InFlight(_)
+                    | CopyState::Gossiped(_)
                     | CopyState::HeldBack
                     | CopyState::HeldByUser) => state,
                     state => self
@@ -198,14 +201,19 @@ impl Snapshot {
             .in_flight
             .iter()
             .find(|(.., obstacle)| obstacle.is_none());
-        let Some((_, arrives, obstacle)) = unhindered.or(trace.in_flight.first()) else {
+        let Some((message, arrives, obstacle)) = unhindered.or(trace.in_flight.first()) else {
             let dropped = trace.dropped.last();
             return dropped.map_or(CopyState::Missing, |(reason, at)| {
                 CopyState::Dropped(*reason, *at)
             });
         };
+        let left = arrives.since(self.run.position().at);
+        let is_gossip = |it: &MessageView| {
+            it.id == *message && matches!(it.kind, MessageKind::Sync | MessageKind::SyncReply)
+        };
         match obstacle {
-            None => CopyState::InFlight(arrives.since(self.run.position().at)),
+            None if self.view.messages.iter().any(is_gossip) => CopyState::Gossiped(left),
+            None => CopyState::InFlight(left),
             Some(DeliveryObstacle::Held) => CopyState::HeldByUser,
             Some(DeliveryObstacle::Dropped(DropReason::Lost)) => CopyState::WillBeLost,
             Some(

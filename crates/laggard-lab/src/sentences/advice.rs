@@ -258,7 +258,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
         HealAndCompare => ("heal", "heal, and see which write survives".into()),
         WriteOnThisSide(at) => ("write", format!("write on this side too, at {at}")),
         WriteInPartition(at) => ("write", format!("write at {at} during the partition")),
-        WriteAcross => ("write", "write across the partition too".into()),
+        WriteAcross => ("write", "write on that side too".into()),
         Repair(replica) => (
             "repair-now",
             format!("repair {replica}, which will not catch up by itself"),

@@ -235,7 +235,7 @@ impl CauseStep {
     /// Returns the step that says where the copy of the missing write is.
     pub fn copy(now: SimTime, write: &WriteWords, replica: &str, state: CopyState) -> Self {
         match state {
-            CopyState::InFlight(left) => {
+            CopyState::InFlight(left) | CopyState::Gossiped(left) => {
                 let sentence = format!("The write is in flight, and will reach {replica}.");
                 Self::plain(Some(now + left), StepKind::Future, sentence)
             }
@@ -262,7 +262,7 @@ impl CauseStep {
         state: CopyState,
     ) -> Self {
         let mut step = Self::copy(now, write, replica, state);
-        if let CopyState::InFlight(_) = state {
+        if let CopyState::InFlight(_) | CopyState::Gossiped(_) = state {
             let sentence = format!("The earlier write is in flight, and will reach {replica}.");
             step.parts = vec![text(sentence)];
         }

@@ -73,6 +73,16 @@ pub enum LinkTopic {
     Restored,
 }
 
+/// A replica that has a write, although its link to the write's coordinator is cut.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct UnheardReplica {
+    /// Its name.
+    pub name: String,
+    /// True if the coordinator's copy cannot have reached it, so that it has the write from another
+    /// replica.
+    pub is_indirect: bool,
+}
+
 impl SidesNews {
     pub(super) fn headline(&self) -> Headline {
         let lead = match (&self.cut_off, &self.sides[..]) {
@@ -82,10 +92,10 @@ impl SidesNews {
                 "A partition cuts every replica off from the others.".into()
             }
             (None, sides @ [_, _, _]) => {
-                let sizes: Vec<_> = sides.iter().map(|side| side.len().to_string()).collect();
+                let counts: Vec<_> = sides.iter().map(|side| side.len().to_string()).collect();
                 format!(
                     "The partition has three sides, of {} replicas.",
-                    name_list(&sizes)
+                    name_list(&counts)
                 )
             }
             (None, sides @ [_, _, ..]) => {
@@ -250,6 +260,21 @@ pub(super) fn wait_headline(client: &str, noun: &str, replica: &str, wait: Wait)
         lead: format!("{operation} at {replica} waits for an answer."),
         rest: rest.join(" "),
     }
+}
+
+/// Adds to `text` why a replica that has the write does not count, if that fits into the row.
+pub(super) fn with_unheard(text: String, unheard: Option<&UnheardReplica>) -> String {
+    let reason = match unheard {
+        None => return text,
+        Some(UnheardReplica {
+            name,
+            is_indirect: true,
+        }) => {
+            format!("{name} got it indirectly, and sent no OK.")
+        }
+        Some(UnheardReplica { name, .. }) => format!("{name} has it, but no OK can get back."),
+    };
+    first_fitting([format!("{text} {reason}").trim().to_owned(), text])
 }
 
 /// Returns the time until a timeout. From one second on it is rounded up to whole seconds, so that

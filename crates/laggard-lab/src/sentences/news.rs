@@ -12,7 +12,7 @@ use super::{
     LinkNews, RetryNews, RetryStage, SidesNews, Writers,
     cache_news::{CacheNews, CacheTopic},
     members::{member_consequence, member_headline},
-    network_news::{first_fitting, wait_headline},
+    network_news::{UnheardReplica, first_fitting, wait_headline, with_unheard},
     text::{capitalize, guarantee_text, short_duration},
     write_words::{
         ConflictRule, CopyState, LossCause, WriteKind, WriteWords, count_word, mid_sentence,
@@ -87,6 +87,8 @@ pub enum News {
         is_read: bool,
         /// How far the operation has come.
         wait: Wait,
+        /// A replica that has the write but cannot confirm it.
+        unheard: Option<UnheardReplica>,
     },
     /// A write was acknowledged.
     Saved {
@@ -160,6 +162,8 @@ pub enum News {
         is_refusal: bool,
         /// The error, as a sentence without its full stop.
         reason: String,
+        /// A replica that has the write but could not confirm it.
+        unheard: Option<UnheardReplica>,
     },
     /// An acknowledged write is lost.
     Lost {
@@ -185,6 +189,8 @@ pub enum News {
         first: WriteWords,
         /// The later write.
         second: WriteWords,
+        /// Whether a replica holds another write that is concurrent with both.
+        has_third: bool,
         /// The rule that will decide between them.
         rule: ConflictRule,
     },
@@ -322,6 +328,7 @@ impl News {
                 replica,
                 is_read,
                 wait,
+                ..
             } => wait_headline(client, operation_noun(*is_read), replica, *wait).lead,
             Self::OneConfirmed {
                 saved, unconfirmed, ..
@@ -509,7 +516,11 @@ impl News {
                 replica,
                 is_read,
                 wait,
-            } => wait_headline(client, operation_noun(*is_read), replica, *wait).rest,
+                unheard,
+            } => {
+                let rest = wait_headline(client, operation_noun(*is_read), replica, *wait).rest;
+                with_unheard(rest, unheard.as_ref())
+            }
             Self::OneConfirmed {
                 unconfirmed,
                 writers,
@@ -553,8 +564,17 @@ impl News {
             Self::StaleReadOfUnknownWrite { .. } => {
                 "The read missed a version that it should have seen.".into()
             }
-            Self::Failed { reason, .. } => format!("{reason}."),
+            Self::Failed {
+                reason, unheard, ..
+            } => with_unheard(format!("{reason}."), unheard.as_ref()),
             Self::Lost { cause, .. } => cause.text(),
+            Self::Conflict {
+                rule,
+                has_third: true,
+                ..
+            } => {
+                format!("A third write is concurrent with both. {}", rule.text())
+            }
             Self::Conflict { rule, .. } => format!("Neither write saw the other. {}", rule.text()),
             Self::GuaranteeBroken { guarantee, .. } => {
                 format!("This breaks \"{}\".", guarantee_text(*guarantee))
@@ -615,6 +635,11 @@ fn stale_replica_text(missed: &WriteWords, laggard: &Laggard) -> String {
                 short_duration(*left)
             )
         }
+        CopyState::Gossiped(left) => format!(
+            "{replica} is behind. Gossip brings {} there in {}.",
+            missed.version(),
+            short_duration(*left)
+        ),
         _ => copy.text(missed, replica),
     }
 }

@@ -78,6 +78,9 @@ impl WriteWords {
 pub enum CopyState {
     /// It is in flight, and arrives after this time.
     InFlight(SimDuration),
+    /// Anti-entropy carries it, perhaps by another link than the first copy, and it arrives after this
+    /// time.
+    Gossiped(SimDuration),
     /// A partition is in its way.
     BehindPartition,
     /// The cut of a single link is in its way.
@@ -120,6 +123,12 @@ impl CopyState {
                 format!(
                     "{} reaches {replica} in {}.",
                     capitalize(&version),
+                    short_duration(left)
+                )
+            }
+            Self::Gossiped(left) => {
+                format!(
+                    "Gossip brings {version} to {replica} in {}.",
                     short_duration(left)
                 )
             }

@@ -27,7 +27,10 @@ pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
     if let [number @ Value::Number(_)] = &*similar_values {
         return number.clone();
     }
-    let mut fresh = scripted(&snapshot.scenario, key).chain(similar_values.iter().cloned());
+    // A restart with other replicas drops the script, but its values still suit the key.
+    let first = snapshot.restarts.first_scenario.as_ref();
+    let mut fresh =
+        scripted(first.unwrap_or(&snapshot.scenario), key).chain(similar_values.iter().cloned());
     // If every suggestion is in use, a number is appended to one.
     let turn = snapshot.view.next_write.0 as usize;
     let numbered = || {

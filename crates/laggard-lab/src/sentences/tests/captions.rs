@@ -26,6 +26,7 @@ fn the_client_that_is_called_you_has_no_apostrophe() {
         client: "You".into(),
         replica: "oslo".into(),
         is_read: true,
+        unheard: None,
         wait: crate::Wait {
             answers: None,
             time_left: None,
