@@ -139,7 +139,7 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
         if report.is_full() {
             break;
         }
-        if REMOVED_SETTINGS.iter().any(|removed| *removed == key) {
+        if REMOVED_SETTINGS.contains(&key) {
             continue;
         }
         let path = root.key(key);

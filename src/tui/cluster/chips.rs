@@ -290,7 +290,7 @@ impl Chip {
             _ => None,
         };
         if self.cargo() == Cargo::Gossip {
-            forms = vec![format!("gossip {}", forms[1]), format!("~{}", forms[1])];
+            forms = vec![format!("gossip {}", forms[1]), "gossip".to_owned()];
         } else if let Some(purpose) = purpose {
             forms.insert(0, format!("{purpose}: {}", forms[0]));
         }

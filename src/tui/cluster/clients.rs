@@ -84,6 +84,11 @@ impl ClientLine {
         self.forms[Detail::Full as usize] = both;
     }
 
+    /// Returns the shortest form that names the client.
+    pub(super) fn shortest_named_form(&self) -> &Line<'static> {
+        &self.forms[Detail::Verdict as usize]
+    }
+
     /// Returns the forms that have the client, the value and the verdict.
     pub(super) fn whole_forms(&self) -> &[Line<'static>] {
         &self.forms[..=Detail::Bare as usize]

@@ -114,14 +114,14 @@ fn divide(area: Rect, count: usize) -> [Rect; 2] {
         legend.x = area.right() - legend.width;
         square.width -= legend.width + 2 + area.width / 100 * 2;
     } else {
-        let share = ((area.height + 1) / 4).clamp(1, MAX_LEGEND_HEIGHT);
+        let quarter = ((area.height + 1) / 4).clamp(1, MAX_LEGEND_HEIGHT);
         // The legend gives up rows if the square then has a gap between its rows.
         let rows = count.div_ceil(laggard_preset::square::columns(count));
         let spare = (area.height + 1).saturating_sub(cells(2 * rows));
         legend.height = match spare {
-            0..=1 => share.min(area.height),
-            2..=3 => share.min(2),
-            _ => share.min(spare - 1),
+            0..=1 => quarter.min(area.height),
+            2..=3 => quarter.min(2),
+            _ => quarter.min(spare - 1),
         };
         legend.y = area.bottom() - legend.height;
         square.height -= legend.height + row_if(legend.height > 2);

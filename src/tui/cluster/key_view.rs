@@ -284,8 +284,14 @@ impl KeyView {
             return term_note.unwrap_or_default();
         }
 
+        let unconfirmed = &snapshot.convergence.unconfirmed;
+        let mut versions = held.versions().iter();
+        let is_unconfirmed = versions.any(|version| unconfirmed.contains(&version.id));
+        let unconfirmed_note = vec!["unconfirmed".to_owned(), "no OK".to_owned()];
         match snapshot.freshness(node) {
             ReplicaFreshness::Hidden => return Vec::new(),
+            // Of two rivals, this tells the failed write from the one that succeeded.
+            ReplicaFreshness::InConflict if is_unconfirmed => return unconfirmed_note,
             ReplicaFreshness::InConflict => return vec!["conflict".to_owned()],
             ReplicaFreshness::Stale(stale) if stale.versions > 0 => {
                 return vec![format!("{} behind", stale.versions), "behind".to_owned()];
@@ -294,13 +300,8 @@ impl KeyView {
             ReplicaFreshness::Fresh => {}
         }
 
-        let unconfirmed = &snapshot.convergence.unconfirmed;
-        if held
-            .versions()
-            .iter()
-            .any(|version| unconfirmed.contains(&version.id))
-        {
-            return vec!["unconfirmed".to_owned(), "no OK".to_owned()];
+        if is_unconfirmed {
+            return unconfirmed_note;
         }
         if let Some(lost) = self.value_lost_at(node) {
             return vec![format!("was {}", self.labels.short(lost, NOTE_VALUE_WIDTH))];

@@ -159,7 +159,7 @@ impl Network<'_> {
         }
         match traffic::colour_on(link, self.scene) {
             Some(colour) => (2, styles.ink(&colour)),
-            None if link.is_unusual => (1, plain(ColourRole::Dim)),
+            None if link.is_unusual() => (1, plain(ColourRole::Dim)),
             None => (0, plain(ColourRole::Border)),
         }
     }

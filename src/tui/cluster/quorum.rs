@@ -174,7 +174,7 @@ impl Quorums<'_> {
         let Some(write) = self.write else {
             return;
         };
-        let count = format!("{} confirmed", write.answered.len());
+        let count = format!("{} confirmed", answer_count(write));
         let owner = possessive(&scene.snapshot.client_name(write.client));
         let labels = [
             format!("{owner} write: {count}"),
@@ -201,7 +201,7 @@ impl Quorums<'_> {
         let Some(read) = self.read else {
             return;
         };
-        let count = format!("{} answered", read.answered.len());
+        let count = format!("{} answered", answer_count(read));
         let owner = possessive(&scene.snapshot.client_name(read.client));
         let labels = if self.have_no_overlap() && !scene.snapshot.has_question() {
             vec![
@@ -255,5 +255,15 @@ impl Bracket<'_> {
             let x = room.x + (room.width - cells(label.width())) / 2;
             surface.put(Position::new(x, y), &label);
         }
+    }
+}
+
+/// Returns the number of replicas that have answered, with the number needed if they are too few.
+fn answer_count(operation: &RunOperation) -> String {
+    let count = operation.answered.len();
+    if count < operation.required.into() {
+        format!("{count} of {}", operation.required)
+    } else {
+        count.to_string()
     }
 }

@@ -445,8 +445,8 @@ pub(super) fn draw_client_row(
         .map(|side| side.intersection(area))
         .collect();
     let has_room = anchored.first().is_none_or(|latest| {
-        let shortest = latest.line.forms.iter().map(Line::width).min();
-        let fits = |side: &&Rect| shortest <= Some(side.width.into()) && !side.is_empty();
+        let width = latest.line.shortest_named_form().width();
+        let fits = |side: &&Rect| width <= side.width.into() && !side.is_empty();
         sides
             .iter()
             .filter(fits)

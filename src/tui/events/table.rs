@@ -178,7 +178,7 @@ impl EventTable<'_> {
             let event = source.event(visible.index);
             match (axis, event) {
                 (Some(axis), None) => {
-                    axis.draw_interval(place.y, &visible.row, self.styles, buffer)
+                    axis.draw_interval(place.y, &visible.row, self.styles, buffer);
                 }
                 (Some(axis), Some(event)) if is_trouble(event.category) => {
                     axis.draw_fault(place.y, event.at.at, self.styles, buffer);

@@ -80,10 +80,10 @@ impl<'a> QuestionWidget<'a> {
         let votes = state.votes(&class);
         let note = match state.phase {
             QuestionPhase::Open if matches!(ui.overlay, Overlay::Question) => {
-                let voted = class.present().filter(|phone| phone.vote.is_some()).count();
+                let count = class.present().filter(|phone| phone.vote.is_some()).count();
                 match class.present().count() {
                     0 => None,
-                    phones => Some(format!("{voted} of {phones} phones have voted")),
+                    phones => Some(format!("{count} of {phones} phones have voted")),
                 }
             }
             QuestionPhase::Open | QuestionPhase::Closed => return None,

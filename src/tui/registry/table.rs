@@ -133,8 +133,8 @@ actions! {
         "Write the next value at the selected replica, as the selected client.",
     Read "read" Data Shown "read", Main: key('r') =>
         "Read at the selected replica, as the selected client.",
-    Isolate "isolate" Faults Shown "isolate" also "partition cut sides split groups", Main: key('p') =>
-        "Cut the selected replica off, or move it across the partition. Pressed again at once, it gives the replica a side of its own. A replica that is alone rejoins the largest side.",
+    Isolate "isolate" Faults Shown "isolate" also "partition cut sides split groups mouse click drag", Main: key('p') =>
+        "Cut the selected replica off, or move it across the partition. Pressed again at once, it gives the replica a side of its own. A replica that is alone rejoins the largest side. With the mouse, click between two cards, or drag a card to another side.",
     Heal "heal" Faults Shown "heal", Main: key('P') =>
         "Heal every partition, and restore every cut link.",
     RunUntilConverged "run-until-converged" Time Shown "converge", Main: key('g') =>
@@ -207,8 +207,8 @@ actions! {
         "Let all replicas drop the keys that they no longer own.",
     SkewClock "skew-clock" Faults Hidden "clock skew" =>
         "Set the clock of the selected replica wrong by a typed amount.",
-    PickLink "pick-link" Network Shown "pick a link" also "slow latency delay", Main: key('l') =>
-        "Pick a link of the selected replica, to slow or cut it. A digit directly after it names the other end; the same key and the arrows pick another link.",
+    PickLink "pick-link" Network Shown "pick a link" also "slow latency delay mouse click wheel", Main: key('l') =>
+        "Pick a link of the selected replica, to slow or cut it. A digit directly after it names the other end; the same key and the arrows pick another link. With the mouse, click a link, and turn the wheel for its latency.",
     CutLink "cut-link" Network Hidden "cut link" also "partition restore", Main: key('x') =>
         "Cut the picked link in both directions, or restore it.",
     CutOneWay "one-way" Network Hidden "one way" also "partition asymmetric direction", Main: key('o') =>

@@ -160,23 +160,23 @@ impl Restart {
             Self::Conflicts(rule) => (present.replicas.len(), rule),
         };
 
-        let mut preset: Value = serde_yaml::from_str(&first.text)?;
+        let mut yaml: Value = serde_yaml::from_str(&first.text)?;
         for key in ["about", "script", "expect", "play"] {
-            remove(&mut preset, key);
+            remove(&mut yaml, key);
         }
         if count != first.replicas.len() {
-            resize(&mut preset, count, first);
+            resize(&mut yaml, count, first);
         }
         if count > first.replicas.len().max(3) {
-            spread_out(&mut preset["network"], count, first);
+            spread_out(&mut yaml["network"], count, first);
         }
         if rule != first.settings.conflicts {
-            let cluster = &mut preset["cluster"];
+            let cluster = &mut yaml["cluster"];
             cluster["conflicts"] = conflict_rule_name(rule).replace(' ', "_").into();
             remove(cluster, "versions");
         }
 
-        let text = serde_yaml::to_string(&preset)?;
+        let text = serde_yaml::to_string(&yaml)?;
         laggard_preset::parse("the preset", text.as_bytes()).map_err(|errors| {
             let errors = errors.to_string();
             let first_line = errors.lines().next().unwrap_or_default();

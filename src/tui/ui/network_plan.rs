@@ -133,12 +133,11 @@ impl CommandPlan {
             });
         };
 
-        let confirmation = match shape {
-            PartitionShape::Isolate(node) => format!("{} is isolated", snapshot.replica_name(node)),
-            _ => {
-                let sizes: Vec<_> = sides.0.iter().map(|side| side.len().to_string()).collect();
-                format!("the sides are {}", sizes.join(" against "))
-            }
+        let confirmation = if let PartitionShape::Isolate(node) = shape {
+            format!("{} is isolated", snapshot.replica_name(node))
+        } else {
+            let counts: Vec<_> = sides.0.iter().map(|side| side.len().to_string()).collect();
+            format!("the sides are {}", counts.join(" against "))
         };
         // A script may heal its own partition by name.
         let name = snapshot.walls().find_map(|wall| wall.name.clone());

@@ -71,7 +71,7 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
         _ => &[],
     };
     let evidence = evidence.iter().map(|evidence| &evidence.text);
-    let mut about = says.to_string();
+    let mut about = says.clone();
     if evidence.len() > 0 {
         about = format!("{about}: {}", join(evidence, "; "));
     }

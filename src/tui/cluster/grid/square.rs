@@ -107,7 +107,7 @@ impl Square {
         let width = ((area.width + gap_x) / columns - gap_x).min(MAX_CELL.width);
 
         // A cell with its gap is not drawn higher than it is wide.
-        let max_pitch = ((width + gap_x) / 2).max(1);
+        let max_pitch = width.midpoint(gap_x).max(1);
         let room = area.height.min(rows.saturating_mul(max_pitch));
         let (pitch, gap_y) = match (room / rows, (room + 1) / rows) {
             (pitch @ SPACIOUS_PITCH.., _) => (pitch.min(MAX_CELL.height + 2), 2),

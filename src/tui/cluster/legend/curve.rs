@@ -69,7 +69,7 @@ impl<'a> SpreadCurve<'a> {
             .map(|node| network.typical(record.coordinator, node));
         let hops = match settings.propagation {
             WritePropagation::Gossip => GOSSIP_HOPS,
-            _ => 1,
+            WritePropagation::Direct => 1,
         };
         let expected = latencies.max().unwrap_or_default().0.saturating_mul(hops);
         let needed = spreading.0.max(expected);

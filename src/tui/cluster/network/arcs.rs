@@ -15,7 +15,7 @@ use ratatui::layout::{Position, Rect};
 
 use super::{
     Wire,
-    links::{Link, LinkState, Purpose},
+    links::{Distinction, Link, LinkState, Purpose},
     route::Route,
 };
 use crate::{
@@ -92,7 +92,7 @@ impl<'a> Arcs<'a> {
         }
 
         let mut special = wanted;
-        special.retain(|link| link.needs_own_line() || link.is_unusual);
+        special.retain(|link| link.needs_own_line() || link.is_unusual());
         special.shared_sort_by_key(|link| (!link.is_picked, !link.is_cut()));
         for link in special {
             let mut trial = groups.clone();
@@ -196,7 +196,7 @@ fn is_wanted(link: &Link) -> bool {
     link.purpose != Purpose::None
         || link.needs_own_line()
         || (link.has_traffic && link.state != LinkState::Walled)
-        || link.was_changed
+        || link.distinction == Distinction::Changed
 }
 
 fn share_arc(one: &Link, other: &Link) -> bool {

@@ -55,7 +55,7 @@ pub(super) fn draw_remark(wire: &Wire<'_>, styles: Styles<'_>, surface: &mut Sur
             let text = format!(" {} ", heading.attach(text));
             forms.push(styles.span(text, ColourRole::Text).into());
         }
-    } else if link.is_unusual && link.state != LinkState::Walled {
+    } else if link.is_unusual() && link.state != LinkState::Walled {
         let time = styles.span(format!(" {latency} "), ColourRole::Title);
         if let Some(loss) = link.loss {
             let loss = styles.span(format!("{loss} lost "), ColourRole::Trouble);

@@ -12,10 +12,7 @@ pub(in crate::tui::cluster) struct Link {
     pub(in crate::tui::cluster) ends: [NodeId; 2],
     pub(in crate::tui::cluster) state: LinkState,
     pub(in crate::tui::cluster) latency: LatencyRange,
-    /// True if the link is much slower or faster than most, or differs from them in another way.
-    pub(super) is_unusual: bool,
-    /// True if a command has given the link a latency of its own.
-    pub(super) was_changed: bool,
+    pub(super) distinction: Distinction,
     pub(super) purpose: Purpose,
     /// The zones of the ends, in order.
     pub(super) zones: [Option<ZoneId>; 2],
@@ -23,6 +20,16 @@ pub(in crate::tui::cluster) struct Link {
     pub(super) loss: Option<Probability>,
     pub(super) is_picked: bool,
     pub(super) has_traffic: bool,
+}
+
+/// How far a link's latency and losses set it apart from the others.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Distinction {
+    Ordinary,
+    /// The link is much slower or faster than most, differs by direction, or loses more.
+    Unusual,
+    /// A command has given the link a latency of its own.
+    Changed,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -65,7 +72,9 @@ impl Link {
         for (link, SimDuration(usual)) in links.iter_mut().zip(usual) {
             let is_slow = link.latency.slowest.0 / 2 > usual;
             let is_fast = link.latency.fastest.0 < usual / 2;
-            link.is_unusual |= is_slow || is_fast;
+            if is_slow || is_fast {
+                link.distinction = link.distinction.max(Distinction::Unusual);
+            }
         }
         links
     }
@@ -88,7 +97,13 @@ impl Link {
             .map(|(from, to)| network.profile(from, to).loss)
             .into_iter()
             .find(|loss| !loss.is_never() && snapshot.view.links.loss.is_none());
-        let was_changed = was_changed(snapshot, ends);
+        let distinction = if was_changed(snapshot, ends) {
+            Distinction::Changed
+        } else if there != back || loss.is_some() {
+            Distinction::Unusual
+        } else {
+            Distinction::Ordinary
+        };
         let mut zones = ends.map(|node| snapshot.zone_of(node));
         zones.sort_unstable();
         let mut link = Self {
@@ -99,8 +114,7 @@ impl Link {
                 fastest: there.min(back),
                 slowest: there.max(back),
             },
-            is_unusual: there != back || loss.is_some() || was_changed,
-            was_changed,
+            distinction,
             purpose: purpose(snapshot, ends),
             loss,
             is_picked: false,
@@ -116,7 +130,7 @@ impl Link {
 
     /// Returns true if the link has a label that messages make way for.
     pub(in crate::tui::cluster) fn is_notable(&self) -> bool {
-        self.is_picked || self.is_unusual || matches!(self.purpose, Purpose::Keys { .. })
+        self.is_picked || self.is_unusual() || matches!(self.purpose, Purpose::Keys { .. })
     }
 
     /// Returns true if there is nothing to see on the link.
@@ -127,6 +141,10 @@ impl Link {
     /// Returns true if the link must be told apart from the others.
     pub(in crate::tui::cluster) fn needs_own_line(&self) -> bool {
         self.is_picked || self.is_cut()
+    }
+
+    pub(super) fn is_unusual(&self) -> bool {
+        self.distinction != Distinction::Ordinary
     }
 
     pub(super) fn joins(&self, one: NodeId, other: NodeId) -> bool {

@@ -1,6 +1,6 @@
 //! The walls between the sides of a partition, and what each side can still do.
 
-use laggard_sim::NodeId;
+use laggard_sim::SharedSort;
 use ratatui::{
     layout::{Margin, Position, Rect},
     text::Line,
@@ -72,10 +72,20 @@ impl Walls {
             return;
         }
 
-        for area in self.sides() {
+        // The narrowest side comes first, and equal sides repeat its words.
+        let mut sides = self.sides();
+        sides.shared_sort_by_key(|side| side.width);
+        let mut drawn = Vec::new();
+        for area in sides {
             let is_inside = |card: &&Placement| (area.left()..area.right()).contains(&card.area.x);
-            if let Some(card) = cards.iter().find(is_inside) {
-                self.draw_availability(scene, card.node, area, surface);
+            let Some(card) = cards.iter().find(is_inside) else {
+                continue;
+            };
+            let forms = scene.availability(card.node);
+            let start = drawn.iter().find(|(other, _)| *other == forms);
+            let start = start.map_or(0, |(_, index)| *index);
+            if let Some(index) = self.draw_availability(&forms[start..], area, surface) {
+                drawn.push((forms, start + index));
             }
         }
         if let (Some(word), Some(count)) = (named, scene.stopped_count()) {
@@ -108,17 +118,15 @@ impl Walls {
         blank.or_else(|| places.find_map(|at| surface.put_if_clear(at, word)))
     }
 
-    /// Says whether the clients on the side of `node` can reach the levels that are set.
+    /// Draws one of `forms` on the side that has `area`. Returns its index.
     fn draw_availability(
         &self,
-        scene: &Scene<'_>,
-        node: NodeId,
+        forms: &[Line<'_>],
         area: Rect,
         surface: &mut Surface<'_>,
-    ) {
-        let forms = scene.availability(node);
+    ) -> Option<usize> {
         for y in (area.top()..area.bottom()).rev() {
-            for form in &forms {
+            for (index, form) in forms.iter().enumerate() {
                 let Some(spare) = area.width.checked_sub(cells(form.width())) else {
                     continue;
                 };
@@ -131,9 +139,10 @@ impl Walls {
                 };
                 let at = Position::new(area.x + offset, y);
                 if surface.put_if_blank(at, form).is_some() {
-                    return;
+                    return Some(index);
                 }
             }
         }
+        None
     }
 }
