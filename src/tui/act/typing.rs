@@ -123,7 +123,12 @@ impl Ui {
             let count = parse_replica_count(prompt.text()).map_err(refusal)?;
             return self.restart(Restart::Replicas(count), snapshot);
         }
-        prompt.effects(&self.selection, snapshot).map_err(refusal)
+        let effects = prompt.effects(&self.selection, snapshot).map_err(refusal)?;
+        // The picture shows the latest operation, so it follows that to its key.
+        if let Some(key) = prompt.typed_key(&self.selection, snapshot) {
+            self.selection.choose_key(key, snapshot);
+        }
+        Ok(effects)
     }
 
     /// Carries out the selected entry of a list that has just been closed.

@@ -60,6 +60,7 @@ fn phrase() -> impl Strategy<Value = String> {
             .prop_map(|(from, to, keys)| format!("{from}l{to}{keys}")),
         2 => one_of(&["w", "r", "P", "P", "c", "C", "z", "Z", "u", "▼▼►w", "▼►►r", " ", ".", ","])
             .prop_map(str::to_owned),
+        1 => one_of(&["W7 key=size⏎", "Wred key=color⏎"]).prop_map(str::to_owned),
         4 => one_of(&["|·", "|·", "||·", "|||||·"]).prop_map(str::to_owned),
     ]
 }
@@ -97,7 +98,7 @@ impl<'a> Frame<'a> {
         require(self.picture.contains(text), || format!("no {text:?}"))
     }
 
-    fn shows_the_latest_operation(&self) -> Verdict {
+    fn shows_the_latest_operation(&self, before: &Snapshot) -> Verdict {
         let snapshot = self.snapshot;
         let Some(latest) = snapshot.operations.operations.last() else {
             return Ok(());
@@ -105,6 +106,11 @@ impl<'a> Frame<'a> {
         let Some(&node) = latest.contacts.last() else {
             return Ok(());
         };
+        // After a step back or an undo, the picture stays at its key.
+        let is_new = before.operations.operation(latest.op).is_none();
+        if latest.key != snapshot.focus && !(is_new && before.end == before.view.position) {
+            return Ok(());
+        }
         self.expect(&snapshot.client_name(latest.client))?;
         let mut losses = snapshot.losses.iter();
         let held = snapshot.run.simulation().held(node, latest.key);
@@ -270,6 +276,14 @@ fn sides(snapshot: &Snapshot) -> Vec<NodeId> {
     snapshot.node_ids().map(lowest).collect()
 }
 
+/// Returns true if the replicas divide the keys among them, and the keys or the shown one have
+/// changed. The picture then shows the ring and other owners.
+fn has_other_owners(before: &Snapshot, after: &Snapshot) -> bool {
+    let keys = |snapshot: &Snapshot| (snapshot.view.keys.len(), snapshot.shown_keys());
+    let copies = usize::from(after.view.settings.copies);
+    copies < after.view.replicas.len() && keys(before) != keys(after)
+}
+
 /// Checks that the operation of the last key began on the side on which its client was.
 fn no_client_has_crossed(before: &Snapshot, after: &Snapshot) -> Verdict {
     let latest = |snapshot: &Snapshot| snapshot.operations.operations.last().map(|it| it.op);
@@ -304,16 +318,16 @@ fn check(replicas: usize, system: &str, size: (u16, u16), keys: &str) -> Verdict
     let mut cards = stage.ui.frame.cards.clone();
     for (index, key) in keys.char_indices() {
         stage.keys(&key.to_string());
-        // A digit only selects, and the frame after a wait follows at once.
-        if key.is_ascii_digit() || key == '|' {
+        // A digit only selects, the frame after a wait follows at once, and a prompt is a panel.
+        if key.is_ascii_digit() || key == '|' || stage.ui.overlay.is_open() {
             before = stage.snapshot();
             continue;
         }
         let snapshot = stage.snapshot();
         let frame = Frame::draw(&mut stage, &snapshot, size);
-        let may_move = sides(&before) != sides(&snapshot);
+        let may_move = sides(&before) != sides(&snapshot) || has_other_owners(&before, &snapshot);
         let verdicts = [
-            frame.shows_the_latest_operation(),
+            frame.shows_the_latest_operation(&before),
             frame.shows_exactly_the_cuts(),
             frame.shows_no_message_past_a_cut(),
             frame.has_no_chip_at_a_card_of_its_colour(),

@@ -110,6 +110,18 @@ impl Prompt {
         })
     }
 
+    /// Returns the key of the read or the write that has been typed, if the text is valid.
+    pub(crate) fn typed_key(&self, selection: &Selection, snapshot: &Snapshot) -> Option<KeyId> {
+        if !matches!(self.kind, PromptKind::Write | PromptKind::Read) {
+            return None;
+        }
+        let commands = self.parse_operation(selection, snapshot).ok()?;
+        commands.into_iter().find_map(|command| match command {
+            Command::Submit(operation) => Some(operation.key),
+            _ => None,
+        })
+    }
+
     /// Parses a read or a write. A write to a new key also creates that key.
     fn parse_operation(
         &self,
