@@ -265,9 +265,7 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         SidePanel::Settings => {
             hints.add_group("↑↓", "choose");
             hints.add_group("←→", "change");
-            if ui.settings.pending.is_some() {
-                hints.add(Action::Inspect, "restart");
-            } else if ui.settings.chosen.can_be_typed() {
+            if ui.settings.chosen.can_be_typed() {
                 hints.add(Action::Inspect, "type");
             }
             hints.add_all(&[Action::Undo, Action::Close], snapshot);

@@ -7,14 +7,13 @@ use crate::tui::{
     registry::Action,
     settings::{CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, TurnDirection, conflict_rule},
     ui::{
-        ActionResult, CommandPlan, Effect, PromptKind, SettingRow, SettingsState, SidePanel, Ui,
-        key_source, refusal, request_from_key,
+        ActionResult, CommandPlan, Effect, PromptKind, SettingRow, SidePanel, Ui, key_source,
+        refusal, request_from_key,
     },
 };
 
 impl Ui {
     pub(super) fn toggle_settings(&mut self) -> Vec<Effect> {
-        self.settings.pending = None;
         self.toggle_side_panel(SidePanel::Settings)
     }
 
@@ -43,21 +42,12 @@ impl Ui {
     pub(super) fn choose_setting(&mut self, by: isize, snapshot: &Snapshot) {
         let rows = SettingRow::all(snapshot);
         let index = self.settings.index_in(&rows).saturating_add_signed(by);
-        let chosen = rows.get(index).or(rows.last()).copied().unwrap_or_default();
-        if chosen != self.settings.chosen {
-            self.settings = SettingsState {
-                chosen,
-                pending: None,
-            };
-        }
+        self.settings.chosen = rows.get(index).or(rows.last()).copied().unwrap_or_default();
     }
 
-    /// Handles Enter. Restarts the run if a new value is pending, opens a prompt if the setting
-    /// takes a typed value, and otherwise steps to the next value.
+    /// Handles Enter. Opens a prompt if the setting takes a typed value, and otherwise steps to the
+    /// next value.
     fn enter_setting(&mut self, snapshot: &Snapshot) -> ActionResult {
-        if let Some(restart) = self.settings.pending {
-            return self.restart(restart, snapshot);
-        }
         match self.settings.chosen {
             SettingRow::Replicas => {
                 check_restart(Restart::Replicas(1), snapshot)?;
@@ -80,10 +70,9 @@ impl Ui {
             ),
         };
         check_restart(current, snapshot)?;
-        let shown = self.settings.pending.unwrap_or(current);
         let index = choices
             .iter()
-            .position(|choice| *choice == shown)
+            .position(|choice| *choice == current)
             .unwrap_or(0);
         let next = match direction {
             TurnDirection::Down => index.checked_sub(1),
@@ -92,8 +81,7 @@ impl Ui {
         };
         let next = next.and_then(|next| choices.get(next).copied());
         let next = next.ok_or_else(|| refusal("this is its limit"))?;
-        self.settings.pending = if next == current { None } else { Some(next) };
-        Ok(Vec::new())
+        self.restart(next, snapshot)
     }
 
     /// Begins a new run with one replica more or less. If this run cannot be restarted, lets a

@@ -485,14 +485,16 @@ pub(super) fn draw_convergence(scene: &Scene<'_>, surface: &mut Surface<'_>, y: 
     };
     if is_calm && was_written && !snapshot.has_question() && scene.replicas.len() > 1 {
         let time = short_duration(since.since(SimTime::ZERO));
-        let line = Line::from(
-            scene
-                .styles
-                .span(format!("converged at {time}"), ColourRole::Dim),
-        );
-        let centre = middle(surface.area());
-        let x = surface.canvas().centred_on(centre, line.width());
-        surface.put_if_clear(Position::new(x, y), &line);
+        // The blanks keep the words apart from a client's line in the same row.
+        let text = format!("   converged at {time}   ");
+        let line = Line::from(scene.styles.span(text, ColourRole::Dim));
+        let area = surface.area();
+        for centre in [middle(area), area.right(), area.left()] {
+            let x = surface.canvas().centred_on(centre, line.width());
+            if surface.put_if_clear(Position::new(x, y), &line).is_some() {
+                return;
+            }
+        }
     }
 }
 

@@ -214,20 +214,6 @@ impl<'a> Scene<'a> {
             .unwrap_or("no zone")
     }
 
-    /// Returns the replicas whose messages do not reach `node`, although no wall stands between
-    /// them.
-    pub(super) fn cut_senders(&self, node: NodeId) -> Vec<NodeId> {
-        let view = &self.snapshot.view;
-        if view.partitions.is_empty() {
-            return Vec::new();
-        }
-        self.side_of(node)
-            .iter()
-            .copied()
-            .filter(|from| self.snapshot.blocks(*from, node))
-            .collect()
-    }
-
     /// Returns the forms of a wall's label, the longest first.
     pub(super) fn wall_labels(&self) -> Vec<Line<'static>> {
         let word = self.styles.span("PARTITION", ColourRole::Trouble);
@@ -302,9 +288,15 @@ impl<'a> Scene<'a> {
         forms.extend(remarks);
         forms.extend(self.role(node));
         let mut name = self.name(node, area.width);
-        let fault_width = self.fault(node).last().map_or(0, Line::width);
-        if fault_width > 0 && name.width() + fault_width >= usize::from(area.width) {
-            name = self.name(node, area.width.saturating_sub(cells(fault_width + 1)));
+        // The name makes room for a fault, or else for the role of a leader.
+        let role = self.snapshot.replica(node).role;
+        let mut vital = self.fault(node);
+        if vital.is_empty() && role.is_some_and(ReplicaRole::is_leader) {
+            vital = self.role(node);
+        }
+        let vital_width = vital.last().map_or(0, Line::width);
+        if vital_width > 0 && name.width() + vital_width >= usize::from(area.width) {
+            name = self.name(node, area.width.saturating_sub(cells(vital_width + 1)));
         }
         let free = area.width.saturating_sub(cells(name.width() + 1));
         name.render(area, buffer);
@@ -336,23 +328,11 @@ impl<'a> Scene<'a> {
     /// Returns the forms of the word for a replica's fault, the longest first.
     fn fault(&self, node: NodeId) -> Vec<Line<'static>> {
         let replica = self.snapshot.replica(node);
-        let senders = self.cut_senders(node);
-        let is_cut_both_ways = senders
-            .iter()
-            .any(|other| self.snapshot.blocks(node, *other));
         // The database of a new SQL server starts only when it has its copy. That is no fault.
         let is_starting = self.snapshot.is_up(node) && waits_for_copy(self.snapshot, node);
-        let words = match OutageLabel::of_replica(replica) {
-            Some(outage) if !is_starting => vec![outage.large],
-            // The cut is also drawn or counted elsewhere, but the role of a leader is not.
-            _ if senders.is_empty() || replica.role.is_some_and(ReplicaRole::is_leader) => {
-                Vec::new()
-            }
-            _ if is_cut_both_ways => vec!["LINK CUT", "CUT"],
-            _ => vec!["ONE-WAY", "CUT"],
-        };
-        let line = |word| Line::from(self.styles.span(word, ColourRole::Trouble));
-        words.into_iter().map(line).collect()
+        let outage = OutageLabel::of_replica(replica).filter(|_| !is_starting);
+        let line = |outage: OutageLabel| self.styles.span(outage.large, ColourRole::Trouble).into();
+        outage.map(line).into_iter().collect()
     }
 
     /// Returns the forms of the words for a replica that joins, leaves or gives up the shown key.

@@ -20,7 +20,12 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return None;
     }
     if snapshot.walls().next().is_none() {
-        return Some(advise(Tip::HealOrWrite));
+        let has_written = !writes_in_partition(snapshot).is_empty();
+        return Some(advise(if has_written {
+            Tip::Heal
+        } else {
+            Tip::HealOrWrite
+        }));
     }
 
     let selected = ui.selection.replica;
@@ -63,9 +68,10 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     }))
 }
 
-/// Returns the writes of the shown key since the newest wall was set.
+/// Returns the writes of the shown key since the newest wall was set, or else the newest link cut.
 fn writes_in_partition(snapshot: &Snapshot) -> Vec<&RunOperation> {
-    let newest = snapshot.walls().last().map(|wall| wall.id);
+    let newest = snapshot.walls().last().or(snapshot.view.partitions.last());
+    let newest = newest.map(|partition| partition.id);
     let mut faults = snapshot.operations.faults.iter().rev();
     let began = faults
         .find(|fault| matches!(fault.kind, FaultKind::Partition { id, .. } if Some(id) == newest))

@@ -102,7 +102,7 @@ impl<'a> SettingsPanel<'a> {
                 let choices = Choices {
                     labels: (1..=MAX_REPLICAS).map(|count| count.to_string()).collect(),
                     current: count.to_string(),
-                    marked: self.marked(focus, count.to_string()),
+                    marked: (focus == Focus::Chosen).then(|| count.to_string()),
                 };
                 let note = match Restart::Replicas(count).obstacle(&self.snapshot.scenario) {
                     Some(_) => "join and leave".to_owned(),
@@ -116,7 +116,7 @@ impl<'a> SettingsPanel<'a> {
                 let choices = Choices {
                     labels: CONFLICT_RULES.map(name).into(),
                     current: name(rule),
-                    marked: self.marked(focus, name(rule)),
+                    marked: (focus == Focus::Chosen).then(|| name(rule)),
                 };
                 let note = self.restart_note(Restart::Conflicts(rule));
                 let value = self.choices(&choices, width);
@@ -139,18 +139,6 @@ impl<'a> SettingsPanel<'a> {
             value,
             self.styles.span(note, note_role).into(),
         ])
-    }
-
-    /// Returns the value to mark in the chosen row. This is the pending value that Enter would
-    /// apply, or else `current`.
-    fn marked(&self, focus: Focus, current: String) -> Option<String> {
-        if focus == Focus::Other {
-            return None;
-        }
-        Some(match self.state.pending {
-            Some(Restart::Conflicts(rule)) => conflict_rule_name(rule).to_owned(),
-            Some(Restart::Replicas(_)) | None => current,
-        })
     }
 
     fn restart_note(&self, restart: Restart) -> String {
@@ -342,8 +330,7 @@ impl<'a> SettingsPanel<'a> {
 
     /// Explains a setting. The first sentence is bold, and the others are drawn if they fit.
     fn render_meaning(&self, row: SettingRow, area: Rect, buffer: &mut Buffer) {
-        let sentences =
-            meaning::sentences(row, self.state.pending, self.coordinator, self.snapshot);
+        let sentences = meaning::sentences(row, self.coordinator, self.snapshot);
         let mut lines = Vec::new();
         let mut role = ColourRole::Title;
         for sentence in sentences {

@@ -91,15 +91,6 @@ fn the_latency_is_typed_in_milliseconds() {
 }
 
 #[test]
-fn an_arrow_announces_a_restart_and_only_enter_performs_it() {
-    let mut stage = opened("favorite-color", "wK▼▼▼▼▼►");
-    stage.assert_shows(&["Enter restarts the run with the rule"]);
-    assert_eq!(stage.snapshot().tally.writes, 1);
-    stage.keys("⏎");
-    assert_eq!(stage.snapshot().tally.writes, 0);
-}
-
-#[test]
 fn a_typed_number_of_replicas_begins_a_new_run_with_the_same_settings() {
     let mut stage = opened("favorite-color", "wK▼▼►▲▲");
     stage.assert_shows(&["Enter types any number"]);
@@ -203,7 +194,7 @@ fn the_default_preset_runs_with_any_number_of_replicas() {
 
 #[test]
 fn another_conflict_rule_keeps_both_writes() {
-    let mut stage = opened("favorite-color", "K▼▼▼▼▼►⏎⎋");
+    let mut stage = opened("favorite-color", "K▼▼▼▼▼►⎋");
     let rule = stage.snapshot().view.settings.conflicts;
     assert_eq!(rule, ConflictResolution::Siblings);
     stage.keys("w3iw||||||");
@@ -241,4 +232,30 @@ fn every_preset_takes_one_more_replica_unless_the_panel_says_that_it_is_fixed() 
             );
         }
     }
+}
+
+#[test]
+fn an_arrow_changes_the_conflict_rule_at_once_and_undo_returns() {
+    let mut stage = Stage::built_in("favorite-color");
+    let rule = |stage: &Stage| stage.snapshot().view.settings.conflicts;
+    let before = rule(&stage);
+    stage.keys("K▼▼▼▼▼►⎋");
+    assert!(rule(&stage).keeps_siblings());
+    stage.keys("u");
+    assert_eq!(rule(&stage), before);
+}
+
+#[test]
+fn a_selected_primary_keeps_its_role_on_a_narrow_card() {
+    let mut stage = Stage::built_in("redis-failover");
+    stage.keys("K►►⎋1");
+    stage.assert_shows(&["PRIM"]);
+}
+
+#[test]
+fn the_first_write_in_a_large_grid_spreads_without_a_hold() {
+    let mut stage = Stage::launched("favorite-color");
+    stage.keys("K⏎64⏎⎋w||·");
+    let green = stage.values().iter().filter(|it| *it == "green").count();
+    assert!((10..40).contains(&green), "{green}");
 }

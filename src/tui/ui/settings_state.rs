@@ -2,7 +2,7 @@
 
 use laggard_lab::Snapshot;
 
-use crate::tui::settings::{Restart, SettingId, conflict_rule};
+use crate::tui::settings::{SettingId, conflict_rule};
 
 /// A row of the settings panel.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -51,9 +51,6 @@ impl SettingRow {
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct SettingsState {
     pub(crate) chosen: SettingRow,
-    /// A new value for the chosen row. Applying it restarts the run, so it is applied only when the
-    /// user presses Enter.
-    pub(crate) pending: Option<Restart>,
 }
 
 impl SettingsState {

@@ -13,13 +13,16 @@ use crate::{Speed, snapshot::freshness::staleness};
 /// The length of the hold in wall time. It allows five seconds for each of the two keys that select
 /// another replica and read there.
 const HOLD_LENGTH: Duration = Duration::from_secs(10);
+/// In a larger cluster the write is not held, because it takes long enough to reach the far
+/// replicas, and a hold would hide its wave.
+const MAX_REPLICAS: usize = 16;
 
 impl Laboratory {
     /// Schedules the invitation after a command. If the command sent a write, the clock will be held
     /// when the first message has covered three quarters of its way.
     pub(super) fn plan_invitation(&mut self) {
         self.stops.invitation_at = None;
-        if self.is_newcomer() {
+        if self.is_newcomer() && self.scenario.replicas.len() <= MAX_REPLICAS {
             let messages = self.timeline.simulation().view().messages;
             let copies = messages.iter().filter(|message| message.carries.is_some());
             let now = self.timeline.position().at;

@@ -270,9 +270,18 @@ impl<'a> Notes<'a> {
             "monitor: "
         };
         let name = self.styles.span(name, ColourRole::Text);
-        [title, "sees ", ""]
-            .map(|title| Line::from(vec![self.dim(title), name.clone(), belief.clone()]))
-            .into()
+        let opinion = name + belief;
+        let with_lead = |lead| {
+            let mut line = opinion.clone();
+            line.spans.insert(0, self.dim(lead));
+            line
+        };
+        // Without a lead, only the question mark says that this is an opinion.
+        vec![
+            with_lead(title),
+            with_lead("sees "),
+            opinion.clone() + self.dim("?"),
+        ]
     }
 
     fn patroni(self, status: Option<PatroniStatus>) -> Note {

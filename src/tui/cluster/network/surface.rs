@@ -89,7 +89,7 @@ impl<'a> Surface<'a> {
     }
 
     /// Draws the first of `forms` that has room, as low as possible. If none has, the last one covers
-    /// the end of the last row.
+    /// the end of the last row, or of the first if the cards reach down to the last.
     pub(super) fn put_anywhere(&mut self, forms: &[Line<'_>]) {
         let area = self.area();
         let start = |form: &Line<'_>| area.right().saturating_sub(cells(form.width())).max(area.x);
@@ -102,11 +102,14 @@ impl<'a> Surface<'a> {
                 }
             }
         }
+        let is_filled = self.cards.iter().any(|card| card.bottom() == area.bottom());
+        let y = if is_filled {
+            area.top()
+        } else {
+            area.bottom().saturating_sub(1)
+        };
         if let Some(form) = forms.last() {
-            self.put(
-                Position::new(start(form), area.bottom().saturating_sub(1)),
-                form,
-            );
+            self.put(Position::new(start(form), y), form);
         }
     }
 

@@ -15,7 +15,7 @@ use ratatui::{
 
 use super::{
     Network, NetworkLayout,
-    links::Link,
+    links::{Link, LinkState},
     route::{Heading, Route},
     surface::{Aim, Surface, WHOLE_WAY},
 };
@@ -213,6 +213,10 @@ impl Traffic<'_, '_> {
         let Some(wire) = self.network.wire_between(dropped.from, dropped.to) else {
             return;
         };
+        if wire.link.state == LinkState::Cut {
+            // Its mark is a cross already.
+            return;
+        }
         let route = wire.route_from(dropped.from);
         let limit = self.limit(&route, dropped.from, dropped.to);
         if matches!(dropped.reason, DropReason::Partition(_)) && limit == route.track.len() {

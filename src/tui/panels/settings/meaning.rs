@@ -15,32 +15,17 @@ use crate::tui::{
 };
 
 /// Returns the sentences about a row, the most important first.
-pub(super) fn sentences(
-    row: SettingRow,
-    pending: Option<Restart>,
-    coordinator: NodeId,
-    snapshot: &Snapshot,
-) -> Vec<String> {
+pub(super) fn sentences(row: SettingRow, coordinator: NodeId, snapshot: &Snapshot) -> Vec<String> {
     let current = match row {
         SettingRow::Live(setting) => return live_sentences(setting, coordinator, snapshot),
         SettingRow::Replicas => return replica_sentences(snapshot),
         SettingRow::Conflicts => conflict_rule(snapshot).unwrap_or_default(),
     };
-    let Some(pending @ Restart::Conflicts(rule)) = pending else {
-        let how = match Restart::Conflicts(current).obstacle(&snapshot.scenario) {
-            Some(why) => sentence(&format!("it is fixed: {why}")),
-            None => "← and → choose another value, and Enter restarts the run with it.".to_owned(),
-        };
-        return vec![conflict_meaning(current).to_owned(), how];
+    let how = match Restart::Conflicts(current).obstacle(&snapshot.scenario) {
+        Some(why) => sentence(&format!("it is fixed: {why}")),
+        None => "← and → begin a new run with another rule.".to_owned(),
     };
-
-    let story = if snapshot.scenario.script.is_empty() {
-        ""
-    } else {
-        " and without the script"
-    };
-    let action = format!("Enter restarts the run with {}{story}.", pending.describe());
-    vec![action, conflict_meaning(rule).to_owned()]
+    vec![conflict_meaning(current).to_owned(), how]
 }
 
 fn replica_sentences(snapshot: &Snapshot) -> Vec<String> {

@@ -237,7 +237,7 @@ fn a_large_card_has_a_band_for_each_key_and_a_small_screen_counts_those_that_dif
         let mut stage = Stage::after(replicas, "");
         stage.text(200, 55);
         let cards = stage.ui.frame.cards.clone();
-        stage.keys("Wxl key=size⏎iWtea key=cart⏎");
+        stage.keys("Wxl key=size⏎iWtea key=cart⏎a");
         let text = words(&mut stage, 200, 55);
         assert!(
             text.contains("size xl") && text.contains("size nothing"),
