@@ -292,7 +292,7 @@ const FILMS: [Film; 3] = [
             ("3", 3),
             ("w", 50),
             ("P", 10),
-            ("g", 110),
+            ("g", 75),
         ],
         still: 7,
     },
@@ -301,7 +301,7 @@ const FILMS: [Film; 3] = [
         title: "two writes spread over 64 replicas and meet",
         preset: "two-waves",
         setup: "n",
-        keys: &[("", 15), ("n", 35), ("n", 60)],
+        keys: &[("", 15), ("n", 35), ("n", 40), ("n", 45)],
         still: 4,
     },
 ];

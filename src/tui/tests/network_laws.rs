@@ -347,6 +347,21 @@ fn check(replicas: usize, system: &str, size: (u16, u16), keys: &str) -> Verdict
     Ok(())
 }
 
+/// The few random sequences of a quick run seldom reach a fork or four sides.
+#[test]
+fn the_laws_hold_around_a_fork_and_between_many_walls() {
+    let [_, one, quorum, ..] = SYSTEMS;
+    for (replicas, system, keys) in [
+        (3, one, "1w3w|·2p|·P||||||·"),
+        (4, quorum, "1w1w▼▼►w|·1p"),
+        (6, quorum, "1p3pp2ppw"),
+    ] {
+        if let Err(why) = check(replicas, system, SIZES[0], keys) {
+            panic!("{why}");
+        }
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: laggard_testkit::runs(12, 300),
