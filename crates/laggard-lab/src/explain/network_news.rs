@@ -9,7 +9,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
 };
 
-use super::news::is_acknowledged_write;
+use super::write_facts::is_acknowledged_write;
 use crate::{
     LinkCut, Snapshot, distinct,
     sentences::{CopyState, LinkNews, LinkTopic, News, SidesNews, UnheardReplica, Writers},

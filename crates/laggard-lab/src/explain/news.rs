@@ -19,7 +19,7 @@ use laggard_sim::{
 
 use super::{
     network_news::slowed_link,
-    write_facts::{Promotion, written_version},
+    write_facts::{Promotion, is_acknowledged_write, written_version},
 };
 use crate::{
     Snapshot,
@@ -623,12 +623,4 @@ impl Snapshot {
             failed,
         }
     }
-}
-
-pub(super) fn is_acknowledged_write(operation: &RunOperation) -> bool {
-    !operation.act.is_read()
-        && operation
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_ok)
 }

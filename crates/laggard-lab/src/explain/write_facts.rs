@@ -63,6 +63,11 @@ pub(crate) fn written_version(operation: &RunOperation) -> Option<&Version> {
     Some(&operation.accepted.as_ref()?.version)
 }
 
+pub(super) fn is_acknowledged_write(operation: &RunOperation) -> bool {
+    let answer = operation.answer.as_ref();
+    !operation.act.is_read() && answer.is_some_and(OperationOutcome::is_ok)
+}
+
 impl Snapshot {
     pub(crate) fn short_replica_name(&self, node: NodeId) -> String {
         short_name(self.replica_name(node))

@@ -83,9 +83,7 @@ impl Snapshot {
 
     /// Returns the usual delay of a message that is sent now from `from` to `to`.
     pub fn link_latency(&self, from: NodeId, to: NodeId) -> SimDuration {
-        let network = self.run.simulation().network();
-        let delay = network.profile(from, to).delay.typical();
-        delay.scaled(network.latency_percent)
+        self.run.simulation().network().typical(from, to)
     }
 
     /// Returns true if two replicas are on the same one of the view's sides.
