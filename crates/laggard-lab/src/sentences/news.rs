@@ -508,6 +508,7 @@ impl News {
         }
     }
 
+    #[expect(clippy::too_many_lines, reason = "one arm for each kind of news")]
     fn rest(&self) -> String {
         match self {
             Self::Retry(news) => news.headline().rest,
