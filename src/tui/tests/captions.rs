@@ -639,7 +639,7 @@ fn a_caption_counts_a_third_concurrent_write() {
     stage.keys("1p2pp1w2w");
     stage.assert_shows(&["Neither write saw the other"]);
     stage.keys("3w");
-    stage.assert_shows(&["A third write is concurrent with both"]);
+    stage.assert_shows(&["A third write conflicts too"]);
 }
 
 #[test]

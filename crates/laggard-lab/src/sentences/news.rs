@@ -574,7 +574,7 @@ impl News {
                 has_third: true,
                 ..
             } => {
-                format!("A third write is concurrent with both. {}", rule.text())
+                format!("A third write conflicts too. {}", rule.text())
             }
             Self::Conflict { rule, .. } => format!("Neither write saw the other. {}", rule.text()),
             Self::GuaranteeBroken { guarantee, .. } => {
