@@ -76,11 +76,12 @@ pub(super) struct ClientLine {
 }
 
 impl ClientLine {
-    /// Puts an older operation at the same replica before this one, in the longest form.
+    /// Puts an older operation at the same replica before this one, in the longest form. Both are
+    /// short, so that they stay above their card.
     fn precede_by(&mut self, older: &Self, styles: Styles<'_>) {
-        let mut both = older.forms[Detail::Bare as usize].clone();
+        let mut both = older.shortest_named_form().clone();
         both.push_span(styles.span(" · ", ColourRole::Dim));
-        both.extend(self.forms[Detail::Brief as usize].spans.clone());
+        both.extend(self.forms[Detail::Bare as usize].spans.clone());
         self.forms[Detail::Full as usize] = both;
     }
 

@@ -72,9 +72,12 @@ impl Walls {
             return;
         }
 
-        // The narrowest side comes first, and equal sides repeat its words.
+        // The side with the least room comes first, and equal sides repeat its words.
         let mut sides = self.sides();
-        sides.shared_sort_by_key(|side| side.width);
+        sides.shared_sort_by_key(|side| {
+            let is_outer = side.x == self.area.x || side.right() == self.area.right();
+            (is_outer, side.width)
+        });
         let mut drawn = Vec::new();
         for area in sides {
             let is_inside = |card: &&Placement| (area.left()..area.right()).contains(&card.area.x);
