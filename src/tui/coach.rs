@@ -56,7 +56,10 @@ const TOPICS: [Topic; 11] = [
 
 /// Returns the advice as a sentence, or `None` if the user should only wait.
 pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
-    let advice = choose_advice(ui, snapshot)?;
+    let mut advice = choose_advice(ui, snapshot)?;
+    if matches!(advice.tip, Tip::Heal) && snapshot.walls().next().is_none() {
+        advice.tip = Tip::RestoreLinks;
+    }
     let key = registry::named(advice.command())
         .and_then(|action| registry::key_in(KeymapLayer::Main, action));
     Some(advice.text(&key.unwrap_or_default().replace("space", "Space")))

@@ -202,7 +202,7 @@ impl PageWidget<'_> {
         } else if let Some(message) = self.page.upcoming_message
             && !self.game.is_animating()
         {
-            // The picture draws an acknowledgement or a request only if it has a note.
+            // With a note, the message is drawn even if it has no data and no client waits for it.
             picture = picture.message_note(message, String::new());
         }
         Widget::render(picture, area, buffer);

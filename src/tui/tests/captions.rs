@@ -648,3 +648,12 @@ fn a_grown_cluster_still_suggests_the_values_of_its_script() {
     stage.keys("K►►⎋w");
     stage.assert_shows(&["saved Rome"]);
 }
+
+#[test]
+fn advice_and_undo_do_not_call_a_cut_link_a_partition() {
+    let mut stage = Stage::built_in("chain");
+    stage.keys("2l3x1w|·");
+    stage.assert_shows(&["restore every cut link"]);
+    stage.keys("uu");
+    stage.assert_shows(&["undone: cut of a link"]);
+}

@@ -15,7 +15,9 @@ use super::state::{
     JournalReplay, Laboratory, LaboratoryOptions, PendingReplay, ReplaySource, ScriptProgress,
     StaleReadAction,
 };
-use crate::{ClockState, GoalAttempt, SavedRun, StatePart, StatusMessage};
+use crate::{
+    ClockState, GoalAttempt, SavedRun, StatePart, StatusMessage, snapshot::sides::single_link,
+};
 
 impl Laboratory {
     pub(super) fn start_rewrite(&mut self, rewrite: Result<TimelineRewrite, CannotTravel>) {
@@ -271,6 +273,9 @@ impl Laboratory {
 
     /// Returns the name of a command, with the name of its client if there are several clients.
     fn command_text(&self, command: &Command) -> String {
+        if matches!(command, Command::Partition { shape, .. } if single_link(shape).is_some()) {
+            return "cut of a link".to_owned();
+        }
         let clients = self.timeline.simulation().clients();
         let client = match command {
             Command::Submit(operation) => Some(operation.client),

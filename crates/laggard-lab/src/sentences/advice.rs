@@ -6,8 +6,8 @@ use Tip::{
     DeliverHeldMessage, ExplainStaleRead, FindLoss, FirstWrite, Follow, Heal, HealAndCompare,
     HealForStrong, HealOrWrite, InspectFalseBelief, Isolate, IsolateAndWatch, Promote,
     PromoteBeyond, ReachWriteRegion, ReadBeforeCatchUp, ReadInRegion, ReadRouted, Recover, Repair,
-    ReplaceData, ReplaceMachine, RestartOne, Run, RunUntilAgreed, StopLoss, SwitchBranch,
-    TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAtIsolated, WriteAtPrimary,
+    ReplaceData, ReplaceMachine, RestartOne, RestoreLinks, Run, RunUntilAgreed, StopLoss,
+    SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAtIsolated, WriteAtPrimary,
     WriteBeforeHeal, WriteForwarded, WriteInPartition, WriteInPast, WriteOnThisSide, WriteThenRead,
     WriteToBound, WriteWithMajority,
 };
@@ -79,6 +79,8 @@ pub enum Tip {
     StopLoss,
     /// Heal the partition.
     Heal,
+    /// Restore the cut links, if there is no partition into sides.
+    RestoreLinks,
     /// Read at a replica while it is stale.
     ReadBeforeCatchUp(String),
     /// Write again, because nothing else makes the replicas agree.
@@ -266,6 +268,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
         DeliverHeldMessage => ("messages", "deliver the message that you hold".into()),
         StopLoss => ("link-faults", "stop the links from losing messages".into()),
         Heal => ("heal", "heal the partition".into()),
+        RestoreLinks => ("heal", "restore every cut link".into()),
         ReadBeforeCatchUp(at) => ("read", format!("read at {at} before it catches up")),
         WriteAgain => (
             "write",

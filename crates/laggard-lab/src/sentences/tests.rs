@@ -311,6 +311,7 @@ fn tips() -> Vec<Tip> {
         Tip::DeliverHeldMessage,
         Tip::StopLoss,
         Tip::Heal,
+        Tip::RestoreLinks,
         Tip::ReadBeforeCatchUp(nyc.clone()),
         Tip::WriteAgain,
         Tip::RunUntilAgreed,
