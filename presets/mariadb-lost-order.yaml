@@ -2,7 +2,7 @@
 #
 # Semi-synchronous replication: a commit waits until one replica has received it, for 10 s at most. With MariaDB's
 # default wait point, AFTER_COMMIT, other clients see the row during that wait. If the primary crashes then, the promoted
-# replica lacks a row that they have seen. With `semi_sync: after_sync` nobody sees it. MySQL was not measured.
+# replica lacks a row that they have seen. With `semi_sync: after_sync` nobody sees it.
 
 title: MariaDB loses an order that everybody saw
 about: MariaDB (or MySQL), semi-synchronous with AFTER_COMMIT. Others read a commit that no replica has; then the primary crashes.

@@ -3,7 +3,7 @@
 # `Seconds_Behind_Master` says how far a replica is behind what it has received. After a failover db3 still follows the
 # old primary, which runs and gets no writes. Its heartbeats keep the connection alive, so no timeout ever comes. The
 # figure stays 0, and a balancer that trusts it goes on sending readers there. A row with the time, written at the real
-# primary every second, would show the true lag. MySQL was not measured.
+# primary every second, would show the true lag.
 
 title: MariaDB reports zero lag, and is hours behind
 about: MariaDB (or MySQL). After a failover one replica still follows the old primary. It reports no lag, and gets nothing new.

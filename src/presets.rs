@@ -48,7 +48,7 @@ presets! {
     "sessions" "user-profile" "comments"
     "lossy-network"
     "postgres-saved-profile" "postgres-price" "postgres-standby-ahead" "postgres-untold-standby" "cache-old-price" "cache-lagging-standby"
-    "patroni-follows-nobody" "mariadb-lost-order" "mariadb-zero-lag"
+    "patroni-follows-nobody" "mariadb-lost-order" "mariadb-zero-lag" "mysql-replica-gives-up"
     "redis-wait" "redis-failover" "redis-after-the-heal" "mongodb-rollback" "mongodb-arbiter" "chain"
     "dynamodb-global" "cosmos-levels"
     "sixty-four"

@@ -9,7 +9,7 @@ use laggard_sim::{
     MonitoredLag, NodeId, NodeStatus, PatroniStatus, SimDuration, SqlServerView,
     protocol::sql::{
         ApplyState, ProcessState, ReceiverState, ReplicationFault, ServerPool, SqlRole,
-        policy::SqlPolicy,
+        policy::{SqlDialect, SqlPolicy},
     },
 };
 
@@ -20,7 +20,7 @@ const MAX_NAMED_WRITES: usize = 4;
 pub(super) struct SqlStatus<'a> {
     pub(super) node: NodeId,
     pub(super) view: &'a SqlServerView,
-    policy: &'a SqlPolicy,
+    pub(super) policy: &'a SqlPolicy,
     snapshot: &'a Snapshot,
 }
 
@@ -77,7 +77,7 @@ impl<'a> SqlStatus<'a> {
 
     /// Returns the lag that monitoring reports, in ever shorter forms.
     ///
-    /// In PostgreSQL the primary reports the lag. In MariaDB the replica reports its own lag, so
+    /// In PostgreSQL the primary reports the lag. Elsewhere the replica reports its own lag, so
     /// there is a figure only while the replica runs.
     pub(super) fn monitored_lag_forms(self) -> Vec<String> {
         let is_postgres = self.policy.is_postgres();
@@ -97,10 +97,10 @@ impl<'a> SqlStatus<'a> {
             MonitoredLag::Of(lag) => whole_seconds(lag).to_string(),
             MonitoredLag::Idle | MonitoredLag::Unknown => "NULL".to_owned(),
         };
-        let names: &[&str] = if is_postgres {
-            &["replay_lag", "lag"]
-        } else {
-            &["Seconds_Behind_Master:", "reports lag", "SBM"]
+        let names: &[&str] = match self.policy.dialect {
+            SqlDialect::Postgres => &["replay_lag", "lag"],
+            SqlDialect::Mariadb => &["Seconds_Behind_Master:", "reports lag", "SBM"],
+            SqlDialect::Mysql => &["Seconds_Behind_Source:", "reports lag", "SBS"],
         };
         names
             .iter()
@@ -150,8 +150,9 @@ impl<'a> SqlStatus<'a> {
         };
         let newest = self.snapshot.run.simulation().newest_primary();
         match (view.fault, view.apply, view.receiver) {
+            (Some(ReplicationFault::GaveUp), ..) => forms("gave up connecting", "gave up"),
             (Some(fault), ..) if !self.policy.is_postgres() => {
-                let code = fault.mariadb_code();
+                let code = fault.error_number();
                 forms(&format!("stopped: error {code}"), &format!("error {code}"))
             }
             (Some(ReplicationFault::LogRemoved), ..) => forms("needs removed log", "stuck"),

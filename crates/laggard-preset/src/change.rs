@@ -5,6 +5,7 @@ mod clients;
 mod commands;
 mod insertion;
 mod levels;
+mod mysql_names;
 mod operations;
 
 use std::sync::Arc;
@@ -27,7 +28,7 @@ use crate::{
     systems::find_profile,
 };
 
-/// The settings that PostgreSQL and MariaDB share, and that no other protocol has.
+/// The settings that the SQL databases share, and that no other protocol has.
 const SQL_SETTINGS: [&str; 4] = [
     "apply",
     "apply_at",
@@ -171,8 +172,8 @@ pub enum ChangeProblem {
     /// The short form `levels` has a value that means nothing under a primary.
     #[error("under a primary a level is one, two, three, quorum, majority, all or a number")]
     NoLevelOfPrimary,
-    /// The short form `levels` asks MariaDB to wait for more than one replica.
-    #[error("MariaDB waits for at most one replica, so write levels=one or levels=two")]
+    /// The short form `levels` asks MariaDB or MySQL to wait for more than one replica.
+    #[error("`semi_sync` waits for at most one replica, so write levels=one or levels=two")]
     LevelAboveSemiSync,
     /// The short form `levels` is applied to a chain.
     #[error("a chain has no levels, because every write passes all replicas")]
@@ -365,6 +366,7 @@ fn apply(
                 write_out_default_client(preset)?;
             }
             let path = past_inserted_steps(path, original).unwrap_or_else(|| path.clone());
+            let path = mysql_names::reconcile(preset, &path).unwrap_or(path);
             if value.is_null() {
                 remove_entry(preset, &path)?;
             } else {
@@ -409,12 +411,16 @@ fn remove_foreign_settings(preset: &mut Value, protocol: &str) {
         return;
     };
 
+    let fits = |replication: &Value| {
+        replication.get(protocol).is_some()
+            || (protocol == "mysql" && replication.get("mariadb").is_some())
+    };
     let has_other_protocol = cluster
         .get("replication")
-        .is_some_and(|replication| replication.get(protocol).is_none());
+        .is_some_and(|replication| !fits(replication));
     if has_other_protocol {
         let old_replication = cluster.shift_remove("replication").unwrap_or_default();
-        if matches!(protocol, "postgres" | "mariadb") {
+        if protocol::SQL_PROTOCOLS.contains(&protocol) {
             let section = shared_sql_settings(&old_replication);
             let replication = Mapping::from_iter([(protocol.into(), section.into())]);
             cluster.insert("replication".into(), replication.into());
@@ -686,6 +692,28 @@ script:
             let lines: Vec<usize> = scenario.script.iter().map(|step| step.line).collect();
             assert_eq!(lines, [7, 7, 7, 8, 8]);
             assert_eq!(written_entries(&scenario), [0, 4]);
+        }
+    }
+
+    #[test]
+    fn a_mysql_preset_and_its_changes_may_each_use_the_names_of_mariadb() {
+        let read = |section: &str| {
+            let text = format!("title: T\nsystem: mysql\ncluster: {{replication: {{{section}}}}}");
+            crate::parse("test.yaml", text.as_bytes()).expect("a preset")
+        };
+        let expected = read("mysql: {replica_net_timeout: 7s, source_connect_retry: 5s}");
+        for section in [
+            "mysql: {replica_net_timeout: 3s, source_connect_retry: 5s}",
+            "mariadb: {slave_net_timeout: 3s, master_connect_retry: 5s, rejoin: current_pos}",
+        ] {
+            for change in [
+                "mysql.replica_net_timeout=7s",
+                "mariadb.slave_net_timeout=7s",
+            ] {
+                let options = ["system=mysql", change].map(String::from);
+                let changed = read(section).with_changes(&options).expect(change);
+                assert_eq!(changed.settings, expected.settings, "{section} {change}");
+            }
         }
     }
 

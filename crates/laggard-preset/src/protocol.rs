@@ -23,7 +23,11 @@ pub(crate) const PROTOCOLS: &[&str] = &[
     "chain",
     "postgres",
     "mariadb",
+    "mysql",
 ];
+
+/// The keys of the SQL databases. Each is also the name of a system.
+pub(crate) const SQL_PROTOCOLS: &[&str] = &["postgres", "mariadb", "mysql"];
 
 /// The key of the protocol that runs if the preset names none.
 pub(crate) const DEFAULT_PROTOCOL: &str = "leaderless";
@@ -46,6 +50,8 @@ pub struct ReplicationConfig {
     pub postgres: Option<sql::PostgresConfig>,
     /// MariaDB: replicas receive the primary's binary log at once, and apply it later.
     pub mariadb: Option<sql::MariadbConfig>,
+    /// MySQL: replicas receive the primary's binary log at once, and apply it later.
+    pub mysql: Option<sql::MysqlConfig>,
 }
 
 impl ReplicationConfig {
@@ -64,6 +70,8 @@ impl ReplicationConfig {
             section.apply_to(resolver, &at.key("postgres"))
         } else if let Some(section) = &self.mariadb {
             section.apply_to(resolver, &at.key("mariadb"))
+        } else if let Some(section) = &self.mysql {
+            section.apply_to(resolver, &at.key("mysql"))
         } else {
             LeaderlessConfig::default().apply_to(resolver, &at.key(DEFAULT_PROTOCOL))
         }

@@ -12,7 +12,7 @@ use laggard_sim::scenario::DatabaseSystem;
 use serde::Deserialize;
 
 /// Other names of systems, each with the name of its profile.
-pub const SYSTEM_ALIASES: &[(&str, &str)] = &[("postgresql", "postgres"), ("mysql", "mariadb")];
+pub const SYSTEM_ALIASES: &[(&str, &str)] = &[("postgresql", "postgres")];
 
 /// All profiles, in the order of [`DatabaseSystem`]. Nothing is parsed before the first use.
 pub static PROFILES: LazyLock<Vec<SystemProfile>> = LazyLock::new(|| {
@@ -31,6 +31,7 @@ pub static PROFILES: LazyLock<Vec<SystemProfile>> = LazyLock::new(|| {
         SystemProfile::parse("cosmos", include_str!("systems/cosmos.yaml")),
         SystemProfile::parse("postgres", include_str!("systems/postgres.yaml")),
         SystemProfile::parse("mariadb", include_str!("systems/mariadb.yaml")),
+        SystemProfile::parse("mysql", include_str!("systems/mysql.yaml")),
     ]
 });
 

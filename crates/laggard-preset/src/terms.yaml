@@ -111,6 +111,9 @@
 - name: Seconds_Behind_Master
   aliases: [SBM]
   meaning: MariaDB's figure for a replica's lag. It counts only writes that the replica has received.
+- name: Seconds_Behind_Source
+  aliases: [SBS]
+  meaning: MySQL's figure for a replica's lag. It counts only writes that the replica has received.
 - name: Patroni
   aliases: [leader lock, etcd]
   meaning: A process beside each PostgreSQL server. The one that holds the leader lock in etcd runs the primary.

@@ -18,6 +18,9 @@ pub enum InstallError {
     /// The MariaDB server or one of its tools is missing.
     #[error("no MariaDB here: on Debian and Ubuntu, apt-get install mariadb-server")]
     NoMariadb,
+    /// The tool has no driver for a MySQL cluster.
+    #[error("presets cannot be played against real MySQL: try `system: mariadb`")]
+    MysqlUnsupported,
     /// Patroni or etcd is missing.
     #[error(
         "`failover: patroni` needs `patroni` (pip install 'patroni[etcd3,psycopg3]') and `etcd` \

@@ -135,10 +135,10 @@ impl From<&OperationOutcome> for RecordedOutcome {
 impl RecordedOutcome {
     /// Converts an outcome of the model, using the error codes of the given SQL database.
     pub(crate) fn of_sql(outcome: &OperationOutcome, dialect: SqlDialect) -> Self {
-        let code = match (outcome, dialect) {
-            (OperationOutcome::Sql(error), _) => error.code(dialect),
-            (OperationOutcome::CoordinatorDown, SqlDialect::Mariadb) => Some("2002"),
-            (OperationOutcome::CoordinatorCrashed, SqlDialect::Mariadb) => Some("2013"),
+        let code = match outcome {
+            OperationOutcome::Sql(error) => error.code(dialect),
+            OperationOutcome::CoordinatorDown => dialect.traits().down_code,
+            OperationOutcome::CoordinatorCrashed => dialect.traits().crash_code,
             _ => None,
         };
         match code {

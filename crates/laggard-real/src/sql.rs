@@ -61,6 +61,7 @@ fn find_database(dialect: SqlDialect) -> Result<Arc<dyn SqlDatabase>, InstallErr
     Ok(match dialect {
         SqlDialect::Postgres => Arc::new(Postgres::find()?),
         SqlDialect::Mariadb => Arc::new(Mariadb::find()?),
+        SqlDialect::Mysql => return Err(InstallError::MysqlUnsupported),
     })
 }
 

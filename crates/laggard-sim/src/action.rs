@@ -31,7 +31,8 @@ pub use crate::protocol::{
         ReplicaWait, SingleWriteRegion, StalenessBound, majority,
     },
     sql::policy::{
-        AdminOrder, AdminTask, SemiSyncMode, SqlDialect, SqlPolicy, StandbyNames, SynchronousCommit,
+        AdminOrder, AdminTask, DialectTraits, SemiSyncMode, SqlDialect, SqlPolicy, StandbyNames,
+        SynchronousCommit,
     },
 };
 pub use client::{

@@ -14,7 +14,7 @@
 //! - [`leaderless`]: all replicas are equals, as in Dynamo and Cassandra;
 //! - [`primary`]: replica sets as in Redis and MongoDB, and regions made of such sets;
 //! - [`chain`]: chain replication;
-//! - [`sql`]: PostgreSQL and MariaDB.
+//! - [`sql`]: PostgreSQL, MariaDB and MySQL.
 //!
 //! # Seed keys
 //!

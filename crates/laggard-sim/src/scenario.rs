@@ -43,7 +43,7 @@ pub struct Scenario {
     pub about: String,
     /// The real system whose defaults the scenario uses, if any.
     pub system: Option<DatabaseSystem>,
-    /// A warning about the name of its `system`.
+    /// A warning about a setting that its `system` ignores.
     pub caveat: Option<&'static str>,
     /// The scenario's data as a lesson of the course, if it is a lesson.
     pub lesson: Option<Arc<Lesson>>,

@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 
 /// Returns the YAML of a valid preset with 2 to 5 replicas, 1 to 3 clients and 4 to 12 steps.
 ///
-/// Any 16 consecutive seeds cover every system and every protocol. Each write has a value of its
+/// Any 17 consecutive seeds cover every system and every protocol. Each write has a value of its
 /// own, so a value identifies its write.
 pub fn random_preset(seed: u64) -> String {
     let mut rng = SplitMix64(seed);
@@ -109,6 +109,10 @@ const MARIADB: &[Choice] = &[
     ("semi_sync", &["after_commit", "after_sync"]),
     ("read_only", &["true"]),
 ];
+const MYSQL: &[Choice] = &[
+    ("source_retry_count", &["1", "2"]),
+    ("source_connect_retry", &["1s"]),
+];
 const CACHE: &[Choice] = &[
     ("on_write", &["delete_first", "set", "set", "nothing"]),
     ("fill", &["always", "if_absent", "lease", "if_newer"]),
@@ -187,6 +191,7 @@ enum System {
     Postgres,
     Patroni,
     MariaDb,
+    MySql,
     Leaderless,
     Primary,
     Chain,
@@ -194,7 +199,7 @@ enum System {
 }
 
 impl System {
-    const ALL: [Self; 16] = [
+    const ALL: [Self; 17] = [
         Self::Dynamo,
         Self::Cassandra,
         Self::Riak,
@@ -211,6 +216,7 @@ impl System {
         Self::Primary,
         Self::Chain,
         Self::MultiRegion,
+        Self::MySql,
     ];
 
     /// Returns the value of the setting `system`.
@@ -227,6 +233,7 @@ impl System {
             Self::Cosmos => Some("cosmos"),
             Self::Postgres | Self::Patroni => Some("postgres"),
             Self::MariaDb => Some("mariadb"),
+            Self::MySql => Some("mysql"),
             Self::Leaderless | Self::Primary | Self::Chain | Self::MultiRegion => None,
         }
     }
@@ -246,6 +253,7 @@ impl System {
             Self::Postgres => ("postgres", &[SQL, POSTGRES]),
             Self::Patroni => ("postgres", &[SQL]),
             Self::MariaDb => ("mariadb", &[SQL, MARIADB]),
+            Self::MySql => ("mysql", &[SQL, MARIADB, MYSQL]),
             Self::Chain => ("chain", &[CHAIN]),
         };
         let mut settings = rng.settings(&choices.concat());
@@ -283,7 +291,7 @@ impl System {
         self.elects_primary()
             || matches!(
                 self,
-                Self::Redis | Self::Primary | Self::Postgres | Self::MariaDb
+                Self::Redis | Self::Primary | Self::Postgres | Self::MariaDb | Self::MySql
             )
     }
 

@@ -1,4 +1,4 @@
-//! Advice for PostgreSQL and MariaDB: a database that is down, a missing primary, a commit that
+//! Advice for the SQL databases: a database that is down, a missing primary, a commit that
 //! waits, a standby that follows the wrong server.
 
 use laggard_lab::{
@@ -6,7 +6,7 @@ use laggard_lab::{
     sentences::{Advice, Tip},
 };
 use laggard_sim::protocol::sql::{
-    ProcessState, ServerPool, SqlRole,
+    ProcessState, ReplicationFault, ServerPool, SqlRole,
     policy::{EtcdReach, SqlPolicy},
 };
 
@@ -34,7 +34,7 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     };
     let at_primary = |tip| advise_at(primary.node, tip, snapshot);
     let primary_name = name(snapshot, primary.node);
-    if primary.view.waiting_commits > 0 {
+    if primary.view.waiting_commits > 0 && policy.dialect.traits().can_interrupt_commits {
         return Some(at_primary(Tip::CancelCommit(primary_name)));
     }
     if let Some(advice) = about_partition(policy, primary, snapshot) {
@@ -120,14 +120,16 @@ fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Opti
     };
     let astray = SqlStatus::all(snapshot).filter(is_astray);
     let server = astray.min_by_key(|server| server.node != ui.selection.replica)?;
+    let follows_primary = server.view.follows == Some(primary.node);
     let own = name(snapshot, server.node);
     let primary = name(snapshot, primary.node);
     let tip = match server.view.fault {
-        Some(_) => Tip::ReplaceData {
+        Some(ReplicationFault::GaveUp) if follows_primary => Tip::Reconnect(own),
+        Some(ReplicationFault::GaveUp) | None => Tip::Follow {
             server: own,
             primary,
         },
-        None => Tip::Follow {
+        Some(_) => Tip::ReplaceData {
             server: own,
             primary,
         },

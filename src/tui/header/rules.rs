@@ -389,5 +389,6 @@ fn system_name(system: DatabaseSystem) -> &'static str {
         DatabaseSystem::Cosmos => "Cosmos DB",
         DatabaseSystem::Postgres => "PostgreSQL",
         DatabaseSystem::Mariadb => "MariaDB",
+        DatabaseSystem::Mysql => "MySQL",
     }
 }

@@ -1,4 +1,4 @@
-//! The settings of PostgreSQL and MariaDB that can change during a run.
+//! The settings of PostgreSQL, MariaDB and MySQL that can change during a run.
 
 use laggard_explain::distinct;
 use laggard_lab::{Snapshot, sentences::Setting};

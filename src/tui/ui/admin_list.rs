@@ -133,7 +133,7 @@ pub(crate) fn admin_entries(node: NodeId, snapshot: &Snapshot) -> Vec<ListEntry>
             let is_accepted = simulation
                 .check_call(&[Command::Admin(node, order)])
                 .is_ok();
-            if !is_accepted || is_done(order, server) {
+            if !is_accepted || is_needless(order, server) {
                 continue;
             }
             let label = match primary {
@@ -146,10 +146,11 @@ pub(crate) fn admin_entries(node: NodeId, snapshot: &Snapshot) -> Vec<ListEntry>
     entries
 }
 
-/// Returns true if the server is already in the state that the order asks for.
-fn is_done(order: AdminOrder, server: SqlStatus<'_>) -> bool {
+/// Returns true if the server is already in the state that the order asks for, or ignores it.
+fn is_needless(order: AdminOrder, server: SqlStatus<'_>) -> bool {
     let view = server.view;
     match order.task {
+        Task::Cancel => !server.policy.dialect.traits().can_interrupt_commits,
         Task::Follow => view.follows == order.primary,
         Task::PauseApply => view.apply == ApplyState::Paused,
         Task::EndQuery => view.apply != ApplyState::BlockedByQuery,

@@ -24,7 +24,10 @@ use laggard_testkit::{random_preset, runs};
 use crate::why::support::{printed_changes, scenario};
 
 /// Options that the simulation accepts more widely, each with the only real systems that have it.
-const OWNERS: [(&str, &[&str]); 11] = [
+const OWNERS: [(&str, &[&str]); 14] = [
+    ("source_retry_count", &["mysql"]),
+    ("semi_sync_source", &["mysql"]),
+    ("semi_sync_master", &["mariadb"]),
     ("min_replicas", &["redis"]),
     ("cut_off=", &["redis"]),
     ("promote_by=", &["redis"]),
@@ -43,9 +46,13 @@ const OWNERS: [(&str, &[&str]); 11] = [
             "redis",
             "postgres",
             "mariadb",
+            "mysql",
         ],
     ),
-    ("promote_instead_of", &["redis", "postgres", "mariadb"]),
+    (
+        "promote_instead_of",
+        &["redis", "postgres", "mariadb", "mysql"],
+    ),
 ];
 
 /// The value with which the counter of a random preset begins.
@@ -53,7 +60,7 @@ const INITIAL_COUNT: usize = 10;
 
 #[test]
 fn every_named_fix_exists_plays_and_removes_the_anomaly() {
-    let count = runs(16, 200);
+    let count = runs(17, 200);
     let mut checked = 0;
     let mut failures = Vec::new();
     // In these two presets, a failover leaves the missed write behind.

@@ -144,15 +144,9 @@ fn the_mildest_order_that_helps_a_standby_is_found() {
 }
 
 #[test]
-fn mysql_gets_the_figures_of_mariadb_and_a_word_about_it() {
+fn postgresql_is_another_name_for_postgres() {
     let read = |system| scenario(&format!("{{title: T, system: {system}}}"));
-    for (alias, name) in [("mysql", "mariadb"), ("postgresql", "postgres")] {
-        assert_eq!(read(alias).settings, read(name).settings);
-        assert_eq!(
-            (read(alias).caveat.is_some(), read(name).caveat),
-            (alias == "mysql", None)
-        );
-    }
+    assert_eq!(read("postgresql").settings, read("postgres").settings);
 }
 
 #[test]

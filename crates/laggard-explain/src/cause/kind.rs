@@ -29,6 +29,9 @@ pub enum CauseKind {
     /// The standby needs a part of the log that its primary has removed.
     #[strum(serialize = "A log that was removed too early")]
     LogRemoved,
+    /// The replica used up its attempts to connect while its primary was out of reach.
+    #[strum(serialize = "A replica that gave up connecting")]
+    GaveUp,
     /// The standby follows no server that has the write, or its log has diverged.
     #[strum(serialize = "A standby that does not follow the new primary")]
     NotFollowing,

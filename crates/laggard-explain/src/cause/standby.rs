@@ -24,6 +24,12 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
     let Some(view) = lack.run.simulation().sql_view(lack.replica) else {
         return too_stale(lack);
     };
+    // More attempts would not help a replica that asks the wrong server.
+    if view.fault == Some(ReplicationFault::GaveUp)
+        && let Some(draft) = follows_another(lack)
+    {
+        return Some(draft);
+    }
     if let Some(fault) = view.fault {
         return Some(failed(lack, fault));
     }
@@ -62,10 +68,10 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
 /// Replication has stopped with an error.
 fn failed(lack: Lack<'_>, fault: ReplicationFault) -> Draft {
     let run = lack.run;
-    let kind = if fault == ReplicationFault::LogRemoved {
-        CauseKind::LogRemoved
-    } else {
-        CauseKind::NotFollowing
+    let kind = match fault {
+        ReplicationFault::LogRemoved => CauseKind::LogRemoved,
+        ReplicationFault::GaveUp => CauseKind::GaveUp,
+        _ => CauseKind::NotFollowing,
     };
     let clause = fault_text(fault, &run.simulation().names());
     let clause = format!("{} {clause}", run.replica(lack.replica));

@@ -3,7 +3,7 @@
 use laggard_sim::{
     NodeId, NodeStatus, Simulation,
     action::{AdminOrder, AdminTask, Command, PromotionMethod},
-    protocol::sql::{ApplyState, ReceiverState, SqlRole},
+    protocol::sql::{ApplyState, ReceiverState, ReplicationFault, SqlRole},
 };
 
 /// Returns sets of orders to try, the mildest first: for `node` alone, then for all servers. The
@@ -64,8 +64,8 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
     candidates
 }
 
-/// Returns the orders that restart whatever an administrator or a query has stopped. The simulation
-/// refuses those that do not apply.
+/// Returns the orders that restart whatever an administrator, a query or an outage has stopped. The
+/// simulation refuses those that do not apply.
 fn resumptions(simulation: &Simulation, node: NodeId) -> impl Iterator<Item = Command> {
     let mut tasks = vec![
         AdminTask::StartDatabase,
@@ -79,7 +79,7 @@ fn resumptions(simulation: &Simulation, node: NodeId) -> impl Iterator<Item = Co
         if view.apply == ApplyState::BlockedByQuery {
             tasks.push(AdminTask::EndQuery);
         }
-        if view.receiver == ReceiverState::Paused {
+        if view.receiver == ReceiverState::Paused || view.fault == Some(ReplicationFault::GaveUp) {
             tasks.push(AdminTask::ResumeReceive);
         }
     }

@@ -24,7 +24,7 @@ pub(crate) enum Change {
     Leaderless(leaderless::LeaderlessChange),
     /// A setting or an operator's step for a primary and its replicas, or for regions.
     Primary(primary::PrimaryChange),
-    /// A setting or an operator's step for PostgreSQL or MariaDB.
+    /// A setting or an operator's step for PostgreSQL, MariaDB or MySQL.
     Sql(sql::SqlChange),
 }
 
@@ -121,8 +121,7 @@ impl Circumstances {
     fn in_section(&self, setting: &str) -> String {
         let settings = &self.settings;
         let section = match (settings.sql(), settings.primary()) {
-            (Some(policy), _) if policy.is_postgres() => "postgres",
-            (Some(_), _) => "mariadb",
+            (Some(policy), _) => policy.dialect.traits().key,
             (None, Some(policy)) if policy.regions.is_some() => "multi_region",
             (None, Some(_)) => "primary",
             (None, None) if settings.leaderless().is_some() => "leaderless",

@@ -2,7 +2,10 @@
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
-use laggard_sim::scenario::{DatabaseSystem, Scenario};
+use laggard_sim::{
+    action::SqlDialect,
+    scenario::{DatabaseSystem, Scenario},
+};
 use serde::Deserialize;
 use strum::{EnumIter, IntoStaticStr};
 
@@ -98,6 +101,8 @@ pub enum Platform {
     Patroni,
     #[strum(serialize = "MariaDB")]
     Mariadb,
+    #[strum(serialize = "MySQL")]
+    Mysql,
     #[strum(serialize = "MongoDB")]
     Mongodb,
     Redis,
@@ -146,10 +151,11 @@ impl Platform {
     pub fn of(scenario: &Scenario) -> Self {
         let settings = &scenario.settings;
         if let Some(policy) = settings.sql() {
-            return match policy.patroni {
-                Some(_) => Self::Patroni,
-                None if policy.is_postgres() => Self::Postgres,
-                None => Self::Mariadb,
+            return match policy.dialect {
+                SqlDialect::Postgres if policy.patroni.is_some() => Self::Patroni,
+                SqlDialect::Postgres => Self::Postgres,
+                SqlDialect::Mariadb => Self::Mariadb,
+                SqlDialect::Mysql => Self::Mysql,
             };
         }
         if let Some(system) = scenario.system {
@@ -188,6 +194,7 @@ impl Platform {
             DatabaseSystem::Cosmos => Self::Cosmos,
             DatabaseSystem::Postgres => Self::Postgres,
             DatabaseSystem::Mariadb => Self::Mariadb,
+            DatabaseSystem::Mysql => Self::Mysql,
         }
     }
 

@@ -22,6 +22,7 @@ practices:
       redis: ["SET of a request id with NX, in one script", common practice]
       postgres: ["a unique id with ON CONFLICT DO NOTHING", common practice]
       mariadb: ["a unique request id in the transaction", common practice]
+      mysql: ["a unique request id in the transaction", common practice]
 
   - change: no_retry
     causes: [retry]
@@ -48,6 +49,7 @@ practices:
       redis: ["WATCH, MULTI and EXEC", "Redis documentation, Transactions"]
       postgres: &where_version ["UPDATE … WHERE version = the one read", "Fowler, Patterns of Enterprise Application Architecture, Optimistic Offline Lock"]
       mariadb: *where_version
+      mysql: *where_version
 
   - change: bootstrap
     causes: [empty_replica]
@@ -121,6 +123,14 @@ practices:
     systems:
       postgres: ["a replication slot", "PostgreSQL manual, Replication Slots"]
 
+  - change: keep_connecting
+    causes: [gave_up]
+    name: replicas that never stop reconnecting
+    price: MySQL's automatic change of source never begins.
+    leaves_open: Old rows until the next attempt to connect.
+    systems:
+      mysql: ["SOURCE_RETRY_COUNT = 0", "MySQL manual, CHANGE REPLICATION SOURCE TO Statement"]
+
   - change: follow_new_primary
     causes: [not_following]
     name: repointing {replica} at a failover
@@ -129,6 +139,7 @@ practices:
     systems:
       postgres: ["a new primary_conninfo", &failover "PostgreSQL manual, Failover"]
       mariadb: ["CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
+      mysql: ["CHANGE REPLICATION SOURCE TO", "MySQL manual, Switching Sources During Failover"]
 
   - change: patroni_rewind
     causes: [not_following]
@@ -142,9 +153,10 @@ practices:
     causes: [two_primaries, concurrent_writes]
     name: replicas that refuse writes
     price: A failover must switch it off.
-    leaves_open: Users with the privilege READ_ONLY ADMIN.
+    leaves_open: Users whose privileges override read_only.
     systems:
       mariadb: ["read_only = ON", "MariaDB documentation, Read-Only Replicas"]
+      mysql: ["read_only = ON", "MySQL manual, Server System Variables"]
 
   # Keep acknowledged writes.
 
@@ -156,6 +168,7 @@ practices:
     leaves_open: Promoting a replica that did not get the write.
     systems:
       mariadb: ["rpl_semi_sync_master_timeout of a day", &semi_sync "MariaDB documentation, Semisynchronous Replication"]
+      mysql: ["rpl_semi_sync_source_timeout of a day", &mysql_semi_sync "MySQL manual, Semisynchronous Replication"]
 
   - change: semi_sync
     causes: [failover, two_primaries, storage_lost, restarted_primary]
@@ -165,6 +178,7 @@ practices:
     leaves_open: Promoting a replica that did not get the write.
     systems:
       mariadb: ["semi-sync, with a long timeout", *semi_sync]
+      mysql: ["semi-sync, with a long timeout", *mysql_semi_sync]
 
   - change: patroni_synchronous
     causes: [failover, two_primaries, storage_lost]
@@ -270,6 +284,7 @@ practices:
     systems:
       postgres: &stonith ["fencing (STONITH)", *failover]
       mariadb: *stonith
+      mysql: *stonith
       primary: *stonith
 
   - change: catch_up_before_promotion
@@ -280,6 +295,7 @@ practices:
     systems:
       postgres: ["compare the LSNs", *failover]
       mariadb: [MASTER_GTID_WAIT, "MariaDB documentation, Changing a Replica to Become the Primary"]
+      mysql: [WAIT_FOR_EXECUTED_GTID_SET, &gtid_functions "MySQL manual, Functions Used with Global Transaction Identifiers"]
 
   - change: promote_most_advanced
     causes: [failover, restarted_primary]
@@ -289,6 +305,7 @@ practices:
     systems:
       postgres: ["the highest LSN", *failover]
       mariadb: ["the latest GTID", "MaxScale documentation, MariaDB Monitor"]
+      mysql: ["the largest GTID set", *gtid_functions]
       redis: ["the highest offset", &selection "Redis documentation, Sentinel, Replica selection and priority"]
       primary: ["the longest log", *selection]
 
@@ -605,13 +622,14 @@ practices:
 
   - change: read_from_primary
     uptake: usual
-    causes: [lag, missed_write, empty_replica, long_query, paused, log_removed, not_following, not_committed]
+    causes: [lag, missed_write, empty_replica, long_query, paused, log_removed, gave_up, not_following, not_committed]
     name: reads from the primary only
     price: The replicas no longer share the load.
     leaves_open: A primary that has been replaced and does not know it.
     systems:
       postgres: ["target_session_attrs=primary", "PostgreSQL manual, libpq, Parameter Key Words"]
       mariadb: ["send these reads to the writer", "MaxScale documentation, Readwritesplit"]
+      mysql: ["send these reads to the source", "MySQL manual, Using Replication for Scale-Out"]
       mongodb: ["readPreference=primary", "MongoDB manual, Read Preference"]
       redis: ["ask Sentinel for the master", "Redis documentation, Sentinel client spec"]
       primary: ["", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
@@ -642,6 +660,7 @@ practices:
     systems:
       postgres: ["poll pg_last_wal_replay_lsn()", "PostgreSQL manual, System Administration Functions"]
       mariadb: ["MASTER_GTID_WAIT, or causal_reads", "MaxScale documentation, Readwritesplit"]
+      mysql: [WAIT_FOR_EXECUTED_GTID_SET, *gtid_functions]
 
   - change: session_token
     causes: [lag, missed_write, reordering, two_primaries, not_committed]
@@ -683,6 +702,7 @@ practices:
     systems:
       postgres: &recent_writer ["after each write of the session", "Rails Guides, Multiple Databases, Automatic Role Switching"]
       mariadb: *recent_writer
+      mysql: *recent_writer
 
   - change: ask_primary_after_miss
     causes: [lag, missed_write, empty_replica]
@@ -710,13 +730,14 @@ practices:
       any: ["one replica for each client", "Vogels, Eventually Consistent, 2008"]
 
   - change: skip_lagging_replicas
-    causes: [lag, missed_write, long_query, paused, log_removed, not_following]
+    causes: [lag, missed_write, long_query, paused, log_removed, gave_up, not_following]
     name: no reads at replicas that lag
     price: The other servers get their reads.
     leaves_open: A lag below {time}, and one that the check cannot see.
     systems:
       postgres: ["a health check on replay_lag", "PostgreSQL manual, The Cumulative Statistics System"]
       mariadb: ["max_replication_lag={time}", "MaxScale documentation, Readwritesplit"]
+      mysql: ["a health check on Seconds_Behind_Source", "MySQL manual, SHOW REPLICA STATUS Statement"]
 
   - change: hints
     causes: [missed_write]
@@ -787,6 +808,7 @@ practices:
       mongodb: ["w: 1", "MongoDB manual, Write Concern"]
       postgres: ["synchronous_commit = local", *synchronous]
       mariadb: ["rpl_semi_sync_master_enabled = OFF", *semi_sync]
+      mysql: ["rpl_semi_sync_source_enabled = OFF", *mysql_semi_sync]
       primary: ["asynchronous replication", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
 
   - change: level_one

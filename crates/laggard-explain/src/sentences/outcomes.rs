@@ -10,7 +10,7 @@ use laggard_sim::{
         ReadOnly, RevisionConflict, Throttled, TimedOut, Unavailable, Waited, Written,
     },
     action::{
-        OperationKind,
+        DialectTraits, OperationKind,
         OperationKind::{Read, Write},
         SqlDialect,
     },
@@ -71,9 +71,11 @@ fn general_outcome_text(
     names: &DisplayNames,
 ) -> OutcomeText {
     let unknown = unknown_outcome_advice(operation);
-    let mariadb_code = |code: u16| match sql_dialect(names) {
-        Some(SqlDialect::Mariadb) => format!(" ({code})"),
-        Some(SqlDialect::Postgres) | None => String::new(),
+    let traits = sql_dialect(names).map(SqlDialect::traits);
+    let sql_code = |of: fn(&DialectTraits) -> Option<&'static str>| {
+        traits
+            .and_then(of)
+            .map_or_else(String::new, |code| format!(" ({code})"))
     };
     match outcome {
         OperationOutcome::Sql(error) => sql_error_text(*error, replica, names),
@@ -162,7 +164,7 @@ fn general_outcome_text(
         }
         CoordinatorDown => text(
             "replica down",
-            format!("{replica} is down{}", mariadb_code(2002)),
+            format!("{replica} is down{}", sql_code(|it| it.down_code)),
             "Ask another replica (?at=NAME), or restart it.",
         ),
         OperationOutcome::StillJoining => text(
@@ -190,7 +192,10 @@ fn general_outcome_text(
         ),
         CoordinatorCrashed => text(
             "crashed",
-            format!("{replica} crashed before it answered{}", mariadb_code(2013)),
+            format!(
+                "{replica} crashed before it answered{}",
+                sql_code(|it| it.crash_code)
+            ),
             unknown,
         ),
         Disconnected => text(

@@ -1,4 +1,4 @@
-//! The events and faults of PostgreSQL, Patroni and MariaDB.
+//! The events and faults of PostgreSQL, Patroni, MariaDB and MySQL.
 
 use laggard_run::check::pluralize;
 use laggard_sim::{
@@ -25,7 +25,7 @@ pub(super) fn sql_event_text(
     write: impl Fn(WriteId) -> String,
 ) -> String {
     let name = |node: NodeId| names.node(node);
-    let is_postgres = sql_dialect(names) != Some(SqlDialect::Mariadb);
+    let is_postgres = sql_dialect(names).is_none_or(|dialect| dialect == SqlDialect::Postgres);
     match event {
         SqlEvent::Ordered(order) => order_text(node, order, names).1,
         SqlEvent::Promoted { timeline } if is_postgres => {
@@ -173,9 +173,12 @@ pub fn fault_text(fault: ReplicationFault, names: &DisplayNames) -> String {
         }
         ReplicationFault::MissingRow => "stopped applying: the primary changes a row that it lacks",
         ReplicationFault::OutOfOrder => "stopped applying: it has used the next GTID number itself",
+        ReplicationFault::GaveUp => "gave up connecting to its primary",
     };
     match sql_dialect(names) {
-        Some(SqlDialect::Mariadb) => format!("{why} ({})", fault.mariadb_code()),
+        Some(SqlDialect::Mariadb | SqlDialect::Mysql) => {
+            format!("{why} ({})", fault.error_number())
+        }
         Some(SqlDialect::Postgres) | None => why.to_owned(),
     }
 }
@@ -188,6 +191,7 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
     let start = ("start", "started");
     let kill = ("kill", "killed");
     let stop = ("stop", "began to stop");
+    let can_cancel = sql_dialect(names).is_none_or(|it| it.traits().can_interrupt_commits);
     let ((advice, past), object) = match order.task {
         Task::Follow => (tell, format!("{node} to follow {primary}")),
         Task::Rewind => (
@@ -201,6 +205,10 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
         Task::MoveAddress => (
             ("move", "moved"),
             format!("the primary's address to {node}"),
+        ),
+        Task::Cancel if !can_cancel => (
+            ("try", "tried"),
+            format!("to cancel the commits on {node}, but they go on waiting"),
         ),
         Task::Cancel => (
             ("cancel", "cancelled"),
@@ -305,11 +313,13 @@ pub(crate) fn monitoring_text(
 
 /// Returns the lag of `standby` as the database's own monitoring reports it.
 fn monitored_lag_text(standby: &str, lag: MonitoredLag, names: &DisplayNames) -> String {
-    match (sql_dialect(names), lag) {
-        (Some(SqlDialect::Mariadb), MonitoredLag::Of(lag)) => {
-            format!("Seconds_Behind_Master: {}", lag.as_secs_f64())
+    let dialect = sql_dialect(names).unwrap_or(SqlDialect::Postgres);
+    let figure = dialect.traits().lag_figure;
+    match (dialect, lag) {
+        (SqlDialect::Mariadb | SqlDialect::Mysql, MonitoredLag::Of(lag)) => {
+            format!("{figure}: {}", lag.as_secs_f64())
         }
-        (Some(SqlDialect::Mariadb), _) => "Seconds_Behind_Master: NULL".to_owned(),
+        (SqlDialect::Mariadb | SqlDialect::Mysql, _) => format!("{figure}: NULL"),
         (_, MonitoredLag::Of(lag)) => {
             format!("a replay_lag of {lag}, from the last report of {standby}")
         }

@@ -5,11 +5,11 @@ use Tip::{
     AdministerDatabase, AwaitFailover, AwaitPatroni, BeginLesson, CancelCommit, ContinueScript,
     DeliverHeldMessage, ExplainStaleRead, FindLoss, FirstWrite, Follow, Heal, HealAndCompare,
     HealForStrong, HealOrWrite, InspectFalseBelief, Isolate, IsolateAndWatch, Promote,
-    PromoteBeyond, ReachWriteRegion, ReadBeforeCatchUp, ReadInRegion, ReadRouted, Recover, Repair,
-    ReplaceData, ReplaceMachine, RestartOne, RestoreLinks, Run, RunUntilAgreed, StopLoss,
-    SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAtIsolated, WriteAtPrimary,
-    WriteBeforeHeal, WriteForwarded, WriteInPartition, WriteInPast, WriteOnThisSide, WriteThenRead,
-    WriteToBound, WriteWithMajority,
+    PromoteBeyond, ReachWriteRegion, ReadBeforeCatchUp, ReadInRegion, ReadRouted, Reconnect,
+    Recover, Repair, ReplaceData, ReplaceMachine, RestartOne, RestoreLinks, Run, RunUntilAgreed,
+    StopLoss, SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAtIsolated,
+    WriteAtPrimary, WriteBeforeHeal, WriteForwarded, WriteInPartition, WriteInPast,
+    WriteOnThisSide, WriteThenRead, WriteToBound, WriteWithMajority,
 };
 use laggard_run::check::pluralize;
 use laggard_sim::{
@@ -139,6 +139,8 @@ pub enum Tip {
     AwaitPatroni,
     /// Cancel the commit that waits at this primary.
     CancelCommit(String),
+    /// Start a replica that has given up connecting.
+    Reconnect(String),
     /// Point a standby at another primary.
     Follow {
         /// The standby.
@@ -337,6 +339,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
             "repair-now",
             format!("cancel the commit that waits at {primary}"),
         ),
+        Reconnect(server) => ("repair-now", format!("tell {server} to connect again")),
         Follow { server, primary } => ("repair-now", format!("tell {server} to follow {primary}")),
         ReplaceData { server, primary } => (
             "repair-now",

@@ -340,6 +340,7 @@ fn tips() -> Vec<Tip> {
         Tip::AdministerDatabase(nyc.clone()),
         Tip::AwaitPatroni,
         Tip::CancelCommit(ams.clone()),
+        Tip::Reconnect(nyc.clone()),
         Tip::Follow {
             server: nyc.clone(),
             primary: ams.clone(),

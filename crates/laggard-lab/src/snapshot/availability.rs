@@ -313,7 +313,7 @@ impl Snapshot {
     /// Returns whether a commit at a SQL primary is acknowledged.
     fn sql_commits(&self, primary: NodeId, policy: &SqlPolicy) -> Option<bool> {
         let server = self.replica(primary).sql.as_ref()?;
-        if policy.dialect == SqlDialect::Mariadb {
+        if !policy.is_postgres() {
             return (policy.semi_sync == SemiSyncMode::Off).then_some(true);
         }
         let names = &policy.postgres.standby_names;

@@ -58,7 +58,7 @@ pub(super) fn set_all_levels(
             ]
         }
         "postgres" => standby_settings(confirmations(&write, replicas)?),
-        "mariadb" => match confirmations(&write, replicas)? {
+        "mariadb" | "mysql" => match confirmations(&write, replicas)? {
             0 => vec![("semi_sync", "off".into())],
             1 => vec![("semi_sync", "after_sync".into())],
             _ => return Err(ChangeProblem::LevelAboveSemiSync),

@@ -67,7 +67,7 @@ pub struct SettingsStep {
     /// Under a primary: a replica counts as good if the primary has received its acknowledgement
     /// within this time.
     pub max_lag: Option<SimDuration>,
-    /// PostgreSQL and MariaDB: how long a replica takes to apply the writes that it receives from now on.
+    /// PostgreSQL, MariaDB and MySQL: how long a replica takes to apply the writes that it receives from now on.
     pub apply: Option<LatencyConfig>,
     /// The replica whose `apply` changes. Default: all.
     pub standby: Option<String>,

@@ -1,6 +1,6 @@
-//! The sections `postgres` and `mariadb` of a preset.
+//! The sections `postgres`, `mariadb` and `mysql` of a preset.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, num::NonZeroU32};
 
 use laggard_sim::{
     NodeId, Probability, SimDuration,
@@ -10,14 +10,16 @@ use laggard_sim::{
         AwaitedPosition, BinlogFormat, MariadbRules, PatroniRules, PostgresRules, RejoinMode,
         RoutingRules, SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit,
     },
+    scenario::DatabaseSystem,
 };
 use serde::Deserialize;
 
 use crate::{
-    document::{BorrowedPath, PathRef},
+    document::PathRef,
     file::{ByteSize, DurationOrUnlimited, LatencyConfig},
+    protocol::SQL_PROTOCOLS,
     resolve::{PresetResolver, ProtocolConfig},
-    systems::find_profile,
+    systems::profile_of,
 };
 
 mod patroni_config;
@@ -42,7 +44,7 @@ const MARIADB_APPLY: [(u32, u64); 6] = [
 ];
 
 /// Defines the section of one database. It has the given optional fields, and all the fields that
-/// PostgreSQL and MariaDB share.
+/// the SQL databases share.
 macro_rules! sql_section {
     ($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* }) => {
         $(#[$doc])*
@@ -149,7 +151,7 @@ sql_section! {
 }
 
 sql_section! {
-    /// A MariaDB primary and its replicas. MySQL was not measured.
+    /// A MariaDB primary and its replicas. Under `system: mysql`, this section has MySQL's rules and defaults.
     MariadbConfig {
         /// Whether a commit waits until one replica has received it. Default: `off`.
         semi_sync: SemiSyncMode,
@@ -171,6 +173,44 @@ sql_section! {
     }
 }
 
+sql_section! {
+    /// A MySQL primary, which MySQL calls the source, and its replicas.
+    MysqlConfig {
+        /// Whether a commit waits until one replica has received it. Enabling MySQL's plugin gives `after_sync`. Default: `off`.
+        semi_sync: SemiSyncMode,
+        /// After this time a commit stops waiting for a replica, and later commits do not wait
+        /// either. Default: 10s.
+        rpl_semi_sync_source_timeout: SimDuration,
+        /// A replica disconnects from a silent primary after this time: 1s to 1h. Default: 60s.
+        replica_net_timeout: SimDuration,
+        /// The pause after a failed attempt to connect: 1s to 1h. Default: 60s.
+        source_connect_retry: SimDuration,
+        /// A replica gives up after this many failed attempts to connect, or never with 0. Default: 10.
+        source_retry_count: u32,
+        /// How long a write waits for a row that a waiting commit has locked. Default: 50s.
+        innodb_lock_wait_timeout: SimDuration,
+        /// Whether replicas refuse writes. Default: false.
+        read_only: bool,
+        /// What the binary log contains. Default: `row`.
+        binlog_format: BinlogFormat,
+    }
+}
+
+/// MariaDB's names for the times that [`PresetResolver::set_binlog_times`] takes, in its order.
+pub(crate) const MARIADB_TIMES: [&str; 4] = [
+    "rpl_semi_sync_master_timeout",
+    "max_statement_time",
+    "slave_net_timeout",
+    "master_connect_retry",
+];
+/// MySQL's names for the [`MARIADB_TIMES`].
+pub(crate) const MYSQL_TIMES: [&str; 4] = [
+    "rpl_semi_sync_source_timeout",
+    "innodb_lock_wait_timeout",
+    "replica_net_timeout",
+    "source_connect_retry",
+];
+
 /// The default of `wal_receiver_timeout` and of `slave_net_timeout`.
 const RECEIVER_TIMEOUT: SimDuration = SimDuration::secs(60);
 
@@ -185,7 +225,7 @@ fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> SqlPolicy
     let points = points
         .iter()
         .map(|&(percent, micros)| (Probability::percent(percent), SimDuration::micros(micros)));
-    SqlPolicy {
+    let mut policy = SqlPolicy {
         dialect,
         servers: ReplicaSet {
             members: (0..count).map(NodeId::at).collect(),
@@ -194,6 +234,7 @@ fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> SqlPolicy
         apply: vec![LatencyDistribution::Quantiles(points.collect()); count],
         receiver_timeout: Some(RECEIVER_TIMEOUT),
         connect_retry: SimDuration::secs(if is_postgres { 5 } else { 60 }),
+        connect_attempts: None,
         linear_syn_timeouts: 4,
         no_route_to_host: false,
         statement_timeout: None,
@@ -204,7 +245,13 @@ fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> SqlPolicy
         postgres: PostgresRules::default(),
         mariadb: MariadbRules::default(),
         patroni: None,
+    };
+    if dialect == SqlDialect::Mysql {
+        policy.connect_attempts = NonZeroU32::new(10);
+        policy.statement_timeout = Some(SimDuration::secs(50));
+        policy.mariadb.binlog_format = BinlogFormat::Row;
     }
+    policy
 }
 
 impl PresetResolver<'_> {
@@ -216,19 +263,9 @@ impl PresetResolver<'_> {
         timeout: Option<SimDuration>,
         at: PathRef,
     ) -> ErrorText {
-        let system = self
-            .report
-            .document
-            .scalar_text(&BorrowedPath::Root.key("system").path());
-        let other = if policy.is_postgres() {
-            "mariadb"
-        } else {
-            "postgres"
-        };
-        if system
-            .as_deref()
-            .and_then(find_profile)
-            .is_some_and(|profile| profile.name == other)
+        if let Some(other) = self.system.map(|system| profile_of(system).name)
+            && SQL_PROTOCOLS.contains(&other)
+            && other != policy.dialect.traits().key
         {
             let message = format!("the system is {other}, but these are the settings of another");
             self.add_error(at, message, format!("call this section `{other}`"));
@@ -237,6 +274,27 @@ impl PresetResolver<'_> {
         self.settings.timeout = self.timeout(timeout, at);
         let help = "remove it: the primary puts all writes in one order, so none conflict";
         ("under a primary nothing is concurrent", help)
+    }
+
+    /// Validates the times that MariaDB and MySQL have under different `names`, and sets those that
+    /// are written.
+    fn set_binlog_times(
+        &mut self,
+        policy: &mut SqlPolicy,
+        written: [Option<SimDuration>; 4],
+        names: [&str; 4],
+        at: PathRef,
+    ) {
+        let [commit, lock, silence, pause] = written;
+        let [commit_at, lock_at, silence_at, pause_at] = names.map(|name| at.key(name));
+        if let Some(limit) = self.time_limit(commit, &commit_at) {
+            policy.mariadb.semi_sync_timeout = limit;
+        }
+        if lock.is_some() {
+            policy.statement_timeout = self.limit_unless_zero(lock, &lock_at);
+        }
+        policy.receiver_timeout = Some(self.server_timeout(silence, RECEIVER_TIMEOUT, &silence_at));
+        policy.connect_retry = self.server_timeout(pause, policy.connect_retry, &pause_at);
     }
 
     /// Validates an optional limit on the duration of a statement or a commit.
@@ -383,37 +441,47 @@ impl ProtocolConfig for PostgresConfig {
 
 impl ProtocolConfig for MariadbConfig {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
-        let default = self.shared_policy(SqlDialect::Mariadb, resolver, at);
-        let wait = resolver.time_limit(
+        let dialect = if resolver.system == Some(DatabaseSystem::Mysql) {
+            SqlDialect::Mysql
+        } else {
+            SqlDialect::Mariadb
+        };
+        let mut policy = self.shared_policy(dialect, resolver, at);
+        let times = [
             self.rpl_semi_sync_master_timeout,
-            &at.key("rpl_semi_sync_master_timeout"),
-        );
-        let mariadb = MariadbRules {
-            semi_sync_timeout: wait.unwrap_or(default.mariadb.semi_sync_timeout),
-            read_only: self.read_only.unwrap_or(default.mariadb.read_only),
-            binlog_format: self.binlog_format.unwrap_or(default.mariadb.binlog_format),
-            rejoin: self.rejoin.unwrap_or(default.mariadb.rejoin),
-        };
-        let statement_timeout =
-            resolver.limit_unless_zero(self.max_statement_time, &at.key("max_statement_time"));
-        let mut timeout =
-            |written, default, key| resolver.server_timeout(written, default, &at.key(key));
-        let policy = SqlPolicy {
-            receiver_timeout: Some(timeout(
-                self.slave_net_timeout,
-                RECEIVER_TIMEOUT,
-                "slave_net_timeout",
-            )),
-            connect_retry: timeout(
-                self.master_connect_retry,
-                default.connect_retry,
-                "master_connect_retry",
-            ),
-            semi_sync: self.semi_sync.unwrap_or(default.semi_sync),
-            statement_timeout,
-            mariadb,
-            ..default
-        };
+            self.max_statement_time,
+            self.slave_net_timeout,
+            self.master_connect_retry,
+        ];
+        resolver.set_binlog_times(&mut policy, times, MARIADB_TIMES, at);
+        policy.semi_sync = self.semi_sync.unwrap_or(policy.semi_sync);
+        let rules = &mut policy.mariadb;
+        rules.read_only = self.read_only.unwrap_or(rules.read_only);
+        rules.binlog_format = self.binlog_format.unwrap_or(rules.binlog_format);
+        if dialect == SqlDialect::Mariadb {
+            rules.rejoin = self.rejoin.unwrap_or(rules.rejoin);
+        }
+        Some(resolver.use_sql(policy, self.timeout, at))
+    }
+}
+
+impl ProtocolConfig for MysqlConfig {
+    fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
+        let mut policy = self.shared_policy(SqlDialect::Mysql, resolver, at);
+        let times = [
+            self.rpl_semi_sync_source_timeout,
+            self.innodb_lock_wait_timeout,
+            self.replica_net_timeout,
+            self.source_connect_retry,
+        ];
+        resolver.set_binlog_times(&mut policy, times, MYSQL_TIMES, at);
+        policy.semi_sync = self.semi_sync.unwrap_or(policy.semi_sync);
+        let rules = &mut policy.mariadb;
+        rules.read_only = self.read_only.unwrap_or(rules.read_only);
+        rules.binlog_format = self.binlog_format.unwrap_or(rules.binlog_format);
+        if let Some(count) = self.source_retry_count {
+            policy.connect_attempts = NonZeroU32::new(count);
+        }
         Some(resolver.use_sql(policy, self.timeout, at))
     }
 }

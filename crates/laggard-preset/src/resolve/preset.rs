@@ -9,7 +9,7 @@ use std::{
 use laggard_sim::{
     KeyId, Seed,
     action::ClusterSettings,
-    scenario::{Expectation, Scenario, limits::MAX_EXPECTATIONS},
+    scenario::{DatabaseSystem, Expectation, Scenario, limits::MAX_EXPECTATIONS},
 };
 
 use super::{LineMode, PresetResolver, resolver::NameTable};
@@ -73,14 +73,11 @@ fn resolve(preset: &Preset, document: &DocumentTree) -> Result<Scenario, Documen
 }
 
 impl PresetResolver<'_> {
-    /// Returns a warning if the preset names a system that is modelled on another one.
-    fn caveat(&self) -> Option<&'static str> {
-        let system = self
-            .report
-            .document
-            .scalar_text(&BorrowedPath::Root.key("system").path())?;
-        (system == "mysql")
-            .then_some("MySQL was not measured: the rules and figures are MariaDB's.")
+    /// Returns a warning if the preset has a setting that its system ignores.
+    fn caveat(&self, preset: &Preset) -> Option<&'static str> {
+        let section = preset.cluster.replication.as_ref()?.mariadb.as_ref()?;
+        (self.system == Some(DatabaseSystem::Mysql) && section.rejoin.is_some())
+            .then_some("`rejoin` is ignored, because only MariaDB has this choice.")
     }
 
     fn preset(&mut self, preset: &Preset) -> Scenario {
@@ -145,7 +142,7 @@ impl PresetResolver<'_> {
             text: self.report.document.source().text.as_str().into(),
             about,
             system: preset.system,
-            caveat: self.caveat(),
+            caveat: self.caveat(preset),
             lesson: preset.lesson.as_ref().map(|lesson| Arc::new(lesson.into())),
             goal,
             level: self.game_level(preset).map(Arc::new),

@@ -34,7 +34,7 @@ pub(crate) struct PresetResolver<'a> {
     pub(crate) replicas: NameTable,
     /// The number of replicas before the script adds any.
     pub(super) founders: usize,
-    pub(super) system: Option<DatabaseSystem>,
+    pub(crate) system: Option<DatabaseSystem>,
     pub(crate) zones: BTreeMap<Arc<str>, Vec<NodeId>>,
     /// All clients so far, including the clients that have left.
     pub(super) clients: NameTable,

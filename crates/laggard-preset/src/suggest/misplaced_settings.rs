@@ -59,7 +59,13 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     ),
     (&["retry", "retries", "idempotent"], &["on_timeout"]),
     (&["lag"], &["latency"]),
-    (&["mysql"], &["mariadb"]),
+    (
+        &["rpl_semi_sync_master_timeout"],
+        &["rpl_semi_sync_source_timeout"],
+    ),
+    (&["slave_net_timeout"], &["replica_net_timeout"]),
+    (&["master_connect_retry"], &["source_connect_retry"]),
+    (&["master_retry_count"], &["source_retry_count"]),
     (&["postgresql", "pg"], &["postgres"]),
     (
         &[
@@ -69,6 +75,7 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
             "apply_delay",
             "recovery_min_apply_delay",
             "master_delay",
+            "source_delay",
         ],
         &["apply"],
     ),

@@ -1,5 +1,5 @@
-title: MariaDB with replicas; it stands for MySQL, too
-reference: "MariaDB 10.11: system variables; measured on 10.11.19. MySQL was not measured"
+title: MariaDB with replicas
+reference: "MariaDB 10.11: system variables; measured on 10.11.19"
 presets: [mariadb-lost-order, mariadb-zero-lag]
 
 cluster:

@@ -121,13 +121,15 @@ fn another(path: &str, value: &str) -> &'static str {
 fn another_sql(path: &str, value: &str) -> &'static str {
     match (path.rsplit('.').next().unwrap_or_default(), value) {
         (_, "false") => "true",
-        (_, "2s" | "10s" | "30s" | "60s") => "7s",
+        (_, "2s" | "10s" | "30s" | "50s" | "60s") => "7s",
         ("max_wal_size" | "wal_keep_size", _) => "7kB",
         ("synchronous_commit", _) => "local",
         ("synchronous_standby_names", _) => "b",
         ("failover", _) => "patroni",
         ("reads_from", _) => "primary",
         ("semi_sync", _) => "after_sync",
+        ("source_retry_count", _) => "7",
+        ("binlog_format", "row") => "mixed",
         ("binlog_format", _) => "row",
         ("rejoin", _) => "current_pos",
         _ => panic!("say here what else {path} may be than {value}"),

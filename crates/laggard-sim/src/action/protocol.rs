@@ -162,7 +162,7 @@ impl ClusterSettings {
         self.primary()?.regions.as_ref()
     }
 
-    /// Returns the rules of PostgreSQL or MariaDB, or `None` under another protocol.
+    /// Returns the rules of PostgreSQL, MariaDB or MySQL, or `None` under another protocol.
     #[inline]
     pub fn sql(&self) -> Option<&SqlPolicy> {
         if let Protocol::Sql(policy) = &self.protocol {

@@ -12,7 +12,11 @@ use crate::{
     net::{ActivePartitions, Network},
 };
 
-use super::{Placement, WriteAttempts, chain::ChainMaster, sql::LockStore};
+use super::{
+    Placement, WriteAttempts,
+    chain::ChainMaster,
+    sql::{CommitToken, LockStore},
+};
 
 /// Everything that a replica may know of the world when it acts.
 #[derive(Debug)]
@@ -94,8 +98,8 @@ pub struct ClientRequest {
     pub dependencies: CausalDependencies,
     /// The latest timestamp of the key in the client's session token. A write gets a later one.
     pub token_stamp: Option<Timestamp>,
-    /// The number of log entries that a SQL server must have applied before it answers this read.
-    pub min_position: u64,
+    /// The write that a SQL server must have applied before it answers this read.
+    pub awaited_commit: Option<Box<CommitToken>>,
     /// The version that an earlier attempt of this write made. It stands for the transaction number
     /// by which MongoDB recognises a retried write.
     pub earlier_attempt: Option<Arc<Version>>,

@@ -28,7 +28,7 @@ pub enum RoleKind {
     Arbiter,
     /// A MongoDB member that refuses reads, because it is empty or too far behind.
     Recovering,
-    /// The primary of PostgreSQL or MariaDB.
+    /// The primary of PostgreSQL, MariaDB or MySQL.
     SqlPrimary,
     /// A SQL server whose promotion has begun.
     Promoting,

@@ -1,7 +1,8 @@
 //! A SQL primary and its read replicas: PostgreSQL's streaming replication, with or without
-//! Patroni, and MariaDB's binary log. Comments cite measured rules by number, such as
+//! Patroni, and the binary log of MariaDB and MySQL. Comments cite measured rules by number, as in
 //! "PostgreSQL rule 17". The rules are in `docs/rules.md#postgresql`, `docs/rules.md#patroni` and
-//! `docs/rules.md#mariadb`.
+//! `docs/rules.md#mariadb`. What they say of MariaDB also holds for the model of MySQL, except
+//! where [`policy::DialectTraits`] or `docs/rules.md#mysql` differ.
 //!
 //! ```text
 //! a write ─► primary: log ── Entries ──► standby: received ─► stored ─► applied ─► a read
@@ -13,6 +14,7 @@
 //! replica          the state of one server
 //! context          the context that a server's handlers receive
 //! commit           clients' requests: row locks, and commits and reads that wait
+//! commit_token     what a client keeps of its write, so that a read can wait for it
 //! sender           a primary's connections to its standbys, with TCP's retransmissions
 //! receiver         a standby's connection to its primary
 //! apply            storing and applying received entries on a standby
@@ -31,6 +33,7 @@
 mod admin;
 mod apply;
 mod commit;
+mod commit_token;
 mod context;
 mod event;
 pub(super) mod handlers;
@@ -45,6 +48,7 @@ mod receiver;
 pub(super) mod replica;
 mod sender;
 
+pub use commit_token::CommitToken;
 pub(crate) use event::SqlTimer;
 pub use event::{DemotionCause, ReplicationFault, ServerPool, SqlError, SqlEvent};
 pub use lock_store::{LeaderLock, LockStore};

@@ -28,7 +28,8 @@ pub enum DatabaseSystem {
     /// PostgreSQL with standbys.
     #[serde(alias = "postgresql")]
     Postgres,
-    /// MariaDB with replicas. MySQL was not measured, so `mysql` uses MariaDB's figures.
-    #[serde(alias = "mysql")]
+    /// MariaDB with replicas.
     Mariadb,
+    /// MySQL with replicas and GTIDs.
+    Mysql,
 }

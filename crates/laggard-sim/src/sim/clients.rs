@@ -302,8 +302,8 @@ impl Simulation {
             last_revision: session.last_revision(key),
             dependencies: open.dependencies.clone(),
             token_stamp: session.latest_stamp(key, policy),
-            min_position: Balancer::of(self)
-                .map_or(0, |balancer| balancer.min_position(client, node)),
+            awaited_commit: Balancer::of(self)
+                .and_then(|balancer| balancer.awaited_commit(client, node)),
             earlier_attempt: open.version.clone(),
         })
     }
@@ -518,7 +518,7 @@ impl Simulation {
                 {
                     client.last_commit = Some(LastCommit {
                         at: self.now,
-                        position: server.awaited_position(policy, self.seed),
+                        token: server.commit_token(open.node, version.id, policy, self.seed),
                     });
                 }
             }

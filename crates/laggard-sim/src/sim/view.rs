@@ -187,7 +187,7 @@ pub struct ReplicaView {
     pub role: Option<ReplicaRole>,
     /// Its state as a member of a replica set; `None` under other protocols.
     pub member: Option<MemberView>,
-    /// Its state as a server of PostgreSQL or MariaDB; `None` under other protocols.
+    /// Its state as a server of PostgreSQL, MariaDB or MySQL; `None` under other protocols.
     pub sql: Option<SqlServerView>,
 }
 

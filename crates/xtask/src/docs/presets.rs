@@ -35,6 +35,7 @@ const SECTIONS: &[(&str, &str)] = &[
     ("PostgresConfig", "PostgreSQL"),
     ("PatroniConfig", "Patroni"),
     ("MariadbConfig", "MariaDB"),
+    ("MysqlConfig", "MySQL"),
     ("GossipConfig", "Anti-entropy"),
     ("HintRules", "Hints"),
     ("Heartbeats", "Failure detector"),

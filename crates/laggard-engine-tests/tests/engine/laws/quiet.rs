@@ -40,7 +40,7 @@ impl ClusterText {
 /// Every system, and the protocols that no system uses.
 pub(super) fn clusters() -> Vec<ClusterText> {
     let mut clusters = Vec::new();
-    let of_three = "cassandra couchdb dynamo dynamodb mariadb mongodb postgres redis riak";
+    let of_three = "cassandra couchdb dynamo dynamodb mariadb mongodb mysql postgres redis riak";
     for system in of_three.split(' ') {
         clusters.push(ClusterText::new(&format!("system: {system}"), THREE));
     }

@@ -1,4 +1,4 @@
-//! PostgreSQL, Patroni and MariaDB under random faults and administrative tasks.
+//! PostgreSQL, Patroni, MariaDB and MySQL under random faults and administrative tasks.
 //!
 //! Each write adds a unique element to a set. A value therefore shows which writes it contains,
 //! independently of the ledger and the version vectors.
@@ -66,6 +66,8 @@ const ANY_CLUSTER: &[&str] = &[
     "mariadb: {semi_sync: after_commit, rejoin: gtid_strict_mode}",
     "mariadb: {semi_sync: after_sync, rejoin: current_pos, wait_for_own_write: true, max_statement_time: 1s}",
     "mariadb: {read_only: true}",
+    "mysql: {apply: 300ms, source_retry_count: 2, source_connect_retry: 5s}",
+    "mysql: {semi_sync: after_sync, wait_for_own_write: true, innodb_lock_wait_timeout: 1s}",
 ];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -461,6 +463,10 @@ fn without_a_failover_each_fix_prevents_the_stale_reads_that_occur_without_it() 
         ),
         (
             "mariadb: {apply: 1s, read_only: true, wait_for_own_write: true}",
+            own_client,
+        ),
+        (
+            "mysql: {apply: 1s, read_only: true, wait_for_own_write: true}",
             own_client,
         ),
     ];

@@ -177,7 +177,7 @@ fn mariadb_09_a_replica_whose_logs_are_purged_has_old_data_for_ever() {
     assert_eq!(
         (
             view.receiver,
-            view.fault.map(ReplicationFault::mariadb_code)
+            view.fault.map(ReplicationFault::error_number)
         ),
         (ReceiverState::Idle, Some(1236))
     );

@@ -25,7 +25,7 @@ fn replication_error(cluster: &TestCluster, server: NodeId) -> Option<u16> {
     cluster
         .view(server)
         .fault
-        .map(ReplicationFault::mariadb_code)
+        .map(ReplicationFault::error_number)
 }
 
 /// Isolates the primary and submits a write to it. Returns the cluster and the write.

@@ -1,9 +1,9 @@
-//! The settings and the operator's steps of PostgreSQL and MariaDB.
+//! The settings and the operator's steps of PostgreSQL, MariaDB and MySQL.
 
 use laggard_preset::file::to_inline_yaml;
 use laggard_sim::{
     SimDuration,
-    action::{ReadPreference, SemiSyncMode, SqlPolicy, SynchronousCommit},
+    action::{ReadPreference, SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit},
     protocol::sql::policy::PatroniSyncMode,
 };
 use serde::Deserialize;
@@ -18,7 +18,6 @@ use crate::fixes::{
 const USUAL_STANDBY_DELAY: SimDuration = SimDuration::secs(30);
 /// The usual limit of a health check on the lag.
 const USUAL_MAX_LAG: SimDuration = SimDuration::secs(1);
-const NO_SEMI_SYNC_TIMEOUT: &str = "rpl_semi_sync_master_timeout=1d";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -29,6 +28,7 @@ pub(crate) enum SqlChange {
     StandbyDelay,
     StandbyFeedback,
     Slots,
+    KeepConnecting,
     FollowNewPrimary,
     PatroniSynchronous,
     PatroniStrict,
@@ -65,6 +65,9 @@ impl SqlChange {
             }
             Self::StandbyFeedback => Some(run.setting("hot_standby_feedback=true")),
             Self::Slots => Some(run.setting("slots=true")),
+            Self::KeepConnecting => policy
+                .connect_attempts
+                .map(|_| run.setting("source_retry_count=0")),
             Self::FollowNewPrimary => follow_new_primary(run),
             Self::PatroniSynchronous => (policy.patroni?.synchronous_mode == PatroniSyncMode::Off)
                 .then(|| run.setting("patroni.synchronous_mode=on")),
@@ -73,10 +76,10 @@ impl SqlChange {
             Self::PatroniFailsafe => Some(run.setting("patroni.failsafe_mode=true")),
             Self::SemiSync if policy.semi_sync != SemiSyncMode::AfterSync => Some(
                 run.setting("semi_sync=after_sync")
-                    .and(run.in_section(NO_SEMI_SYNC_TIMEOUT)),
+                    .and(run.in_section(no_semi_sync_timeout(policy))),
             ),
             Self::SemiSyncWithoutTimeout if has_semi_sync => {
-                Some(run.setting(NO_SEMI_SYNC_TIMEOUT))
+                Some(run.setting(no_semi_sync_timeout(policy)))
             }
             Self::ReadOnlyReplicas => Some(run.setting("read_only=true")),
             Self::WaitForOwnWrite if reads_at_standbys => {
@@ -96,6 +99,14 @@ impl SqlChange {
             | Self::PrimaryAfterWrite
             | Self::SkipLaggingReplicas => None,
         }
+    }
+}
+
+fn no_semi_sync_timeout(policy: &SqlPolicy) -> &'static str {
+    if policy.dialect == SqlDialect::Mysql {
+        "rpl_semi_sync_source_timeout=1d"
+    } else {
+        "rpl_semi_sync_master_timeout=1d"
     }
 }
 

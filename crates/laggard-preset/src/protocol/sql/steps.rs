@@ -14,7 +14,7 @@ use crate::{
 impl PresetResolver<'_> {
     pub(crate) fn require_sql(&mut self, at: PathRef) {
         if self.settings.sql().is_none() {
-            let help = "write `system: postgres` or `system: mariadb`";
+            let help = "write `system: postgres`, `system: mariadb` or `system: mysql`";
             self.add_error(at, "only a SQL database has this", help);
         }
     }

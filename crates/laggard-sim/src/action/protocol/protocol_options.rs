@@ -178,7 +178,7 @@ rules! {
         On,
         RemoteApply,
     }
-    /// MariaDB: whether a commit waits until one replica has received it.
+    /// MariaDB and MySQL: whether a commit waits until one replica has received it.
     SemiSyncMode semi_sync in Sql {
         Off,
         AfterCommit,

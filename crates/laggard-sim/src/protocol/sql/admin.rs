@@ -86,8 +86,8 @@ impl SqlServer {
             Task::Rewind => self.request_copy(primary, CopyKind::Rewind, ctx),
             Task::Copy => self.request_copy(primary, CopyKind::Full, ctx),
             Task::MoveAddress => self.broadcast(0, &SqlMessageBody::AddressMoves, ctx),
-            Task::Cancel => self.end_commits(None, ctx),
-            Task::Terminate => self.end_commits(Some(SqlError::SessionTerminated), ctx),
+            Task::Cancel => self.interrupt_commits(None, ctx),
+            Task::Terminate => self.interrupt_commits(Some(SqlError::SessionTerminated), ctx),
             Task::LongQuery => {
                 let until = ctx.now + order.duration.unwrap_or(SimDuration::ZERO);
                 self.replay.query_until = self.replay.query_until.max(until);
@@ -108,6 +108,7 @@ impl SqlServer {
                 self.upstream.state = ReceiverState::Paused;
             }
             Task::ResumeReceive => {
+                self.upstream.reset_attempts();
                 self.disconnect(ctx);
                 self.upstream.state = ReceiverState::Idle;
                 self.connect(ctx);

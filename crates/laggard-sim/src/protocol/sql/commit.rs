@@ -74,12 +74,10 @@ impl SqlServer {
         is_table_locked || self.lacks_position(request, ctx)
     }
 
-    /// Returns true if the server has not applied the log position that a read demands. Only the
-    /// numbers of the positions are compared, regardless of which server wrote the entries (MariaDB
-    /// rule 29). MariaDB counts only what a server has applied as a replica (MariaDB rule 30).
+    /// Returns true if the server has not applied the write that a read demands.
     fn lacks_position(&self, request: &ClientRequest, ctx: &SqlContext) -> bool {
-        let is_exempt = self.role == SqlRole::Primary && ctx.policy.is_postgres();
-        !is_exempt && self.replay.applied.entries < request.min_position
+        let token = request.awaited_commit.as_deref();
+        token.is_some_and(|token| !self.has_reached(*token, ctx))
     }
 
     /// Queues a request that must wait, and sets the timers that limit its wait.
@@ -129,7 +127,7 @@ impl SqlServer {
     /// the commit ends exactly at the end of a page, the insert position lies after the next page's
     /// header. A standby reaches that position only when it applies the next record (PostgreSQL
     /// rule 15).
-    pub(crate) fn awaited_position(&self, policy: &SqlPolicy, seed: Seed) -> u64 {
+    pub(super) fn awaited_position(&self, policy: &SqlPolicy, seed: Seed) -> u64 {
         let end = self.log.end();
         let is_beyond = policy.postgres.awaited_position == AwaitedPosition::Insert
             && end > self.commits.noted
@@ -244,6 +242,7 @@ impl SqlServer {
             version,
             position,
             stage,
+            has_session: true,
         });
         self.release_commits(ctx);
         self.flush(ctx);
@@ -395,9 +394,17 @@ impl SqlServer {
         else {
             return;
         };
-        let PendingCommit { version, stage, .. } = self.commits.pending.remove(index);
+        let PendingCommit {
+            version,
+            stage,
+            has_session,
+            ..
+        } = self.commits.pending.remove(index);
         if stage != CommitStage::Shown {
             put(&version, ctx);
+        }
+        if !has_session {
+            return;
         }
         let answer = match failure {
             Some(error) => OperationOutcome::Sql(error),
@@ -412,10 +419,24 @@ impl SqlServer {
         while let Some(commit) = self.commits.pending.first() {
             let op = commit.op;
             let write = commit.version.id;
-            if failure.is_none() && commit.stage != CommitStage::Confirmed {
+            if failure.is_none() && commit.has_session && commit.stage != CommitStage::Confirmed {
                 ctx.emit(SqlEvent::CommitCancelled { write });
             }
             self.complete(op, failure, ctx);
+        }
+    }
+
+    /// Cancels the pending commits, or ends their sessions with `failure`. MySQL's commits go on
+    /// waiting in both cases (MySQL rule 9).
+    pub(super) fn interrupt_commits(&mut self, failure: Option<SqlError>, ctx: &mut SqlContext) {
+        if ctx.policy.dialect.traits().can_interrupt_commits {
+            self.end_commits(failure, ctx);
+        } else if let Some(error) = failure {
+            for commit in &mut self.commits.pending {
+                if mem::take(&mut commit.has_session) {
+                    ctx.reply(commit.op, OperationOutcome::Sql(error));
+                }
+            }
         }
     }
 

@@ -156,16 +156,19 @@ pub enum ReplicationFault {
     /// MariaDB error 1950: the replica has already used the number of the next transaction for a
     /// write of its own.
     OutOfOrder,
+    /// MySQL error 2003: the replica has used up its attempts to connect.
+    GaveUp,
 }
 
 impl ReplicationFault {
-    /// Returns MariaDB's error number. PostgreSQL only writes a line to its log.
-    pub fn mariadb_code(self) -> u16 {
+    /// Returns the error number of MariaDB or MySQL. PostgreSQL only writes a line to its log.
+    pub fn error_number(self) -> u16 {
         match self {
             Self::Diverged | Self::LogRemoved => 1236,
             Self::DuplicateKey => 1062,
             Self::MissingRow => 1032,
             Self::OutOfOrder => 1950,
+            Self::GaveUp => 2003,
         }
     }
 }
@@ -199,21 +202,21 @@ impl SqlError {
         self.into()
     }
 
-    /// Returns PostgreSQL's SQLSTATE or MariaDB's error number, or `None` if the real error has
+    /// Returns PostgreSQL's SQLSTATE or the others' error number, or `None` if the real error has
     /// none.
     pub fn code(self, dialect: SqlDialect) -> Option<&'static str> {
-        let (postgres, mariadb) = match self {
-            Self::ReadOnly => ("25006", "1290"),
-            Self::StartingUp | Self::ShuttingDown => ("57P03", "2002"),
-            Self::SessionTerminated => ("57P01", "2013"),
-            Self::LockTimeout => ("55P03", "1205"),
-            Self::StatementTimeout => ("57014", "1969"),
+        let (postgres, mariadb, mysql) = match self {
+            Self::ReadOnly => ("25006", "1290", "1290"),
+            Self::StartingUp | Self::ShuttingDown => ("57P03", "2002", "2003"),
+            Self::SessionTerminated => ("57P01", "2013", "2013"),
+            Self::LockTimeout => ("55P03", "1205", "1205"),
+            Self::StatementTimeout => ("57014", "1969", "1205"),
             Self::PositionNotReached | Self::NoServer => return None,
         };
-        Some(if dialect == SqlDialect::Postgres {
-            postgres
-        } else {
-            mariadb
+        Some(match dialect {
+            SqlDialect::Postgres => postgres,
+            SqlDialect::Mariadb => mariadb,
+            SqlDialect::Mysql => mysql,
         })
     }
 }

@@ -110,6 +110,9 @@ impl SqlServer {
             SqlTimer::WakeWriter(op) if self.is_running() => self.complete(op, None, ctx),
             SqlTimer::WaitTimeout(op, error) => self.on_wait_timeout(op, error, ctx),
             SqlTimer::SemiSyncTimeout(op) => self.on_semi_sync_timeout(op, ctx),
+            SqlTimer::AddressMoved(primary) if self.upstream.has_given_up() => {
+                self.upstream.primary = Some(primary);
+            }
             SqlTimer::AddressMoved(primary) if self.role == SqlRole::Standby => {
                 ctx.emit(SqlEvent::Repointed { primary });
                 self.follow(primary, ctx);

@@ -84,7 +84,11 @@ impl SqlServer {
                 OperationOutcome::Sql(SqlError::SessionTerminated),
             );
         }
-        self.end_commits(Some(SqlError::SessionTerminated), ctx);
+        if ctx.policy.dialect.traits().acknowledges_at_stop && self.links.is_empty() {
+            self.end_commits(None, ctx);
+        } else {
+            self.end_commits(Some(SqlError::SessionTerminated), ctx);
+        }
         if self.role == SqlRole::Primary {
             self.write_note(LogRecord::Note, ctx);
         }
@@ -143,8 +147,9 @@ impl SqlServer {
         self.close_links(ctx);
         self.disconnect(ctx);
         self.upstream.state = ReceiverState::Idle;
+        self.upstream.reset_attempts();
 
-        if !ctx.policy.is_postgres() && self.role != SqlRole::Primary {
+        if !ctx.policy.dialect.traits().keeps_received_log && self.role != SqlRole::Primary {
             // A replica with GTIDs drops its relay log when it starts, even the writes that it has
             // acknowledged (seen on MariaDB 10.11.19).
             self.truncate_log(self.replay.applied, ctx.now);
@@ -260,6 +265,7 @@ impl SqlServer {
         let was_up = !self.is_down();
         self.demote(ctx);
         self.upstream.primary = Some(primary);
+        self.upstream.reset_attempts();
         self.upstream.state = ReceiverState::Idle;
         if was_up && self.is_down() {
             self.start_database(ctx);
@@ -346,6 +352,7 @@ impl SqlServer {
     fn reset_data(&mut self, log: SqlLog, applied: SqlPosition) {
         self.stored = log.end();
         self.log = log;
+        self.data_resets += 1;
         self.commits = CommitState::default();
         self.replay = ReplayState {
             applied,

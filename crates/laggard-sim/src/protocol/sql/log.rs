@@ -90,6 +90,14 @@ impl LogHistory {
         limit(self).min(limit(other))
     }
 
+    /// Returns the timeline of the entry with this number, counted from 1.
+    pub(super) fn timeline_of(&self, number: u64) -> TimelineId {
+        let begun = self
+            .timelines
+            .partition_point(|(_, start)| start.entries < number);
+        self.timelines[begun.saturating_sub(1)].0
+    }
+
     pub(super) fn last_timeline(&self) -> TimelineId {
         self.timelines[self.timelines.len() - 1].0
     }

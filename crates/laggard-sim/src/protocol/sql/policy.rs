@@ -1,5 +1,7 @@
 //! The rules of a SQL primary and its standbys.
 
+use std::num::NonZeroU32;
+
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
@@ -15,9 +17,11 @@ use crate::{
 };
 
 mod admin_task;
+mod dialect;
 mod standby_names;
 
 pub use admin_task::{AdminOrder, AdminTask};
+pub use dialect::{DialectTraits, SqlDialect};
 pub use standby_names::{StandbyNames, StandbySelection};
 
 /// The settings of a SQL primary and its standbys.
@@ -35,6 +39,9 @@ pub struct SqlPolicy {
     /// The pause after a failed attempt to connect (`wal_retrieve_retry_interval`,
     /// `MASTER_CONNECT_RETRY`).
     pub connect_retry: SimDuration,
+    /// A standby gives up after this many failed attempts in a row (`SOURCE_RETRY_COUNT`). With
+    /// `None` it never does.
+    pub connect_attempts: Option<NonZeroU32>,
     /// Linux's `tcp_syn_linear_timeouts`, which is the number of pauses of 1 s between requests to
     /// connect, before the pauses begin to double.
     pub linear_syn_timeouts: u32,
@@ -44,27 +51,18 @@ pub struct SqlPolicy {
     pub statement_timeout: Option<SimDuration>,
     /// What a PostgreSQL commit waits for.
     pub synchronous_commit: SynchronousCommit,
-    /// Whether a MariaDB commit waits for a replica.
+    /// Whether a commit of MariaDB or MySQL waits for a replica.
     pub semi_sync: SemiSyncMode,
     /// Which servers answer reads.
     pub reads_from: ReadPreference,
     /// How the server of a read is chosen.
     pub routing: RoutingRules,
-    /// The settings that only PostgreSQL has. MariaDB ignores them.
+    /// The settings that only PostgreSQL has. The others ignore them.
     pub postgres: PostgresRules,
-    /// The settings that only MariaDB has. PostgreSQL ignores them.
+    /// The settings that only MariaDB and MySQL have. PostgreSQL ignores them.
     pub mariadb: MariadbRules,
     /// The settings of Patroni, if it manages the servers.
     pub patroni: Option<PatroniRules>,
-}
-
-/// The database that a SQL server runs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum SqlDialect {
-    /// PostgreSQL with streaming replication.
-    Postgres,
-    /// MariaDB with its binary log.
-    Mariadb,
 }
 
 /// How an application and its load balancer choose the server of a read.
@@ -133,7 +131,7 @@ impl Default for PostgresRules {
     }
 }
 
-/// The settings that only MariaDB has.
+/// The settings that only MariaDB and MySQL have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MariadbRules {
     /// How long a commit waits for a replica (`rpl_semi_sync_master_timeout`).
@@ -264,7 +262,7 @@ pub enum EtcdReach {
 }
 
 impl SqlPolicy {
-    /// Returns true for PostgreSQL, and false for MariaDB.
+    /// Returns true for PostgreSQL, and false for MariaDB and MySQL.
     pub fn is_postgres(&self) -> bool {
         self.dialect == SqlDialect::Postgres
     }
@@ -312,13 +310,13 @@ impl SqlPolicy {
         use AdminTask as Task;
         match task {
             Task::Rewind if !self.is_postgres() => {
-                Some(("MariaDB has no rewind", "write `do: copy`"))
+                Some(("only PostgreSQL has a rewind", "write `do: copy`"))
             }
             Task::LongQuery | Task::EndQuery | Task::Vacuum | Task::VacuumTruncate
                 if !self.is_postgres() =>
             {
                 Some((
-                    "under MariaDB no query stops replication",
+                    "a query that stops replication is modelled only for PostgreSQL",
                     "`do: pause_apply` stops it",
                 ))
             }
@@ -373,7 +371,9 @@ impl ProtocolPolicy for SqlPolicy {
 
     fn settings_error(&self) -> Option<ErrorText> {
         let help = match (self.dialect, self.patroni) {
-            (SqlDialect::Mariadb, _) => "it has `apply`, `semi_sync` and `reads_from`",
+            (SqlDialect::Mariadb | SqlDialect::Mysql, _) => {
+                "it has `apply`, `semi_sync` and `reads_from`"
+            }
             (_, Some(_)) => "under Patroni it has `apply`, `synchronous_commit` and `reads_from`",
             (_, None) => {
                 "it has `apply`, `synchronous_commit`, `synchronous_standby_names` and `reads_from`"

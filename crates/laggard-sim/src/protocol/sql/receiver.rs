@@ -117,8 +117,19 @@ impl SqlServer {
         self.upstream.check_at = ctx.wake_at(due, SqlTimer::CheckPrimary);
     }
 
-    /// Waits before the next attempt (PostgreSQL rule 5, MariaDB rules 3 and 4).
+    /// Waits before the next attempt (PostgreSQL rule 5, MariaDB rules 3 and 4), or gives up after
+    /// the last one (MySQL rule 2). Asking for a copy has no such limit.
     fn rest(&mut self, ctx: &mut SqlContext) {
+        if let Some(limit) = ctx.policy.connect_attempts
+            && self.upstream.needs.is_none()
+        {
+            self.upstream.failed_attempts += 1;
+            if self.upstream.failed_attempts >= limit.get() {
+                self.disconnect(ctx);
+                self.upstream.fault = Some(ReplicationFault::GaveUp);
+                return ctx.emit(SqlEvent::Failed(ReplicationFault::GaveUp));
+            }
+        }
         self.rest_for(ctx.policy.connect_retry, ctx);
     }
 
@@ -209,6 +220,7 @@ impl SqlServer {
         self.upstream.state = ReceiverState::Streaming;
         self.upstream.since = ctx.now;
         self.upstream.fault = None;
+        self.upstream.reset_attempts();
 
         if start < self.log.end() {
             // A former MariaDB primary drops its extra transactions from the log, but keeps their

@@ -28,6 +28,8 @@ pub(crate) struct SqlServer {
     pub(super) log: SqlLog,
     /// The position up to which the log is on disk. The server sends nothing beyond it.
     pub(super) stored: SqlPosition,
+    /// How often its data has been lost or replaced by a copy.
+    pub(super) data_resets: u32,
     pub(super) commits: CommitState,
     /// The connections of the standbys that follow it.
     pub(super) links: Vec<StandbyLink>,
@@ -98,6 +100,8 @@ pub(super) struct PendingCommit {
     pub(super) version: Arc<Version>,
     pub(super) position: SqlPosition,
     pub(super) stage: CommitStage,
+    /// False once an administrator has ended the client's session.
+    pub(super) has_session: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -191,11 +195,27 @@ pub(super) struct UpstreamLink {
     /// The requests of the current attempt to connect. The time until the next one depends on their
     /// number, so the count keeps the first few from looking like periodic work.
     pub(super) requests: u64,
+    /// The attempts that have failed in a row. They are counted only if they have a limit.
+    pub(super) failed_attempts: u32,
     pub(super) last_packet: u64,
-    /// The reason why the primary refused the last attempt to connect.
+    /// The reason why the last attempt to connect was refused, or why no other follows.
     pub(super) fault: Option<ReplicationFault>,
     /// The copy that the server waits for. Its database stays down until the copy arrives.
     pub(super) needs: Option<CopyKind>,
+}
+
+impl UpstreamLink {
+    pub(super) fn has_given_up(&self) -> bool {
+        self.fault == Some(ReplicationFault::GaveUp)
+    }
+
+    /// Gives the standby its full number of attempts again.
+    pub(super) fn reset_attempts(&mut self) {
+        self.failed_attempts = 0;
+        if self.has_given_up() {
+            self.fault = None;
+        }
+    }
 }
 
 /// The state of a standby's connection to its primary.
@@ -308,6 +328,7 @@ impl SqlServer {
             timeline,
             log: SqlLog::new(timeline),
             stored: start,
+            data_resets: 0,
             commits: CommitState::default(),
             links: Vec::new(),
             upstream: UpstreamLink::default(),

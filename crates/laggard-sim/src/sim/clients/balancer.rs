@@ -12,7 +12,7 @@ use crate::{
     protocol::{
         EventKind,
         primary::ReplicationEvent,
-        sql::{ServerPool, SqlEvent, SqlRole, SqlServer},
+        sql::{CommitToken, ServerPool, SqlEvent, SqlRole, SqlServer},
     },
     sim::{MonitoredLag, Simulation, simulation::ScheduledEvent},
 };
@@ -74,20 +74,15 @@ impl<'a> Balancer<'a> {
 
     /// Returns the log position that `node` must have applied before it answers a read of `client`.
     /// The read waits for no position if the application has sent it to the primary on purpose.
-    pub(super) fn min_position(self, client: ClientId, node: NodeId) -> u64 {
-        let Some(commit) = self.simulation.clients[client.index()].last_commit else {
-            return 0;
-        };
+    pub(super) fn awaited_commit(self, client: ClientId, node: NodeId) -> Option<Box<CommitToken>> {
+        let commit = self.simulation.clients[client.index()].last_commit?;
         let is_direct = self.has_fixed_route(client) && !self.reads_from_primary(client);
         let is_primary = self
             .simulation
             .sql_server(node)
             .is_some_and(SqlServer::takes_writes);
-        if self.policy.routing.wait_for_own_write && (is_direct || !is_primary) {
-            commit.position
-        } else {
-            0
-        }
+        let waits = self.policy.routing.wait_for_own_write && (is_direct || !is_primary);
+        waits.then(|| Box::new(commit.token))
     }
 
     fn checks_health(self) -> bool {

@@ -10,6 +10,7 @@ use crate::{
     },
     base::{ClientId, KeyId, NodeId, SimDuration, SimTime},
     data::{CausalDependencies, Version},
+    protocol::sql::CommitToken,
     session::{Session, SessionToken},
 };
 
@@ -35,8 +36,8 @@ pub(in crate::sim) struct ClientState {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct LastCommit {
     pub(super) at: SimTime,
-    /// The log position that a standby must have applied to show the write.
-    pub(super) position: u64,
+    /// What a standby must have applied to show the write.
+    pub(super) token: CommitToken,
 }
 
 /// What submitted an operation.

@@ -20,9 +20,9 @@ pub enum AdminTask {
     Copy,
     /// The primary's virtual address moves to this server. The standbys follow it about 3s later.
     MoveAddress,
-    /// Cancels the commits that wait for a standby. Each ends with OK, and its row stays.
+    /// Cancels the commits that wait for a standby. Each ends with OK, and its row stays. MySQL goes on waiting.
     Cancel,
-    /// Ends the sessions of the commits that wait for a standby. Each ends with an error, and its row stays.
+    /// Ends the sessions of the commits that wait for a standby. Each ends with an error, and its row stays. MySQL hides the row until the wait is over.
     Terminate,
     /// PostgreSQL: a query begins on this standby and runs `for` some time.
     LongQuery,
@@ -33,15 +33,15 @@ pub enum AdminTask {
     /// PostgreSQL: like `vacuum`, but also shortens the table, which locks the table on the
     /// standbys.
     VacuumTruncate,
-    /// The standby applies nothing more (`pg_wal_replay_pause()`, `STOP SLAVE SQL_THREAD`).
+    /// The standby applies nothing more (`pg_wal_replay_pause()`, `STOP REPLICA SQL_THREAD`).
     PauseApply,
     /// The standby applies its log again.
     ResumeApply,
-    /// The standby receives nothing more (`STOP SLAVE IO_THREAD`).
+    /// The standby receives nothing more (`STOP REPLICA IO_THREAD`).
     PauseReceive,
-    /// The standby connects to its primary again.
+    /// The standby connects to its primary again, also if it has given up (`START REPLICA IO_THREAD`).
     ResumeReceive,
-    /// MariaDB: the primary removes its binary logs.
+    /// MariaDB and MySQL: the primary removes its binary logs.
     PurgeLogs,
     /// The database stops cleanly, once its standbys have the whole log or have timed out. The host
     /// keeps running.
