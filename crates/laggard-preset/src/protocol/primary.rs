@@ -333,6 +333,7 @@ impl MonitorConfig {
             Some(names) => monitor_nodes(names, resolver, &at.key("monitors")),
         };
         let quorum = self.quorum.unwrap_or(action::majority(nodes.len()) as u64);
+        let quorum = resolver.fit_default(quorum, nodes.len(), &at.key("quorum"));
         if quorum == 0 {
             let help = format!("write a number from 1 to {}", nodes.len());
             resolver.add_error(

@@ -216,13 +216,7 @@ impl PresetResolver<'_> {
             None => DEFAULT_COPIES.min(replicas),
             Some(ReplicationFactorConfig::Everywhere(_)) => replicas,
             Some(ReplicationFactorConfig::InAll(n)) => {
-                let n = usize::try_from(*n).unwrap_or(usize::MAX);
-                // A system's default for N is reduced to the size of the cluster without an error.
-                if self.report.document.is_implied(&at.path()) {
-                    n.min(replicas)
-                } else {
-                    n
-                }
+                usize::try_from(self.fit_default(*n, replicas, at)).unwrap_or(usize::MAX)
             }
             Some(ReplicationFactorConfig::PerZone(zones)) => {
                 return self.zone_replication_factor(zones, at);
@@ -308,6 +302,7 @@ impl PresetResolver<'_> {
             }
             ConsistencyLevelConfig::Named(level) => level,
             ConsistencyLevelConfig::Count(count) => {
+                let count = self.fit_default(count, self.replicas.list().len(), at);
                 ConsistencyLevel::Exactly(u16::try_from(count).unwrap_or(u16::MAX))
             }
         };
@@ -431,6 +426,16 @@ impl PresetResolver<'_> {
         let timeout = timeout.unwrap_or(PrimaryPolicy::ELECTION_TIMEOUT);
         FailoverMode::Members {
             timeout: self.period(timeout, "a timeout", &at.key("timeout")),
+        }
+    }
+
+    /// Reduces `count` to `max` if it is a default of the preset's system, because a default must
+    /// fit a cluster of any size. A count that the preset states is returned as it is.
+    pub(crate) fn fit_default(&self, count: u64, max: usize, at: PathRef) -> u64 {
+        if self.report.document.is_implied(&at.path()) {
+            count.min(max as u64)
+        } else {
+            count
         }
     }
 

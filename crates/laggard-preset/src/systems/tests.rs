@@ -32,6 +32,16 @@ fn a_title_and_a_system_are_a_preset() {
 }
 
 #[test]
+fn the_defaults_fit_a_cluster_of_any_size() {
+    for profile in PROFILES.iter() {
+        let system = format!("system: {}", profile.name);
+        for size in 1..=7 {
+            scenario(&with(&system, "cluster.replicas", &size.to_string()));
+        }
+    }
+}
+
+#[test]
 fn naming_a_system_equals_writing_out_its_defaults() {
     for profile in PROFILES.iter() {
         let by_name = settings_of(&format!("{{title: T, system: {}}}", profile.name));
