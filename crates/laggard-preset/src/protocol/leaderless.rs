@@ -48,6 +48,9 @@ pub struct LeaderlessConfig {
     /// Whether each replica uses a failure detector, which can be wrong, to decide which other
     /// replicas are up. Default: `off`, so all replicas learn of a crash or a restart at once.
     pub failure_detector: Option<FailureDetectorOrOff>,
+    /// Without a `failure_detector`, the time after which a coordinator treats a replica behind a
+    /// partition as down, until the partition heals. Default: `off`, so it keeps asking that replica.
+    pub partition_timeout: Option<DurationOrOff>,
     /// Whether replicas purge old tombstones. Default: `off`, so tombstones are kept for ever.
     pub tombstones: Option<TombstonesOrOff>,
     /// Which data outlives a crash. Default: `journal`.
@@ -128,6 +131,10 @@ impl LeaderlessConfig {
             .retransmit
             .and_then(|setting| setting.0)
             .map(|delay| period(delay, "retransmit"));
+        let partition_timeout = self
+            .partition_timeout
+            .and_then(|setting| setting.0)
+            .map(|timeout| period(timeout, "partition_timeout"));
         let speculative = match self.speculative.and_then(|setting| setting.0) {
             Some(SpeculationDelay::After(delay)) => {
                 Some(SpeculationDelay::After(period(delay, "speculative")))
@@ -167,6 +174,7 @@ impl LeaderlessConfig {
             retransmit,
             hints,
             failure_detector: self.failure_detector(resolver, &at.key("failure_detector")),
+            partition_timeout,
             tombstones: self.tombstones(resolver, &at.key("tombstones")),
             durability: resolver.durability(self.durability, &at.key("durability")),
             has_separate_databases: self.separate_databases,

@@ -20,6 +20,7 @@ cluster:
         holder: next         # §4.6: the next node of the preference list
         replay_every: 10s    # chosen here: §4.6: a scan from time to time
       failure_detector: off  # chosen here: §4.8.3: by the answers that do not come; here a crash is known at once
+      partition_timeout: 2s  # chosen here: §4.8.3: a node that does not answer is passed over, here after one timeout
       tombstones: off        # chosen here: the paper has no deletes
       anti_entropy:
         every: 1s            # chosen here: §4.7 gives no period

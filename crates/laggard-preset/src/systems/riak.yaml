@@ -20,6 +20,7 @@ cluster:
         holder: next         # manual, Hinted handoff: a fallback vnode takes the write
         replay_every: 10s    # chosen here: how often a handoff is tried depends on what else moves
       failure_detector: off  # chosen here: connections between Erlang nodes tell; here a crash is known at once
+      partition_timeout: 60s # Erlang manual, kernel: net_ticktime 60 gives a silent node up after 45 to 75 s
       tombstones: off        # chosen here: delete_mode 3s reaps once all copies have the tombstone; here it is kept
       anti_entropy:
         every: 15s           # riak_kv.schema: anti_entropy.tick 15s

@@ -96,6 +96,7 @@ fn another(path: &str, value: &str) -> &'static str {
         ("replication.leaderless.failure_detector", _) => "{timeout: 7s}",
         ("replication.leaderless.failure_detector.timeout", _) => "7s",
         ("replication.leaderless.failure_detector.gossip_every", _) => "7s",
+        ("replication.leaderless.partition_timeout", _) => "7s",
         ("replication.leaderless.tombstones", _) => "{gc_grace: 7s}",
         ("replication.leaderless.tombstones.gc_grace", _) => "7s",
         ("replication.leaderless.tombstones.compact_every", _) => "7s",

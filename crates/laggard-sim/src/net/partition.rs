@@ -138,6 +138,13 @@ impl ActivePartitions {
         Some(self.active.get(partition.checked_sub(1)?)?.id)
     }
 
+    /// Returns the beginning of the oldest partition that blocks either direction between two nodes.
+    pub(crate) fn separated_since(&self, a: NodeId, b: NodeId) -> Option<SimTime> {
+        let ids = [self.first_partition(a, b), self.first_partition(b, a)];
+        let oldest = self.active.iter().find(|it| ids.contains(&Some(it.id)))?;
+        Some(oldest.since)
+    }
+
     /// Works like [`Self::first_partition`], and also counts a dropped message for that partition.
     #[inline]
     pub(crate) fn drop_message(&mut self, from: NodeId, to: NodeId) -> Option<PartitionId> {

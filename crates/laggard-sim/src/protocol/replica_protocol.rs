@@ -102,7 +102,19 @@ impl ReplicaContext<'_, '_> {
 
     /// Returns true if `node` is this replica, or if this replica believes that `node` is up.
     pub(super) fn is_available(&self, node: NodeId) -> bool {
-        node == self.me || self.inputs.believed_up[node.index()]
+        node == self.me || (self.inputs.believed_up[node.index()] && !self.has_given_up_on(node))
+    }
+
+    /// Returns true if a partition has kept `node` silent for the whole `partition_timeout`. This
+    /// stands for the probes by which a real node finds that out, which are not simulated.
+    fn has_given_up_on(&self, node: NodeId) -> bool {
+        let policy = self.inputs.settings.leaderless();
+        let policy = policy.filter(|policy| policy.failure_detector.is_none());
+        let Some(timeout) = policy.and_then(|policy| policy.partition_timeout) else {
+            return false;
+        };
+        let since = self.inputs.partitions.separated_since(self.me, node);
+        since.is_some_and(|since| self.now().since(since) >= timeout)
     }
 
     /// Creates this replica's next version of `key`, with an empty context. If `stamp` is `None`,

@@ -39,8 +39,11 @@ pub struct LeaderlessPolicy {
     /// disablehandoff`).
     pub hints: Option<HintRules>,
     /// The heartbeats by which replicas detect failures. With `None`, every replica learns of a
-    /// crash or restart at once, and never of a partition or freeze.
+    /// crash or restart at once, of a partition only by `partition_timeout`, and never of a freeze.
     pub failure_detector: Option<FailureDetectorRules>,
+    /// The time after which a coordinator passes over a replica from which a partition separates
+    /// it. It applies only without a failure detector.
+    pub partition_timeout: Option<SimDuration>,
     /// When replicas purge tombstones. With `None` they keep them for ever.
     pub tombstones: Option<TombstoneRules>,
     /// The part of a replica's data, hints included, that survives a crash.

@@ -298,6 +298,7 @@ fn some_rules(dice: &mut Dice<'_>) -> LeaderlessPolicy {
             .one_in(3)
             .then(|| SpeculationDelay::After(SimDuration::millis(1 + dice.below_u64(300)))),
         late: LateRequests::Take,
+        partition_timeout: None,
         has_separate_databases: false,
         read_repair: any_read_repair(dice),
         coordinator: dice.pick(&[
