@@ -294,7 +294,10 @@ impl PrimaryConfig {
                 arbiters.push(node);
             }
         }
-        Some(MongoRules { arbiters })
+        Some(MongoRules {
+            arbiters,
+            newly_added: None,
+        })
     }
 
     fn priorities(

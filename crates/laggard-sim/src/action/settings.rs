@@ -184,10 +184,14 @@ impl ClusterSettings {
 
     /// Returns the number of replicas that `level` needs in a cluster without zones.
     fn required_copies(&self, level: ConsistencyLevel) -> u16 {
-        let arbiters = u16::try_from(self.arbiters().len()).unwrap_or(0);
-        if arbiters > 0 && matches!(level, ConsistencyLevel::Quorum | ConsistencyLevel::Majority) {
+        if self.is_mongodb()
+            && matches!(level, ConsistencyLevel::Quorum | ConsistencyLevel::Majority)
+        {
+            let newcomer = self.primary().and_then(PrimaryPolicy::newly_added);
+            let copies = self.copies - u16::from(newcomer.is_some());
             // Arbiters raise the majority, but never acknowledge a write.
-            return quorum(self.copies + arbiters).min(self.copies);
+            let arbiters = u16::try_from(self.arbiters().len()).unwrap_or(0);
+            return quorum(copies + arbiters).min(copies);
         }
         level.required(self.copies)
     }

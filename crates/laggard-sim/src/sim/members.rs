@@ -424,6 +424,9 @@ impl Simulation {
             Protocol::Chain(_) => self.master.position(node).is_some(),
         };
         if has_copy {
+            if let Protocol::Primary(policy) = &mut self.settings.protocol {
+                policy.finish_join();
+            }
             self.transfer = None;
             self.set_membership(node, Membership::Member);
             self.announce(node, MemberNews::Joined);

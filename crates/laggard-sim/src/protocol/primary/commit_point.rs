@@ -75,7 +75,7 @@ impl ReplicaSetMember {
             .filter(|follower| counts(follower))
             .map(|follower| follower.acked);
         let mut offsets: Vec<u64> = acked.chain([self.log.end()]).collect();
-        let rank = ctx.policy.write_majority(self.group.len()) - 1;
+        let rank = ctx.policy.write_majority(&self.group) - 1;
         if rank >= offsets.len() {
             return None;
         }

@@ -216,7 +216,7 @@ impl ReplicaSetMember {
                 from: kind,
             } => {
                 self.enter_term(term, ctx);
-                if is_granted {
+                if is_granted && ctx.policy.has_vote(from) {
                     self.count_vote(from, term, kind, ctx);
                 }
             }
@@ -266,8 +266,8 @@ impl ReplicaSetMember {
             &self.election.votes
         };
         let Some(ballot) = ballot else { return };
-        let has_majority =
-            ballot.term == self.term && ballot.voters.len() >= majority(self.group.len());
+        let has_majority = ballot.term == self.term
+            && ballot.voters.len() >= majority(ctx.policy.voters(&self.group));
         if self.is_primary() || !has_majority {
             return;
         }

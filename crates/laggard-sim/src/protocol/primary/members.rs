@@ -21,6 +21,16 @@ impl PrimaryPolicy {
             Some(_) => MongoRules::DEFAULT_PRIORITY,
             None => Self::DEFAULT_PRIORITY,
         });
+        if let Some(rules) = &mut self.mongodb {
+            rules.newly_added = Some(node);
+        }
+    }
+
+    /// Gives a new member its vote, because it has its copy.
+    pub(crate) fn finish_join(&mut self) {
+        if let Some(rules) = &mut self.mongodb {
+            rules.newly_added = None;
+        }
     }
 
     /// Adds a former member again. It keeps its priority, and gets no monitor.
@@ -33,6 +43,7 @@ impl PrimaryPolicy {
         self.groups[0].members.retain(|member| *member != node);
         if let Some(rules) = &mut self.mongodb {
             rules.arbiters.retain(|arbiter| *arbiter != node);
+            rules.newly_added.take_if(|member| *member == node);
         }
         if let FailoverMode::Monitors(monitors) = &mut self.failover {
             monitors.nodes.retain(|monitor| *monitor != node);

@@ -80,6 +80,9 @@ pub struct MongoRules {
     ///
     /// [`ClusterSettings::copies`]: crate::action::ClusterSettings::copies
     pub arbiters: Vec<NodeId>,
+    /// The member that was added and has not finished its initial sync. It has no vote, and no
+    /// majority counts it (`newlyAdded`, since MongoDB 5.0).
+    pub newly_added: Option<NodeId>,
 }
 
 impl MongoRules {
@@ -274,11 +277,27 @@ impl PrimaryPolicy {
         self.mongodb.as_ref().map_or(&[], |rules| &rules.arbiters)
     }
 
+    /// Returns the member that has no vote yet. See [`MongoRules::newly_added`].
+    pub(crate) fn newly_added(&self) -> Option<NodeId> {
+        self.mongodb.as_ref()?.newly_added
+    }
+
+    pub(super) fn has_vote(&self, node: NodeId) -> bool {
+        self.newly_added() != Some(node)
+    }
+
+    /// Returns how many of `members` have a vote.
+    pub(super) fn voters(&self, members: &[NodeId]) -> usize {
+        let has_newcomer = self.newly_added().is_some_and(|it| members.contains(&it));
+        members.len() - usize::from(has_newcomer)
+    }
+
     /// Returns the number of members that must have a write before it is committed. That is a
-    /// majority of all `members`, or all that hold data if those are fewer (MongoDB:
+    /// majority of the voting `members`, or all that hold data if those are fewer (MongoDB:
     /// `writeMajorityCount`).
-    pub(crate) fn write_majority(&self, members: usize) -> usize {
-        majority(members).min(members - self.arbiters().len())
+    pub(crate) fn write_majority(&self, members: &[NodeId]) -> usize {
+        let voters = self.voters(members);
+        majority(voters).min(voters - self.arbiters().len())
     }
 
     /// Returns the settings of the monitors, or `None` if there are none.

@@ -110,10 +110,10 @@ impl ReplicaSetMember {
         };
         let now = ctx.now();
         let is_in_contact = |(node, last_heard): &(&NodeId, &SimTime)| {
-            **node == ctx.me || now.since(**last_heard) < timeout
+            **node == ctx.me || (ctx.policy.has_vote(**node) && now.since(**last_heard) < timeout)
         };
         let members = self.group.iter().zip(&self.last_heard);
-        members.filter(is_in_contact).count() < majority(self.group.len())
+        members.filter(is_in_contact).count() < majority(ctx.policy.voters(&self.group))
     }
 
     /// Tells the followers that the primary is alive. If the replica set has no monitors, the

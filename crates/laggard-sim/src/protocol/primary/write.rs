@@ -8,7 +8,10 @@
 use std::{mem, sync::Arc};
 
 use crate::{
-    action::{DisconnectedReads, KeyOperation, NonPrimaryWrites, PrimaryAccess, ReadPreference},
+    action::{
+        ConsistencyLevel, DisconnectedReads, KeyOperation, NonPrimaryWrites, PrimaryAccess,
+        ReadPreference,
+    },
     base::{OperationId, SimDuration, WriteId},
     data::{ConflictResolution, Version},
     protocol::{
@@ -207,6 +210,7 @@ impl ReplicaSetMember {
     pub(super) fn answer_acknowledged(&mut self, ctx: &mut MemberContext) {
         let done = self.replicating_writes.ids(|write| {
             self.acknowledged(write.offset) >= write.required_replicas()
+                && !self.lacks_majority(write, ctx)
                 && self.is_replicated_enough(write.offset, ctx)
         });
         for op in done {
@@ -214,6 +218,20 @@ impl ReplicaSetMember {
                 write.answer(self.acknowledged(write.offset), ctx);
             }
         }
+    }
+
+    /// Returns true if a MongoDB write with `w: majority` is not on a majority of the current voters.
+    /// A new member may have got its vote since the write began.
+    fn lacks_majority(&self, write: &ReplicatingWrite, ctx: &MemberContext) -> bool {
+        let request = &write.request;
+        ctx.is_mongodb()
+            && request.wait.is_none()
+            && matches!(
+                request.level,
+                ConsistencyLevel::Quorum | ConsistencyLevel::Majority
+            )
+            && usize::from(self.acknowledged(write.offset)) + 1
+                < ctx.policy.write_majority(&self.group)
     }
 
     /// Stops waiting for replicas after a write's timeout. `WAIT` answers with the number of

@@ -98,8 +98,9 @@ impl Simulation {
         } else {
             let voters = group
                 .iter()
+                .filter(|voter| policy.has_vote(**voter))
                 .filter(|voter| **voter == node || self.can_talk(node, **voter));
-            voters.count() >= majority(group.len())
+            voters.count() >= majority(policy.voters(group))
         };
         (policy.priority(node) > 0 && has_voters) || self.primaries().any(|primary| primary == node)
     }
