@@ -431,8 +431,13 @@ fn promotion_sentence(run: RunWords<'_>, promotion: Promotion, lacked: &Write<'_
 
 /// Adds a promotion after which `old` went on as a primary.
 fn add_rival(run: RunWords<'_>, promotion: Promotion, old: NodeId, draft: &mut Draft) {
+    let state = if run.simulation().settings().needs_replicaof() {
+        "stays one until it gets REPLICAOF"
+    } else {
+        "still acted as one"
+    };
     let text = format!(
-        "{} became the {}, but {} still acted as one.",
+        "{} became the {}, but {} {state}.",
         run.replica(promotion.node),
         run.leader_role(),
         run.replica(old)

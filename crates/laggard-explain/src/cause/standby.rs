@@ -2,7 +2,7 @@
 
 use laggard_run::check::AbsenceCause;
 use laggard_sim::{
-    RunPosition,
+    NodeId, RunPosition,
     action::Command,
     protocol::{
         primary::ReplicationEvent,
@@ -21,6 +21,9 @@ use super::{
 use crate::sentences::{CopyState, fault_text};
 
 pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
+    if lack.run.simulation().settings().needs_replicaof() {
+        return follows_another(lack, lack.run.simulation().follows(lack.replica)?);
+    }
     let Some(view) = lack.run.simulation().sql_view(lack.replica) else {
         return too_stale(lack);
     };
@@ -47,7 +50,7 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
             AdminTask::PauseReceive,
             format!("An administrator told {name} to stop receiving the log."),
         ),
-        _ => return follows_another(lack),
+        _ => return follows_another(lack, view.follows?),
     };
     let mut draft = Draft::new(CauseKind::Lag, format!("replication to {name} was paused"));
     if task == AdminTask::LongQuery {
@@ -103,10 +106,9 @@ fn stopped(lack: Lack<'_>, kind: CauseKind, clause: String, at: RunPosition) -> 
 }
 
 /// Nobody has pointed the standby at the primary that accepted the write.
-fn follows_another(lack: Lack<'_>) -> Option<Draft> {
+fn follows_another(lack: Lack<'_>, follows: NodeId) -> Option<Draft> {
     let Lack { run, write, .. } = lack;
     let state = copy_state(run.timeline, write.version, lack.replica);
-    let follows = run.simulation().sql_view(lack.replica)?.follows?;
     let is_astray = matches!(
         state,
         CopyState::Absent(

@@ -1,4 +1,4 @@
-//! The orders of an administrator that may repair a SQL standby.
+//! The orders of an administrator that may repair a SQL standby, or a Redis server without Sentinel.
 
 use laggard_sim::{
     NodeId, NodeStatus, Simulation,
@@ -6,9 +6,14 @@ use laggard_sim::{
     protocol::sql::{ApplyState, ReceiverState, ReplicationFault, SqlRole},
 };
 
+use super::repair_options::best_successor;
+
 /// Returns sets of orders to try, the mildest first: for `node` alone, then for all servers. The
-/// list is empty unless the cluster is a SQL database.
+/// list is empty if the cluster takes no such orders.
 pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec<Command>> {
+    if simulation.settings().needs_replicaof() {
+        return replicaof_candidates(simulation, node);
+    }
     if simulation.settings().sql().is_none() {
         return Vec::new();
     }
@@ -62,6 +67,34 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
         .map(|copies| [&resume[..], copies].concat());
     candidates.extend(with_resumptions);
     candidates
+}
+
+/// Returns the orders that point `node`, and then all servers, at the newest running primary. If
+/// no primary runs, they begin with a promotion.
+fn replicaof_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec<Command>> {
+    let successor = best_successor(simulation);
+    let newest = simulation
+        .primaries()
+        .find(|primary| simulation.promoted_after(*primary).is_none());
+    let Some(primary) = newest.or(successor) else {
+        return Vec::new();
+    };
+    let order = AdminOrder {
+        primary: Some(primary),
+        ..AdminTask::Follow.into()
+    };
+    let mut own = Vec::from_iter(successor.map(|it| Command::Promote(it, PromotionMethod::Hand)));
+    let mut all = own.clone();
+    for other in simulation.member_ids() {
+        if other == primary || simulation.follows(other) == Some(primary) {
+            continue;
+        }
+        all.push(Command::Admin(other, order));
+        if other == node {
+            own.push(Command::Admin(other, order));
+        }
+    }
+    vec![own, all]
 }
 
 /// Returns the orders that restart whatever an administrator, a query or an outage has stopped. The

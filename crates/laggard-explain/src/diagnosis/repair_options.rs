@@ -130,7 +130,7 @@ fn cache_repairs(simulation: &Simulation, key: KeyId) -> VecDeque<Vec<Command>> 
 }
 
 /// The running replica with the longest log, if no primary runs.
-fn best_successor(simulation: &Simulation) -> Option<NodeId> {
+pub(super) fn best_successor(simulation: &Simulation) -> Option<NodeId> {
     if simulation.primaries().next().is_some() {
         return None;
     }

@@ -141,6 +141,14 @@ practices:
       mariadb: ["CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
       mysql: ["CHANGE REPLICATION SOURCE TO", "MySQL manual, Switching Sources During Failover"]
 
+  - change: replica_of
+    causes: [not_following, two_primaries]
+    name: repointing {replica} at a failover
+    price: It drops what the new primary lacks.
+    leaves_open: A server that the operator cannot reach.
+    systems:
+      redis: [REPLICAOF, "Redis documentation, REPLICAOF"]
+
   - change: patroni_rewind
     causes: [not_following]
     name: a rewind of diverged servers

@@ -193,6 +193,9 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
     let stop = ("stop", "began to stop");
     let can_cancel = sql_dialect(names).is_none_or(|it| it.traits().can_interrupt_commits);
     let ((advice, past), object) = match order.task {
+        Task::Follow if sql_dialect(names).is_none() => {
+            (tell, format!("{node} to follow {primary} (REPLICAOF)"))
+        }
         Task::Follow => (tell, format!("{node} to follow {primary}")),
         Task::Rewind => (
             ("run", "started"),
@@ -252,8 +255,12 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
 
 /// Explains an acknowledged write that the newest primary lacks, but that another server still has.
 pub fn stranded_text(newest: NodeId, names: &DisplayNames) -> String {
+    let repair = match sql_dialect(names) {
+        Some(_) => "a rewind or a new copy",
+        None => "REPLICAOF",
+    };
     format!(
-        "the newest primary, {}, lacks it; a rewind or a new copy would drop it",
+        "the newest primary, {}, lacks it; {repair} would drop it",
         names.node(newest)
     )
 }

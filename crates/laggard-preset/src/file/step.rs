@@ -128,7 +128,7 @@ pub struct StepConfig {
     pub set: Option<SettingsStep>,
     /// Makes a replica the primary. If the members elect their primary, it only stands for election.
     pub promote: Option<PromoteStep>,
-    /// An administrator acts on a server of PostgreSQL, MariaDB or MySQL.
+    /// An administrator acts on a SQL server, or tells Redis without Sentinel whom to follow.
     pub admin: Option<AdminStep>,
     /// Starts or stops the workload.
     pub workload: Option<WorkloadSwitch>,
@@ -386,7 +386,7 @@ pub struct PartitionConfig {
     pub name: Option<String>,
 }
 
-/// An administrator acts on a server of PostgreSQL, MariaDB or MySQL.
+/// An administrator acts on a SQL server, or tells Redis without Sentinel whom to follow.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AdminStep {

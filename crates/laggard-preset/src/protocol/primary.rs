@@ -76,7 +76,7 @@ pub struct PrimaryConfig {
     /// The members that vote but hold no data. They need `dialect: mongodb`. If the other members
     /// are no more than a majority, the default of `acks` is 0. Default: there are none.
     pub arbiters: Vec<String>,
-    /// Whose rules apply if the members elect their primary. Default: `generic`.
+    /// Whose rules apply when the primary changes. Default: `generic`.
     pub dialect: Option<PrimaryDialect>,
     /// Monitors that promote another replica if the primary is down. Default: there are none.
     pub failover: Option<MonitorsOrOff>,
@@ -89,7 +89,7 @@ pub struct PrimaryConfig {
     pub timeout: Option<SimDuration>,
 }
 
-/// The rules of a replica set whose members elect their primary.
+/// The rules by which a replica set changes its primary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -98,6 +98,8 @@ pub enum PrimaryDialect {
     Generic,
     /// Members also copy from each other, priorities count, and a driver waits out a failover.
     Mongodb,
+    /// Without `failover` or `election`, a server follows a new primary only after `admin: {do: follow}`.
+    Redis,
 }
 
 either! {
@@ -253,6 +255,7 @@ impl PrimaryConfig {
                 (_, Some(election)) => resolver.election(election, &at.key("election")),
                 (_, None) => FailoverMode::Manual,
             },
+            follows_only_orders: self.dialect == Some(PrimaryDialect::Redis),
             pre_vote: self.election.is_none_or(ElectionConfig::has_pre_vote),
             durability: resolver.durability(self.durability, &at.key("durability")),
             ..defaults

@@ -5,6 +5,7 @@ presets: [redis-failover, redis-after-the-heal, redis-wait]
 cluster:
   replication:
     primary:
+      dialect: redis              # manual, REPLICAOF: a server keeps its primary until it is given another
       acks: 0                     # manual, Replication: asynchronous; the primary does not wait for its replicas
       backlog: 1MiB               # redis.conf: repl-backlog-size 1mb
       ack_every: 1s               # redis.conf, min-replicas-max-lag: replicas are usually heard from every second

@@ -190,6 +190,9 @@ fn cause_in_log(
     {
         return AbsenceCause::AwaitsRegion;
     }
+    if settings.needs_replicaof() && !simulation.follows(node).is_some_and(has_write) {
+        return AbsenceCause::FollowsNoHolder;
+    }
     match simulation.sql_view(node) {
         Some(server) if !server.follows.is_some_and(has_write) => AbsenceCause::FollowsNoHolder,
         _ => AbsenceCause::AwaitsLog,

@@ -202,6 +202,11 @@ impl ClusterSettings {
         self.primary().map_or(&[], PrimaryPolicy::arbiters)
     }
 
+    /// Returns true for Redis without Sentinel. See [`PrimaryPolicy::needs_replicaof`].
+    pub fn needs_replicaof(&self) -> bool {
+        self.primary().is_some_and(PrimaryPolicy::needs_replicaof)
+    }
+
     /// Returns true if the cluster follows the rules of a MongoDB replica set.
     pub fn is_mongodb(&self) -> bool {
         self.primary()

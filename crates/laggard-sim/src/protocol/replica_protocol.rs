@@ -159,7 +159,7 @@ pub enum AdminCommand {
     Cleanup,
     /// Stop following the primary, and accept writes as a server of its own.
     Detach,
-    /// Follow this primary after a [`Self::Detach`] (Redis: `REPLICAOF`).
+    /// Follow this primary (Redis: `REPLICAOF`).
     Attach(Option<NodeId>),
 }
 

@@ -108,11 +108,12 @@ impl Simulation {
                 );
             }
             Command::Admin(node, order) => {
-                self.run_replica(
-                    *node,
-                    self.step,
-                    ReplicaEvent::Admin(AdminCommand::Sql(*order)),
-                );
+                let order = if self.settings.needs_replicaof() {
+                    AdminCommand::Attach(order.primary)
+                } else {
+                    AdminCommand::Sql(*order)
+                };
+                self.run_replica(*node, self.step, ReplicaEvent::Admin(order));
             }
             Command::Cache(command) => self.apply_cache_command(*command),
             Command::Members(change) => self.change_members(change),

@@ -9,7 +9,7 @@ use laggard_sim::{
 };
 use serde::Deserialize;
 
-use super::WrittenChange;
+use super::{WrittenChange, sql::follow_new_primary};
 use crate::fixes::{
     circumstances::Circumstances,
     timers::{outlasting, well_within},
@@ -21,6 +21,7 @@ pub(crate) enum PrimaryChange {
     FlushCommits,
     ReadFromPrimary,
     FenceOldPrimary,
+    ReplicaOf,
     CatchUpBeforePromotion,
     PlannedHandover,
     PromoteMostAdvanced,
@@ -50,6 +51,7 @@ impl PrimaryChange {
                 "before.promote={stop: {replica}}",
                 promotion?.predecessor.as_deref()?,
             )),
+            Self::ReplicaOf => follow_new_primary(run).filter(|_| run.settings.needs_replicaof()),
             Self::CatchUpBeforePromotion => {
                 promotion.map(|_| WrittenChange::of("before.promote={until: settled}"))
             }

@@ -140,7 +140,7 @@ fn remote_apply(run: &Circumstances, policy: &SqlPolicy, standbys: usize) -> Wri
     change.waiting_for_lag(run)
 }
 
-fn follow_new_primary(run: &Circumstances) -> Option<WrittenChange> {
+pub(super) fn follow_new_primary(run: &Circumstances) -> Option<WrittenChange> {
     let promotion = run.handover.as_ref().filter(|it| it.is_promotion)?;
     let primary = to_inline_yaml(&promotion.successor);
     let step = format!("{{admin: {{at: {{replica}}, do: follow, primary: {primary}}}}}");

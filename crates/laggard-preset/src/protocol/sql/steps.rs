@@ -21,7 +21,16 @@ impl PresetResolver<'_> {
 
     pub(crate) fn admin(&mut self, step: &AdminStep, at: PathRef) -> Command {
         let task = step.task;
-        self.require_sql(at);
+        if task != AdminTask::Follow || self.settings.primary().is_none() {
+            self.require_sql(at);
+        } else if !self.settings.needs_replicaof() {
+            let help = "remove the step, or write `system: redis` with `failover: off`";
+            self.add_error(
+                at,
+                "these replicas find their primary without an administrator",
+                help,
+            );
+        }
         if let Some((message, help)) = self
             .settings
             .sql()

@@ -62,9 +62,10 @@ impl ReplicaSetMember {
         self.connect(ctx);
     }
 
-    /// Makes a removed member a replica again. Its data set has had an id of its own since it left,
-    /// so it needs a full copy even if nothing was written.
+    /// Makes this member a replica of `primary` (Redis: `REPLICAOF`). A former primary needs a full
+    /// copy even if nothing was written. A member that is down connects when it restarts.
     pub(super) fn attach(&mut self, primary: Option<NodeId>, ctx: &mut MemberContext) {
+        self.identity.has_unshared_offset |= self.is_primary();
         self.follow(primary, self.term, ctx);
     }
 

@@ -61,6 +61,9 @@ pub struct PrimaryPolicy {
     pub priorities: Vec<u16>,
     /// Who promotes a replica when the primary fails.
     pub failover: FailoverMode,
+    /// True if the members do not tell each other of a promotion, as in Redis. See
+    /// [`Self::needs_replicaof`].
+    pub follows_only_orders: bool,
     /// True if a member asks the others before it stands for election (MongoDB: the dry run; etcd:
     /// `--pre-vote`).
     pub pre_vote: bool,
@@ -231,6 +234,7 @@ impl PrimaryPolicy {
             access: PrimaryAccess::ReadWrite,
             priorities: vec![Self::DEFAULT_PRIORITY; count],
             failover: FailoverMode::Manual,
+            follows_only_orders: false,
             pre_vote: true,
             durability: Durability::Journal,
             regions: None,
@@ -298,6 +302,17 @@ impl PrimaryPolicy {
     pub(crate) fn write_majority(&self, members: &[NodeId]) -> usize {
         let voters = self.voters(members);
         majority(voters).min(voters - self.arbiters().len())
+    }
+
+    /// Returns true for Redis without Sentinel. Such a server compares no terms, and keeps its role
+    /// until an administrator sends it `REPLICAOF`.
+    pub fn needs_replicaof(&self) -> bool {
+        self.follows_only_orders && self.failover == FailoverMode::Manual
+    }
+
+    /// Returns true if a primary announces itself to all members, which then follow it.
+    pub(super) fn announces_primary(&self) -> bool {
+        self.monitors().is_none() && !self.needs_replicaof()
     }
 
     /// Returns the settings of the monitors, or `None` if there are none.

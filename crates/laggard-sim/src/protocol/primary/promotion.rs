@@ -29,7 +29,7 @@ impl ReplicaSetMember {
             (PromotionMethod::Sentinel, _) => {
                 self.become_primary(self.term + 1, PromotionCause::FailedOver, ctx);
             }
-            // The others learn of the new term from this member's pings.
+            // The others learn of the new term from this member's pings, unless they need `REPLICAOF`.
             (PromotionMethod::Hand | PromotionMethod::Failover, _) => {
                 self.term += 1;
                 self.election.voted_term = self.term;

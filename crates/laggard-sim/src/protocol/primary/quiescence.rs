@@ -244,8 +244,25 @@ impl Simulation {
             && policy.writes_elsewhere == NonPrimaryWrites::Refuse
     }
 
+    /// Returns the primary of a replica set that was promoted most recently, if it is running.
+    pub(crate) fn last_promoted_member(&self) -> Option<NodeId> {
+        let members = self
+            .member_ids()
+            .filter_map(|node| Some((node, self.member(node)?)));
+        let (node, _) = members
+            .filter(|(_, member)| member.is_primary())
+            .max_by_key(|(_, member)| member.promoted_at)?;
+        self.is_up(node).then_some(node)
+    }
+
     /// Returns another primary of the same set that was promoted after `node`.
     pub fn promoted_after(&self, node: NodeId) -> Option<NodeId> {
+        if self.settings().needs_replicaof() {
+            let promoted_at = |node| self.member(node)?.promoted_at;
+            return self.primaries().find(|other| {
+                self.group(node).contains(other) && promoted_at(*other) > promoted_at(node)
+            });
+        }
         let promoted_at = |node| self.sql_server(node).map(SqlServer::promoted_at);
         let term = |node| self.member(node).map(|member| member.term);
         let is_later = |other| self.group(node).contains(&other) && term(other) > term(node);

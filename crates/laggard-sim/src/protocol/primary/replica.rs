@@ -33,6 +33,8 @@ pub(crate) struct ReplicaSetMember {
     /// The term of the current primary, as far as this member knows. The primary may be this member
     /// itself.
     pub(super) term: u64,
+    /// The time of its last promotion. Only observers read it, where terms give no order.
+    pub(super) promoted_at: Option<SimTime>,
     pub(super) log: ReplicationLog,
     /// The offset up to which a majority has the log, as far as this member knows. It never exceeds
     /// the end of the log, and is `None` after the data set was replaced.
@@ -164,6 +166,7 @@ impl ReplicaSetMember {
                 MemberRole::Replica { of: Some(primary) }
             },
             term: 1,
+            promoted_at: None,
             log: ReplicationLog::default(),
             commit_point: Some(0),
             lineage: EpochHistory::new(LeaderEpoch {
@@ -418,6 +421,9 @@ impl ReplicaSetMember {
             start: offset,
         });
         self.role = MemberRole::Primary;
+        if how != PromotionCause::Restarted {
+            self.promoted_at = Some(ctx.now());
+        }
         self.term = term;
         self.disconnect();
         self.last_heard.fill(ctx.now());

@@ -116,11 +116,11 @@ impl ReplicaSetMember {
         members.filter(is_in_contact).count() < majority(ctx.policy.voters(&self.group))
     }
 
-    /// Tells the followers that the primary is alive. If the replica set has no monitors, the
-    /// primary also pings all other members.
+    /// Tells the followers that the primary is alive. A primary that announces itself also
+    /// pings all other members.
     pub(super) fn ping(&mut self, ctx: &mut MemberContext) {
         self.drop_crashed(ctx);
-        let pings_all = !matches!(ctx.policy.failover, FailoverMode::Monitors(_));
+        let pings_all = ctx.policy.announces_primary();
         for to in self.others(ctx.me) {
             let follower = self.followers.iter().find(|follower| follower.node == to);
             let session = follower.and_then(Follower::connection);
@@ -147,7 +147,7 @@ impl ReplicaSetMember {
         let Some(primary) = self.source() else {
             return;
         };
-        if !ctx.is_believed_up(primary) {
+        if !ctx.is_believed_up(primary) || !ctx.is_believed_up(ctx.me) {
             self.upstream = ConnectionState::Down;
             return;
         }
@@ -193,8 +193,10 @@ impl ReplicaSetMember {
         }
         let is_source = self.is_primary() || ctx.is_mongodb() && self.can_be_source_of(theirs);
         // With monitors, a primary stays in its role even if the replica knows a later term.
-        if !is_source || theirs.term > self.term {
+        if !is_source || (theirs.term > self.term && !ctx.policy.needs_replicaof()) {
             let primary = match self.role {
+                // A Redis replica passes nothing on while it has no link to a primary.
+                _ if ctx.policy.needs_replicaof() && !self.has_live_primary(ctx) => None,
                 MemberRole::Replica { of } => of,
                 MemberRole::Primary => None,
             };
@@ -286,7 +288,7 @@ impl ReplicaSetMember {
     /// Returns true if a message belongs to the current connection to the primary. Otherwise
     /// answers the message with a reset.
     pub(super) fn accepts(&mut self, link: PeerLink, term: u64, ctx: &mut MemberContext) -> bool {
-        let is_accepted = self.is_upstream(link) && term >= self.term;
+        let is_accepted = self.is_upstream(link) && !self.is_past_term(term, ctx);
         if is_accepted {
             if term > self.term && self.mongo.chained_to.is_some() {
                 // The source knows of an election that this member has missed.
@@ -304,6 +306,11 @@ impl ReplicaSetMember {
             ctx.send(link.node, message);
         }
         is_accepted
+    }
+
+    /// Returns true if this member refuses a primary of `term`, because it knows a later one.
+    fn is_past_term(&self, term: u64, ctx: &MemberContext) -> bool {
+        term < self.term && !ctx.policy.needs_replicaof()
     }
 
     pub(super) fn is_upstream(&self, link: PeerLink) -> bool {
@@ -472,7 +479,7 @@ impl ReplicaSetMember {
             offset,
             commit_point,
         } = progress;
-        if term < self.term {
+        if self.is_past_term(term, ctx) {
             let refusal = Message::NotPrimary {
                 session: session.unwrap_or(0),
                 term: self.term,
@@ -490,7 +497,7 @@ impl ReplicaSetMember {
             MemberRole::Primary => term > self.term || from < ctx.me,
             MemberRole::Replica { of } => term > self.term || of.is_none(),
         };
-        if is_newer && !matches!(ctx.policy.failover, FailoverMode::Monitors(_)) {
+        if is_newer && ctx.policy.announces_primary() {
             self.follow(Some(from), term, ctx);
         }
         if self.follows(from) {
@@ -548,7 +555,12 @@ impl ReplicaSetMember {
         primary: Option<NodeId>,
         ctx: &mut MemberContext,
     ) {
-        if term > self.term {
+        if ctx.policy.needs_replicaof() {
+            // A real replica of a replica gets the writes through it. Here it gets them directly.
+            if self.follows(from) && primary.is_some_and(|primary| primary != ctx.me) {
+                self.follow(primary, term, ctx);
+            }
+        } else if term > self.term {
             if ctx.is_mongodb() && !self.is_primary() {
                 self.enter_term(term, ctx);
             }

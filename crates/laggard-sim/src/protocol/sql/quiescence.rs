@@ -129,8 +129,12 @@ impl Simulation {
             .map_while(|node| Some((node, self.sql_server(node)?)))
     }
 
-    /// Returns the SQL primary that was promoted most recently, if it is running.
+    /// Returns the primary that was promoted most recently, if it is running. Only SQL servers and
+    /// Redis without Sentinel have one, because their old primaries can stay for ever.
     pub fn newest_primary(&self) -> Option<NodeId> {
+        if self.settings().needs_replicaof() {
+            return self.last_promoted_member();
+        }
         let primaries = self
             .sql_servers()
             .filter(|(_, server)| server.role == SqlRole::Primary);

@@ -487,7 +487,27 @@ impl<'a> CommandChecker<'a> {
         }
     }
 
+    /// Checks Redis's `REPLICAOF`. A server that is down gets it in its configuration file.
+    fn check_replicaof(&self, node: NodeId, primary: Option<NodeId>) -> Result<(), CommandError> {
+        let primary =
+            primary
+                .filter(|primary| *primary != node)
+                .ok_or(CommandError::OrderRefused(
+                    "name another server as its primary",
+                ))?;
+        for server in [node, primary] {
+            self.simulation.expect_member(server)?;
+        }
+        if self.simulation.status(node) == NodeStatus::Crashed {
+            return Ok(());
+        }
+        self.expect_up(node)
+    }
+
     fn check_order(&self, node: NodeId, order: AdminOrder) -> Result<(), CommandError> {
+        if order.task == AdminTask::Follow && self.simulation.settings.needs_replicaof() {
+            return self.check_replicaof(node, order.primary);
+        }
         let policy = self
             .simulation
             .settings

@@ -268,7 +268,7 @@ impl Simulation {
         }
     }
 
-    fn expect_member(&self, node: NodeId) -> Result<(), CommandError> {
+    pub(in crate::sim) fn expect_member(&self, node: NodeId) -> Result<(), CommandError> {
         if node.index() >= self.nodes.len() {
             return Err(CommandError::NoSuchReplica(node));
         }

@@ -12,7 +12,7 @@ use crate::base::{NodeId, SimDuration};
 #[strum(serialize_all = "snake_case")]
 pub enum AdminTask {
     /// The server follows `primary` from now on. An old primary becomes a standby, and may be down
-    /// when it gets this task.
+    /// when it gets this task. For Redis without Sentinel, this is `REPLICAOF`.
     Follow,
     /// PostgreSQL: `pg_rewind` drops the writes that `primary` lacks. Then the server follows it.
     Rewind,

@@ -1,0 +1,15 @@
+# why: last-read
+# says: c still followed a
+# says: c to follow b (REPLICAOF)
+# says: do: follow, primary: b
+title: Without Sentinel, a Redis replica stays with its dead primary
+system: redis
+cluster: {replication: {primary: {failover: off}}}
+network: {latency: 1ms}
+data: {x: old}
+script:
+  - {crash: a, after: 1s}
+  - promote: b
+  - {write: {at: b, key: x, value: new}, after: 1s}
+  - {read: {at: c, key: x}, after: 30s}
+expect: [{read: last, returns: old}]
