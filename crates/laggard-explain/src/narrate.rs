@@ -375,8 +375,10 @@ fn cache_category(event: &CacheEventKind) -> Option<EventCategory> {
         Kind::Refused { .. } | Kind::Deleted { .. } | Kind::Expired(_) | Kind::Evicted(_) => {
             EventCategory::Dropped
         }
-        Kind::Dropped { .. } => EventCategory::Died,
-        Kind::Faulted { .. } | Kind::FailedOver => EventCategory::Knob,
+        Kind::Dropped { .. } | Kind::Unreachable { .. } => EventCategory::Died,
+        Kind::Faulted { .. } | Kind::FailedOver | Kind::WentDown | Kind::CameBack { .. } => {
+            EventCategory::Knob
+        }
     })
 }
 

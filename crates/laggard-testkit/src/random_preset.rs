@@ -473,6 +473,7 @@ impl<'a> Script<'a> {
         offer(Self::count, 1, setup.counter.is_some());
         offer(Self::disturb_fill, 2, setup.has_cache);
         offer(Self::disturb_invalidation, 2, setup.has_cache);
+        offer(Self::cache_outage, 2, setup.has_cache);
         offer(Self::change_members, 3, can_change_members);
         self.client = self.rng.pick(setup.clients);
         self.key = self.rng.pick(setup.keys);
@@ -668,6 +669,18 @@ impl<'a> Script<'a> {
             self.write(near);
         }
         self.read(far);
+        self.read_later(near);
+    }
+
+    /// A cached key is written while the cache is down, and is read after its return.
+    fn cache_outage(&mut self) {
+        let near = self.writable();
+        self.read(near);
+        self.wait(SHORT);
+        self.step("cache", "{do: stop}");
+        self.write(near);
+        self.wait(SHORT);
+        self.step("cache", "{do: restart}");
         self.read_later(near);
     }
 

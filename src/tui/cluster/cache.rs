@@ -227,7 +227,12 @@ impl<'a> CacheAndStore<'a> {
         let free = top.width.saturating_sub(cells(name.width() + 1));
         name.render(top, buffer);
         let remarks = self.remarks().into_iter();
-        let remarks = remarks.map(|text| Line::from(styles.span(text, ColourRole::Text)));
+        let role = if self.scene.focus().snapshot.is_cache_down() {
+            ColourRole::Trouble
+        } else {
+            ColourRole::Text
+        };
+        let remarks = remarks.map(|text| Line::from(styles.span(text, role)));
         if let Some(remark) = first_fitting(remarks, free) {
             remark.right_aligned().render(top, buffer);
         }
@@ -239,6 +244,9 @@ impl<'a> CacheAndStore<'a> {
     fn remarks(&self) -> Vec<String> {
         let snapshot = &self.scene.focus().snapshot;
         let key = snapshot.focus;
+        if snapshot.is_cache_down() {
+            return vec!["DOWN".to_owned()];
+        }
         if let Some(holder) = snapshot.lease_holder(key) {
             let name = snapshot.client_name(holder);
             return vec![format!("lease: {name}"), "lease".to_owned()];

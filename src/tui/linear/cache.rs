@@ -31,6 +31,9 @@ fn describe_entry(snapshot: &Snapshot) -> String {
         |entry| describe_contents(&entry.value, &snapshot.view.names),
     );
     let mut line = format!("The cache: {contents}");
+    if snapshot.is_cache_down() {
+        line.push_str(", DOWN");
+    }
     // Writing to a String cannot fail.
     if let Some(stale) = snapshot.cache_staleness(key)
         && !snapshot.has_question()

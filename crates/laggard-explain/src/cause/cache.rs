@@ -234,6 +234,7 @@ fn kind_of(race: CacheRace) -> CauseKind {
         CacheRace::DeleteBeforeCommit => CauseKind::DeleteBeforeCommit,
         CacheRace::TwoWriters => CauseKind::TwoWriters,
         CacheRace::LaggingReplica => CauseKind::StaleRefill,
+        CacheRace::Outage => CauseKind::CacheOutage,
         CacheRace::WriterDied
         | CacheRace::Failover
         | CacheRace::LostInvalidation
@@ -252,6 +253,13 @@ fn decides(race: CacheRace, writer: Option<OperationId>, event: &CacheEvent) -> 
         }
         CacheRace::JoinedOldLoad => matches!(event.kind, CacheEventKind::Loaded { .. }),
         CacheRace::Failover => matches!(event.kind, CacheEventKind::Restored(_)),
+        CacheRace::Outage => match event.kind {
+            CacheEventKind::Unreachable { message } => {
+                message == CacheMessageKind::WatcherDelete
+                    || (message == CacheMessageKind::Invalidation && event.op == writer)
+            }
+            _ => false,
+        },
         CacheRace::WriterDied | CacheRace::LostInvalidation => {
             event.op == writer && event.kind.message() == Some(CacheMessageKind::Invalidation)
         }
@@ -266,6 +274,7 @@ fn decides(race: CacheRace, writer: Option<OperationId>, event: &CacheEvent) -> 
 fn provokes(race: CacheRace, key: KeyId, command: &Command) -> bool {
     let message = match race {
         CacheRace::Failover => return *command == Command::Cache(CacheCommand::FailOver),
+        CacheRace::Outage => return *command == Command::Cache(CacheCommand::Stop),
         CacheRace::WriterDied => return matches!(command, Command::Leave(_)),
         CacheRace::SlowFill => CacheMessageKind::Fill,
         CacheRace::TwoWriters | CacheRace::LostInvalidation | CacheRace::LateInvalidation => {
@@ -295,6 +304,7 @@ fn race_clause(race: CacheRace, client: &str) -> String {
         CacheRace::LaggingReplica => format!("{client} stored an old answer of the store"),
         CacheRace::WriterDied => format!("{client} left before the invalidation arrived"),
         CacheRace::Failover => "the cache's replica had missed the invalidation".to_owned(),
+        CacheRace::Outage => "the cache was down, and missed the invalidation".to_owned(),
         CacheRace::JoinedOldLoad => format!("{client} loaded the value that other readers share"),
         CacheRace::LostInvalidation => format!("{owner} message never reached the cache"),
         CacheRace::LateInvalidation => format!("{owner} message to the cache stayed in flight"),

@@ -104,6 +104,9 @@ pub enum CauseKind {
     /// The invalidation was never sent, was lost or came late, or a failover of the cache undid it.
     #[strum(serialize = "A missing invalidation")]
     MissingInvalidation,
+    /// The cache missed an invalidation while it was down, and kept its entries.
+    #[strum(serialize = "An outage of the cache")]
+    CacheOutage,
     /// The operation could not reach enough replicas, or no primary.
     #[strum(serialize = "Too few replicas in reach")]
     Unreachable,

@@ -64,6 +64,9 @@ impl LastLook {
 
         let mut look = Self::now(ended);
         look.command(Command::Heal(HealTarget::All));
+        if simulation.is_cache_down() {
+            look.command(Command::Cache(CacheCommand::Restart));
+        }
         for node in simulation.node_ids() {
             let mut last_copies = kept.iter().filter(|write| holds(node, write));
             if simulation.status(node) == NodeStatus::Frozen {

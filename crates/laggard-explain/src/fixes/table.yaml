@@ -410,6 +410,14 @@ practices:
 
   # Keep old values out of a cache.
 
+  - change: flush_on_restart
+    causes: [cache_outage]
+    name: a cache that returns empty
+    price: The store answers until it has refilled.
+    leaves_open: A delete that is lost while the cache stays up.
+    systems:
+      any: ["a flush before it takes reads", common practice]
+
   - change: no_cached_not_found
     causes: [cached_not_found]
     name: a cache that does not keep "not found"
@@ -487,7 +495,7 @@ practices:
       any: ["a delayed double delete", common practice]
 
   - change: ttl
-    causes: [missing_invalidation, cached_not_found, slow_fill, stale_refill, delete_before_commit, two_writers]
+    causes: [missing_invalidation, cache_outage, cached_not_found, slow_fill, stale_refill, delete_before_commit, two_writers]
     name: a TTL of {time}
     price: The store answers more reads.
     leaves_open: An old value is still served for up to {time}.

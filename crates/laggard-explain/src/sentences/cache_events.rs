@@ -19,6 +19,7 @@ pub(crate) fn cache_message_text(message: CacheMessageKind) -> &'static str {
 }
 
 /// Describes an event of the cache.
+#[expect(clippy::too_many_lines, reason = "one arm for each event")]
 pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
     let client = event.client.map_or("the watcher", |it| names.client(it));
     let key = event.key.map_or("", |key| names.key(key));
@@ -114,6 +115,12 @@ pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
         }
         CacheEventKind::Expired(value) => format!("{} expired in the cache", shown(value)),
         CacheEventKind::Evicted(value) => format!("the cache evicted {}", shown(value)),
+        CacheEventKind::WentDown => "the cache went down".to_owned(),
+        CacheEventKind::CameBack { is_flushed: true } => "the cache came back empty".to_owned(),
+        CacheEventKind::CameBack { .. } => "the cache came back with its entries".to_owned(),
+        CacheEventKind::Unreachable { message } => {
+            format!("{} of {key} failed: the cache is down", whose(message))
+        }
         CacheEventKind::FailedOver => "the cache failed over to its replica".to_owned(),
         CacheEventKind::Restored(Some(value)) => {
             format!("the cache's replica still holds {}", shown(value))
@@ -156,6 +163,9 @@ pub(super) fn cache_change_text<'a>(
             let verb = if is_kept { "is kept" } else { "is not kept" };
             format!("\"not found\" {verb}")
         }),
+        change
+            .flush_on_restart
+            .and_then(|is_on| switch("flush on restart", is_on.then(|| "on".to_owned()))),
         change.load_from.map(|source| match source {
             LoadSource::Route => "loads follow the client's route".to_owned(),
             LoadSource::Primary => "loads at the primary".to_owned(),

@@ -44,6 +44,9 @@ pub(crate) fn race_rule_text(race: CacheRace) -> String {
         CacheRace::JoinedOldLoad => {
             "Under single flight, this reader joined a load that began before the write was committed."
         }
+        CacheRace::Outage => {
+            "The cache was down when the delete or set came, and kept its old entry."
+        }
         CacheRace::LostInvalidation => "The writer's delete or set was dropped.",
         CacheRace::LateInvalidation => {
             "The writer stopped waiting for its delete or set, which had not arrived."

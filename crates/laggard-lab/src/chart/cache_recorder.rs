@@ -81,6 +81,9 @@ impl CacheRecorder {
                 message: CacheMessageKind::Fill,
                 ..
             } => end(Some(DropReason::Lost), false),
+            CacheEventKind::Unreachable {
+                message: CacheMessageKind::Fill,
+            } => end(Some(DropReason::Down), false),
             _ => return,
         };
         if let Some(wire) = self.sources.remove(&op) {

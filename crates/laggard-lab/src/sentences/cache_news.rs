@@ -152,6 +152,14 @@ impl CacheNews {
             },
             CacheEventKind::Expired(_) => format!("The cached {value} has expired."),
             CacheEventKind::Evicted(_) => format!("The cache has evicted {value}."),
+            CacheEventKind::WentDown => "The cache is down, so reads go to the store.".to_owned(),
+            CacheEventKind::CameBack { is_flushed: true } => {
+                "The cache is back, and was emptied.".to_owned()
+            }
+            CacheEventKind::CameBack { .. } => "The cache is back with its entries.".to_owned(),
+            CacheEventKind::Unreachable { .. } => {
+                format!("{message} failed, because the cache is down.")
+            }
             CacheEventKind::FailedOver => "The cache's own replica has taken over.".to_owned(),
             CacheEventKind::Restored(_) => {
                 "The cache's own replica has taken over, and lacks a change.".to_owned()

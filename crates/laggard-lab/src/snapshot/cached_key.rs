@@ -167,6 +167,11 @@ impl Snapshot {
         self.run.simulation().settings().cache.is_some()
     }
 
+    /// Returns true during an outage of the cache.
+    pub fn is_cache_down(&self) -> bool {
+        self.view.cache.as_ref().is_some_and(|cache| cache.is_down)
+    }
+
     /// Returns what the cache holds for `key`, if anything.
     pub fn cache_entry(&self, key: KeyId) -> Option<&CacheEntry> {
         self.view.cache.as_ref()?.entries.get(&key)
@@ -341,7 +346,7 @@ impl Snapshot {
                 }
                 return Some(step);
             }
-            CacheEventKind::Dropped { message, .. } => {
+            CacheEventKind::Dropped { message, .. } | CacheEventKind::Unreachable { message } => {
                 TraceStep::of_message(message, self.writers_set_cache()).with(Lost)
             }
             _ => return None,

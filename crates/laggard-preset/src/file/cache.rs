@@ -38,6 +38,8 @@ pub struct CacheSettings {
     /// Whether the cache keeps the result of a load that found no value, because the key is absent,
     /// deleted or expired. Default: true.
     pub keep_not_found: Option<bool>,
+    /// Whether the cache is emptied before it returns from an outage. Default: false.
+    pub flush_on_restart: Option<bool>,
     /// Where a miss loads its value: the name of a replica, `primary`, or `route` for the replica
     /// that the read would ask without a cache. Default: `route`.
     pub load_from: Option<String>,
@@ -107,4 +109,8 @@ pub enum CacheAction {
     Evict,
     /// The cache's replica takes over, without the changes of the last `replica_lag`.
     FailOver,
+    /// The cache goes down. Reads go to the store, and invalidations are lost.
+    Stop,
+    /// The cache returns, with its entries unless `flush_on_restart` is set.
+    Restart,
 }

@@ -38,6 +38,7 @@ impl PresetResolver<'_> {
             primary_after_write: timer(settings.primary_after_write, "primary_after_write"),
             single_flight: settings.single_flight,
             keep_not_found: settings.keep_not_found,
+            flush_on_restart: settings.flush_on_restart,
             ..CacheChange::default()
         };
         if let Some(name) = &settings.load_from {
@@ -133,6 +134,8 @@ impl PresetResolver<'_> {
                 return Command::Cache(CacheCommand::Evict(key.unwrap_or_default()));
             }
             CacheAction::FailOver => return Command::Cache(CacheCommand::FailOver),
+            CacheAction::Stop => return Command::Cache(CacheCommand::Stop),
+            CacheAction::Restart => return Command::Cache(CacheCommand::Restart),
         };
         if step.message.is_none() {
             let help = "add `message: fill` or `message: invalidation`, for example";
@@ -148,13 +151,16 @@ impl PresetResolver<'_> {
     }
 
     fn reject_unused_fields(&mut self, step: &CacheStep, at: PathRef) {
-        let is_failover = step.action == CacheAction::FailOver;
-        let has_no_message = is_failover || step.action == CacheAction::Evict;
+        let is_for_all_keys = matches!(
+            step.action,
+            CacheAction::FailOver | CacheAction::Stop | CacheAction::Restart
+        );
+        let has_no_message = is_for_all_keys || step.action == CacheAction::Evict;
         let is_watcher = step.message == Some(CacheMessageKind::WatcherDelete);
         let fields = [
             ("message", step.message.is_some() && has_no_message),
             ("of", step.of.is_some() && (has_no_message || is_watcher)),
-            ("key", step.key.is_some() && is_failover),
+            ("key", step.key.is_some() && is_for_all_keys),
             ("by", step.by.is_some() && step.action != CacheAction::Delay),
         ];
         for (field, is_unused) in fields {

@@ -22,6 +22,14 @@ impl ScriptEncoder<'_> {
         };
         let key = match command {
             CacheCommand::FailOver => None,
+            CacheCommand::Stop => {
+                step.action = CacheAction::Stop;
+                None
+            }
+            CacheCommand::Restart => {
+                step.action = CacheAction::Restart;
+                None
+            }
             CacheCommand::Evict(key) => {
                 step.action = CacheAction::Evict;
                 Some(key)
@@ -74,6 +82,7 @@ impl ScriptEncoder<'_> {
             delete_again_after: change.delete_again_after.map(DurationOrOff),
             single_flight: change.single_flight,
             keep_not_found: change.keep_not_found,
+            flush_on_restart: change.flush_on_restart,
             load_from,
             primary_after_write: change.primary_after_write.map(DurationOrOff),
             watch,

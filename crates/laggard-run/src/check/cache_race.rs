@@ -23,6 +23,8 @@ pub enum CacheRace {
     JoinedOldLoad,
     /// The invalidation was dropped.
     LostInvalidation,
+    /// The cache was down when the invalidation came, and has kept its entry.
+    Outage,
     /// The invalidation was still in flight, and its writer had stopped waiting for it.
     LateInvalidation,
     /// The writer sends no invalidation (`on_write: nothing`).
@@ -45,6 +47,7 @@ impl CacheRace {
             Self::Failover => "cache failover",
             Self::JoinedOldLoad => "shared old load",
             Self::LostInvalidation => "lost invalidation",
+            Self::Outage => "cache outage",
             Self::LateInvalidation => "late invalidation",
             Self::NoInvalidation => "no invalidation",
             Self::UnknownOutcome => "unknown outcome",

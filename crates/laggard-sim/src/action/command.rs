@@ -129,6 +129,8 @@ impl Command {
             Self::Cache(CacheCommand::Fault(_)) => "cache message fault",
             Self::Cache(CacheCommand::Evict(_)) => "eviction",
             Self::Cache(CacheCommand::FailOver) => "cache failover",
+            Self::Cache(CacheCommand::Stop) => "cache outage",
+            Self::Cache(CacheCommand::Restart) => "cache restart",
             Self::Members(change) => change.step_name(),
         }
     }

@@ -18,6 +18,10 @@ pub enum CacheCommand {
     Evict(KeyId),
     /// Replaces the cache by its replica, which lacks the latest changes.
     FailOver,
+    /// Begins an outage, in which the cache keeps its entries and refuses every message.
+    Stop,
+    /// Ends the outage, if there is one.
+    Restart,
 }
 
 /// A fault of the oldest matching message in flight. If there is none, the fault waits for the next

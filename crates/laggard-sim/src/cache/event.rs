@@ -10,7 +10,7 @@ use crate::{
 /// Something that happened at the cache, or to an operation that uses it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CacheEvent {
-    /// The key, or `None` for a failover.
+    /// The key, or `None` for an event of the whole cache.
     pub key: Option<KeyId>,
     /// The operation that caused the event, if any. It may have ended already.
     pub op: Option<OperationId>,
@@ -110,6 +110,18 @@ pub enum CacheEventKind {
     FailedOver,
     /// After a failover, the key has this earlier value again, or no entry.
     Restored(Option<KeyState>),
+    /// An outage of the cache began.
+    WentDown,
+    /// The outage ended.
+    CameBack {
+        /// Whether the cache was emptied first.
+        is_flushed: bool,
+    },
+    /// A message failed because the cache is down. Its client goes on without the cache.
+    Unreachable {
+        /// The kind of the message.
+        message: CacheMessageKind,
+    },
 }
 
 impl CacheEventKind {
@@ -135,6 +147,9 @@ impl CacheEventKind {
             Self::Evicted(_) => "evicted",
             Self::FailedOver => "failed_over",
             Self::Restored(_) => "restored",
+            Self::WentDown => "went_down",
+            Self::CameBack { .. } => "came_back",
+            Self::Unreachable { .. } => "unreachable",
         }
     }
 
@@ -161,6 +176,7 @@ impl CacheEventKind {
             | Self::Refused { message, .. }
             | Self::Deleted { message, .. }
             | Self::Dropped { message, .. }
+            | Self::Unreachable { message }
             | Self::Faulted { message, .. } => Some(*message),
             _ => None,
         }

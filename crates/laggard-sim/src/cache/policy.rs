@@ -23,6 +23,8 @@ pub struct CachePolicy {
     pub single_flight: bool,
     /// Whether a reader fills the cache after a load that found no value.
     pub keep_not_found: bool,
+    /// Whether the cache is emptied before it returns from an outage.
+    pub flush_on_restart: bool,
     /// Where a miss loads its value.
     pub load_from: LoadSource,
     /// How long after an invalidation the loads of its key go to the primary.
@@ -48,6 +50,7 @@ impl Default for CachePolicy {
             delete_again_after: None,
             single_flight: false,
             keep_not_found: true,
+            flush_on_restart: false,
             load_from: LoadSource::Route,
             primary_after_write: None,
             watch: None,
@@ -138,6 +141,9 @@ pub struct CacheChange {
     /// See [`CachePolicy::keep_not_found`]. Existing entries stay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keep_not_found: Option<bool>,
+    /// See [`CachePolicy::flush_on_restart`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub flush_on_restart: Option<bool>,
     /// See [`CachePolicy::load_from`].
     pub load_from: Option<LoadSource>,
     /// See [`CachePolicy::primary_after_write`].
@@ -190,6 +196,7 @@ impl CacheChange {
             delete_again_after: self.delete_again_after.unwrap_or(policy.delete_again_after),
             single_flight: self.single_flight.unwrap_or(policy.single_flight),
             keep_not_found: self.keep_not_found.unwrap_or(policy.keep_not_found),
+            flush_on_restart: self.flush_on_restart.unwrap_or(policy.flush_on_restart),
             load_from: self.load_from.unwrap_or(policy.load_from),
             primary_after_write: self
                 .primary_after_write
@@ -215,6 +222,8 @@ impl CacheChange {
         rest.single_flight.take_if(|_| is_removed("single_flight"));
         rest.keep_not_found
             .take_if(|_| is_removed("keep_not_found"));
+        rest.flush_on_restart
+            .take_if(|_| is_removed("flush_on_restart"));
         rest.load_from.take_if(|_| is_removed("load_from"));
         rest.primary_after_write
             .take_if(|_| is_removed("primary_after_write"));

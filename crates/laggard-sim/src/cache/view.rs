@@ -11,6 +11,8 @@ use crate::{
 /// The cache at one instant.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CacheView {
+    /// True during an outage.
+    pub is_down: bool,
     /// The keys that the cache holds.
     pub entries: BTreeMap<KeyId, CacheEntry>,
     /// The client that holds the lease of each key.

@@ -21,6 +21,7 @@ const MIN_DELETE_DELAY: SimDuration = SimDuration::millis(100);
 #[serde(rename_all = "snake_case")]
 pub(crate) enum CacheChange {
     NoCachedNotFound,
+    FlushOnRestart,
     DeleteAfterCommit,
     Lease,
     LoadFromPrimary,
@@ -40,6 +41,7 @@ impl CacheChange {
             && policy.load_from != LoadSource::Primary;
         match self {
             Self::NoCachedNotFound => Some(WrittenChange::of("cache.keep_not_found=false")),
+            Self::FlushOnRestart => Some(WrittenChange::of("cache.flush_on_restart=true")),
             Self::DeleteAfterCommit => Some(WrittenChange::of("cache.on_write=delete")),
             Self::Lease => Some(with_lease(WrittenChange::default(), policy)),
             Self::LoadFromPrimary => {

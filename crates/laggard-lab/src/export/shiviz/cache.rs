@@ -47,7 +47,9 @@ impl ShivizLog {
                 self.add_event(client_host, &text, None);
                 return;
             }
-            CacheEventKind::GaveUp => self.add_event(client_host, &text, None),
+            CacheEventKind::GaveUp | CacheEventKind::Unreachable { .. } => {
+                self.add_event(client_host, &text, None)
+            }
             _ => {
                 let host = self.cache_host();
                 self.add_event(host, &text, previous)

@@ -36,6 +36,8 @@ struct KeyCacheHistory {
     /// The start of the load that was answered last, or whose fill ended last.
     /// Readers that joined that load share its value.
     last_load: Option<u64>,
+    /// The last step at which a delete of the watcher found the cache down.
+    missed_watcher: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -148,6 +150,9 @@ impl KeyCacheHistory {
                     CacheRace::LostInvalidation
                 });
             }
+            (CacheEventKind::Unreachable { .. }, Some(CacheMessageKind::Invalidation)) => {
+                self.write_mut(op).invalidation = Err(CacheRace::Outage);
+            }
             (_, Some(CacheMessageKind::Invalidation)) => {
                 self.write_mut(op).invalidation = Ok(step);
                 if is_stored {
@@ -181,6 +186,9 @@ impl KeyCacheHistory {
         }
         match (self.origin?, write.invalidation) {
             (Origin::Fill(began), _) if began > committed => Some(CacheRace::LaggingReplica),
+            (_, Err(CacheRace::NoInvalidation)) if self.missed_watcher > Some(self.stored) => {
+                Some(CacheRace::Outage)
+            }
             (_, Err(race)) => Some(race),
             (Origin::Failover, Ok(_)) => Some(CacheRace::Failover),
             // The entry is older than the invalidation, so the cache has refused the writer's set.
@@ -236,6 +244,8 @@ impl Ledger {
             history.follow(op, &event.kind, at.step, invalidates);
         } else if matches!(event.kind, CacheEventKind::Restored(_)) {
             history.origin = Some(Origin::Failover);
+        } else if matches!(event.kind, CacheEventKind::Unreachable { .. }) {
+            history.missed_watcher = Some(at.step);
         }
     }
 

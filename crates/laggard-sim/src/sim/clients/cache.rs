@@ -6,12 +6,14 @@
 //! ```text
 //! entries   what the cache holds: expiry, eviction and failover
 //! messages  messages in flight, and their faults
+//! outage    a cache that is down for a while
 //! reads     lookup, load and fill
 //! writes    invalidations, and the watcher
 //! ```
 
 mod entries;
 mod messages;
+mod outage;
 mod reads;
 mod writes;
 
@@ -38,6 +40,7 @@ pub(in crate::sim) struct CacheState {
     /// The current settings, or the last ones if the cache is off.
     policy: Arc<CachePolicy>,
     entries: CacheEntries,
+    is_down: bool,
     /// The reader that holds the lease of each key.
     leases: BTreeMap<KeyId, Caller>,
     /// Under single flight, the read whose load the other readers of each key share.
@@ -156,6 +159,7 @@ impl Simulation {
         let leases = cache.leases.iter();
         let messages = cache.messages.values();
         Some(CacheView {
+            is_down: cache.is_down,
             entries: cache.entries.view(),
             leases: leases.map(|(key, holder)| (*key, holder.client)).collect(),
             messages: messages.map(|sent| sent.message.clone()).collect(),
@@ -219,6 +223,15 @@ impl Simulation {
         })));
     }
 
+    fn record_whole_cache(&mut self, kind: CacheEventKind) {
+        self.record(EventKind::Cache(Arc::new(CacheEvent {
+            key: None,
+            op: None,
+            client: None,
+            kind,
+        })));
+    }
+
     fn record_step(&mut self, caller: Caller, kind: CacheEventKind) {
         self.record_cache(caller.key, Some(caller), kind);
     }
@@ -245,6 +258,8 @@ impl Simulation {
             CacheCommand::Fault(fault) => self.apply_cache_fault(fault),
             CacheCommand::Evict(key) => self.evict(key),
             CacheCommand::FailOver => self.fail_over_cache(),
+            CacheCommand::Stop => self.stop_cache(),
+            CacheCommand::Restart => self.restart_cache(),
         }
     }
 

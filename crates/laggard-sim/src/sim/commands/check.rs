@@ -346,7 +346,7 @@ impl<'a> CommandChecker<'a> {
                 self.simulation.check_cache_fault(&fault)
             }
             CacheCommand::Evict(key) => check_key(key),
-            CacheCommand::FailOver => Ok(()),
+            CacheCommand::FailOver | CacheCommand::Stop | CacheCommand::Restart => Ok(()),
         }
     }
 

@@ -1,16 +1,12 @@
 //! What the cache holds, and how entries go without a client: expiry, eviction and failover.
 
-use std::{
-    collections::{BTreeMap, VecDeque},
-    sync::Arc,
-};
+use std::collections::{BTreeMap, VecDeque};
 
 use super::CacheTimer;
 use crate::{
     base::{KeyId, SimDuration, SimTime},
-    cache::{CacheEntry, CacheEvent, CacheEventKind},
+    cache::{CacheEntry, CacheEventKind},
     data::KeyState,
-    protocol::EventKind,
     sim::Simulation,
 };
 
@@ -175,18 +171,15 @@ impl Simulation {
         if let Some(cache) = &mut self.cache {
             cache.entries = CacheEntries::default();
             cache.invalidated.clear();
+            cache.is_down = false;
             self.end_all_leases();
         }
     }
 
-    /// Replaces the entries by those of the cache's replica. No lease survives.
+    /// Replaces the entries by those of the cache's replica. No lease survives, and an outage ends.
     pub(super) fn fail_over_cache(&mut self) {
-        self.record(EventKind::Cache(Arc::new(CacheEvent {
-            key: None,
-            op: None,
-            client: None,
-            kind: CacheEventKind::FailedOver,
-        })));
+        self.record_whole_cache(CacheEventKind::FailedOver);
+        self.cache_mut().is_down = false;
         let now = self.now;
         for (key, entry) in self.cache_mut().entries.take_replica_state(now) {
             // An entry that is still valid also still has its timer.

@@ -1,0 +1,13 @@
+title: An entry expires while the cache is down
+cluster: {replicas: 1}
+cache: {ttl: 8s}
+data: {price: 10}
+script:
+  - read: {key: price}
+  - {cache: {do: stop}, after: 1s}
+  - {write: {key: price, value: 12}, after: 1s}
+  - {read: {key: price}, after: 1s}
+  - {pause: 1s, claim: {read: last, returns: 12}}
+  - {cache: {do: restart}, after: 10s}
+  - {read: {key: price}, after: 1s}
+expect: [{write: last, outcome: ok}, {read: last, returns: 12}]
