@@ -17,7 +17,7 @@ use crate::{
     problem::{Corrections, ErrorCollector, RelatedRange, quoted},
     suggest::{
         proposals::{for_unknown_key, for_wrong_value},
-        unmodelled_settings::unmodelled_help,
+        unmodelled_settings::{LOCAL_CACHE_HELP, unmodelled_help},
     },
     validate::{
         alternative::{SchemaAlternative, nouns, setting_names},
@@ -171,6 +171,13 @@ impl<'a> SchemaValidator<'a, '_> {
 
     fn report_unknown_key(&mut self, key: &str, form: SchemaAlternative<'_>, path: PathRef) {
         if self.report.is_full() {
+            return;
+        }
+        let is_process = |parent: &str| ["clients", "join", "replicas"].contains(&parent);
+        if key == "cache" && path.path().keys().any(is_process) {
+            self.report
+                .add_at_key(path, "a cache in each process is not modelled")
+                .help = Some(LOCAL_CACHE_HELP.to_owned());
             return;
         }
         if let Some(help) = unmodelled_help(key) {

@@ -12,7 +12,7 @@ use super::PresetResolver;
 use crate::{
     document::PathRef,
     file::{AddReplicaStep, NewReplicaConfig, RemoveReplicaStep, StepConfig},
-    problem::{quoted, suggestion},
+    problem::{nearest, quoted},
 };
 
 impl PresetResolver<'_> {
@@ -98,19 +98,27 @@ impl PresetResolver<'_> {
         replica
     }
 
+    fn unknown_zone_help(&self, zone: &str) -> String {
+        let mut help = "a new zone during a run is not modelled: list one of its replicas in `cluster.replicas`".to_owned();
+        if !self.settings.per_zone.is_empty() {
+            help.push_str(", and leave the zone out of `n` until a `set` step gives it copies");
+        }
+        match nearest(zone, self.zones.keys().map(|known| &**known)) {
+            Some(similar) => format!("{help}; or did you mean {}?", quoted(similar)),
+            None => help,
+        }
+    }
+
     fn described_replica(&mut self, config: &NewReplicaConfig, at: PathRef) -> NewReplica {
         self.check_new_name(&config.name, &at.key("name"));
         if let Some(zone) = &config.zone
             && !self.zones.contains_key(zone.as_str())
         {
             let message = format!("no replica is in zone {}", quoted(zone));
-            let help = suggestion(zone, self.zones.keys().map(|known| &**known));
-            let general_help = "a new replica joins a zone that `cluster.replicas` has";
-            self.add_error(
-                &at.key("zone"),
-                message,
-                help.as_deref().unwrap_or(general_help),
-            );
+            let help = self.unknown_zone_help(zone);
+            self.add_error(&at.key("zone"), message, help);
+            // Later steps may name the zone, and must not repeat this error.
+            self.zones.insert(zone.as_str().into(), Vec::new());
         }
         if config.bootstrap == Some(false) {
             self.require_ring(&at.key("bootstrap"), "leave it out");

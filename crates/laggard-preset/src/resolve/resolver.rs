@@ -135,6 +135,11 @@ impl PresetResolver<'_> {
 
     /// Returns the replica called `name`. If there is none, reports an error and returns the first.
     pub(crate) fn node(&mut self, name: &str, at: PathRef) -> NodeId {
+        if name == "cache" && self.replicas.find(name).is_none() {
+            let help = "for an outage, write the steps `cache: {do: stop}` and `cache: {do: restart}`; to lose one message, write `cache: {do: drop, message: invalidation}`";
+            self.add_error(at, "the cache is not a replica", help);
+            return NodeId(0);
+        }
         let has_joined = self
             .client_name_paths
             .get(name)

@@ -208,6 +208,18 @@ fn caches_new_replicas_and_acks_each_get_their_own_help() {
             ["no replica is in zone `eu`", "`cluster.replicas`"],
         ),
         (
+            "cache: {}\nscript: [{crash: cache}]",
+            ["the cache is not a replica", "{do: stop}"],
+        ),
+        (
+            "clients: [{name: pod, cache: {ttl: 30min}}]",
+            ["a cache in each process is not modelled", "share one cache"],
+        ),
+        (
+            "system: redis\nscript: [{admin: {at: a, do: follow, primary: b}}]",
+            ["without an administrator", "`failover: off`"],
+        ),
+        (
             "script: [{crash: d}, {add_replica: d}]",
             ["no replica is called `d`", "help"],
         ),
@@ -234,4 +246,16 @@ fn caches_new_replicas_and_acks_each_get_their_own_help() {
             "{errors}"
         );
     }
+}
+
+#[test]
+fn a_new_zone_gets_one_error_that_names_the_nearest_form() {
+    let preset = "title: T
+cluster: {replicas: [{name: e1, zone: east}], replication: {leaderless: {n: {east: 1}}}}
+script: [{add_replica: {name: w1, zone: west}}, {set: {n: {east: 1, west: 1}}}]
+";
+    let errors = check(preset.as_bytes());
+    assert!(errors.contains("is not modelled"), "{errors}");
+    assert!(!errors.contains("has no zone"), "{errors}");
+    assert_eq!(errors.matches("no replica is in zone").count(), 1);
 }
