@@ -173,6 +173,7 @@ fn summary_lines(report: &RunReport) -> Vec<String> {
         let text = outdated_entry_text(entry, &cause.summary, &simulation.names());
         lines.push(format!("  outdated {text}"));
     }
+    lines.extend(laggard_explain::simplification_lines(&report.timeline));
 
     for finding in &report.findings {
         if !finding.verdict.holds() {

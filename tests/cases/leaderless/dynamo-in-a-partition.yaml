@@ -1,3 +1,4 @@
+# never says: Simplified:
 title: A sloppy quorum during a partition
 system: dynamo
 cluster: {replicas: 5}

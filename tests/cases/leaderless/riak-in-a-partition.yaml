@@ -1,3 +1,4 @@
+# never says: Simplified:
 title: Riak's fallbacks take writes once a partition has lasted for a minute, and hand them over later
 system: riak
 cluster: {replicas: 5, replication: {leaderless: {anti_entropy: off}}}

@@ -1,3 +1,4 @@
+# never says: Simplified:
 title: An old Redis primary restarts, and there is no Sentinel
 system: redis
 cluster: {replicas: 2, replication: {primary: {failover: off}}}

@@ -1,0 +1,191 @@
+//! The simplifications that could reverse the outcome of a run, and how to tell that a run has met
+//! one. The book lists each of them, in `docs/systems.md` or `docs/members.md`.
+
+use laggard_run::{Timeline, check::run_history::RunOperation};
+use laggard_sim::{
+    OperationOutcome, RunPosition, SimDuration,
+    action::{Command, MemberChange, NodeFault, SettingChange},
+    scenario::DatabaseSystem::{self, Cassandra, Couchdb, Dynamo, Mongodb, Redis, Riak},
+};
+
+/// A real server may hold a write only in its memory for this long.
+const UNSAVED_TIME: SimDuration = SimDuration::millis(100);
+
+struct Simplification {
+    systems: &'static [DatabaseSystem],
+    is_met: fn(&Timeline) -> bool,
+    /// What the real system does instead.
+    text: &'static str,
+}
+
+const SIMPLIFICATIONS: &[Simplification] = &[
+    Simplification {
+        systems: &[Dynamo],
+        is_met: timed_out_beside_spare_nodes,
+        text: "a request timed out where real Dynamo may have turned to other nodes",
+    },
+    Simplification {
+        systems: &[Riak],
+        is_met: timed_out_after_freeze,
+        text: "no fallback replaces a frozen node, as one does in real Riak after a minute",
+    },
+    Simplification {
+        systems: &[Dynamo, Riak],
+        is_met: found_no_owner,
+        text: "a request failed with no owner in reach, where real stand-ins may serve it",
+    },
+    Simplification {
+        systems: &[Cassandra, Mongodb],
+        is_met: crashed_just_after_write,
+        text: "a real server can lose a write in a crash so soon after it, unlike this one",
+    },
+    Simplification {
+        systems: &[Cassandra],
+        is_met: raised_copies,
+        text: "after N is raised, real QUORUM reads and incremental repairs miss more keys",
+    },
+    Simplification {
+        systems: &[Cassandra, Dynamo, Riak],
+        is_met: changed_members_in_partition,
+        text: "all nodes learned of the new ring across a partition, which real ones may not",
+    },
+    Simplification {
+        systems: &[Couchdb],
+        is_met: restarted_without_disk,
+        text: "real replication may not refill a database that has lost its disk",
+    },
+    Simplification {
+        systems: &[Redis],
+        is_met: restarted_after_order,
+        text: "real Redis forgets REPLICAOF at a restart, unless its configuration has it",
+    },
+];
+
+/// Returns a line for each simplification that the run has met and that could reverse its outcome.
+/// Of a long run, only the operations that its history remembers are examined.
+pub fn simplification_lines(run: &Timeline) -> Vec<String> {
+    let Some(system) = run.simulation().scenario().system else {
+        return Vec::new();
+    };
+    SIMPLIFICATIONS
+        .iter()
+        .filter(|it| it.systems.contains(&system) && (it.is_met)(run))
+        .map(|it| format!("Simplified: {}.", it.text))
+        .collect()
+}
+
+fn commands_before(run: &Timeline, at: RunPosition) -> impl DoubleEndedIterator<Item = &Command> {
+    let count = run.log().partition_point(|logged| logged.at < at);
+    run.log()[..count].iter().map(|logged| &logged.command)
+}
+
+/// Returns the operations that timed out, if the cluster has nodes that could stand in.
+fn timeouts_beside_spare_nodes(run: &Timeline) -> impl Iterator<Item = &RunOperation> {
+    let settings = run.simulation().settings();
+    let has_spare = settings.protocol.has_sloppy_quorum()
+        && run.simulation().member_ids().count() > usize::from(settings.copies);
+    let operations = run.history().operations.iter();
+    operations
+        .filter(move |it| has_spare && matches!(it.answer, Some(OperationOutcome::TimedOut { .. })))
+}
+
+fn timed_out_beside_spare_nodes(run: &Timeline) -> bool {
+    timeouts_beside_spare_nodes(run).next().is_some()
+}
+
+fn timed_out_after_freeze(run: &Timeline) -> bool {
+    let has_detector = run
+        .simulation()
+        .settings()
+        .protocol
+        .failure_detector()
+        .is_some();
+    !has_detector
+        && timeouts_beside_spare_nodes(run).any(|operation| {
+            let fault = commands_before(run, operation.invoked.at)
+                .rfind(|it| matches!(it, Command::Fault(..)));
+            matches!(fault, Some(Command::Fault(NodeFault::Freeze, _)))
+        })
+}
+
+fn found_no_owner(run: &Timeline) -> bool {
+    let mut operations = run.history().operations.iter();
+    run.simulation().settings().protocol.has_sloppy_quorum()
+        && operations.any(|it| {
+            matches!(
+                it.answer,
+                Some(OperationOutcome::Unavailable { alive: 0, .. })
+            )
+        })
+}
+
+/// A server crashed just after it had acknowledged a write alone, and no write was lost.
+fn crashed_just_after_write(run: &Timeline) -> bool {
+    let has_crashed = run.log().iter().any(|logged| {
+        let Command::Fault(NodeFault::Crash, node) = logged.command else {
+            return false;
+        };
+        let is_just_before =
+            |at: RunPosition| at <= logged.at && logged.at.at.since(at.at) < UNSAVED_TIME;
+        run.history().operations.iter().any(|write| {
+            matches!(write.answer, Some(OperationOutcome::Written(_)))
+                && write.required == 1
+                && write.source == Some(node)
+                && write
+                    .accepted
+                    .as_ref()
+                    .is_some_and(|it| is_just_before(it.at))
+        })
+    });
+    has_crashed && run.ledger().lost_writes(run.simulation()) == 0
+}
+
+fn raised_copies(run: &Timeline) -> bool {
+    let initial = run.simulation().scenario().settings.copies;
+    run.log().iter().any(|logged| match &logged.command {
+        Command::Set(SettingChange::Copies(copies)) => copies.total() > initial,
+        _ => false,
+    })
+}
+
+fn changed_members_in_partition(run: &Timeline) -> bool {
+    let mut is_partitioned = false;
+    for logged in run.log() {
+        match logged.command {
+            Command::Partition { .. } => is_partitioned = true,
+            Command::Heal(_) => is_partitioned = false,
+            Command::Members(MemberChange::Add(_) | MemberChange::Remove { .. })
+                if is_partitioned =>
+            {
+                return true;
+            }
+            _ => {}
+        }
+    }
+    false
+}
+
+fn restarted_without_disk(run: &Timeline) -> bool {
+    run.log().iter().any(|logged| {
+        let Command::Fault(NodeFault::Restart, node) = logged.command else {
+            return false;
+        };
+        commands_before(run, logged.at).any(|it| *it == Command::Fault(NodeFault::Destroy, node))
+    })
+}
+
+/// A server without Sentinel restarted after an administrator had changed its role.
+fn restarted_after_order(run: &Timeline) -> bool {
+    if !run.simulation().settings().needs_replicaof() {
+        return false;
+    }
+    let mut ordered = Vec::new();
+    for logged in run.log() {
+        match logged.command {
+            Command::Promote(node, _) | Command::Admin(node, _) => ordered.push(node),
+            Command::Fault(NodeFault::Restart, node) if ordered.contains(&node) => return true,
+            _ => {}
+        }
+    }
+    false
+}
