@@ -238,6 +238,15 @@ impl<'a> Redis<'a> {
         text.lines().filter_map(pair).collect()
     }
 
+    fn follow(&self, node: NodeId, primary: Option<NodeId>) -> Result<(), StepError> {
+        let primary = primary.ok_or(StepError::Unsupported("Redis has no such thing"))?;
+        let announced = self.environment.proxy_address(primary, PORT);
+        let ip = announced.ip().to_string();
+        let port = announced.port().to_string();
+        send_command(self.address(node), &["REPLICAOF", &ip, &port]);
+        Ok(())
+    }
+
     fn promote(&self, node: NodeId, how: PromotionMethod) {
         let nodes = || (0..self.processes.len()).map(NodeId::at);
         let announced = self.environment.proxy_address(node, PORT);
@@ -246,8 +255,8 @@ impl<'a> Redis<'a> {
         match how {
             PromotionMethod::Hand => {
                 send_command(self.address(node), &["REPLICAOF", "NO", "ONE"]);
-                // Without Sentinels, the administrator must point the others at the new primary.
-                if self.policy.monitors().is_none() {
+                // Under the generic rules, a promotion includes pointing the others at the new primary.
+                if self.policy.monitors().is_none() && !self.policy.needs_replicaof() {
                     for other in nodes().filter(|other| *other != node) {
                         send_command(self.address(other), &["REPLICAOF", &ip, &port]);
                     }
@@ -411,6 +420,7 @@ impl RealCluster for Redis<'_> {
                 self.promote(*node, *how);
                 return Ok(());
             }
+            Command::Admin(node, order) => return self.follow(*node, order.primary),
             Command::Set(SettingChange::MinReplicas(count)) => {
                 ("min-replicas-to-write", count.to_string())
             }
