@@ -19,6 +19,7 @@ fn the_complete_presets_in_the_docs_meet_their_expectations() {
         "README.md",
         "docs/first-preset.md",
         "docs/members.md",
+        "docs/other-systems.md",
         "docs/presets.md",
         "docs/tutorials/stale-read.md",
     ] {
