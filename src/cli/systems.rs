@@ -8,7 +8,7 @@ use std::{io::IsTerminal as _, iter};
 use laggard_lab::export::json_document;
 use laggard_preset::{
     problem::{nearest, quoted},
-    systems::{PROFILES, SystemProfile, all_settings, find_profile},
+    systems::{PROFILES, SystemProfile, UNLISTED_SYSTEM_HELP, all_settings, find_profile},
 };
 use serde::Serialize;
 
@@ -56,7 +56,7 @@ fn name_help(name: &str) -> String {
         return format!("did you mean `laggard systems {near}`?");
     }
     let all: Vec<String> = names.map(quoted).collect();
-    format!("the systems are {}", all.join(", "))
+    format!("the systems are {}\n{UNLISTED_SYSTEM_HELP}", all.join(", "))
 }
 
 /// Returns the width in `COLUMNS`, or else that of the terminal, or else 80.

@@ -12,7 +12,10 @@ use laggard_sim::scenario::DatabaseSystem;
 use serde::Deserialize;
 
 /// Other names of systems, each with the name of its profile.
-pub const SYSTEM_ALIASES: &[(&str, &str)] = &[("postgresql", "postgres")];
+pub const SYSTEM_ALIASES: &[(&str, &str)] = &[("postgresql", "postgres"), ("valkey", "redis")];
+
+/// The advice that follows the list of systems in an error about an unknown one.
+pub const UNLISTED_SYSTEM_HELP: &str = "for another system, see docs/other-systems.md";
 
 /// All profiles, in the order of [`DatabaseSystem`]. Nothing is parsed before the first use.
 pub static PROFILES: LazyLock<Vec<SystemProfile>> = LazyLock::new(|| {

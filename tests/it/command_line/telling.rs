@@ -138,4 +138,5 @@ fn systems_as_json_have_a_source_for_every_default() {
 fn an_unknown_system_finds_the_nearest() {
     assert!(refused(["systems", "mongo"]).contains("did you mean `laggard systems mongodb`?"));
     assert!(refused(["systems", "xyzzy"]).contains("the systems are `dynamo`, `cassandra`"));
+    assert!(refused(["systems", "garage"]).contains("docs/other-systems.md"));
 }

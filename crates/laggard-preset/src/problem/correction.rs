@@ -39,6 +39,8 @@ pub(crate) struct Corrections {
     pub other_kinds: Vec<&'static str>,
     /// Examples of the expected shape. The first that passes is shown after the choices.
     pub examples: Vec<Correction>,
+    /// Advice for a user whom none of the choices suits. It is shown after them.
+    pub beyond_choices: Option<&'static str>,
     /// The help text to show if no candidate passes.
     pub otherwise: Option<String>,
 }
@@ -83,12 +85,16 @@ impl Corrections {
             .map(|example| example.help.clone());
         let list = choices.join(", ");
         let kinds = self.other_kinds.join(" or ");
-        Some(match (choices.len(), example) {
+        let help = match (choices.len(), example) {
             (0, example) => return refusal.or(example).or_else(|| self.otherwise.clone()),
             (_, Some(example)) => format!("the choices here are {list}; or {example}"),
             (_, None) if !kinds.is_empty() => format!("the choices here are {list}, or {kinds}"),
             (1, None) => format!("the only choice here is {list}"),
             (_, None) => format!("the choices here are {list}"),
+        };
+        Some(match self.beyond_choices {
+            Some(advice) => format!("{help}; {advice}"),
+            None => help,
         })
     }
 }

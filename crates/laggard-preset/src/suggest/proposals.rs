@@ -11,6 +11,7 @@ use crate::{
     problem::{CorrectedValue, Correction, Corrections, nearest, quoted, suggestion},
     schema::SCHEMA,
     suggest::{misplaced_settings, misplaced_settings::SettingLocation},
+    systems::UNLISTED_SYSTEM_HELP,
     systems::find_profile,
     validate::alternative::{SchemaAlternative, nouns, setting_names},
 };
@@ -142,6 +143,9 @@ pub(crate) fn for_wrong_value(
                 .map(|name| exact(path, name, quoted(name)))
                 .collect();
             corrections.examples = bare_word_as_key(word, forms, path);
+            if path.keys().eq(["system"]) {
+                corrections.beyond_choices = Some(UNLISTED_SYSTEM_HELP);
+            }
         }
         NodeContent::Scalar(Value::Null) => {
             if let Some(PathSegment::Key(key)) = path.0.last()

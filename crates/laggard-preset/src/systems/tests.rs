@@ -25,6 +25,22 @@ fn with(first: &str, path: &str, value: &str) -> String {
 }
 
 #[test]
+fn valkey_is_another_name_for_redis() {
+    assert_eq!(
+        settings_of("{title: T, system: valkey}"),
+        settings_of("{title: T, system: redis}")
+    );
+    assert_eq!(find_profile("valkey").unwrap().name, "redis");
+}
+
+#[test]
+fn the_error_for_an_unknown_system_points_to_the_book() {
+    let problems = crate::parse("test", b"{title: T, system: garage}").unwrap_err();
+    let text = problems.render(RenderStyle::Plain);
+    assert!(text.contains("docs/other-systems.md"), "{text}");
+}
+
+#[test]
 fn a_title_and_a_system_are_a_preset() {
     for profile in PROFILES.iter() {
         scenario(&format!("{{title: T, system: {}}}", profile.name));

@@ -14,6 +14,7 @@ pub enum DatabaseSystem {
     /// Riak KV, with a user-defined bucket type.
     Riak,
     /// Redis with replicas and Sentinel.
+    #[serde(alias = "valkey")]
     Redis,
     /// A MongoDB replica set.
     Mongodb,
