@@ -175,8 +175,8 @@ practices:
     price: Commits hang without a replica.
     leaves_open: Promoting a replica that did not get the write.
     systems:
-      mariadb: ["rpl_semi_sync_master_timeout of a day", &semi_sync "MariaDB documentation, Semisynchronous Replication"]
-      mysql: ["rpl_semi_sync_source_timeout of a day", &mysql_semi_sync "MySQL manual, Semisynchronous Replication"]
+      mariadb: ["rpl_semi_sync_master_timeout = 86400000", &semi_sync "MariaDB documentation, Semisynchronous Replication"]
+      mysql: ["rpl_semi_sync_source_timeout = 86400000", &mysql_semi_sync "MySQL manual, Semisynchronous Replication"]
 
   - change: semi_sync
     causes: [failover, two_primaries, storage_lost, restarted_primary]
@@ -281,7 +281,7 @@ practices:
     price: Writes wait until it is over.
     leaves_open: A primary that is down or cut off.
     systems:
-      redis: ["CLIENT PAUSE WRITE before the failover", "Redis documentation, CLIENT PAUSE"]
+      redis: ["CLIENT PAUSE … WRITE before the failover", "Redis documentation, CLIENT PAUSE"]
       primary: [a switchover, "Redis documentation, FAILOVER"]
 
   - change: fence_old_primary
