@@ -24,7 +24,7 @@ use std::{env, path::PathBuf};
 
 pub use process::{
     CleanupProcess, Process, give_to_unprivileged_user, remove_folder, run_child_role,
-    run_unprivileged,
+    run_unprivileged, set_helper_program,
 };
 
 /// Returns the first folder that has all of these programs. The folders of `PATH` are searched

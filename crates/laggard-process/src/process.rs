@@ -9,8 +9,9 @@ use std::{
         fs::chown,
         process::{CommandExt as _, parent_id},
     },
-    path::Path,
+    path::{Path, PathBuf},
     process::{self, Child, Command, Stdio},
+    sync::OnceLock,
     thread,
     time::Duration,
 };
@@ -30,6 +31,21 @@ const UNPRIVILEGED_FLAG: &str = "--serve-unprivileged-for";
 const CLEANUP_FLAG: &str = "--sweep";
 /// The id of the user `nobody`, and of its group.
 const NOBODY: u32 = 65_534;
+
+static HELPER_PROGRAM: OnceLock<PathBuf> = OnceLock::new();
+
+/// Names the program that starts servers and cleans up, in place of the running one. It must call
+/// [`run_child_role`], which a test harness cannot do. Only the first call has an effect.
+pub fn set_helper_program(program: &Path) {
+    HELPER_PROGRAM.get_or_init(|| program.to_owned());
+}
+
+fn helper_program() -> io::Result<PathBuf> {
+    HELPER_PROGRAM
+        .get()
+        .cloned()
+        .map_or_else(env::current_exe, Ok)
+}
 
 /// If another instance of this program started this process, does the work that the first argument
 /// selects, and exits. If the user started it, returns without effect.
@@ -180,7 +196,7 @@ fn unprivileged(command: &Command, last_signal: Signal) -> io::Result<Command> {
 
 /// Returns a command that runs this program with `flag`, which in turn runs `command`.
 fn wrap(flag: &str, command: &Command, last_signal: Signal) -> io::Result<Command> {
-    let mut wrapper = Command::new(env::current_exe()?);
+    let mut wrapper = Command::new(helper_program()?);
     wrapper
         .arg(flag)
         .arg(process::id().to_string())
@@ -254,7 +270,7 @@ impl Process {
     ///
     /// Fails if the executable of this program cannot be found or started.
     pub fn spawn_cleanup(folder: &Path) -> io::Result<CleanupProcess> {
-        let mut command = Command::new(env::current_exe()?);
+        let mut command = Command::new(helper_program()?);
         // A separate process group lets the cleanup survive Ctrl-C.
         let child = command
             .arg(CLEANUP_FLAG)
