@@ -1,7 +1,10 @@
-//! The comparison with real Redis and PostgreSQL servers.
+//! Tests of the model and of its advice against real servers.
 
 #![cfg(target_os = "linux")]
 
+mod advice;
+mod frozen;
 mod postgres;
 mod redis;
+mod server;
 mod tool;
