@@ -5,7 +5,7 @@ use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{
     OperationOutcome, RunPosition, SimDuration,
     action::{Command, MemberChange, NodeFault, SettingChange},
-    scenario::DatabaseSystem::{self, Cassandra, Couchdb, Dynamo, Mongodb, Redis, Riak},
+    scenario::DatabaseSystem::{self, Cassandra, Couchdb, Dynamo, Mongodb, Mysql, Redis, Riak},
 };
 
 /// A real server may hold a write only in its memory for this long.
@@ -58,6 +58,11 @@ const SIMPLIFICATIONS: &[Simplification] = &[
         systems: &[Redis],
         is_met: restarted_after_order,
         text: "real Redis forgets REPLICAOF at a restart, unless its configuration has it",
+    },
+    Simplification {
+        systems: &[Mysql],
+        is_met: promoted_again,
+        text: "a real source that is promoted again passes on the commits that only it has",
     },
 ];
 
@@ -188,4 +193,21 @@ fn restarted_after_order(run: &Timeline) -> bool {
         }
     }
     false
+}
+
+/// A server acknowledged a write, was replaced as the primary, and was later promoted again.
+fn promoted_again(run: &Timeline) -> bool {
+    run.log().iter().any(|logged| {
+        let Command::Promote(node, _) = logged.command else {
+            return false;
+        };
+        let was_replaced = commands_before(run, logged.at)
+            .any(|it| matches!(it, Command::Promote(other, _) if *other != node));
+        was_replaced
+            && run.history().operations.iter().any(|write| {
+                matches!(write.answer, Some(OperationOutcome::Written(_)))
+                    && write.source == Some(node)
+                    && write.invoked.at < logged.at
+            })
+    })
 }

@@ -101,5 +101,5 @@ servers:
   sentinel:
     platform: Redis
     statements:
-      ask Sentinel for the master: SENTINEL GET-MASTER-ADDR-BY-NAME main
+      ask ROLE or Sentinel for the master: SENTINEL GET-MASTER-ADDR-BY-NAME main
       down-after-milliseconds: SENTINEL SET main {all} 5000

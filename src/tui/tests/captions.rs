@@ -569,6 +569,12 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
             check(&stage, &format!("{name} after {pressed:?} and e"));
         }
     }
+    // Random keys seldom leave a primary down for long enough.
+    let mut stage = Stage::built_in("redis-failover");
+    for press in 0..40 {
+        stage.keys("n");
+        kinds.insert(check(&stage, &format!("a failover after {press} steps")));
+    }
     for kind in [
         "Saved",
         "StaleRead",

@@ -29,7 +29,8 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
     };
     // More attempts would not help a replica that asks the wrong server.
     if view.fault == Some(ReplicationFault::GaveUp)
-        && let Some(draft) = follows_another(lack)
+        && let Some(follows) = view.follows
+        && let Some(draft) = follows_another(lack, follows)
     {
         return Some(draft);
     }

@@ -647,7 +647,7 @@ practices:
       mariadb: ["send these reads to the writer", "MaxScale documentation, Readwritesplit"]
       mysql: ["send these reads to the source", "MySQL manual, Using Replication for Scale-Out"]
       mongodb: ["readPreference=primary", "MongoDB manual, Read Preference"]
-      redis: ["ask Sentinel for the master", "Redis documentation, Sentinel client spec"]
+      redis: ["ask ROLE or Sentinel for the master", "Redis documentation, Sentinel client spec"]
       primary: ["", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
 
   - change: majority_reads

@@ -265,7 +265,7 @@ impl Simulation {
         let target = &mut self.nodes[node.index()];
         target.status = NodeStatus::Up;
         let mut queued = std::mem::take(&mut target.inbox);
-        let count = u32::try_from(queued.len()).unwrap_or(u32::MAX);
+        let count = u32::try_from(queued.len() + target.requests.len()).unwrap_or(u32::MAX);
         self.record(EventKind::NodeFault {
             node,
             fault: NodeFault::Thaw,
