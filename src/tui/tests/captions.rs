@@ -570,9 +570,10 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
         }
     }
     // Random keys seldom leave a primary down for long enough.
-    let mut stage = Stage::built_in("redis-failover");
+    let mut stage = Stage::built_in("mariadb-lost-order");
     for press in 0..40 {
-        stage.keys("n");
+        stage.request(laggard_lab::LaboratoryRequest::NextStep);
+        stage.wait(500);
         kinds.insert(check(&stage, &format!("a failover after {press} steps")));
     }
     for kind in [
