@@ -69,7 +69,7 @@ impl ConflictResolution {
     /// have been merged with `other`.
     #[inline]
     pub fn covers(self, one: &Version, other: &Version) -> bool {
-        !self.prefers(other, one) && one.reflects(other)
+        one.reflects(other) && !self.prefers(other, one)
     }
 }
 

@@ -180,13 +180,6 @@ impl KeyState {
         self.all_versions().iter().map(|version| version.id)
     }
 
-    /// Returns the ids of [`Self::all_versions`], sorted.
-    pub fn write_ids(&self) -> Vec<WriteId> {
-        let mut ids: Vec<WriteId> = self.ids().collect();
-        ids.sort_unstable();
-        ids
-    }
-
     /// Returns the shown versions: none, one or several. A counter or a set is one version with its
     /// current value.
     #[inline]

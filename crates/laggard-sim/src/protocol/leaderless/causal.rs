@@ -395,7 +395,7 @@ fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
         write = unseen;
     }
     let has_siblings = held.all_versions().len() > 1;
-    let ids_before = has_siblings.then(|| ctx.store.held(key).write_ids());
+    let before = has_siblings.then(|| ctx.store.held(key).clone());
 
     let conflicts = ctx.conflicts(key);
     match ctx.store.merge(key, held, conflicts) {
@@ -411,8 +411,8 @@ fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
         }
         MergeOutcome::Stored { over } => {
             let stored = ctx.store.held(key);
-            if let Some(ids_before) = ids_before {
-                write = newest_added(held, &ids_before, stored).unwrap_or(write);
+            if let Some(before) = before {
+                write = newest_added(held, &before, stored).unwrap_or(write);
             }
             let content = stored.digest();
             ctx.report(EventKind::Stored {
@@ -426,14 +426,9 @@ fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
     }
 }
 
-/// Returns the newest write of `incoming` that is in `stored` and not in the sorted `ids_before`.
-fn newest_added(incoming: &KeyState, ids_before: &[WriteId], stored: &KeyState) -> Option<WriteId> {
-    let is_added = |id: &WriteId| {
-        ids_before.binary_search(id).is_err()
-            && incoming
-                .all_versions()
-                .iter()
-                .any(|version| version.id == *id)
-    };
-    stored.write_ids().into_iter().rfind(is_added)
+/// Returns the newest write of `incoming` that is in `stored` and was not in `before`.
+fn newest_added(incoming: &KeyState, before: &KeyState, stored: &KeyState) -> Option<WriteId> {
+    let ids = incoming.all_versions().iter().map(|version| version.id);
+    ids.filter(|id| !before.contains_id(*id) && stored.contains_id(*id))
+        .max()
 }
