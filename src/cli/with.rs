@@ -2,8 +2,10 @@
 
 mod background;
 mod screen;
+mod watchdog;
 
 use std::{
+    env,
     ffi::OsString,
     io,
     os::unix::process::ExitStatusExt as _,
@@ -13,7 +15,8 @@ use std::{
 };
 
 use laggard_postgres::{
-    AcceptError, AcceptList, Answer, Cluster, ClusterOptions, Port, Report, Verdict,
+    AcceptError, AcceptList, Answer, Cluster, ClusterOptions, Design, ExistingServer, Port, Proxy,
+    ProxyOptions, Report, Verdict,
 };
 use laggard_preset::{
     io::{describe_io_error, read_input},
@@ -60,32 +63,93 @@ pub(super) fn with(args: &WithArgs) -> CliResult {
         Some(path) => read_accept_list(path)?,
         None => AcceptList::default(),
     };
-    let options = cluster_options(args);
-    let mut appearance = None;
-    if has_screen(args) {
-        appearance = Some(screen::prepare(&args.appearance)?);
-    }
-    let cluster = Cluster::start(&options)?;
-    let command_status = match (&appearance, command(args, &cluster)) {
-        (Some(appearance), command) => screen::show(&cluster, options.answer, command, appearance)?,
-        (None, Some(command)) => exit_code(run_to_end(command)?),
-        (None, None) => 0,
+    let (command_status, report) = match &args.server {
+        Some(url) => run_at_server(url, args, &accepted)?,
+        None => run_with_standbys(args, &accepted)?,
     };
-    let report = cluster.report(&accepted);
-    drop(cluster);
 
     let is_demo = args.command.is_empty();
     let has_files = args.json.is_some() || args.junit.is_some() || args.preset.is_some();
     if !is_demo || has_files {
         print_error(&format!("\n{report}"));
+        print_next_step(&report, args);
+        annotate_for_github(&report);
     }
     write_files(&report, args)?;
     Ok(match report.verdict {
         _ if command_status != 0 || is_demo => command_status,
         Verdict::NoRaces => 0,
         Verdict::Races => EXIT_RACES,
-        Verdict::NoReads | Verdict::NoCommits | Verdict::Incomplete => EXIT_UNKNOWN,
+        Verdict::NoReads | Verdict::NoCommits | Verdict::NothingJudged | Verdict::Incomplete => {
+            EXIT_UNKNOWN
+        }
     })
+}
+
+/// Returns the command's exit status and the report.
+fn run_with_standbys(args: &WithArgs, accepted: &AcceptList) -> CliResult<(u8, Report)> {
+    let options = cluster_options(args);
+    let mut appearance = None;
+    if has_screen(args) {
+        appearance = Some(screen::prepare(&args.appearance)?);
+    }
+    let cluster = Cluster::start(&options)?;
+    let command = command(args, cluster.proxy());
+    let status = match &appearance {
+        Some(appearance) => screen::show(&cluster, options.answer, command, appearance)?,
+        None => command.map_or(Ok(0), run_to_end)?,
+    };
+    Ok((status, cluster.finish(accepted)))
+}
+
+/// Returns the command's exit status and the report.
+fn run_at_server(url: &str, args: &WithArgs, accepted: &AcceptList) -> CliResult<(u8, Report)> {
+    let server = ExistingServer::connect(url, proxy_options(args))?;
+    let status = command(args, server.proxy()).map_or(Ok(0), run_to_end)?;
+    Ok((status, server.finish(accepted)))
+}
+
+/// A fallback or a retry runs only after a stale answer, so a run without any cannot see it.
+fn print_next_step(report: &Report, args: &WithArgs) {
+    if report.verdict != Verdict::Races || report.answer == Answer::Stale {
+        return;
+    }
+    match report.design {
+        Design::Standbys => print_error(&format!(
+            "The application got fresh answers, so its fallbacks and retries did not run.\n\
+             To see which races it handles, and which do harm, run:\n  {}",
+            command_line_with_stale_answers(args)
+        )),
+        Design::Rewind => print_error(
+            "With --server the application gets fresh answers, so its fallbacks and retries\n\
+             do not run. If it handles a race, put the fingerprint into a file for --accept.",
+        ),
+    }
+}
+
+fn command_line_with_stale_answers(args: &WithArgs) -> String {
+    let mut own: Vec<String> = env::args_os()
+        .map(|word| word.to_string_lossy().into_owned())
+        .collect();
+    let command = own.split_off(own.len().saturating_sub(args.command.len()));
+    if let Some(index) = own.iter().position(|word| word == "--answer") {
+        own.drain(index..own.len().min(index + 2));
+    }
+    own.retain(|word| word != "--" && !word.starts_with("--answer="));
+    format!(
+        "{} --answer stale -- {}",
+        shell_words::join(own),
+        shell_words::join(command)
+    )
+}
+
+fn annotate_for_github(report: &Report) {
+    if env::var_os("GITHUB_ACTIONS").is_none_or(|value| value != "true") {
+        return;
+    }
+    let here = env::current_dir().unwrap_or_default();
+    let folder = env::var_os("GITHUB_WORKSPACE").and_then(|root| here.strip_prefix(root).ok());
+    print_error(&report.to_github_annotations(folder.unwrap_or(Path::new(""))));
 }
 
 fn read_accept_list(path: &Path) -> Result<AcceptList, WithError> {
@@ -108,6 +172,14 @@ fn has_screen(args: &WithArgs) -> bool {
     args.screen || args.command.is_empty()
 }
 
+fn proxy_options(args: &WithArgs) -> ProxyOptions {
+    ProxyOptions {
+        primary_port: args.ports.map(|[primary, _]| primary),
+        replica_port: args.ports.map(|[_, replica]| replica),
+        keeps_values: args.values,
+    }
+}
+
 fn cluster_options(args: &WithArgs) -> ClusterOptions {
     let has_screen = has_screen(args);
     let answer = match args.answer {
@@ -120,39 +192,42 @@ fn cluster_options(args: &WithArgs) -> ClusterOptions {
         lag: args.lag.or(has_screen.then_some(SCREEN_LAG)),
         answer,
         init: args.init.clone(),
-        keeps_values: args.values,
+        proxy: proxy_options(args),
+        settings: args.set.clone(),
+        max_lag: args.max_lag,
         has_demo_table: has_screen,
     }
 }
 
 /// Returns the user's command with the variables that lead it to the servers.
-fn command(args: &WithArgs, cluster: &Cluster) -> Option<Command> {
+fn command(args: &WithArgs, proxy: &Proxy) -> Option<Command> {
     let (program, arguments) = args.command.split_first()?;
     let mut command = Command::new(program);
     command.args(arguments);
-    cluster.configure(&mut command);
+    proxy.configure(&mut command);
     for variable in &args.env {
         let port = match variable.port {
             PortArg::Primary => Port::Primary,
             PortArg::Replica => Port::Replica,
         };
-        command.env(&variable.name, cluster.endpoint(port).url());
+        command.env(&variable.name, proxy.endpoint(port).url());
     }
     Some(command)
 }
 
 /// Runs the command and waits for it. A signal ends the command and not this program, so that an
 /// interrupted run still has its report.
-fn run_to_end(mut command: Command) -> CliResult<ExitStatus> {
+fn run_to_end(mut command: Command) -> CliResult {
     let mut signals = Signals::new([SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM])?;
     let mut child = command.spawn().map_err(|source| WithError::Command {
         program: command.get_program().to_owned(),
         source,
     })?;
+    let _watchdog = watchdog::Watchdog::spawn(&child);
     let mut has_seen_interrupt = false;
     loop {
         if let Some(status) = child.try_wait()? {
-            return Ok(status);
+            return Ok(exit_code(status));
         }
         for signal in signals.wait() {
             let passed_on = match signal {
@@ -186,7 +261,7 @@ fn write_files(report: &Report, args: &WithArgs) -> CliResult<()> {
     }
     if let Some(path) = &args.preset {
         let file = path.display();
-        let Some(race) = report.races.iter().find(|race| race.is_failure()) else {
+        let Some(race) = report.failures().next() else {
             print_error(&format!("\nThere is no race to write to {file}."));
             return Ok(());
         };

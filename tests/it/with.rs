@@ -5,6 +5,8 @@ mod cleanup;
 mod detector;
 mod drivers;
 mod proxy;
+mod server;
+mod suites;
 
 use std::{
     fs,
@@ -29,6 +31,17 @@ pub(crate) fn programs() -> Option<Programs> {
     programs
 }
 
+/// Returns the folder of one language's packages, or reports that it is missing.
+fn packages(name: &str) -> Option<PathBuf> {
+    programs()?;
+    let folder = std::env::var_os("LAGGARD_TEST_DRIVERS").map(|all| PathBuf::from(all).join(name));
+    let folder = folder.filter(|folder| folder.is_dir());
+    if folder.is_none() {
+        missing(&format!("the folder {name} in LAGGARD_TEST_DRIVERS"));
+    }
+    folder
+}
+
 /// A folder for one test. It is also the temporary folder of the programs that the test starts.
 struct Folder(PathBuf);
 
@@ -48,8 +61,45 @@ impl Folder {
             .args(["with", "postgres"])
             .args(options)
             .current_dir(&self.0)
+            .env_remove("GITHUB_ACTIONS")
             .env("TMPDIR", &self.0);
         command
+    }
+
+    /// Returns a command that runs `line` in a folder of `tests/with`, and writes its report here.
+    fn suite(&self, inputs: &str, options: &[&str], line: &str) -> Option<Command> {
+        let mut command = self.laggard(options);
+        command
+            .arg("--json")
+            .arg(self.0.join("report.json"))
+            .arg("--")
+            .args(shell_words::split(line).expect("balanced quotes"))
+            .current_dir(
+                Path::new(env!("CARGO_MANIFEST_DIR"))
+                    .join("tests/with")
+                    .join(inputs),
+            )
+            .env("PYTHONPATH", packages("python")?)
+            .env("NODE_PATH", packages("node_modules")?)
+            .env("PYTHONDONTWRITEBYTECODE", "1")
+            .env("PYTEST_ADDOPTS", "-p no:cacheprovider");
+        Some(command)
+    }
+
+    /// Runs a suite, all of whose own tests must pass.
+    fn passing(&self, suite: &mut Command) -> Outcome {
+        let output = suite.output().expect("the program starts");
+        let outcome = Outcome::of(&output, self);
+        let printed = format!(
+            "{}{}",
+            String::from_utf8_lossy(&output.stdout),
+            outcome.text
+        );
+        assert!(
+            !printed.contains("FAILED") && !printed.contains("ERROR"),
+            "{printed}"
+        );
+        outcome
     }
 
     fn write(&self, name: &str, text: &str) {
@@ -103,16 +153,55 @@ impl Outcome {
         }
     }
 
-    /// Returns a line for each race, in alphabetical order: the difference, the read and the marks.
-    fn races(&self) -> Vec<String> {
-        let races = self.json["races"].as_array().expect("a list");
-        let mut lines: Vec<String> = races
-            .iter()
-            .map(|race| format!("{} {} {}", race["difference"], race["read"], race["marks"]))
-            .map(|line| line.replace('"', ""))
-            .collect();
+    fn list(&self, name: &str) -> &[Value] {
+        self.json[name].as_array().expect("a list")
+    }
+
+    /// Returns a sorted line for each entry of a list, with the values at these JSON pointers.
+    fn columns(&self, list: &str, pointers: &[&str]) -> Vec<String> {
+        let line = |entry: &Value| {
+            let values = pointers.iter().filter_map(|pointer| entry.pointer(pointer));
+            let values: Vec<String> = values.map(Value::to_string).collect();
+            values.join(" ").replace('"', "")
+        };
+        let mut lines: Vec<String> = self.list(list).iter().map(line).collect();
         lines.sort();
         lines
+    }
+
+    /// Checks that exactly the `test_race_*` in `source` are reported, and as their docstrings say.
+    fn assert_races_of(&self, source: &str) {
+        for test in source.split("def test_").skip(1) {
+            let (name, body) = test.split_once('(').expect("parameters");
+            let is_own = |race: &&Value| {
+                race["marks"]
+                    .to_string()
+                    .contains(&format!("test_{name}\""))
+            };
+            let race = self.list("races").iter().find(is_own);
+            assert_eq!(
+                race.is_some(),
+                name.starts_with("race_"),
+                "{name}\n{}",
+                self.text
+            );
+            let Some(race) = race else { continue };
+            let docstring = body.split("\"\"\"").nth(1).unwrap_or_default();
+            if let Some(write) = docstring.strip_prefix("missed: ") {
+                let missed = &race["missed"][0];
+                assert!(
+                    missed["sql"].to_string().contains(write) && missed["is_guess"] == false,
+                    "{race}"
+                );
+            } else if let Some(count) = docstring.strip_prefix("count: ") {
+                assert_eq!(race["count"].to_string(), count, "{name}");
+            }
+        }
+    }
+
+    /// Returns a line for each race, in alphabetical order: the difference, the read and the marks.
+    fn races(&self) -> Vec<String> {
+        self.columns("races", &["/difference", "/read", "/marks"])
     }
 }
 
@@ -226,6 +315,16 @@ fn bad_arguments_are_refused_before_any_server_starts() {
         (["--accept", "missing.txt"], "cannot be read"),
         (["--env", "READ_URL"], "NAME=primary or NAME=replica"),
         (["--lag", "200"], "ms"),
+        (["--ports", "5432"], "two different ports"),
+        (["--set", "wal_level"], "NAME=VALUE"),
+        (
+            ["--set", "listen-addresses=*"],
+            "laggard needs this setting",
+        ),
+        (
+            ["--server", "localhost"],
+            "does not begin with postgresql://",
+        ),
     ];
     for (options, expected) in cases {
         let output = folder.laggard(&options).args(["--", "true"]).output();

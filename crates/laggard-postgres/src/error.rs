@@ -55,6 +55,34 @@ pub enum StartError {
         /// What `psql` printed.
         message: String,
     },
+    /// A setting for the servers cannot be used.
+    #[error("--set {setting}: {problem}")]
+    Setting {
+        /// The setting as the user wrote it.
+        setting: String,
+        /// What is wrong, and what to write instead.
+        problem: &'static str,
+    },
+    /// A port of the proxy is taken or forbidden.
+    #[error("cannot listen on port {port}: {source}\nhelp: choose other ports with --ports")]
+    Listen {
+        /// The TCP port.
+        port: u16,
+        /// What the operating system has answered.
+        source: io::Error,
+    },
+    /// The URL of the user's server is wrong. The text never quotes it, because of its password.
+    #[error(
+        "the URL after --server {0}\n\
+         help: write postgresql://USER@HOST:PORT/DATABASE, and put the password into PGPASSWORD"
+    )]
+    Url(&'static str),
+    /// The user's server cannot be reached, or refuses the login.
+    #[error(
+        "cannot log in at the server: {0}\n\
+         help: check the URL after --server, its sslmode, and PGPASSWORD"
+    )]
+    Login(io::Error),
     /// A server refused a query during the start.
     #[error(transparent)]
     Server(#[from] ServerError),

@@ -1,17 +1,12 @@
-//! A real PostgreSQL primary with a replica that lags, and a detector of the reads that lag makes
-//! stale. This crate is the engine of `laggard with postgres`.
+//! Finds the reads of an application that a lagging PostgreSQL replica makes stale. This crate is
+//! the engine of `laggard with postgres`.
 //!
-//! ```text
-//!                ┌─ primary port ─ proxy ─── primary ─┬─ gate ─ held standby
-//! application ───┤                                    └──────── fresh standby
-//!                └─ replica port ─ proxy ─── both standbys
-//! ```
+//! The application talks to a [`Proxy`], which remembers its reads and writes. Each read is later
+//! repeated at the states that a lagging replica could have had, while the clock stands still. A
+//! commit that changes the answer is one that the read needs. There are two sources of such states:
 //!
-//! The *held* standby receives the write-ahead log through a gate, which delays it. The *fresh*
-//! standby has replayed every acknowledged commit before it gets a statement. Each statement at the
-//! replica port runs on both. A read is stale if their answers differ while the held standby lacks
-//! a commit to that database. The text of the SQL does not decide this. It only serves to group the
-//! stale reads and to name the write that they missed.
+//! - A [`Cluster`] starts a primary and standbys. It serves tests that commit.
+//! - An [`ExistingServer`] goes back through savepoints. It serves tests that roll back.
 //!
 //! ```no_run
 //! use laggard_postgres::{AcceptList, Cluster, ClusterOptions};
@@ -20,9 +15,9 @@
 //!
 //! let cluster = Cluster::start(&ClusterOptions::default())?;
 //! let mut tests = std::process::Command::new("pytest");
-//! cluster.configure(&mut tests);
+//! cluster.proxy().configure(&mut tests);
 //! tests.status()?;
-//! println!("{}", cluster.report(&AcceptList::default()));
+//! println!("{}", cluster.finish(&AcceptList::default()));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
@@ -31,42 +26,37 @@
 #![cfg(unix)]
 #![warn(missing_docs)]
 
-mod cluster;
 mod connection;
-mod control;
 mod error;
 mod findings;
 mod folder;
-mod gate;
-mod http;
-mod programs;
+mod hooks;
+mod options;
 mod proxy;
-mod replication;
+mod repetition;
 mod report;
 mod requests;
+mod results;
+mod rewind;
+mod runtime;
 mod secret;
-mod servers;
+mod session_state;
 mod sql;
+mod standbys;
 mod wire;
 
-pub use cluster::{Answer, Cluster, ClusterOptions, Endpoint, Port};
-pub use control::{
-    Activity, CommitStatus, Control, DemoQuery, DemoState, MissedCommit, OWN_CLIENT, ReadStatus,
-    Status,
-};
 pub use error::{ServerError, StartError};
 pub use laggard_process::run_child_role;
-pub use programs::Programs;
-pub use report::{AcceptError, AcceptList, Difference, MissedWrite, Race, Report, Verdict};
-
-#[expect(clippy::disallowed_methods, reason = "real servers run in real time")]
-fn now() -> tokio::time::Instant {
-    tokio::time::Instant::now()
-}
-
-/// Locks a mutex. The data stays usable after a panic, because that ends only one connection.
-fn lock<T>(mutex: &std::sync::Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex
-        .lock()
-        .unwrap_or_else(std::sync::PoisonError::into_inner)
-}
+pub use options::{Answer, ClusterOptions, Port, ProxyOptions};
+pub use proxy::{Endpoint, Proxy};
+pub use report::{
+    AcceptError, AcceptList, Design, Handling, MissedWrite, Need, NotJudged, PrimaryRead, Race,
+    Reason, Report, Verdict,
+};
+pub use results::Difference;
+pub use rewind::ExistingServer;
+pub use sql::Frame;
+pub use standbys::{
+    Activity, Cluster, CommitStatus, Control, DemoQuery, DemoState, MissedCommit, OWN_CLIENT,
+    Programs, ReadStatus, Status,
+};

@@ -1,180 +1,270 @@
-//! The two ports of the application. This module logs clients in and passes on requests to cancel.
-
-mod primary;
-mod replica;
+//! The two ports of the application. This module logs clients in, and hands them to a [`Backend`].
 
 use std::{
-    collections::BTreeMap,
     io,
-    sync::{Arc, Mutex},
+    net::{Ipv4Addr, SocketAddr},
+    path::Path,
+    process::Command,
+    sync::{Arc, MutexGuard},
     time::Duration,
 };
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _},
-    net::{TcpListener, TcpStream, UnixStream},
+    net::{TcpListener, TcpStream},
     time::{sleep, timeout},
 };
 
 use crate::{
-    Port, ServerError,
-    cluster::Shared,
-    lock,
-    replication::Origin,
-    servers::Server,
-    wire::{self, Fields, from_client, from_server},
+    error::StartError,
+    findings::Findings,
+    hooks::Hooks,
+    options::{Port, ProxyOptions},
+    report::Warning,
+    secret::Secret,
+    wire::{self, Fields, Startup, authentication, from_client, from_server},
 };
 
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(10);
-/// The code with which a server asks for a password in plain text. That is safe here, because the
-/// proxy listens only on the loopback interface.
-const ASK_FOR_PASSWORD: u32 = 3;
 /// The SQLSTATE of a failed login.
 const INVALID_PASSWORD: &str = "28P01";
+/// The first byte of a client that begins with TLS instead of asking for it.
+const TLS_HANDSHAKE: u8 = 0x16;
+const ESCAPED_IN_URL: &AsciiSet = &NON_ALPHANUMERIC.remove(b'_').remove(b'-').remove(b'.');
+/// Variables that could send a client to another server, or make it insist on encryption.
+const MISLEADING_VARIABLES: [&str; 9] = [
+    "LAGGARD_SERVER",
+    "LAGGARD_URL",
+    "PGCHANNELBINDING",
+    "PGHOSTADDR",
+    "PGREQUIREAUTH",
+    "PGSERVICE",
+    "PGSSLNEGOTIATION",
+    "PGSSLROOTCERT",
+    "PGTARGETSESSIONATTRS",
+];
 
-/// A server, and the key that cancels the running statement of one session there.
-type CancelTarget = (Server, Vec<u8>);
+/// What stands behind the ports.
+pub(crate) trait Backend: Send + Sync + 'static {
+    /// Serves a client that has given the right password.
+    fn serve(
+        &self,
+        client: TcpStream,
+        startup: Startup,
+        port: Port,
+    ) -> impl Future<Output = io::Result<()>> + Send;
 
-/// For each key that a client has been given, the sessions behind that client's connection.
-#[derive(Debug, Default)]
-pub(crate) struct CancelKeys(Mutex<BTreeMap<Vec<u8>, Vec<CancelTarget>>>);
+    /// Cancels the running statement of the client that was given this key.
+    fn cancel(&self, key: &[u8]) -> impl Future<Output = io::Result<()>> + Send;
 
-/// A client that has given the right password.
+    /// Returns true if `user` may log in with this password, although it is not the proxy's.
+    fn accepts(&self, user: &str, password: &[u8]) -> impl Future<Output = bool> + Send;
+
+    fn findings(&self) -> MutexGuard<'_, Findings>;
+}
+
+/// The address and the login of one [`Port`].
+#[derive(Debug, Clone)]
+pub struct Endpoint {
+    address: SocketAddr,
+    login: Startup,
+    password: Secret,
+}
+
+impl Endpoint {
+    /// Returns the address, which is on the loopback interface.
+    pub fn address(&self) -> SocketAddr {
+        self.address
+    }
+
+    /// Returns the random password, which is the same for every role.
+    pub fn password(&self) -> &str {
+        self.password.as_str()
+    }
+
+    /// Returns a connection string.
+    pub fn url(&self) -> String {
+        let user = utf8_percent_encode(self.login.option("user"), ESCAPED_IN_URL);
+        let database = utf8_percent_encode(self.login.database(), ESCAPED_IN_URL);
+        format!(
+            "postgresql://{user}:{}@{}/{database}",
+            self.password(),
+            self.address
+        )
+    }
+
+    /// Returns a line for a shell that opens `psql`. The password is no argument, because other
+    /// users of the machine can see arguments.
+    pub fn psql_line(&self) -> String {
+        format!(
+            "PGPASSWORD={} psql -h {} -p {} -U {}",
+            self.password(),
+            self.address.ip(),
+            self.address.port(),
+            self.login.option("user")
+        )
+    }
+}
+
+/// The addresses through which an application reaches its primary and its replica.
 #[derive(Debug)]
-struct Session {
-    shared: Arc<Shared>,
-    /// The client's first packet, which goes to the servers unchanged.
-    startup: Vec<u8>,
-    database: Arc<str>,
-    application_name: Arc<str>,
-    /// The key with which the client can cancel a statement.
-    cancel_key: Mutex<Vec<u8>>,
+pub struct Proxy {
+    primary: Endpoint,
+    replica: Endpoint,
+    hooks: Hooks,
+    /// Further variables for the command.
+    pub(crate) variables: Vec<(&'static str, String)>,
 }
 
-impl Session {
-    fn new(shared: Arc<Shared>, startup: Vec<u8>) -> Self {
-        let mut options = BTreeMap::new();
-        let mut fields = Fields(&startup);
-        let _version = fields.u32();
-        while !fields.0.is_empty() {
-            let name = fields.string();
-            options.insert(name, String::from_utf8_lossy(fields.string()));
-        }
-        let option = |name: &str| options.get(name.as_bytes()).map(AsRef::as_ref);
-        Self {
-            shared,
-            database: option("database").or(option("user")).unwrap_or("").into(),
-            application_name: option("application_name").unwrap_or("").into(),
-            cancel_key: Mutex::default(),
-            startup,
-        }
-    }
-
-    async fn connect(&self, server: Server) -> io::Result<UnixStream> {
-        let mut stream = UnixStream::connect(server.socket(&self.shared.folder)).await?;
-        stream.write_all(&wire::packet(&self.startup)).await?;
-        Ok(stream)
-    }
-
-    fn origin(&self) -> Origin {
-        Origin {
-            database: Arc::clone(&self.database),
-            client: Arc::clone(&self.application_name),
-            mark: self.shared.findings().mark(&self.application_name),
-        }
-    }
-
-    fn register_cancel_key(&self, key: &[u8], targets: Vec<CancelTarget>) {
-        lock(&self.shared.cancel_keys.0).insert(key.to_vec(), targets);
-        *lock(&self.cancel_key) = key.to_vec();
-    }
-
-    /// Lets the held standby catch up, because the application waits for it correctly.
-    async fn catch_up_when_asked(&self) {
-        let replication = &self.shared.replication;
-        let is_needed = {
-            let state = replication.state();
-            // A lagging standby gets there by itself, but a client with fresh answers is told that
-            // it is there already.
-            let sees_true_position = self.shared.answer == crate::Answer::Stale;
-            !(state.is_paused || state.lag.is_some() && sees_true_position)
+impl Proxy {
+    /// Listens on both ports. `login` has the user and the database that the command is told.
+    pub(crate) async fn open(
+        backend: &Arc<impl Backend>,
+        options: ProxyOptions,
+        login: &Startup,
+        run_folder: &Path,
+    ) -> Result<Self, StartError> {
+        let password = Secret::new()?;
+        let open_port = async |port, number| -> Result<Endpoint, StartError> {
+            let listener = listen(number).await?;
+            let address = listener.local_addr()?;
+            tokio::spawn(serve(listener, port, password.clone(), Arc::clone(backend)));
+            Ok(Endpoint {
+                address,
+                login: login.clone(),
+                password: password.clone(),
+            })
         };
-        if is_needed {
-            self.tolerate(replication.catch_up().await);
+        Ok(Self {
+            primary: open_port(Port::Primary, options.primary_port).await?,
+            replica: open_port(Port::Replica, options.replica_port).await?,
+            hooks: Hooks::install(run_folder)?,
+            variables: Vec::new(),
+        })
+    }
+
+    /// Returns the address and the login of a port.
+    pub fn endpoint(&self, port: Port) -> &Endpoint {
+        match port {
+            Port::Primary => &self.primary,
+            Port::Replica => &self.replica,
         }
     }
 
-    /// Notes a failure of our own queries for the report. The application goes on.
-    fn tolerate<T>(&self, result: Result<T, ServerError>) -> Option<T> {
-        match result {
-            Ok(value) => Some(value),
-            Err(error) => {
-                self.shared.findings().note_failure(&error);
-                None
-            }
+    /// Sets the variables with which `command` finds the ports, and with which Python and Node.js
+    /// load the hooks that name the place of each statement.
+    pub fn configure(&self, command: &mut Command) {
+        for variable in MISLEADING_VARIABLES {
+            command.env_remove(variable);
         }
+        for (prefix, endpoint) in [
+            ("DATABASE", &self.primary),
+            ("DATABASE_REPLICA", &self.replica),
+        ] {
+            command
+                .env(format!("{prefix}_URL"), endpoint.url())
+                .env(format!("{prefix}_HOST"), endpoint.address.ip().to_string())
+                .env(
+                    format!("{prefix}_PORT"),
+                    endpoint.address.port().to_string(),
+                );
+        }
+        let primary = &self.primary;
+        command
+            .env("PGHOST", primary.address.ip().to_string())
+            .env("PGPORT", primary.address.port().to_string())
+            .env("PGUSER", primary.login.option("user"))
+            .env("PGDATABASE", primary.login.database())
+            .env("PGPASSWORD", primary.password())
+            .env("PGSSLMODE", "disable")
+            .envs(self.variables.clone());
+        self.hooks.configure(command);
     }
 }
 
-impl Drop for Session {
-    fn drop(&mut self) {
-        lock(&self.shared.cancel_keys.0).remove(&*lock(&self.cancel_key));
-    }
+/// Listens on the loopback interface, at this port or at any free one.
+pub(crate) async fn listen(port: Option<u16>) -> Result<TcpListener, StartError> {
+    let port = port.unwrap_or(0);
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await;
+    listener.map_err(|source| StartError::Listen { port, source })
 }
 
 /// Serves the clients of one port. It never returns.
-pub(crate) async fn serve(listener: TcpListener, port: Port, shared: Arc<Shared>) {
+async fn serve(listener: TcpListener, port: Port, password: Secret, backend: Arc<impl Backend>) {
     loop {
         let Ok((client, _)) = listener.accept().await else {
             // The process has no free file descriptor, which changes when a client leaves.
             sleep(Duration::from_millis(100)).await;
             continue;
         };
-        let shared = Arc::clone(&shared);
+        let backend = Arc::clone(&backend);
+        let password = password.clone();
         tokio::spawn(async move {
-            if let Err(error) = serve_client(client, port, shared).await {
+            if let Err(error) = serve_client(client, port, &password, &*backend).await {
                 tracing::debug!(?port, %error, "a connection has ended");
             }
         });
     }
 }
 
-async fn serve_client(mut client: TcpStream, port: Port, shared: Arc<Shared>) -> io::Result<()> {
+async fn serve_client(
+    mut client: TcpStream,
+    port: Port,
+    password: &Secret,
+    backend: &impl Backend,
+) -> io::Result<()> {
     client.set_nodelay(true)?;
-    let Some(startup) = timeout(LOGIN_TIMEOUT, log_in(&mut client, &shared)).await?? else {
-        return Ok(());
-    };
-    let session = Session::new(shared, startup);
-    match port {
-        Port::Primary => primary::serve(client, &session).await,
-        Port::Replica => replica::serve(client, &session).await,
+    match timeout(LOGIN_TIMEOUT, log_in(&mut client, password, backend)).await?? {
+        Some(startup) => backend.serve(client, startup, port).await,
+        None => Ok(()),
     }
 }
 
 /// Checks the client's password, and returns its first packet. Returns `None` for a client that
-/// only wanted to cancel a statement or had the wrong password.
-async fn log_in(client: &mut TcpStream, shared: &Shared) -> io::Result<Option<Vec<u8>>> {
+/// only wanted to cancel a statement, insisted on TLS or had the wrong password.
+async fn log_in(
+    client: &mut TcpStream,
+    password: &Secret,
+    backend: &impl Backend,
+) -> io::Result<Option<Startup>> {
+    let mut was_refused_tls = false;
     let startup = loop {
+        let mut next = [0];
+        let has_left =
+            client.peek(&mut next).await.unwrap_or(0) == 0 || next == [from_client::TERMINATE];
+        if next == [TLS_HANDSHAKE] || (was_refused_tls && has_left) {
+            backend.findings().warn(Warning::TlsDemanded);
+            return Ok(None);
+        }
         let packet = wire::read_packet(client).await?;
         let mut fields = Fields(&packet);
         match fields.u32() {
-            wire::SSL_REQUEST | wire::GSS_REQUEST => client.write_all(b"N").await?,
+            wire::SSL_REQUEST | wire::GSS_REQUEST => {
+                was_refused_tls = true;
+                client.write_all(b"N").await?;
+            }
             wire::CANCEL_REQUEST => {
-                cancel(fields.0, shared).await?;
+                backend.cancel(fields.0).await?;
                 return Ok(None);
             }
-            version if version >> 16 == wire::PROTOCOL_3_0 >> 16 => break packet,
+            version if version >> 16 == wire::PROTOCOL_3_0 >> 16 => break Startup::parse(&packet),
             _ => return Err(wire::protocol_error("an unknown version of the protocol")),
         }
     };
 
-    let request = wire::message(from_server::AUTHENTICATION, &ASK_FOR_PASSWORD.to_be_bytes());
+    // A password in plain text is safe here, because the proxy listens only on loopback.
+    let request = wire::message(
+        from_server::AUTHENTICATION,
+        &authentication::PLAIN_PASSWORD.to_be_bytes(),
+    );
     client.write_all(&request).await?;
     if client.read_u8().await? != from_client::PASSWORD {
         return Err(wire::protocol_error("the client sent no password"));
     }
     let answer = wire::read_packet(client).await?;
-    if shared.password.matches(Fields(&answer).string()) {
+    let given = Fields(&answer).string();
+    if password.matches(given) || backend.accepts(startup.option("user"), given).await {
         return Ok(Some(startup));
     }
     let text = "password authentication failed: use the password that laggard puts into \
@@ -183,16 +273,4 @@ async fn log_in(client: &mut TcpStream, shared: &Shared) -> io::Result<Option<Ve
         .write_all(&wire::fatal_error(INVALID_PASSWORD, text))
         .await?;
     Ok(None)
-}
-
-async fn cancel(key: &[u8], shared: &Shared) -> io::Result<()> {
-    let targets = lock(&shared.cancel_keys.0).get(key).cloned();
-    for (server, key) in targets.unwrap_or_default() {
-        let mut stream = UnixStream::connect(server.socket(&shared.folder)).await?;
-        let request = [&wire::CANCEL_REQUEST.to_be_bytes(), key.as_slice()].concat();
-        stream.write_all(&wire::packet(&request)).await?;
-        // The server closes the connection when it has passed the request on.
-        drop(stream.read_u8().await);
-    }
-    Ok(())
 }

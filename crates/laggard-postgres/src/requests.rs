@@ -2,6 +2,7 @@
 
 use std::{
     collections::{BTreeMap, VecDeque},
+    hash::{DefaultHasher, Hash as _, Hasher as _},
     io,
     sync::Arc,
 };
@@ -9,7 +10,7 @@ use std::{
 use tokio::{io::AsyncRead, time::Instant};
 
 use crate::{
-    now,
+    runtime::now,
     sql::{Purpose, Statement},
     wire::{Fields, MessageReader, Piece, from_client},
 };
@@ -20,12 +21,23 @@ const MAX_NAMES: usize = 10_000;
 const MAX_PARAMETERS: u16 = 20;
 const MAX_PARAMETER_LENGTH: usize = 100;
 
+/// The bytes with which a client has described a statement's parameters and results.
+#[derive(Debug, Clone, Default, Hash)]
+pub(crate) struct Binding {
+    /// The end of the `PARSE` message, which has the types.
+    pub(crate) types: Option<Arc<[u8]>>,
+    /// The end of the `BIND` message, which has the values and the formats.
+    pub(crate) values: Option<Arc<[u8]>>,
+}
+
 /// One run of a statement.
 #[derive(Debug, Clone)]
 pub(crate) struct Execution {
     pub(crate) statement: Arc<Statement>,
     /// The first parameters as text. It is empty unless the user has asked for values.
     pub(crate) parameters: Vec<String>,
+    /// `None` if the proxy knows too little to send the statement again.
+    pub(crate) binding: Option<Binding>,
     pub(crate) sent_at: Instant,
 }
 
@@ -34,6 +46,7 @@ impl Execution {
         Self {
             statement,
             parameters: Vec::new(),
+            binding: None,
             sent_at: now(),
         }
     }
@@ -42,8 +55,30 @@ impl Execution {
         Self::new(Statement::new("(an unknown statement)"))
     }
 
+    /// Returns a hash of the text and the values, which does not depend on the calling code.
+    pub(crate) fn identity(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        (self.statement.text(), &self.binding).hash(&mut hasher);
+        hasher.finish()
+    }
+
+    /// Returns roughly how many bytes it keeps in memory.
+    pub(crate) fn size(&self) -> usize {
+        let values = self
+            .binding
+            .as_ref()
+            .and_then(|binding| binding.values.as_deref());
+        self.statement.size() + values.map_or(0, <[u8]>::len)
+    }
+
     /// Returns the statement on one line, with its values and parameters.
     pub(crate) fn with_values(&self) -> String {
+        // Such a statement may set the password of a role or a foreign server.
+        if self.statement.purpose != Purpose::Rows
+            && self.statement.has_word(&["password", "connection"])
+        {
+            return self.statement.shape();
+        }
         let words: Vec<&str> = self.statement.text().split_whitespace().collect();
         let text = words.join(" ");
         if self.parameters.is_empty() {
@@ -69,14 +104,14 @@ enum Awaited {
 pub(crate) struct Needs {
     /// A statement may look at data.
     pub(crate) data: bool,
-    /// A statement asks how far the standby has got.
-    pub(crate) position: bool,
+    /// The statements that the messages run.
+    pub(crate) executions: Vec<Execution>,
 }
 
 #[derive(Debug)]
 pub(crate) struct Requests {
     keeps_values: bool,
-    prepared: BTreeMap<Vec<u8>, Arc<Statement>>,
+    prepared: BTreeMap<Vec<u8>, Execution>,
     portals: BTreeMap<Vec<u8>, Execution>,
     /// The cursors and prepared statements that were created in SQL.
     declared: BTreeMap<String, Execution>,
@@ -112,34 +147,56 @@ impl Requests {
         Ok(needs)
     }
 
-    fn note(&mut self, piece: Piece<'_>, needs: &mut Needs) {
+    pub(crate) fn note(&mut self, piece: Piece<'_>, needs: &mut Needs) {
         if !piece.is_first {
             return;
         }
         let mut fields = Fields(piece.body());
         match piece.kind {
             from_client::QUERY => {
-                for statement in Statement::split(&String::from_utf8_lossy(fields.string())) {
-                    self.expect_result(Execution::new(statement), needs);
+                let text = fields.string();
+                let is_whole = piece.is_last && str::from_utf8(text).is_ok();
+                for statement in Statement::split(&String::from_utf8_lossy(text)) {
+                    let mut execution = Execution::new(statement);
+                    execution.binding = is_whole.then(Binding::default);
+                    self.expect_result(execution, needs);
                 }
                 self.awaited.push_back(Awaited::QueryEnd);
             }
             from_client::PARSE => {
                 let name = fields.string().to_vec();
-                let statement = Statement::new(&String::from_utf8_lossy(fields.string()));
+                let text = fields.string();
+                let statement = Statement::new(&String::from_utf8_lossy(text));
                 needs.data |= statement.purpose != Purpose::EndTransaction;
                 self.last_parsed = Some(Arc::clone(&statement));
-                remember(&mut self.prepared, name, statement);
+                let mut prepared = Execution::new(statement);
+                if piece.is_last && str::from_utf8(text).is_ok() {
+                    prepared.binding = Some(Binding {
+                        types: Some(fields.0.into()),
+                        values: None,
+                    });
+                }
+                remember(&mut self.prepared, name, prepared);
             }
-            from_client::BIND => self.bind(&mut fields, needs),
+            from_client::BIND => self.bind(piece, needs),
             from_client::EXECUTE => {
                 let portal = self.portals.get(fields.string()).cloned();
                 self.expect_result(portal.unwrap_or_else(Execution::unknown), needs);
             }
-            from_client::CLOSE if fields.bytes(1) == b"S" => {
-                self.prepared.remove(fields.string());
+            from_client::CLOSE => {
+                let names = if fields.bytes(1) == b"S" {
+                    &mut self.prepared
+                } else {
+                    &mut self.portals
+                };
+                names.remove(fields.string());
             }
-            from_client::SYNC | from_client::FUNCTION_CALL => {
+            from_client::FUNCTION_CALL => {
+                let statement = Statement::new("function call (as for a large object)");
+                self.expect_result(Execution::new(statement), needs);
+                self.awaited.push_back(Awaited::QueryEnd);
+            }
+            from_client::SYNC => {
                 self.awaited
                     .push_back(Awaited::Sync(self.last_parsed.take()));
             }
@@ -153,14 +210,20 @@ impl Requests {
         }
     }
 
-    fn bind(&mut self, fields: &mut Fields<'_>, needs: &mut Needs) {
+    fn bind(&mut self, piece: Piece<'_>, needs: &mut Needs) {
+        let mut fields = Fields(piece.body());
         let portal = fields.string().to_vec();
-        let statement = self.prepared.get(fields.string()).cloned();
-        let mut execution = statement.map_or_else(Execution::unknown, Execution::new);
+        let prepared = self.prepared.get(fields.string()).cloned();
+        let mut execution = prepared.unwrap_or_else(Execution::unknown);
+        execution.sent_at = now();
+        match &mut execution.binding {
+            Some(binding) if piece.is_last => binding.values = Some(fields.0.into()),
+            binding => *binding = None,
+        }
         // The server takes its snapshot of the data at this message.
         needs.data |= execution.statement.purpose != Purpose::EndTransaction;
         if self.keeps_values {
-            execution.parameters = parameters(fields);
+            execution.parameters = parameters(&mut fields);
         }
         remember(&mut self.portals, portal, execution);
     }
@@ -175,10 +238,11 @@ impl Requests {
             } else if let Some(declaration) = self.declared.get(&name) {
                 execution.statement = Arc::clone(&declaration.statement);
                 execution.parameters.clone_from(&declaration.parameters);
+                execution.binding.clone_from(&declaration.binding);
             }
         }
         needs.data |= purpose != Purpose::EndTransaction;
-        needs.position |= execution.statement.asks_position;
+        needs.executions.push(execution.clone());
         self.awaited.push_back(Awaited::Result(execution));
     }
 

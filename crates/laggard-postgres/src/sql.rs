@@ -1,43 +1,76 @@
 //! What can be told from the words of a statement: its purpose, its tables and its shape.
 //!
 //! This module does not parse SQL, so its answers are good guesses. They name and group stale
-//! reads, but the answers of the two standbys decide whether a read is stale.
+//! reads, but the answers of a server decide whether a read is stale.
 
+mod commands;
+mod tags;
 mod tokens;
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, OnceLock},
+};
 
+pub(crate) use commands::{Assignment, SessionCommand};
+pub use tags::Frame;
+pub(crate) use tags::Tags;
 use tokens::{Token, TokenKind, Tokens};
 
-/// Functions and views whose results differ between two servers with the same data.
-const VOLATILE_WORDS: [&str; 20] = [
+const CLOCKS: [&str; 10] = [
+    "'now'",
     "clock_timestamp",
     "current_time",
     "current_timestamp",
-    "gen_random_uuid",
     "localtime",
     "localtimestamp",
     "now",
-    "pg_backend_pid",
-    "pg_last_xact_replay_timestamp",
-    "pg_locks",
-    "pg_postmaster_start_time",
-    "pg_settings",
-    "random",
     "statement_timestamp",
-    "tablesample",
     "timeofday",
     "transaction_timestamp",
+];
+const RANDOM_FUNCTIONS: [&str; 5] = [
+    "gen_random_uuid",
+    "random",
     "uuid_generate_v4",
     "uuidv4",
     "uuidv7",
 ];
+/// The beginnings of functions and views whose results differ between servers with the same rows.
+const SERVER_STATE: [&str; 20] = [
+    "pg_backend_",
+    "pg_blocking_",
+    "pg_cancel_",
+    "pg_current_",
+    "pg_cursors",
+    "pg_database_size",
+    "pg_indexes_size",
+    "pg_last_",
+    "pg_locks",
+    "pg_postmaster_",
+    "pg_prepared_",
+    "pg_relation_size",
+    "pg_replication_",
+    "pg_settings",
+    "pg_stat",
+    "pg_table_size",
+    "pg_terminate_",
+    "pg_total_relation_size",
+    "tablesample",
+    "txid_",
+];
 /// Functions and views that tell how far a standby has got.
-const POSITION_WORDS: [&str; 4] = [
+const PROGRESS_WORDS: [&str; 10] = [
+    "pg_current_snapshot",
     "pg_last_wal_receive_lsn",
     "pg_last_wal_replay_lsn",
     "pg_stat_replication",
     "pg_stat_wal_receiver",
+    "pg_visible_in_snapshot",
+    "pg_xact_status",
+    "txid_current_snapshot",
+    "txid_status",
+    "txid_visible_in_snapshot",
 ];
 /// Functions that drivers call when they connect, besides those that begin with `pg_`.
 const DRIVER_FUNCTIONS: [&str; 10] = [
@@ -52,6 +85,8 @@ const DRIVER_FUNCTIONS: [&str; 10] = [
     "to_regtype",
     "version",
 ];
+/// Longer comments at the end of a query are ignored, because each statement gets a copy.
+const MAX_TRAILER_LENGTH: usize = 4_000;
 /// A shape is cut after this many bytes.
 const MAX_SHAPE_LENGTH: usize = 8_000;
 
@@ -76,13 +111,45 @@ pub(crate) enum Purpose {
     Rows,
 }
 
+/// The part that a statement can play in waiting for a standby. A statement with several of these
+/// parts has the last one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum PositionUse {
+    /// It returns the id of its transaction.
+    TakesId,
+    /// It returns the end of the primary's log.
+    TakesPosition,
+    /// It asks how far a standby has got.
+    Asks,
+    /// It returns only when the standby has reached a position.
+    Waits,
+}
+
+impl PositionUse {
+    fn of(token: Token<'_>) -> Option<Self> {
+        if token.is_any(&PROGRESS_WORDS) {
+            Some(Self::Asks)
+        } else if token.starts_with("pg_current_wal_") {
+            Some(Self::TakesPosition)
+        } else if token.starts_with("pg_current_xact_id") || token.starts_with("txid_current") {
+            Some(Self::TakesId)
+        } else {
+            None
+        }
+    }
+}
+
 /// One SQL statement.
 #[derive(Debug)]
 pub(crate) struct Statement {
     text: String,
     pub(crate) purpose: Purpose,
-    /// Whether it asks how far a standby has got.
-    pub(crate) asks_position: bool,
+    /// The comments after the text.
+    trailer: String,
+    tags: OnceLock<Tags>,
+    written_tables: OnceLock<Vec<String>>,
+    pub(crate) command: Option<SessionCommand>,
+    pub(crate) position_use: Option<PositionUse>,
     /// Whether it names a table or a function of the application, as no driver's own query does.
     pub(crate) is_from_application: bool,
     pub(crate) takes_advisory_lock: bool,
@@ -90,24 +157,28 @@ pub(crate) struct Statement {
 
 impl Statement {
     pub(crate) fn new(text: &str) -> Arc<Self> {
-        let mut statement = Self {
-            text: text.trim().to_owned(),
-            purpose: purpose(text),
-            asks_position: false,
-            is_from_application: false,
-            takes_advisory_lock: false,
-        };
+        Self::with_trailer(text, "")
+    }
+
+    /// `shared_trailer` has the comments at the end of a query with several statements.
+    fn with_trailer(text: &str, shared_trailer: &str) -> Arc<Self> {
+        let mut position_use = None;
+        let mut takes_advisory_lock = false;
+        let mut calls_set_config = false;
         let mut names_catalog = false;
         let mut names_data = false;
         let mut previous = Token::NONE;
         for token in Tokens::new(text) {
             let is_system_word = token.starts_with("pg_");
-            if is_system_word {
-                statement.asks_position |= token.is_any(&POSITION_WORDS);
-                statement.takes_advisory_lock |= token.text.contains("advisory");
+            if is_system_word || token.starts_with("txid_") {
+                position_use = position_use.max(PositionUse::of(token));
+                takes_advisory_lock |= token.text.contains("advisory");
             }
             // `WAIT FOR LSN` is a statement of PostgreSQL 19.
-            statement.asks_position |= previous.is("for") && token.is("lsn");
+            if previous.is("for") && token.is("lsn") {
+                position_use = Some(PositionUse::Waits);
+            }
+            calls_set_config |= token.is("set_config");
             if previous.is_any(&["from", "table", "copy"]) && token.name().is_some() {
                 let is_catalog = is_system_word || token.is("information_schema");
                 names_catalog |= is_catalog;
@@ -119,21 +190,46 @@ impl Statement {
             }
             previous = token;
         }
-        statement.is_from_application = names_data && !names_catalog;
-        Arc::new(statement)
+
+        let (text, trailer) = text.split_at(previous.end());
+        let purpose = purpose(text);
+        let command = match purpose {
+            Purpose::Rows if calls_set_config => SessionCommand::of_set_config(text),
+            Purpose::Rows => None,
+            _ => SessionCommand::parse(text),
+        };
+        Arc::new(Self {
+            text: text.trim_start().to_owned(),
+            purpose,
+            trailer: [trailer, shared_trailer].concat(),
+            tags: OnceLock::new(),
+            written_tables: OnceLock::new(),
+            command,
+            position_use,
+            is_from_application: names_data && !names_catalog,
+            takes_advisory_lock,
+        })
     }
 
     /// Splits the text of a simple query, which may have several statements.
     pub(crate) fn split(text: &str) -> Vec<Arc<Self>> {
-        let mut statements = Vec::new();
+        let mut parts = Vec::new();
         let mut start = None;
         let mut depth = 0_usize;
+        let mut previous = Token::NONE;
+        // The body of a function in standard SQL has semicolons, and lasts until its `END`.
+        let mut open_blocks = 0_usize;
         for token in Tokens::new(text) {
+            if (previous.is("begin") && token.is("atomic")) || (open_blocks > 0 && token.is("case"))
+            {
+                open_blocks += 1;
+            } else if token.is("end") {
+                open_blocks = open_blocks.saturating_sub(1);
+            }
+            previous = token;
             match token.text {
-                ";" if depth == 0 => {
-                    if let Some(start) = start.take() {
-                        statements.push(Self::new(&text[start..token.offset]));
-                    }
+                ";" if depth == 0 && open_blocks == 0 => {
+                    parts.extend(start.take().map(|start| &text[start..token.offset]));
                     continue;
                 }
                 "(" => depth += 1,
@@ -142,15 +238,96 @@ impl Statement {
             }
             start.get_or_insert(token.offset);
         }
-        if let Some(start) = start {
-            statements.push(Self::new(&text[start..]));
-        }
-        statements
+        parts.extend(start.map(|start| &text[start..previous.end()]));
+        let trailer = Some(&text[previous.end()..]).filter(|it| it.len() <= MAX_TRAILER_LENGTH);
+        parts
+            .into_iter()
+            .map(|part| Self::with_trailer(part, trailer.unwrap_or_default()))
+            .collect()
     }
 
-    /// Returns the text as the client sent it, with all its values.
+    /// Returns the text with all its values, but without the comments at its end.
     pub(crate) fn text(&self) -> &str {
         &self.text
+    }
+
+    /// Returns the number of bytes of the text and its comments.
+    pub(crate) fn size(&self) -> usize {
+        self.text.len() + self.trailer.len()
+    }
+
+    /// Returns what the comments at the end say about the statement.
+    pub(crate) fn tags(&self) -> &Tags {
+        self.tags.get_or_init(|| Tags::parse(&self.trailer))
+    }
+
+    pub(crate) fn begins_with(&self, words: &[&str]) -> bool {
+        Tokens::new(&self.text)
+            .next()
+            .is_some_and(|first| first.is_any(words))
+    }
+
+    pub(crate) fn has_word(&self, words: &[&str]) -> bool {
+        Tokens::new(&self.text).any(|token| token.is_any(words))
+    }
+
+    /// Returns the query that the statement runs or declares a cursor for, if it names no write.
+    pub(crate) fn query(&self) -> Option<&str> {
+        let query = if self.begins_with(&["select", "with", "values", "table", "("]) {
+            &self.text
+        } else if self.begins_with(&["declare"]) {
+            &self.text[Tokens::new(&self.text).find(|token| token.is("for"))?.end()..]
+        } else {
+            return None;
+        };
+        self.written_tables().is_empty().then_some(query)
+    }
+
+    /// Returns true for `FOR UPDATE` and its relatives, which no replica allows.
+    pub(crate) fn locks_rows(&self) -> bool {
+        let mut tokens = Tokens::new(&self.text);
+        while tokens.any(|token| token.is("for")) {
+            if tokens
+                .next()
+                .is_some_and(|next| next.is_any(&["update", "share", "no", "key"]))
+            {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Returns the columns after the outermost `ORDER BY`, in lower case, if there is such a clause.
+    pub(crate) fn sort_columns(&self) -> Option<BTreeSet<String>> {
+        let mut columns: Option<BTreeSet<String>> = None;
+        let mut depth = 0_usize;
+        let mut previous = Token::NONE;
+        for token in Tokens::new(&self.text).chain([Token::NONE]) {
+            if let Some(columns) = &mut columns
+                && token.text != "."
+            {
+                columns.extend(previous.name().map(str::to_lowercase));
+            }
+            match token.text {
+                "(" => depth += 1,
+                ")" => depth = depth.saturating_sub(1),
+                _ if depth == 0 && previous.is("order") && token.is("by") => {
+                    columns = Some(BTreeSet::new());
+                }
+                _ => {}
+            }
+            previous = token;
+        }
+        columns
+    }
+
+    /// Returns true if this is an update that sets none of `columns`.
+    pub(crate) fn updates_none_of(&self, columns: &BTreeSet<String>) -> bool {
+        let assignments = Tokens::new(&self.text)
+            .skip_while(|token| !token.is("set"))
+            .take_while(|token| !token.is_any(&["where", "returning"]));
+        let mut names = assignments.filter_map(Token::name);
+        self.begins_with(&["update"]) && !names.any(|name| columns.contains(&name.to_lowercase()))
     }
 
     /// Returns the name that this statement declares or runs.
@@ -164,10 +341,38 @@ impl Statement {
         name.map(str::to_lowercase)
     }
 
-    /// Returns true if the statement uses a clock, a random number or the state of one server.
-    pub(crate) fn is_volatile(&self) -> bool {
+    pub(crate) fn names_clock(&self) -> bool {
+        self.has_word(&CLOCKS)
+    }
+
+    pub(crate) fn names_random_function(&self) -> bool {
+        self.has_word(&RANDOM_FUNCTIONS)
+    }
+
+    /// Returns true if the answer depends on the server that gives it, and not only on the rows.
+    pub(crate) fn reads_server_state(&self) -> bool {
         Tokens::new(&self.text)
-            .any(|token| token.is_any(&VOLATILE_WORDS) || token.starts_with("pg_stat"))
+            .any(|token| SERVER_STATE.iter().any(|start| token.starts_with(start)))
+    }
+
+    /// Returns the names that a parenthesis follows, in lower case.
+    pub(crate) fn called_names(&self) -> BTreeSet<String> {
+        let mut names = BTreeSet::new();
+        let mut previous = Token::NONE;
+        for token in Tokens::new(&self.text) {
+            if token.text == "(" {
+                names.extend(previous.name().map(str::to_lowercase));
+            }
+            previous = token;
+        }
+        names
+    }
+
+    /// Returns true if the statement says that it changes a table among `names`.
+    pub(crate) fn writes_any(&self, names: &BTreeSet<String>) -> bool {
+        self.written_tables()
+            .iter()
+            .any(|table| names.contains(table))
     }
 
     /// Returns true if the statement calls a procedure or a function of the application.
@@ -184,7 +389,12 @@ impl Statement {
     }
 
     /// Returns the tables that the statement says it changes, in lower case and without a schema.
-    pub(crate) fn written_tables(&self) -> Vec<String> {
+    pub(crate) fn written_tables(&self) -> &[String] {
+        self.written_tables
+            .get_or_init(|| self.find_written_tables())
+    }
+
+    fn find_written_tables(&self) -> Vec<String> {
         let tokens: Vec<Token<'_>> = Tokens::new(&self.text).collect();
         let mut tables = Vec::new();
         for (index, token) in tokens.iter().enumerate() {
@@ -207,7 +417,7 @@ impl Statement {
         let mut previous = Token::NONE;
         let mut tokens = Tokens::new(&self.text);
         while let Some(mut token) = tokens.next() {
-            if token.offset > previous.offset + previous.text.len() && !shape.is_empty() {
+            if token.offset > previous.end() && !shape.is_empty() {
                 shape.push(' ');
             }
             // Django invents a new name for each cursor.
@@ -325,8 +535,28 @@ mod tests {
     }
 
     #[test]
+    fn the_body_of_a_function_is_not_split() {
+        let text = "create function f() begin atomic select case when a then 1 end; end; commit";
+        assert_eq!(Statement::split(text).len(), 2);
+    }
+
+    #[test]
+    fn a_comment_at_the_end_belongs_to_each_statement_and_not_to_its_text() {
+        for statement in Statement::split("select 1; select 1;\n/*file='a.py'*/") {
+            assert_eq!(statement.text(), "select 1");
+            assert_eq!(statement.tags().frames[0].file, "a.py");
+        }
+        assert!(
+            Statement::new("select $$/*file='a.py'*/$$")
+                .tags()
+                .frames
+                .is_empty()
+        );
+    }
+
+    #[test]
     fn written_tables_are_found() {
-        let tables = |text| Statement::new(text).written_tables();
+        let tables = |text| Statement::new(text).written_tables().to_vec();
         let upsert = r#"INSERT INTO "public"."Item" VALUES (1) ON CONFLICT DO UPDATE SET a = 1"#;
         assert_eq!(tables(upsert), ["item"]);
         assert_eq!(
@@ -349,19 +579,22 @@ mod tests {
     }
 
     proptest! {
-        #[test]
-        fn any_text_can_be_examined(text in r#"(['"$;()*/\\\-. \néE1]|into |fetch |\PC){0,30}"#) {
-            for statement in Statement::split(&text) {
-                statement.shape();
-                statement.written_tables();
-                statement.query_name();
+            #[test]
+            fn any_text_can_be_examined(text in r#"(['"$;()*/\\\-. \néE1]|into |fetch |\PC){0,30}"#) {
+                for statement in Statement::split(&text) {
+                    statement.shape();
+                    statement.written_tables();
+                    statement.query_name();
+    statement.query();
+    statement.sort_columns();
+    statement.tags();
+                }
+            }
+
+            #[test]
+            fn a_quoted_value_never_reaches_the_shape(value in r#"(['"$;*/\\\- \n]|\PC){0,20}"#) {
+                let text = format!("select a where b = '{}' and c", value.replace('\'', "''"));
+                prop_assert_eq!(shape(&text), "select a where b = ? and c");
             }
         }
-
-        #[test]
-        fn a_quoted_value_never_reaches_the_shape(value in r#"(['"$;*/\\\- \n]|\PC){0,20}"#) {
-            let text = format!("select a where b = '{}' and c", value.replace('\'', "''"));
-            prop_assert_eq!(shape(&text), "select a where b = ? and c");
-        }
-    }
 }

@@ -3,7 +3,7 @@
 //! After the first packet, each message is one byte for its kind, four for its length, and a body.
 //! The chapter "Frontend/Backend Protocol" of the PostgreSQL manual defines the kinds.
 
-use std::io;
+use std::{collections::BTreeMap, io};
 
 use tokio::io::{AsyncRead, AsyncReadExt as _};
 
@@ -11,14 +11,17 @@ use tokio::io::{AsyncRead, AsyncReadExt as _};
 pub(crate) mod from_client {
     pub(crate) const BIND: u8 = b'B';
     pub(crate) const CLOSE: u8 = b'C';
+    pub(crate) const COPY_DATA: u8 = b'd';
     pub(crate) const COPY_DONE: u8 = b'c';
     pub(crate) const COPY_FAIL: u8 = b'f';
     pub(crate) const EXECUTE: u8 = b'E';
+    pub(crate) const FLUSH: u8 = b'H';
     pub(crate) const FUNCTION_CALL: u8 = b'F';
     pub(crate) const PARSE: u8 = b'P';
     pub(crate) const PASSWORD: u8 = b'p';
     pub(crate) const QUERY: u8 = b'Q';
     pub(crate) const SYNC: u8 = b'S';
+    pub(crate) const TERMINATE: u8 = b'X';
 }
 
 /// The kinds of the messages that a server sends.
@@ -27,15 +30,34 @@ pub(crate) mod from_server {
     pub(crate) const BACKEND_KEY: u8 = b'K';
     pub(crate) const COMMAND_COMPLETE: u8 = b'C';
     pub(crate) const COPY_DATA: u8 = b'd';
+    pub(crate) const COPY_BOTH: u8 = b'W';
+    pub(crate) const COPY_IN: u8 = b'G';
     pub(crate) const DATA_ROW: u8 = b'D';
     pub(crate) const EMPTY_QUERY: u8 = b'I';
     pub(crate) const ERROR: u8 = b'E';
+    pub(crate) const FUNCTION_RESULT: u8 = b'V';
+    pub(crate) const PARAMETER_STATUS: u8 = b'S';
     pub(crate) const PORTAL_SUSPENDED: u8 = b's';
+    pub(crate) const PROTOCOL_VERSION: u8 = b'v';
     pub(crate) const READY: u8 = b'Z';
+}
+
+/// The codes with which an `AUTHENTICATION` message begins.
+pub(crate) mod authentication {
+    pub(crate) const OK: u32 = 0;
+    pub(crate) const PLAIN_PASSWORD: u32 = 3;
+    pub(crate) const MD5_PASSWORD: u32 = 5;
+    pub(crate) const SASL: u32 = 10;
+    pub(crate) const SASL_CONTINUE: u32 = 11;
+    pub(crate) const SASL_FINAL: u32 = 12;
 }
 
 /// The body of a `READY` message if no transaction is open.
 pub(crate) const IDLE: u8 = b'I';
+/// The body of a `READY` message if a transaction is open and has not failed.
+pub(crate) const IN_TRANSACTION: u8 = b'T';
+/// The SQLSTATE of a broken connection.
+pub(crate) const CONNECTION_FAILURE: &str = "08006";
 /// The first four bytes of the body of a first packet, which say what the packet is.
 pub(crate) const PROTOCOL_3_0: u32 = 3 << 16;
 pub(crate) const CANCEL_REQUEST: u32 = 80_877_102;
@@ -44,7 +66,7 @@ pub(crate) const GSS_REQUEST: u32 = 80_877_104;
 
 const HEADER_LENGTH: usize = 5;
 /// A longer message is passed on in several pieces, so that memory does not grow with its size.
-const MAX_PIECE_LENGTH: usize = 256 * 1024;
+pub(crate) const MAX_PIECE_LENGTH: usize = 256 * 1024;
 /// The server's own limit for a first packet.
 const MAX_PACKET_LENGTH: u32 = 10_000;
 /// The free space that a reader offers to each read.
@@ -172,6 +194,70 @@ pub(crate) fn packet(body: &[u8]) -> Vec<u8> {
 
 pub(crate) fn message(kind: u8, body: &[u8]) -> Vec<u8> {
     [vec![kind], packet(body)].concat()
+}
+
+/// Returns the message that answers a request for a password.
+pub(crate) fn password_message(password: &[u8]) -> Vec<u8> {
+    message(from_client::PASSWORD, &[password, b"\0"].concat())
+}
+
+/// Returns the packet that cancels the running statement of the session with this key.
+pub(crate) fn cancel_request(key: &[u8]) -> Vec<u8> {
+    packet(&[&CANCEL_REQUEST.to_be_bytes(), key].concat())
+}
+
+/// The first packet of a session.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Startup {
+    version: u32,
+    options: BTreeMap<String, String>,
+}
+
+impl Startup {
+    pub(crate) fn new(user: &str) -> Self {
+        let empty = Self {
+            version: PROTOCOL_3_0,
+            options: BTreeMap::new(),
+        };
+        empty.with("user", user)
+    }
+
+    pub(crate) fn parse(packet: &[u8]) -> Self {
+        let mut fields = Fields(packet);
+        let version = fields.u32();
+        let mut options = BTreeMap::new();
+        while let name @ [_, ..] = fields.string() {
+            let value = String::from_utf8_lossy(fields.string());
+            options.insert(String::from_utf8_lossy(name).into(), value.into());
+        }
+        Self { version, options }
+    }
+
+    pub(crate) fn with(mut self, name: &str, value: &str) -> Self {
+        self.options.insert(name.to_owned(), value.to_owned());
+        self
+    }
+
+    /// Returns the value of an option, or an empty string.
+    pub(crate) fn option(&self, name: &str) -> &str {
+        self.options.get(name).map_or("", String::as_str)
+    }
+
+    pub(crate) fn database(&self) -> &str {
+        match self.option("database") {
+            "" => self.option("user"),
+            database => database,
+        }
+    }
+
+    pub(crate) fn to_packet(&self) -> Vec<u8> {
+        let mut body = self.version.to_be_bytes().to_vec();
+        for (name, value) in &self.options {
+            body.extend(format!("{name}\0{value}\0").bytes());
+        }
+        body.push(0);
+        packet(&body)
+    }
 }
 
 /// Returns an error that ends a connection. `code` is an SQLSTATE.

@@ -10,9 +10,11 @@ use super::AppearanceArgs;
 pub(super) const WITH_HELP: &str = "\
 Examples:
   laggard with postgres -- pytest     list the reads that race with the replica
+  laggard with postgres --server postgresql://app@localhost -- pytest
+                                      the same for tests that roll back
   laggard with postgres               watch a real replica lag
 
-The command gets DATABASE_URL, DATABASE_REPLICA_URL and LAGGARD_URL.
+The command gets DATABASE_URL and DATABASE_REPLICA_URL.
 
 Exit status: that of the command if it fails. Otherwise 0 no races, 1 races,
 2 the servers or the command did not start, 3 the run says nothing about races.";
@@ -27,9 +29,19 @@ pub(crate) struct WithArgs {
     #[arg(trailing_var_arg = true)]
     pub(crate) command: Vec<OsString>,
 
+    /// Use this running server and start none; for tests that roll back
+    #[arg(long, value_name = "URL", requires = "command")]
+    #[arg(conflicts_with_all = ["lag", "max_lag", "answer", "screen", "init", "bin", "set"])]
+    pub(crate) server: Option<String>,
+
     /// Let the replica lag by a fixed time, such as 200ms [default: hold it until it is told to catch up; 3s on the screen]
     #[arg(long, value_name = "TIME", value_parser = parse_lag)]
     pub(crate) lag: Option<Duration>,
+
+    /// Hold a commit back for at most this long, such as 2s
+    #[arg(long, value_name = "TIME", value_parser = parse_lag, requires = "command")]
+    #[arg(conflicts_with_all = ["lag", "screen"])]
+    pub(crate) max_lag: Option<Duration>,
 
     /// Which answers the replica gives [default: fresh; stale on the screen]
     #[arg(long, value_enum)]
@@ -43,6 +55,14 @@ pub(crate) struct WithArgs {
     #[arg(long, value_name = "NAME=primary|replica", value_parser = parse_variable)]
     #[expect(clippy::doc_markdown, reason = "the comment is printed as help")]
     pub(crate) env: Vec<AddressVariable>,
+
+    /// Listen on these ports, as in 5432,5433 [default: any free ones]
+    #[arg(long, value_name = "PRIMARY,REPLICA", value_parser = parse_ports)]
+    pub(crate) ports: Option<[u16; 2]>,
+
+    /// Give the servers a setting, as in timezone=UTC; may be given several times
+    #[arg(long, value_name = "NAME=VALUE")]
+    pub(crate) set: Vec<String>,
 
     /// Run this SQL at the primary first
     #[arg(long, value_name = "FILE")]
@@ -85,7 +105,7 @@ pub(crate) enum Database {
 pub(crate) enum AnswerArg {
     /// As if it had no lag, so that one run finds all races
     Fresh,
-    /// The old rows, to see which races do harm
+    /// The old rows, to see which races do harm and which are handled
     Stale,
 }
 
@@ -129,4 +149,16 @@ struct InvalidLag(#[from] UnitError);
 
 fn parse_lag(text: &str) -> Result<Duration, InvalidLag> {
     Ok(Duration::from_nanos(parse_duration(text)?))
+}
+
+#[derive(Debug, thiserror::Error)]
+#[error("write two different ports, as in 5432,5433")]
+struct InvalidPorts;
+
+fn parse_ports(text: &str) -> Result<[u16; 2], InvalidPorts> {
+    let (primary, replica) = text.split_once(',').ok_or(InvalidPorts)?;
+    match (primary.parse(), replica.parse()) {
+        (Ok(primary), Ok(replica)) if primary != replica => Ok([primary, replica]),
+        _ => Err(InvalidPorts),
+    }
 }

@@ -16,19 +16,16 @@ use rustix::process::{
 };
 use tokio::sync::oneshot;
 
-use super::{WithError, exit_code};
+use super::{WithError, exit_code, watchdog::Watchdog};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
-/// Stops the process group `$0` when standard input is closed. That happens when this program ends
-/// without having stopped the group, because it was killed or its terminal was closed.
-const WATCHDOG_SCRIPT: &str = r#"read line; kill -TERM "-$0" && sleep 3 && kill -KILL "-$0""#;
 
 /// A command in a process group of its own. Dropping this value kills the group.
 #[derive(Debug)]
 pub(super) struct BackgroundCommand {
     child: Child,
     output: PathBuf,
-    watchdog: Option<Child>,
+    _watchdog: Watchdog,
     /// Whether no process of the group is left. Its id may then belong to another group.
     is_gone: bool,
 }
@@ -47,12 +44,10 @@ impl BackgroundCommand {
             let program = command.get_program().to_owned();
             WithError::Command { program, source }
         })?;
-        let watchdog = spawn_watchdog(&child)
-            .inspect_err(|error| tracing::warn!(%error, "cannot start the command's watchdog"));
         Ok(Self {
+            _watchdog: Watchdog::spawn(&child),
             child,
             output,
-            watchdog: watchdog.ok(),
             is_gone: false,
         })
     }
@@ -110,22 +105,7 @@ impl Drop for BackgroundCommand {
         // The command may have left its group.
         drop(self.child.kill());
         drop(self.child.wait());
-        if let Some(watchdog) = &mut self.watchdog {
-            drop(watchdog.kill());
-            drop(watchdog.wait());
-        }
     }
-}
-
-fn spawn_watchdog(leader: &Child) -> io::Result<Child> {
-    Command::new("/bin/sh")
-        .args(["-c", WATCHDOG_SCRIPT, &leader.id().to_string()])
-        .stdin(Stdio::piped())
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        // The signals of the terminal must not reach it.
-        .process_group(0)
-        .spawn()
 }
 
 /// Creates a new file that only this user can read. It outlives the servers' folder.

@@ -105,7 +105,7 @@ fn stop(command: BackgroundCommand, patience: Duration) -> Option<u8> {
 
 fn servers(cluster: &Cluster, answer: Answer) -> Servers {
     let info = |port| {
-        let endpoint = cluster.endpoint(port);
+        let endpoint = cluster.proxy().endpoint(port);
         ServerInfo {
             port: endpoint.address().port(),
             psql_line: endpoint.psql_line(),

@@ -1,6 +1,6 @@
 //! Nothing outlives the program.
 
-use std::{fs, process::Stdio, thread, time::Duration};
+use std::{fs, io::Read as _, process::Stdio, thread, time::Duration};
 
 use rand::{RngExt as _, SeedableRng as _, rngs::Xoshiro256PlusPlus};
 use rustix::process::{Pid, Signal, kill_process};
@@ -104,4 +104,37 @@ fn a_kill_at_any_moment_leaves_nothing_behind() {
             fs::remove_dir(left).expect("an empty folder");
         }
     }
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn the_command_and_its_children_end_when_the_program_is_killed() {
+    if programs().is_none() {
+        return;
+    }
+    let folder = Folder::new();
+    let script = "(sleep 60; echo survived) & echo; wait";
+    let mut child = folder
+        .laggard(&["--", "sh", "-c", script])
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("the program starts");
+    let mut output = child.stdout.take().expect("a pipe");
+    output.read_exact(&mut [0]).expect("the command runs");
+    // The watchdog starts just after the command.
+    let is_watchdog = |id: &str| {
+        fs::read_to_string(format!("/proc/{id}/cmdline")).is_ok_and(|it| it.contains("family"))
+    };
+    let children = format!("/proc/{0}/task/{0}/children", child.id());
+    while !fs::read_to_string(&children)
+        .expect("Linux")
+        .split(' ')
+        .any(is_watchdog)
+    {
+        thread::sleep(Duration::from_millis(10));
+    }
+    child.kill().expect("it is running");
+    child.wait().expect("it ends");
+    assert_eq!(std::io::read_to_string(output).expect("text"), "");
+    await_no_processes(&folder);
 }

@@ -36,15 +36,15 @@ fn each_kind_of_stale_read_is_found_while_the_application_gets_fresh_answers() {
             "deleted_rows select id from shelf [view]",
             "missing_rows select name from item where id = ? [insert]",
             "old_values select max(name) from item [function]",
-            "unsure select random() from item where id = ? [clock]",
         ]
     );
     assert_eq!(outcome.status, Some(1));
     for line in [
         "3 statements read old data (4 reads at the replica, 4 while it was behind).",
+        "--json report.json --answer stale -- sh -c 'echo",
         "  missed  insert into item values (?)",
-        "  missed  probably delete from item where id = ?",
-        "  missed  probably select rename()",
+        "  missed  delete from item where id = ?",
+        "  missed  select rename()",
     ] {
         assert!(outcome.text.contains(line), "{line}\n{}", outcome.text);
     }
@@ -63,10 +63,10 @@ fn correct_code_is_not_reported() {
     assert_eq!(run.replica("select name from item where id = 1"), "ink");
     assert!(run.replica("delete from item").contains("read-only"));
 
-    // An application that asks for the replica's position lets it catch up.
+    // An application that keeps asking for the replica's position lets it catch up.
     let position = run.primary("select pg_current_wal_lsn()");
     let question = format!("select pg_last_wal_replay_lsn() >= '{position}'");
-    assert_eq!(run.replica(&question), "t");
+    assert!((0..3).any(|_| run.replica(&question) == "t"));
     assert_eq!(run.replica("select count(*) from item"), "2");
 
     // The update moves a row, so the two standbys return the rows in different orders.
@@ -91,7 +91,11 @@ fn correct_code_is_not_reported() {
 
     let outcome = run.finish(&folder);
     assert_eq!(outcome.status, Some(0), "{}", outcome.text);
-    assert!(outcome.text.contains("No statement read old data (5 reads"));
+    assert_eq!(outcome.columns("handled", &["/handling"]), ["waited"]);
+    assert_eq!(
+        outcome.columns("doubtful", &["/difference", "/read"]),
+        ["refused_write delete from item"]
+    );
 }
 
 #[test]
@@ -240,4 +244,160 @@ fn a_command_needs_no_separator_and_keeps_its_own_options() {
     let output = output.expect("the program starts");
     let errors = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.stdout, b"--lag soon\n", "{errors}");
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn nothing_between_a_write_and_its_read_hides_the_race_or_the_write() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &[]) else {
+        return;
+    };
+    run.primary("create table log (line text)");
+    let backlog = "insert into log values ('other')\n".repeat(1_000);
+    let monitor = "select replay_lag from pg_stat_replication\n".repeat(5);
+    let between = [
+        ("nothing", "select 1"),
+        ("truncate", "truncate log"),
+        (
+            "create",
+            "create table if not exists log ()\ndrop table if exists other",
+        ),
+        ("backlog", &backlog),
+        ("monitor", &monitor),
+        (
+            "undone",
+            "begin; savepoint a; delete from item; rollback to a; commit",
+        ),
+    ];
+    for (name, sql) in between {
+        run.begin(name);
+        run.primary(&format!("update item set name = '{name}'\n{sql}"));
+        run.replica("select name from item where now() > '2000-01-01'");
+    }
+    let columns = ["/count", "/missed/0/sql", "/missed/0/is_guess", "/missed/1"];
+    assert_eq!(
+        run.finish(&folder).columns("races", &columns),
+        ["6 update item set name = ? false"]
+    );
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn an_answer_that_differs_anyway_is_no_race() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &[]) else {
+        return;
+    };
+    run.primary(
+        "create table many as select id from generate_series(1, 10000) id
+         create view half as select id from many where random() < 0.5",
+    );
+    run.begin("noise");
+    run.primary("insert into item values (2)");
+    run.replica(
+        "select id from many where random() < 0.5
+         select id from half
+         select id from many tablesample bernoulli (50)
+         select 'now'::timestamp, clock_timestamp(), gen_random_uuid() from many limit 1
+         select pg_database_size('postgres'), txid_current_snapshot() from many where id = 1",
+    );
+    let outcome = run.finish(&folder);
+    assert_eq!(outcome.status, Some(0), "{}", outcome.text);
+    assert_eq!(
+        outcome.columns("not_judged", &["/reason"]),
+        ["server_state", "varying_answer"]
+    );
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn accepting_one_use_of_a_statement_accepts_no_other() {
+    let folder = Folder::new();
+    let play = |uses: &[(&str, &str)]| {
+        let run = Run::start(&folder, &["--accept", "known.txt"])?;
+        for (write, comment) in uses {
+            run.begin("use");
+            run.primary(write);
+            run.replica(&format!("select sum(id) from item {comment}"));
+        }
+        Some(run.finish(&folder))
+    };
+    let insert = "insert into item values (2)";
+    folder.write("known.txt", "");
+    let Some(first) = play(&[
+        (insert, ""),
+        (insert, "/*file='a.go',function='List',line='3'*/"),
+    ]) else {
+        return;
+    };
+    folder.write(
+        "known.txt",
+        &first.columns("races", &["/fingerprint"]).join("\n"),
+    );
+    let second = play(&[
+        (insert, ""),
+        (insert, "/*file='a.go',function='List',line='9'*/"),
+        (insert, "/*file='a.go',function='Pay',line='3'*/"),
+        ("update item set id = 0", ""),
+    ])
+    .expect("it ran before");
+    assert_eq!(
+        second.columns("races", &["/is_accepted", "/place/0/function"]),
+        ["false", "false Pay", "true", "true List"]
+    );
+    assert_eq!(second.status, Some(1));
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_read_that_only_looks_like_a_fallback_or_a_retry_still_fails() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &["--answer", "stale"]) else {
+        return;
+    };
+    let read = |function: &str, line: u32| {
+        format!(
+            "select count(*) from item /*file='a.py',function='{function}',test_line='t.py:{line}'*/\n"
+        )
+    };
+    let insert = "insert into item values (2)\n";
+    for (function, times, at_primary) in [
+        ("fallback", 2, read("fallback", 1)),
+        ("retry", 3, String::new()),
+        ("used", 1, insert.to_owned() + &read("used", 1)),
+        ("checked", 1, read("checked", 2)),
+        ("unrelated", 1, read("other", 1)),
+        ("loop", 5, String::new()),
+    ] {
+        run.begin(function);
+        run.primary(insert);
+        run.replica(&read(function, 1).repeat(times));
+        run.primary(&(at_primary + "select 1"));
+    }
+    let outcome = run.finish(&folder);
+    assert_eq!(
+        outcome.columns("handled", &["/marks/0", "/handling"]),
+        ["fallback asked_primary", "retry retried"]
+    );
+    assert_eq!(
+        outcome.columns("races", &["/marks/0"]),
+        ["checked", "loop", "unrelated", "used"]
+    );
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_large_object_can_be_stale() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &[]) else {
+        return;
+    };
+    let file = folder.0.join("init.sql");
+    let id = run.primary(&format!("\\lo_import {}\n\\echo :LASTOID", file.display()));
+    run.replica(&format!("\\lo_export {id} {}", file.display()));
+    assert_eq!(
+        run.finish(&folder).columns("races", &["/difference"]),
+        ["error"]
+    );
 }

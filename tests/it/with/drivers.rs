@@ -1,23 +1,9 @@
 //! The detector with drivers of other languages. `.ci/install` puts them into the folder that
 //! `LAGGARD_TEST_DRIVERS` names.
 
-use std::path::PathBuf;
-
-use laggard_testkit::missing;
 use regex_lite::Regex;
 
-use super::{Folder, Outcome, programs, repository_file};
-
-/// Returns the folder of one language's packages, or reports that it is missing.
-fn packages(name: &str) -> Option<PathBuf> {
-    programs()?;
-    let folder = std::env::var_os("LAGGARD_TEST_DRIVERS").map(|all| PathBuf::from(all).join(name));
-    let folder = folder.filter(|folder| folder.is_dir());
-    if folder.is_none() {
-        missing(&format!("the folder {name} in LAGGARD_TEST_DRIVERS"));
-    }
-    folder
-}
+use super::{Folder, Outcome, packages, repository_file};
 
 /// Returns the code block of a page that contains `text`.
 fn code_block(page: &str, text: &str) -> String {

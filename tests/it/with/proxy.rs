@@ -57,7 +57,7 @@ fn nobody_gets_in_without_the_secrets() {
     assert_eq!(post(&format!("{address}/guess/catch-up")), 403);
     assert_eq!(run.post("/rewind"), 404);
 
-    for server in ["primary", "held", "fresh", "gate"] {
+    for server in ["primary", "held", "fresh", "stepped", "gate", "gate2"] {
         let metadata = fs::metadata(folder.run_folders()[0].join(server)).expect("a folder");
         assert_eq!(metadata.permissions().mode() & 0o777, 0o700);
     }
@@ -114,4 +114,40 @@ fn memory_does_not_grow_with_the_size_of_a_result() {
     let kilobytes = peak.and_then(|line| line.split_whitespace().nth(1)?.parse::<u32>().ok());
     assert!(kilobytes.expect("a number") < 50_000, "{peak:?}");
     run.finish(&folder);
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn settings_and_ports_can_be_chosen_and_a_client_that_demands_tls_is_told_what_to_set() {
+    // The system hands out no ports this low, so no other test can take them.
+    let mut free =
+        (20_000..30_000).filter(|port| std::net::TcpListener::bind(("127.0.0.1", *port)).is_ok());
+    let [primary, replica] = [(); 2].map(|()| free.next().expect("a free port"));
+    let folder = Folder::new();
+    let options = [
+        "--set",
+        "wal_level=logical",
+        "--ports",
+        &format!("{primary},{replica}"),
+    ];
+    let Some(run) = Run::start(&folder, &options) else {
+        return;
+    };
+    assert!(run.primary_url.contains(&format!(":{primary}/")));
+    assert!(run.replica_url.contains(&format!(":{replica}/")));
+    assert_eq!(run.primary("show wal_level"), "logical");
+
+    run.primary("create role shop login password 'right'");
+    let as_shop = |password| {
+        run.query(
+            &format!("postgresql://shop:{password}@127.0.0.1:{replica}/postgres"),
+            "select user",
+        )
+    };
+    assert_eq!(as_shop("right"), "shop");
+    assert!(as_shop("wrong").contains("password authentication failed"));
+
+    run.query(&format!("{}?sslmode=require", run.primary_url), "select 1");
+    run.primary("select 1");
+    assert!(run.finish(&folder).text.contains("Set sslmode=disable"));
 }

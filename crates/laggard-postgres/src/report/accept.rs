@@ -20,7 +20,7 @@ pub struct AcceptError {
 }
 
 impl AcceptList {
-    pub(super) fn contains(&self, fingerprint: &str) -> bool {
+    pub(crate) fn contains(&self, fingerprint: &str) -> bool {
         self.0.contains(fingerprint)
     }
 }

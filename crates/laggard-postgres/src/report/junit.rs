@@ -1,50 +1,70 @@
 //! The report in the XML format of `JUnit`, which CI services display.
 
-use super::{Race, Report, Verdict, text::shorten};
+use super::{
+    entries::{Race, Report, Verdict},
+    text::shorten,
+};
+use crate::sql::Frame;
 
 impl Report {
     /// Returns one test case for each race. A run that says nothing has a case with an error.
     pub fn to_junit(&self) -> String {
-        let mut cases: Vec<String> = self.races.iter().map(race_case).collect();
+        let mut cases: Vec<String> = self
+            .failures()
+            .map(|race| race_case("failure", race))
+            .collect();
+        let failures = cases.len();
+        let accepted = self.races.iter().filter(|race| race.is_accepted);
+        cases.extend(
+            accepted
+                .chain(&self.doubtful)
+                .map(|race| race_case("skipped", race)),
+        );
+        let skipped = cases.len() - failures;
+
         let is_conclusive = matches!(self.verdict, Verdict::Races | Verdict::NoRaces);
         let outcome = if is_conclusive {
             String::new()
         } else {
             format!("<error>{}</error>", escape(&self.to_string()))
         };
-        cases.push(case("the reads at the replica were checked", &outcome));
+        cases.push(case(
+            "the reads at the replica were checked",
+            None,
+            &outcome,
+        ));
 
-        let failures = self.races.iter().filter(|race| race.is_failure()).count();
         format!(
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
              <testsuite name=\"laggard\" tests=\"{}\" failures=\"{failures}\" errors=\"{}\" \
-             skipped=\"{}\">\n{}</testsuite>\n",
+             skipped=\"{skipped}\">\n{}</testsuite>\n",
             cases.len(),
             u8::from(!is_conclusive),
-            self.races.len() - failures,
             cases.concat(),
         )
     }
 }
 
-fn race_case(race: &Race) -> String {
-    let element = if race.is_failure() {
-        "failure"
-    } else {
-        "skipped"
-    };
+fn race_case(element: &str, race: &Race) -> String {
     let outcome = format!(
         "<{element} message=\"{}\">{}</{element}>",
         escape(&race.headline()),
         escape(&race.to_string())
     );
-    case(&shorten(&race.read), &outcome)
+    // CI services merge cases with the same name.
+    let name = format!("{} ({})", shorten(&race.read), race.fingerprint);
+    case(&name, Frame::nearest_in_project(&race.place), &outcome)
 }
 
-fn case(name: &str, outcome: &str) -> String {
+fn case(name: &str, place: Option<&Frame>, outcome: &str) -> String {
+    let mut attributes = vec![format!("name=\"{}\"", escape(name))];
+    if let Some(frame) = place {
+        attributes.push(format!("file=\"{}\"", escape(&frame.file)));
+        attributes.extend(frame.line.map(|line| format!("line=\"{line}\"")));
+    }
     format!(
-        "  <testcase classname=\"stale reads\" name=\"{}\">{outcome}</testcase>\n",
-        escape(name)
+        "  <testcase classname=\"stale reads\" {}>{outcome}</testcase>\n",
+        attributes.join(" ")
     )
 }
 

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use super::{Difference, Race, text::shorten};
+use super::{entries::Race, text::shorten};
+use crate::results::Difference;
 
 /// The lag of the simulated standby if the real one had none that could be copied.
 const ASSUMED_LAG: Duration = Duration::from_millis(200);
@@ -11,13 +12,13 @@ impl Race {
     /// Returns a preset in which a client writes and, as soon as it did in this race, reads at a
     /// standby. `lag` is the lag that the real replica had, if it had a fixed one.
     pub fn to_preset(&self, lag: Option<Duration>) -> String {
-        let gap = self.shortest_gap.as_millis().max(1);
+        let gap = self.shortest_gap.unwrap_or_default().as_millis().max(1);
         // The simulated read must be as stale as the real one was.
         let lag = lag.unwrap_or(ASSUMED_LAG).as_millis().max(2 * gap);
         let (data, write) = match self.difference {
             Difference::MissingRows | Difference::Error => ("", "write"),
-            Difference::OldValues | Difference::Unsure => ("data: {row: old}\n", "write"),
             Difference::DeletedRows => ("data: {row: old}\n", "delete"),
+            _ => ("data: {row: old}\n", "write"),
         };
         let value = if write == "write" { ", value: new" } else { "" };
         let missed = self.missed.first().map_or("a write", |write| &write.sql);

@@ -5,8 +5,11 @@ use std::{
     time::Duration,
 };
 
-use super::{Difference, Race, Report, Verdict};
-use crate::Answer;
+use super::{
+    entries::{MissedWrite, Need, Race, Report, Verdict},
+    warning::times,
+};
+use crate::{results::Difference, sql::Frame};
 
 /// A statement of more characters is shortened. The JSON report has it whole.
 const MAX_SQL_LENGTH: usize = 240;
@@ -25,23 +28,43 @@ The usual causes are:
 const NO_COMMITS: &str = "\
 NO WRITE WAS COMMITTED, so this run says nothing about races.
 A replica never sees a transaction that is rolled back. If each test runs in
-such a transaction, let the tests commit instead.";
+such a transaction, use --server URL, which is made for those tests.";
+
+const NOTHING_JUDGED: &str = "\
+NO READ FOR A REPLICA WAS JUDGED, so this run says nothing about races.
+The usual causes are:
+  - The tests do not connect through DATABASE_URL, or PGHOST and PGPORT.
+  - The tests commit. Leave out --server, and laggard starts a real replica.
+  - The tests do not send `set local laggard.unit = 'NAME'` after their
+    fixtures. laggard does that only for Django.
+  - The tests make no request, and the application has no replica.";
 
 impl Display for Report {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}", self.summary())?;
-        for race in self.races.iter().filter(|race| !race.is_accepted) {
+        for race in self.failures() {
             write!(f, "\n{race}")?;
         }
-        for warning in &self.warnings {
-            writeln!(f, "\nwarning: {warning}")?;
-        }
-        if self.verdict == Verdict::Races && self.answer == Answer::Fresh {
+        for race in self.doubtful.iter().filter(|race| !race.is_accepted) {
+            let doubt = match race.difference {
+                Difference::OldOrder => "the rows may be equal under ORDER BY",
+                Difference::UncommittedWrite => "the read may not be meant to see that write",
+                _ => "the application may expect the error",
+            };
             writeln!(
                 f,
-                "\nThe application got fresh answers. To see what the stale ones do to it,\n\
-                 run it again with --answer stale."
+                "\nwarning: {race}  note    this does not fail the run, because {doubt}"
             )?;
+        }
+        for race in &self.handled {
+            write!(f, "\nhandled: {race}")?;
+        }
+        if self.reads == 0 {
+            self.write_primary_reads(f)?;
+        }
+        self.write_not_judged(f)?;
+        for warning in &self.warnings {
+            writeln!(f, "\nwarning: {warning}")?;
         }
         Ok(())
     }
@@ -49,72 +72,173 @@ impl Display for Report {
 
 impl Report {
     /// Returns the verdict in words.
-    pub(super) fn summary(&self) -> String {
-        let failures = self.races.iter().filter(|race| race.is_failure()).count();
-        let accepted = self.races.iter().filter(|race| race.is_accepted).count();
-        let other = if accepted > 0 { "other " } else { "" };
+    fn summary(&self) -> String {
+        let failures = self.failures().count();
+        let accepted = self.races.len() - failures;
+        let other = if accepted + self.handled.len() > 0 {
+            "other "
+        } else {
+            ""
+        };
+        let is_sure = self.doubtful.is_empty() && self.not_judged.is_empty();
         let finding = match (self.verdict, failures) {
             (Verdict::NoReads, _) => return NO_READS.to_owned(),
             (Verdict::NoCommits, _) => return NO_COMMITS.to_owned(),
+            (Verdict::NothingJudged, _) => return NOTHING_JUDGED.to_owned(),
             (Verdict::Incomplete, _) => "The check is incomplete".to_owned(),
-            (_, 0) if self.races.len() > accepted => "No statement surely read old data".to_owned(),
-            (_, 0) => format!("No {other}statement read old data"),
+            (_, 0) if self.reads == 0 => {
+                return "The application sent no read to a replica. Which reads could move to one?"
+                    .to_owned();
+            }
+            (_, 0) if is_sure => format!("No {other}statement read old data"),
+            (_, 0) => format!("No {other}statement surely read old data"),
             (_, 1) => format!("1 {other}statement read old data"),
             (_, count) => format!("{count} {other}statements read old data"),
         };
-        let known = match accepted {
+        let known = |count, state| match count {
             0 => String::new(),
-            1 => "1 race is accepted. ".to_owned(),
-            count => format!("{count} races are accepted. "),
+            1 => format!("1 race is {state}. "),
+            _ => format!("{count} races are {state}. "),
         };
-        let reads = if self.reads == 1 { "read" } else { "reads" };
         format!(
-            "{known}{finding} ({} {reads} at the replica, {} while it was behind).",
-            self.reads, self.reads_while_behind
+            "{}{}{finding} ({} at the replica, {} while it was behind).",
+            known(accepted, "accepted"),
+            known(self.handled.len(), "handled"),
+            counted(self.reads, "read"),
+            self.reads_while_behind
         )
+    }
+
+    fn write_primary_reads(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        for (need, heading) in [
+            (
+                Need::OwnRequest,
+                "Keep at the primary, because they need a write of their own request:",
+            ),
+            (
+                Need::EarlierRequest,
+                "Keep at the primary after a write, because they need one of an earlier request:",
+            ),
+            (
+                Need::Unknown,
+                "Unknown, because some of their reads were not judged:",
+            ),
+            (
+                Need::Nothing,
+                "Could move, but only as far as these tests go:",
+            ),
+        ] {
+            let mut lines = self
+                .primary_reads
+                .iter()
+                .filter(|line| line.needs == need)
+                .peekable();
+            if lines.peek().is_some() {
+                writeln!(f, "\n{heading}")?;
+            }
+            for line in lines {
+                let name = line
+                    .place
+                    .as_ref()
+                    .map_or_else(|| shorten(&line.read), Frame::to_string);
+                let reads = counted(line.count, "read");
+                if let Some(write) = line.missed.first() {
+                    writeln!(f, "\n{name} ({} of {reads})", line.stale_count)?;
+                    write_statement(f, "read", &line.read, &[])?;
+                    write_missed(f, "needs", write)?;
+                } else {
+                    writeln!(f, "  {name} ({reads})")?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn write_not_judged(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        for entry in &self.not_judged {
+            writeln!(
+                f,
+                "\nnot judged: a read, {}, because {}",
+                times(entry.count),
+                entry.reason
+            )?;
+            write_statement(f, "first", &entry.first_read, &entry.place)?;
+        }
+        if self.transactions_without_unit > 0 {
+            let count = counted(self.transactions_without_unit, "transaction");
+            writeln!(
+                f,
+                "\nnot judged: {count} without laggard.unit, as in migrations and tests that commit"
+            )?;
+        }
+        Ok(())
     }
 }
 
 impl Race {
-    /// Returns one line that says what happened, how often, how soon and where.
+    /// Returns one line that says what happened, how often, how soon and in which test.
     pub(super) fn headline(&self) -> String {
-        let gap = milliseconds(self.shortest_gap);
-        let when = match self.count {
-            1 => format!("once, {gap}"),
-            count => format!("{count} times, from {gap}"),
+        let what = self
+            .handling
+            .map_or_else(|| self.difference.to_string(), |it| it.to_string());
+        let gap = match self.shortest_gap.map(milliseconds) {
+            Some(gap) if self.count == 1 => format!(", {gap} after the write"),
+            Some(gap) => format!(", from {gap} after the write"),
+            None => String::new(),
         };
-        let place = match self.marks.as_slice() {
+        let tests = match self.marks.as_slice() {
             [] => String::new(),
             [only] => format!(", in {only}"),
             [first, second] => format!(", in {first} and {second}"),
             [first, ..] => format!(", in {first} and others"),
         };
-        printable(&format!(
-            "{}, {when} after the write{place}",
-            self.difference
-        ))
+        printable(&format!("{what}, {}{gap}{tests}", times(self.count)))
     }
 }
 
 impl Display for Race {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}", self.headline())?;
-        let read = self.example.as_ref().unwrap_or(&self.read);
-        writeln!(f, "  read    {}", shorten(read))?;
-        for write in self.missed.iter().take(MAX_LISTED_WRITES) {
-            let doubt = if write.is_guess { "probably " } else { "" };
-            let sql = write.example.as_ref().unwrap_or(&write.sql);
-            writeln!(f, "  missed  {doubt}{}", shorten(sql))?;
+        let label = if self.difference == Difference::RefusedWrite {
+            "write"
+        } else {
+            "read"
+        };
+        write_statement(
+            f,
+            label,
+            self.example.as_ref().unwrap_or(&self.read),
+            &self.place,
+        )?;
+        if self.handling.is_some() {
+            return Ok(());
         }
-        if self.difference == Difference::Unsure {
-            return writeln!(
-                f,
-                "  note    a clock or a random number may explain the difference"
-            );
+        for write in self.missed.iter().take(MAX_LISTED_WRITES) {
+            write_missed(f, "missed", write)?;
         }
         writeln!(f, "  fix     {}", self.fixes.join("\n  or      "))?;
         writeln!(f, "  accept  {}", self.fingerprint)
     }
+}
+
+fn write_missed(f: &mut Formatter<'_>, label: &str, write: &MissedWrite) -> fmt::Result {
+    let doubt = if write.is_guess { "probably " } else { "" };
+    let sql = write.example.as_ref().unwrap_or(&write.sql);
+    write_statement(f, label, &format!("{doubt}{sql}"), &write.place)
+}
+
+fn write_statement(f: &mut Formatter<'_>, label: &str, sql: &str, place: &[Frame]) -> fmt::Result {
+    writeln!(f, "  {label:8}{}", shorten(sql))?;
+    for (index, frame) in place.iter().enumerate() {
+        let link = if index == 0 { "at" } else { "from" };
+        writeln!(f, "          {link} {frame}")?;
+    }
+    Ok(())
+}
+
+fn counted(count: u64, noun: &str) -> String {
+    let ending = if count == 1 { "" } else { "s" };
+    format!("{count} {noun}{ending}")
 }
 
 fn milliseconds(time: Duration) -> String {
@@ -129,20 +253,32 @@ pub(super) fn printable(text: &str) -> String {
     text.replace(char::is_control, " ")
 }
 
-/// Shortens a long statement. The list of columns goes first, because the tables and conditions
-/// say more.
+/// Shortens a long statement. The lists of columns go first and then the middle, because the first
+/// table and the conditions say more.
 pub(super) fn shorten(sql: &str) -> String {
     let mut sql = printable(sql);
-    if sql.len() > MAX_SQL_LENGTH
-        && let Some(from) = sql.to_ascii_lowercase().find(" from ")
-        && let Some(first_comma) = sql[..from].find(',')
-    {
-        sql.replace_range(first_comma..from, ", …");
+    let mut done = 0;
+    while sql.len() > MAX_SQL_LENGTH {
+        let rest = sql[done..].to_ascii_lowercase();
+        let Some(from) = rest.find(" from ") else {
+            break;
+        };
+        let select = rest[..from].rfind("select ").unwrap_or(from);
+        if let Some(comma) = rest[select..from].find(',') {
+            sql.replace_range(done + select + comma..done + from, ", …");
+            done += select + comma + ", … ".len();
+        } else {
+            done += from + 1;
+        }
     }
-    if let Some((end, _)) = sql.char_indices().nth(MAX_SQL_LENGTH) {
-        sql.replace_range(end.., "…");
+    let letters: Vec<char> = sql.chars().collect();
+    if letters.len() <= MAX_SQL_LENGTH {
+        return sql;
     }
-    sql
+    let end_length = MAX_SQL_LENGTH / 3;
+    let start = &letters[..MAX_SQL_LENGTH - end_length];
+    let end = &letters[letters.len() - end_length..];
+    start.iter().chain(&['…']).chain(end).collect()
 }
 
 #[cfg(test)]
@@ -156,6 +292,11 @@ mod tests {
             ", t.größe".repeat(50)
         );
         assert_eq!(shorten(&sql), "SELECT t.id, … FROM t WHERE t.id = ?");
+        let nested = format!("SELECT DISTINCT a FROM ({sql}) b");
+        assert_eq!(
+            shorten(&nested),
+            "SELECT DISTINCT a FROM (SELECT t.id, … FROM t WHERE t.id = ?) b"
+        );
         assert_eq!(shorten(&"ä".repeat(300)).chars().count(), 241);
     }
 }

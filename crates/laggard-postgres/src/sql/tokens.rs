@@ -28,6 +28,11 @@ impl<'a> Token<'a> {
         offset: 0,
     };
 
+    /// Returns the position after the token's last byte.
+    pub(super) fn end(self) -> usize {
+        self.offset + self.text.len()
+    }
+
     pub(super) fn is(self, word: &str) -> bool {
         self.text.eq_ignore_ascii_case(word)
     }

@@ -1,4 +1,4 @@
-//! The three PostgreSQL servers: their folders, settings and processes.
+//! The PostgreSQL servers: their folders, settings and processes.
 
 use std::{
     fs::{self, File},
@@ -11,16 +11,33 @@ use std::{
 use laggard_process::{Process, postgres_remains::DATA_FOLDER, run_unprivileged};
 use rustix::process::{Signal, geteuid};
 
-use crate::{Programs, StartError, folder::RunFolder};
+use super::programs::Programs;
+use crate::{error::StartError, folder::RunFolder};
 
 /// The superuser, and also the name of the first database.
 pub(crate) const SUPERUSER: &str = "postgres";
 /// The name of the socket inside a server's folder, which follows from the default port.
 const SOCKET: &str = ".s.PGSQL.5432";
-/// The name of the folder that has the gate's socket.
-pub(crate) const GATE_FOLDER: &str = "gate";
+/// A database that does not exist. Only a login there is asked for the role's own password.
+pub(super) const PASSWORD_CHECK_DATABASE: &str = "laggard_password_check";
+/// The locales for the databases, the most usual first. The machine may lack both.
+const LOCALES: [&str; 2] = ["en_us.utf8", "c.utf8"];
+/// The beginnings of the settings on which the privacy of the servers and the replication depend.
+const RESERVED_SETTINGS: [&str; 11] = [
+    "config_file",
+    "data_directory",
+    "hba_file",
+    "hot_standby",
+    "listen_addresses",
+    "port",
+    "primary_",
+    "recovery_",
+    "unix_socket_",
+    "wal_receiver_",
+    "wal_sender_",
+];
 
-const SETTINGS: [&str; 14] = [
+const SETTINGS: [&str; 15] = [
     // The servers listen only on the sockets in their private folders.
     "listen_addresses=",
     // The data is thrown away at the end.
@@ -41,6 +58,7 @@ const SETTINGS: [&str; 14] = [
     // Test suites empty hundreds of tables in one transaction.
     "max_locks_per_transaction=512",
     "max_connections=200",
+    "max_prepared_transactions=20",
 ];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,11 +68,35 @@ pub(crate) enum Server {
     Held,
     /// The standby that shows what a replica without lag would answer.
     Fresh,
+    /// The standby at which reads are repeated.
+    Stepped,
 }
 
 impl Server {
-    pub(crate) const ALL: [Self; 3] = [Self::Primary, Self::Held, Self::Fresh];
-    pub(crate) const STANDBYS: [Self; 2] = [Self::Held, Self::Fresh];
+    pub(crate) const ALL: [Self; 4] = [Self::Primary, Self::Held, Self::Fresh, Self::Stepped];
+    pub(crate) const STANDBYS: [Self; 3] = [Self::Held, Self::Fresh, Self::Stepped];
+
+    /// Returns the server from which a standby gets its log. The stepped standby stays out of the
+    /// primary's `pg_stat_replication`, where an application might wait for it.
+    pub(crate) fn upstream(self) -> Self {
+        match self {
+            Self::Stepped => Self::Fresh,
+            _ => Self::Primary,
+        }
+    }
+
+    /// Returns the name of the folder with the socket of the standby's gate, if it has one.
+    fn gate_folder(self) -> Option<&'static str> {
+        match self {
+            Self::Held => Some("gate"),
+            Self::Stepped => Some("gate2"),
+            Self::Primary | Self::Fresh => None,
+        }
+    }
+
+    pub(crate) fn gate_socket(self, run_folder: &Path) -> Option<PathBuf> {
+        Some(run_folder.join(self.gate_folder()?).join(SOCKET))
+    }
 
     /// Returns the name of the server's folder, and of a standby's replication slot.
     pub(crate) fn name(self) -> &'static str {
@@ -62,6 +104,7 @@ impl Server {
             Self::Primary => "primary",
             Self::Held => "held",
             Self::Fresh => "fresh",
+            Self::Stepped => "stepped",
         }
     }
 
@@ -70,8 +113,45 @@ impl Server {
     }
 }
 
-pub(crate) fn gate_socket(run_folder: &Path) -> PathBuf {
-    run_folder.join(GATE_FOLDER).join(SOCKET)
+/// Checks one of the user's settings, as far as the server itself will not.
+pub(super) fn check_setting(setting: &str) -> Result<(), StartError> {
+    let name = setting
+        .split_once('=')
+        .map(|(name, _)| name.to_lowercase().replace('-', "_"));
+    let problem = match name.as_deref() {
+        None | Some("") => "write NAME=VALUE, as in wal_level=logical",
+        Some("synchronous_standby_names") => {
+            "leave it out, because the replica counts as synchronous under synchronous_commit=remote_apply"
+        }
+        Some(name)
+            if RESERVED_SETTINGS
+                .iter()
+                .any(|start| name.starts_with(start)) =>
+        {
+            "leave it out, because laggard needs this setting itself; see --ports and --lag"
+        }
+        Some(_) => return Ok(()),
+    };
+    Err(StartError::Setting {
+        setting: setting.to_owned(),
+        problem,
+    })
+}
+
+/// Returns the first of [`LOCALES`] that the machine has, in the machine's spelling, or else `C`.
+fn locale() -> String {
+    let listed = Command::new("locale")
+        .arg("-a")
+        .output()
+        .map(|output| output.stdout)
+        .unwrap_or_default();
+    let listed = String::from_utf8_lossy(&listed);
+    let find = |wanted| {
+        listed
+            .lines()
+            .find(|name| name.to_lowercase().replace('-', "") == wanted)
+    };
+    LOCALES.into_iter().find_map(find).unwrap_or("C").to_owned()
 }
 
 /// The running servers. Dropping this value stops them and removes their folder.
@@ -90,9 +170,11 @@ impl Servers {
             processes: Vec::new(),
             folder: RunFolder::create()?,
         };
-        servers.folder.create_private(GATE_FOLDER)?;
         for server in Server::ALL {
             servers.folder.create_private(server.name())?;
+            if let Some(gate) = server.gate_folder() {
+                servers.folder.create_private(gate)?;
+            }
         }
         match servers.create_data() {
             Ok(()) => Ok(servers),
@@ -121,15 +203,28 @@ impl Servers {
         let mut initdb = self.programs.command("initdb");
         initdb
             .args(["--username", SUPERUSER, "--auth", "trust"])
-            .args(["--encoding", "UTF8", "--no-locale", "--no-sync"])
+            .args(["--encoding", "UTF8", "--no-sync"])
+            .args(["--locale", &locale(), "--lc-messages", "C"])
             .arg(self.data(Server::Primary));
         run_unprivileged(&initdb)?;
 
+        let rules = format!(
+            "local {PASSWORD_CHECK_DATABASE} all password\nlocal all,replication all trust"
+        );
+        let mut write_rules = Command::new("/bin/sh");
+        write_rules
+            .args(["-c", r#"echo "$0" >"$1/pg_hba.conf""#, &rules])
+            .arg(self.data(Server::Primary));
+        run_unprivileged(&write_rules)?;
+
         thread::scope(|scope| {
-            let held = scope.spawn(|| self.copy_as_standby(Server::Held));
-            self.copy_as_standby(Server::Fresh)?;
-            held.join()
-                .unwrap_or_else(|_| Err(io::Error::other("copying the data failed")))
+            let copies =
+                Server::STANDBYS.map(|standby| scope.spawn(move || self.copy_as_standby(standby)));
+            for copy in copies {
+                copy.join()
+                    .map_err(|_| io::Error::other("copying the data failed"))??;
+            }
+            Ok(())
         })
     }
 
@@ -143,15 +238,15 @@ impl Servers {
     }
 
     /// Starts a server without waiting for it. It stops when the calling thread ends.
-    pub(crate) fn spawn(&mut self, server: Server) -> io::Result<()> {
+    pub(crate) fn spawn(&mut self, server: Server, user_settings: &[String]) -> io::Result<()> {
         let mut command = self.programs.command("postgres");
         command.arg("-D").arg(self.data(server));
         command.arg("-k").arg(self.folder().join(server.name()));
         for setting in SETTINGS {
             command.args(["-c", setting]);
         }
-        for setting in self.standby_settings(server) {
-            command.args(["-c", &setting]);
+        for setting in user_settings.iter().chain(&self.standby_settings(server)) {
+            command.args(["-c", setting]);
         }
         let log = private_file(&self.log(server))?;
         let process = Process::spawn_unprivileged(&command, log, Signal::QUIT)?;
@@ -160,11 +255,10 @@ impl Servers {
     }
 
     fn standby_settings(&self, server: Server) -> Vec<String> {
-        let upstream = match server {
-            Server::Primary => return Vec::new(),
-            Server::Held => GATE_FOLDER,
-            Server::Fresh => Server::Primary.name(),
-        };
+        if server == Server::Primary {
+            return Vec::new();
+        }
+        let upstream = server.gate_folder().unwrap_or(server.upstream().name());
         let host = self.folder().join(upstream);
         let name = server.name();
         vec![

@@ -4,20 +4,22 @@ use std::{io, sync::Arc, time::Duration};
 
 use tokio::{net::TcpStream, runtime::Handle};
 
+use super::{
+    admin::own_startup,
+    demo::{DEMO_READ, DemoState, MAX_EXCERPT_LENGTH, excerpt},
+    gate::Lsn,
+    log::Commit,
+    observer::RecentRead,
+    servers::Server,
+    session::Shared,
+};
 use crate::{
-    Endpoint, Port, ServerError, cluster::Shared, connection::Connection, findings::RecentRead,
-    gate::Lsn, now, replication::Commit, requests::Execution, servers::Server, sql::Statement,
+    connection::Connection, error::ServerError, options::Port, proxy::Endpoint,
+    requests::Execution, runtime::now, sql::Statement,
 };
 
-/// The `application_name` of the statements that [`Control`] runs.
-pub const OWN_CLIENT: &str = "laggard";
-pub(crate) const DEMO_SETUP: &str = "create table demo (name text primary key, color text); \
-    insert into demo values ('ann', 'blue')";
-pub(crate) const DEMO_READ: &str = "select color from demo where name = 'ann'";
 /// The number of commits in a [`Status`].
 const SHOWN_COMMITS: usize = 64;
-/// A statement or a value in a [`Status`] is cut after this many characters.
-const MAX_EXCERPT_LENGTH: usize = 500;
 /// How often the replica is asked again if it has moved on between two queries.
 const MAX_RETRIES: usize = 2;
 
@@ -48,33 +50,6 @@ pub struct Status {
     pub recent_reads: Vec<ReadStatus>,
 }
 
-/// The content of the demo table.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct DemoState {
-    /// The value, or `None` if the table has none or cannot be read.
-    pub value: Option<String>,
-    /// The first value is version 1, and each commit that changes the value adds 1.
-    pub version: u64,
-}
-
-impl DemoState {
-    /// Returns the state with which the servers start.
-    pub fn initial() -> Self {
-        Self {
-            value: Some("blue".to_owned()),
-            version: 1,
-        }
-    }
-
-    pub(crate) fn followed_by(&self, value: Option<String>) -> Self {
-        let mut version = self.version;
-        if value != self.value {
-            version += 1;
-        }
-        Self { value, version }
-    }
-}
-
 /// A commit at the primary.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CommitStatus {
@@ -94,7 +69,7 @@ pub struct CommitStatus {
 
 impl CommitStatus {
     fn of(commit: &Commit) -> Self {
-        let write = commit.transaction.statements.back();
+        let write = commit.transaction.statements.last();
         let sql = write.map(statement_excerpt).unwrap_or_default();
         let mut demo_value = None;
         if commit.changes_demo {
@@ -103,7 +78,7 @@ impl CommitStatus {
         Self {
             number: commit.number,
             client: excerpt(&commit.origin.client),
-            table: Statement::new(&sql).written_tables().into_iter().next(),
+            table: Statement::new(&sql).written_tables().first().cloned(),
             sql,
             demo_value,
             age: now() - commit.at,
@@ -255,7 +230,8 @@ impl Control {
         };
         self.run(async move {
             let stream = TcpStream::connect(endpoint.address()).await?;
-            let mut connection = Connection::open(stream, Some(endpoint.password())).await?;
+            let mut connection =
+                Connection::open(stream, &own_startup(), Some(endpoint.password())).await?;
             let value = connection.query(&sql).await?.into_iter().next().flatten();
             let value = value.as_deref().map(excerpt);
             Ok(DemoQuery { sql, value })
@@ -304,15 +280,15 @@ async fn status(shared: Arc<Shared>) -> Result<Status, ServerError> {
     replication.connection(Server::Primary).query("").await?;
 
     let log = replication.state();
-    let findings = shared.findings();
+    let observer = shared.observer();
     let primary = log.commits.back().map(|commit| commit.demo.clone());
     let primary = primary.unwrap_or_else(DemoState::initial);
     let held = || log.commits_after(position);
     let held_versions = held().filter(|commit| commit.changes_demo).count() as u64;
     let hidden = log.commits.len().saturating_sub(SHOWN_COMMITS);
 
-    let mut recent_reads: Vec<_> = findings.recent_reads.iter().map(ReadStatus::of).collect();
-    if let Some(stale) = &findings.last_stale_read
+    let mut recent_reads: Vec<_> = observer.recent_reads.iter().map(ReadStatus::of).collect();
+    if let Some(stale) = &observer.last_stale_read
         && recent_reads.iter().all(|read| read.number != stale.number)
     {
         recent_reads.insert(0, ReadStatus::of(stale));
@@ -329,14 +305,10 @@ async fn status(shared: Arc<Shared>) -> Result<Status, ServerError> {
             version: primary.version.saturating_sub(held_versions),
         },
         primary,
-        reads: findings.reads,
-        stale_reads: findings.stale_reads,
+        reads: shared.findings().reads,
+        stale_reads: observer.stale_reads,
         recent_reads,
     })
-}
-
-pub(crate) fn excerpt(text: &str) -> String {
-    text.chars().take(MAX_EXCERPT_LENGTH).collect()
 }
 
 /// Returns the beginning of a statement on one line.

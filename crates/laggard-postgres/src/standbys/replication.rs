@@ -1,25 +1,27 @@
-//! The commits of the primary, and the decisions about when the held standby gets them.
+//! Records the commits of the primary, and decides when the standbys get them.
 
 use std::{
-    collections::VecDeque,
     path::Path,
-    sync::{Arc, Mutex, MutexGuard},
+    sync::{Mutex, MutexGuard},
     time::Duration,
 };
 
 use tokio::{
     sync::{Notify, watch},
-    time::{Instant, sleep, sleep_until},
+    time::{sleep, sleep_until, timeout},
 };
 
-use crate::{
-    ServerError,
-    connection::SharedConnection,
-    control::{DEMO_READ, DemoState, excerpt},
+use super::{
+    admin::SharedConnection,
+    demo::{DEMO_READ, DemoState, excerpt},
     gate::Lsn,
-    lock, now,
-    requests::Execution,
+    log::{Change, Commit, LogState, Origin, Transaction},
     servers::Server,
+};
+use crate::{
+    error::ServerError,
+    options::ClusterOptions,
+    runtime::{lock, now},
 };
 
 /// Commits a record and returns its end, which lies behind all earlier commits. The primary's own
@@ -34,139 +36,18 @@ const REPLAY_TIMEOUT: Duration = Duration::from_secs(10);
 /// A wait for the replay asks without a pause at first, because most replays take less than this.
 const BUSY_WAIT: Duration = Duration::from_millis(2);
 const WATCH_INTERVAL: Duration = Duration::from_millis(100);
-/// The most commits that are remembered. Older ones are still held, but cannot be named.
-const MAX_COMMITS: usize = 10_000;
-/// The most bytes of SQL that are remembered, over all commits.
-const MAX_SQL_BYTES: usize = 8 << 20;
 /// The most bytes of log that are held back. Beyond that, the replica catches up to save the disk.
 const MAX_HELD_BYTES: u64 = 1 << 30;
-const MAX_SCHEDULED: usize = 100_000;
-
-/// What a transaction has changed. Each kind includes those before it.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Change {
-    #[default]
-    Nothing,
-    /// The tags of its statements show no change, but a function may have made one.
-    Unknown,
-    Rows,
-    Schema,
-    /// Databases or roles.
-    Cluster,
-}
-
-/// The changes of a transaction at the primary port.
-#[derive(Debug, Default)]
-pub(crate) struct Transaction {
-    pub(crate) change: Change,
-    /// The last statements that have written or may have.
-    pub(crate) statements: VecDeque<Execution>,
-}
-
-#[derive(Debug)]
-pub(crate) struct Commit {
-    /// The commits are numbered from 1.
-    pub(crate) number: u64,
-    /// A standby has the commit once it has replayed the log up to here.
-    pub(crate) end: Lsn,
-    pub(crate) at: Instant,
-    pub(crate) origin: Origin,
-    pub(crate) transaction: Transaction,
-    /// The state of the demo table after the commit.
-    pub(crate) demo: DemoState,
-    /// Whether the commit has changed the value in the demo table.
-    pub(crate) changes_demo: bool,
-}
-
-impl Commit {
-    fn sql_bytes(&self) -> usize {
-        let statements = self.transaction.statements.iter();
-        statements.map(|write| write.statement.text().len()).sum()
-    }
-}
-
-/// Where a statement came from.
-#[derive(Debug, Clone)]
-pub(crate) struct Origin {
-    pub(crate) database: Arc<str>,
-    /// The `application_name` of the connection.
-    pub(crate) client: Arc<str>,
-    /// The name of the test or request that was running.
-    pub(crate) mark: Option<Arc<str>>,
-}
-
-/// What is known about the log and how far each standby has replayed it.
-#[derive(Debug, Default)]
-pub(crate) struct LogState {
-    /// The most recent commits, the oldest first.
-    pub(crate) commits: VecDeque<Commit>,
-    sql_bytes: usize,
-    pub(crate) commit_count: u64,
-    /// The number of commits that changed rows and not the schema.
-    pub(crate) row_commit_count: u64,
-    /// `None` means that the standby is held until it is told to catch up.
-    pub(crate) lag: Option<Duration>,
-    pub(crate) is_paused: bool,
-    /// Whether the standby has caught up because too much was held.
-    pub(crate) has_overflowed: bool,
-    /// The held standby has replayed at least this much.
-    pub(crate) held_position: Lsn,
-    /// The held standby must reach this position before its next statement.
-    held_target: Lsn,
-    fresh_position: Lsn,
-    fresh_target: Lsn,
-    /// Positions that the gate will open to after the lag, with the times of their writing.
-    scheduled: VecDeque<(Instant, Lsn)>,
-}
-
-impl LogState {
-    fn remember(&mut self, commit: Commit) {
-        self.sql_bytes += commit.sql_bytes();
-        self.commits.push_back(commit);
-        while self.commits.len() > MAX_COMMITS
-            || (self.sql_bytes > MAX_SQL_BYTES && self.commits.len() > 1)
-        {
-            if let Some(oldest) = self.commits.pop_front() {
-                self.sql_bytes -= oldest.sql_bytes();
-            }
-        }
-    }
-
-    fn schedule(&mut self, position: Lsn) {
-        if self.scheduled.len() >= MAX_SCHEDULED {
-            self.scheduled.pop_back();
-        }
-        self.scheduled.push_back((now(), position));
-    }
-
-    /// Returns the time at which the gate opens next, and how far.
-    fn next_release(&self) -> Option<(Instant, Lsn)> {
-        if self.is_paused {
-            return None;
-        }
-        let (written_at, position) = *self.scheduled.front()?;
-        Some((written_at + self.lag?, position))
-    }
-
-    /// Returns the commits after `position`, the newest first.
-    pub(crate) fn commits_after(&self, position: Lsn) -> impl Iterator<Item = &Commit> {
-        let newest_first = self.commits.iter().rev();
-        newest_first.take_while(move |commit| commit.end > position)
-    }
-
-    fn position_mut(&mut self, standby: Server) -> &mut Lsn {
-        if standby == Server::Held {
-            &mut self.held_position
-        } else {
-            &mut self.fresh_position
-        }
-    }
-}
+/// How long a read waits for the statement that has made a commit to end.
+const RECORD_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(crate) struct Replication {
-    connections: [SharedConnection; 3],
+    connections: [SharedConnection; 4],
     gate: watch::Sender<Lsn>,
+    stepped_gate: watch::Sender<Lsn>,
+    marked: Notify,
+    max_lag: Option<Duration>,
     state: Mutex<LogState>,
     schedule_changed: Notify,
     /// The primary's snapshot as long as no transaction ends after our last mark. Its lock also
@@ -176,17 +57,19 @@ pub(crate) struct Replication {
 }
 
 impl Replication {
-    pub(crate) fn new(run_folder: &Path, lag: Option<Duration>, has_demo_table: bool) -> Self {
+    pub(crate) fn new(run_folder: &Path, options: &ClusterOptions) -> Self {
+        let mut state = LogState::default();
+        state.lag = options.lag;
         Self {
             connections: Server::ALL.map(|server| SharedConnection::new(server.socket(run_folder))),
             gate: watch::Sender::default(),
-            state: Mutex::new(LogState {
-                lag,
-                ..LogState::default()
-            }),
+            stepped_gate: watch::Sender::default(),
+            marked: Notify::new(),
+            max_lag: options.max_lag,
+            state: Mutex::new(state),
             schedule_changed: Notify::new(),
             quiet_snapshot: tokio::sync::Mutex::new(None),
-            has_demo_table,
+            has_demo_table: options.has_demo_table,
         }
     }
 
@@ -202,6 +85,28 @@ impl Replication {
         self.gate.subscribe()
     }
 
+    pub(super) fn stepped_limit(&self) -> watch::Receiver<Lsn> {
+        self.stepped_gate.subscribe()
+    }
+
+    /// Lets the stepped standby replay the log up to `position`.
+    pub(super) fn open_stepped_gate(&self, position: Lsn) {
+        self.stepped_gate
+            .send_modify(|limit| *limit = position.max(*limit));
+    }
+
+    /// Makes the held standby replay the log up to `position` before its next statement.
+    pub(super) fn pass(&self, state: &mut LogState, position: Lsn) {
+        state.held_target = state.held_target.max(position);
+        self.open_gate(state, position);
+    }
+
+    /// Like [`Self::pass`], and lets the application count on it.
+    pub(super) fn grant(&self, state: &mut LogState, position: Lsn) {
+        state.granted = state.granted.max(position);
+        self.pass(state, position);
+    }
+
     pub(crate) fn set_lag(&self, lag: Option<Duration>) {
         self.state().lag = lag;
         self.schedule_changed.notify_one();
@@ -213,6 +118,9 @@ impl Replication {
     }
 
     fn open_gate(&self, state: &mut LogState, position: Lsn) {
+        if state.lag.is_some() {
+            state.granted = state.granted.max(position);
+        }
         self.gate.send_modify(|limit| *limit = position.max(*limit));
         while state
             .scheduled
@@ -236,27 +144,57 @@ impl Replication {
         let position = Lsn::parse(position).ok_or_else(unexpected_answer)?;
         *quiet_snapshot = snapshot_after(snapshot, own_id);
         self.state().fresh_target = position;
+        self.marked.notify_waiters();
         Ok(position)
     }
 
-    /// Records a transaction that has ended, before its client learns of that.
+    /// Returns true if a transaction that has written has ended since our last mark.
+    async fn has_unmarked_writes(&self, quiet_snapshot: Option<&str>) -> Result<bool, ServerError> {
+        let snapshot = self
+            .connection(Server::Primary)
+            .value("select pg_current_snapshot()")
+            .await?;
+        Ok(snapshot.as_deref() != quiet_snapshot)
+    }
+
+    /// Returns when each commit that is visible at the primary has been recorded. A reader can learn
+    /// of a commit before the writer does, for example from a notification.
+    pub(super) async fn await_records(&self, reader: Origin) -> Result<(), ServerError> {
+        let quiet_snapshot = self.quiet_snapshot.lock().await;
+        if !self.has_unmarked_writes(quiet_snapshot.as_deref()).await? {
+            return Ok(());
+        }
+        let marked = self.marked.notified();
+        drop(quiet_snapshot);
+        if timeout(RECORD_TIMEOUT, marked).await.is_ok() {
+            drop(self.quiet_snapshot.lock().await);
+        } else {
+            // A procedure has committed, and is still running.
+            let unknown = Transaction {
+                change: Change::Unknown,
+                statements: Vec::new(),
+            };
+            self.record(unknown, reader).await?;
+        }
+        Ok(())
+    }
+
+    /// Records a transaction that has ended, before its client learns of that. Returns the number
+    /// of its commit, if it has committed a change.
     pub(crate) async fn record(
         &self,
         transaction: Transaction,
         origin: Origin,
-    ) -> Result<(), ServerError> {
-        let primary = self.connection(Server::Primary);
+    ) -> Result<Option<u64>, ServerError> {
         let mut quiet_snapshot = self.quiet_snapshot.lock().await;
-        // Only a transaction that has written changes the snapshot.
         if transaction.change <= Change::Unknown
-            && quiet_snapshot.is_some()
-            && primary.value("select pg_current_snapshot()").await? == *quiet_snapshot
+            && !self.has_unmarked_writes(quiet_snapshot.as_deref()).await?
         {
-            return Ok(());
+            return Ok(None);
         }
         let end = self.mark_position(&mut quiet_snapshot).await?;
         if transaction.change == Change::Nothing {
-            return Ok(());
+            return Ok(None);
         }
         let demo_value = self.demo_value(Server::Primary).await;
 
@@ -271,12 +209,14 @@ impl Replication {
         };
         state.schedule(end);
         if passes_at_once && !state.is_paused {
-            state.held_target = end;
-            self.open_gate(&mut state, end);
-        } else if end.0.saturating_sub(self.gate.borrow().0) > MAX_HELD_BYTES {
-            state.has_overflowed = true;
+            self.pass(&mut state, end);
+        }
+        if end.0.saturating_sub(state.granted.0) > MAX_HELD_BYTES {
+            state.overflows += 1;
+            state.granted = end;
             self.open_gate(&mut state, end);
         }
+        let is_alone = state.busy_clients <= 1;
         state.commit_count += 1;
         let number = state.commit_count;
         let previous = state.commits.back().map(|commit| commit.demo.clone());
@@ -288,11 +228,12 @@ impl Replication {
             at: now(),
             origin,
             transaction,
+            is_alone,
             changes_demo: self.has_demo_table && demo != previous,
             demo,
         });
         self.schedule_changed.notify_one();
-        Ok(())
+        Ok(Some(number))
     }
 
     /// Returns the value in the demo table, or `None` if it cannot be read.
@@ -304,13 +245,22 @@ impl Replication {
         Some(excerpt(&value))
     }
 
-    /// Returns when the held standby has replayed all commits so far.
+    /// Returns when the held standby has replayed all commits so far, which the application may
+    /// then count on.
     pub(crate) async fn catch_up(&self) -> Result<(), ServerError> {
+        let position = self.replay_all().await?;
+        self.grant(&mut self.state(), position);
+        Ok(())
+    }
+
+    /// Returns the held standby's position when it has replayed all commits so far.
+    pub(super) async fn replay_all(&self) -> Result<Lsn, ServerError> {
         let position = {
             let mut quiet_snapshot = self.quiet_snapshot.lock().await;
             self.mark_position(&mut quiet_snapshot).await?
         };
-        self.release(position).await
+        self.release(position).await?;
+        Ok(position)
     }
 
     /// Lets the oldest held commit through, and returns its number when the standby has replayed it.
@@ -326,6 +276,7 @@ impl Replication {
             return Ok(None);
         };
         self.release(end).await?;
+        self.grant(&mut self.state(), end);
         Ok(Some(number))
     }
 
@@ -334,13 +285,26 @@ impl Replication {
         self.await_replay(Server::Held, position).await
     }
 
+    fn grant_commits_older_than(&self, age: Duration) {
+        let mut state = self.state();
+        let newest = state
+            .commits_after(state.granted)
+            .find(|commit| now() - commit.at >= age);
+        if let Some(end) = newest.map(|commit| commit.end) {
+            self.grant(&mut state, end);
+        }
+    }
+
     /// Waits until both standbys are where they must be before a statement. Returns a position that
     /// the held standby has reached.
     pub(crate) async fn prepare_read(&self) -> Result<Lsn, ServerError> {
+        if let Some(max_lag) = self.max_lag {
+            self.grant_commits_older_than(max_lag);
+        }
         let limit = *self.gate.borrow();
         let (held_target, fresh_target, may_have_advanced) = {
             let state = self.state();
-            let oldest_held = state.commits_after(state.held_position).last();
+            let oldest_held = state.commit(state.state_at(state.held_position) + 1);
             let is_released = oldest_held.is_some_and(|commit| commit.end <= limit);
             (state.held_target, state.fresh_target, is_released)
         };
@@ -363,7 +327,11 @@ impl Replication {
         Ok(*known)
     }
 
-    async fn await_replay(&self, standby: Server, target: Lsn) -> Result<(), ServerError> {
+    pub(super) async fn await_replay(
+        &self,
+        standby: Server,
+        target: Lsn,
+    ) -> Result<(), ServerError> {
         if *self.state().position_mut(standby) >= target {
             return Ok(());
         }
@@ -433,7 +401,7 @@ impl Replication {
         let held = self.connection(Server::Held);
         let blocked = held.value(COUNT_BLOCKED_READERS).await?;
         if blocked.as_deref() != Some("0") && !self.state().is_paused {
-            self.catch_up().await?;
+            self.replay_all().await?;
         }
         Ok(())
     }

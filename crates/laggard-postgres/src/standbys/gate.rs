@@ -1,5 +1,4 @@
-//! The gate between the primary and the held standby. It lets the write-ahead log through only up
-//! to a position.
+//! The gate in front of a standby. It lets the write-ahead log through only up to a position.
 //!
 //! The gate does not read the log itself, and stores at most one message. While it waits, the
 //! primary's sender blocks, and a replication slot keeps the rest of the log on disk.

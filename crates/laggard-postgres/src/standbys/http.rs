@@ -13,7 +13,8 @@ use axum::{
 use serde::Deserialize;
 use tokio::net::TcpListener;
 
-use crate::{ServerError, cluster::Shared};
+use super::session::Shared;
+use crate::{error::ServerError, report::Warning};
 
 const MAX_MARK_LENGTH: usize = 300;
 const USAGE: &str = "laggard accepts POST $LAGGARD_URL/catch-up, /step and /mark/NAME\n";
@@ -47,6 +48,7 @@ async fn check_secret(State(shared): State<Arc<Shared>>, request: Request, next:
 }
 
 async fn catch_up(State(shared): State<Arc<Shared>>) -> Response {
+    shared.observer().attempts.forget_all();
     match shared.replication.catch_up().await {
         Ok(()) => StatusCode::NO_CONTENT.into_response(),
         Err(error) => failure(&shared, &error),
@@ -54,6 +56,7 @@ async fn catch_up(State(shared): State<Arc<Shared>>) -> Response {
 }
 
 async fn step(State(shared): State<Arc<Shared>>) -> Response {
+    shared.observer().attempts.forget_all();
     match shared.replication.step().await {
         Ok(Some(_)) => StatusCode::NO_CONTENT.into_response(),
         Ok(None) => (StatusCode::CONFLICT, "no commit is held\n").into_response(),
@@ -79,7 +82,11 @@ async fn mark(
     Query(query): Query<MarkQuery>,
 ) -> StatusCode {
     let name: String = path.name.chars().take(MAX_MARK_LENGTH).collect();
-    shared.findings().set_mark(&query.worker, &name);
+    let mut observer = shared.observer();
+    observer.set_mark(&query.worker, &name);
+    if observer.has_parallel_workers() && shared.options.lag.is_none() {
+        shared.findings().warn(Warning::ParallelWorkers);
+    }
     StatusCode::NO_CONTENT
 }
 

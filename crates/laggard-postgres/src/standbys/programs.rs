@@ -6,7 +6,7 @@ use std::{
     process::Command,
 };
 
-use crate::StartError;
+use crate::error::StartError;
 
 const REQUIRED: [&str; 3] = ["postgres", "initdb", "psql"];
 const OLDEST_VERSION: u32 = 15;

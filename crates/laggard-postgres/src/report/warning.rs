@@ -1,0 +1,57 @@
+//! The events of a run that may have hidden a race, or have kept the application from working.
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Warning {
+    TlsDemanded,
+    TooManyEntries,
+    ParallelWorkers,
+    Overflow,
+    RemoteApply,
+    EarlyReplay,
+    AdvisoryLock,
+    LockReleased,
+}
+
+impl Warning {
+    /// Returns the sentences for an event that has happened `count` times.
+    pub(crate) fn text(self, count: u64) -> String {
+        let times = times(count);
+        match self {
+            Self::TlsDemanded => {
+                "A client asked for TLS and then left. The proxy listens on loopback \
+                only, and has no TLS. Set sslmode=disable or sslmode=prefer (in Node, ssl: false)."
+                    .into()
+            }
+            Self::TooManyEntries => "There are more statements than the report can list.".into(),
+            Self::ParallelWorkers => {
+                "Parallel workers hide races, because the replica catches up for \
+                all of them when one begins a test. Use one worker to find every race."
+                    .into()
+            }
+            Self::Overflow => format!(
+                "The replica caught up early {times}, because 1 GB of writes was held back."
+            ),
+            Self::RemoteApply => format!(
+                "The replica caught up {times} for a commit with remote_apply. In production, that \
+                 holds only for a replica that is a synchronous standby."
+            ),
+            Self::EarlyReplay => format!(
+                "A read that races got the fresh answer {times}, for example after a change of the \
+                 schema. If the application has a fallback there, it could not be seen."
+            ),
+            Self::AdvisoryLock => "A statement at the replica used an advisory lock. Such a lock \
+                excludes nobody at the primary."
+                .into(),
+            Self::LockReleased => {
+                format!("A repeated read took an advisory lock {times}, and laggard released it.")
+            }
+        }
+    }
+}
+
+pub(super) fn times(count: u64) -> String {
+    match count {
+        1 => "once".to_owned(),
+        _ => format!("{count} times"),
+    }
+}

@@ -1,0 +1,187 @@
+//! The URL of the user's server, by "Connection URIs" in the PostgreSQL manual.
+
+use std::{collections::BTreeMap, fmt, path::PathBuf};
+
+use percent_encoding::percent_decode_str;
+
+use crate::error::StartError;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, strum::EnumString)]
+#[strum(serialize_all = "kebab-case")]
+pub(super) enum SslMode {
+    Disable,
+    #[strum(serialize = "prefer", serialize = "allow")]
+    Prefer,
+    Require,
+    VerifyCa,
+    VerifyFull,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::EnumString)]
+#[strum(serialize_all = "lowercase")]
+pub(super) enum BindingMode {
+    Disable,
+    Prefer,
+    Require,
+}
+
+/// A password, which `Debug` does not show.
+pub(super) struct Password(pub(super) String);
+
+impl fmt::Debug for Password {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Password")
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Address {
+    /// A name, an IP address, or the absolute path of the folder with the server's socket.
+    pub(super) host: String,
+    pub(super) port: u16,
+    pub(super) user: String,
+    pub(super) password: Option<Password>,
+    pub(super) database: String,
+    pub(super) ssl_mode: SslMode,
+    /// The file with the trusted certificates, or `None` for those of the system.
+    pub(super) root_certificates: Option<PathBuf>,
+    pub(super) channel_binding: BindingMode,
+}
+
+impl Address {
+    /// Parses `url`. What it leaves out comes from libpq's variables, which `variable` looks up.
+    pub(super) fn parse(
+        url: &str,
+        variable: impl Fn(&str) -> Option<String>,
+    ) -> Result<Self, StartError> {
+        let mut parts = parts(url)?;
+        let mut take = |key: &str, name: &str| {
+            parts
+                .remove(key)
+                .or_else(|| variable(name))
+                .filter(|it| !it.is_empty())
+        };
+        let user = take("user", "PGUSER")
+            .or_else(|| variable("USER"))
+            .ok_or(StartError::Url("names no user"))?;
+        let roots = take("sslrootcert", "PGSSLROOTCERT");
+        let trusts_system = roots.as_deref() == Some("system");
+        let ssl_mode = take("sslmode", "PGSSLMODE").map_or(Ok(SslMode::Prefer), |it| it.parse());
+        let ssl_mode = ssl_mode.map_err(|_| {
+            StartError::Url(
+                "has an sslmode other than disable, prefer, require, verify-ca or verify-full",
+            )
+        })?;
+        let port = take("port", "PGPORT").map_or(Ok(5432), |it| it.parse());
+        let binding = take("channel_binding", "PGCHANNELBINDING")
+            .map_or(Ok(BindingMode::Prefer), |it| it.parse());
+        let address = Self {
+            host: take("host", "PGHOST").unwrap_or_else(|| "localhost".to_owned()),
+            port: port.map_err(|_| StartError::Url("has a port that is no number up to 65535"))?,
+            password: take("password", "PGPASSWORD").map(Password),
+            database: take("dbname", "PGDATABASE").unwrap_or_else(|| user.clone()),
+            user,
+            ssl_mode: match ssl_mode {
+                _ if trusts_system => SslMode::VerifyFull,
+                // Anyone can get a certificate from the system's roots, so the name must fit too.
+                SslMode::VerifyCa if roots.is_none() => SslMode::VerifyFull,
+                SslMode::Require if roots.is_some() => SslMode::VerifyCa,
+                mode => mode,
+            },
+            root_certificates: roots.filter(|_| !trusts_system).map(PathBuf::from),
+            channel_binding: binding.map_err(|_| {
+                StartError::Url("has a channel_binding other than disable, prefer or require")
+            })?,
+        };
+        if address.host.contains(',') {
+            return Err(StartError::Url("names several hosts"));
+        }
+        if !parts.is_empty() {
+            return Err(StartError::Url(
+                "has a parameter other than host, sslmode, sslrootcert or channel_binding",
+            ));
+        }
+        Ok(address)
+    }
+}
+
+/// Returns the decoded parts of a URL under libpq's names.
+fn parts(url: &str) -> Result<BTreeMap<&str, String>, StartError> {
+    let rest = url
+        .strip_prefix("postgresql://")
+        .or(url.strip_prefix("postgres://"));
+    let rest = rest.ok_or(StartError::Url("does not begin with postgresql://"))?;
+    let (rest, query) = rest.split_once('?').unwrap_or((rest, ""));
+    let (authority, database) = rest.split_once('/').unwrap_or((rest, ""));
+    if database.contains('@') {
+        return Err(StartError::Url(
+            "has a / in its password, where it must be written as %2F",
+        ));
+    }
+    let (login, server) = authority.rsplit_once('@').unwrap_or(("", authority));
+    let (user, password) = login.split_once(':').unwrap_or((login, ""));
+    let (host, port) = server
+        .rsplit_once(':')
+        .filter(|_| !server.ends_with(']'))
+        .unwrap_or((server, ""));
+
+    let host = host.trim_matches(['[', ']']);
+    let mut parts = vec![
+        ("user", user),
+        ("password", password),
+        ("host", host),
+        ("port", port),
+        ("dbname", database),
+    ];
+    for parameter in query.split_terminator('&') {
+        parts.push(
+            parameter
+                .split_once('=')
+                .ok_or(StartError::Url("has a parameter without a value"))?,
+        );
+    }
+    parts.retain(|(_, value)| !value.is_empty());
+    let decoded = |(key, value)| {
+        (
+            key,
+            percent_decode_str(value).decode_utf8_lossy().into_owned(),
+        )
+    };
+    Ok(parts.into_iter().map(decoded).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    #[test]
+    fn the_url_wins_over_the_variables() {
+        let variable = |name: &str| {
+            ["PGPASSWORD", "PGUSER"]
+                .contains(&name)
+                .then(|| "other".to_owned())
+        };
+        let address = Address::parse(
+            "postgres://a%40b@[::1]:6000/shop?sslmode=require&sslrootcert=ca.pem",
+            variable,
+        )
+        .unwrap();
+        assert_eq!(
+            [address.user, address.host, address.database],
+            ["a@b", "::1", "shop"]
+        );
+        assert_eq!((address.port, address.ssl_mode), (6000, SslMode::VerifyCa));
+        assert_eq!(address.password.unwrap().0, "other");
+    }
+
+    proptest! {
+        #[test]
+        fn no_part_of_a_password_is_ever_shown(signs in "[:@/?&=%1a]{0,4}") {
+            let result = Address::parse(&format!("postgresql://ann:secret{signs}secret@db/shop"), |_| None);
+            let shown = format!("{result:?}");
+            prop_assert!(!shown.contains("secret"), "{}", shown);
+        }
+    }
+}

@@ -1,0 +1,231 @@
+//! Connects to the user's server, and logs in with the credentials of its URL.
+
+use std::{io, sync::Arc, time::Duration};
+
+use postgres_protocol::authentication::{
+    md5_hash,
+    sasl::{ChannelBinding, SCRAM_SHA_256, SCRAM_SHA_256_PLUS, ScramSha256},
+};
+use tokio::{
+    io::{AsyncReadExt as _, AsyncWriteExt as _},
+    net::{TcpStream, UnixStream},
+    time::timeout,
+};
+use tokio_rustls::{
+    TlsConnector,
+    rustls::{ClientConfig, pki_types::ServerName},
+};
+
+use super::{
+    address::{Address, BindingMode, SslMode},
+    tls,
+};
+use crate::{
+    connection::{Connection, Stream},
+    wire::{self, Fields, Startup, authentication, from_client, from_server},
+};
+
+const LOGIN_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The way to the user's server.
+#[derive(Debug)]
+pub(super) struct Upstream {
+    pub(super) address: Address,
+    tls: Arc<ClientConfig>,
+}
+
+/// A connection during and after its login.
+#[derive(Debug)]
+pub(super) struct Login {
+    pub(super) connection: Connection,
+    /// The messages that a client expects in answer to its password.
+    pub(super) greeting: Vec<u8>,
+    /// The hash that binds the login to the server's certificate.
+    end_point: Option<Vec<u8>>,
+}
+
+impl Upstream {
+    pub(super) fn new(address: Address) -> io::Result<Self> {
+        Ok(Self {
+            tls: tls::client_config(&address)?,
+            address,
+        })
+    }
+
+    async fn connect(&self) -> io::Result<Login> {
+        let Address {
+            host,
+            port,
+            ssl_mode,
+            ..
+        } = &self.address;
+        if host.starts_with('/') {
+            return Ok(Login::new(
+                UnixStream::connect(format!("{host}/.s.PGSQL.{port}")).await?,
+                None,
+            ));
+        }
+        let mut stream = TcpStream::connect((host.as_str(), *port)).await?;
+        stream.set_nodelay(true)?;
+        if *ssl_mode == SslMode::Disable {
+            return Ok(Login::new(stream, None));
+        }
+        stream
+            .write_all(&wire::packet(&wire::SSL_REQUEST.to_be_bytes()))
+            .await?;
+        match stream.read_u8().await? {
+            b'S' => {}
+            b'N' if *ssl_mode == SslMode::Prefer => return Ok(Login::new(stream, None)),
+            _ => return Err(io::Error::other("it does not offer TLS")),
+        }
+        let name = ServerName::try_from(host.clone()).map_err(io::Error::other)?;
+        let stream = TlsConnector::from(Arc::clone(&self.tls))
+            .connect(name, stream)
+            .await?;
+        let certificate = stream
+            .get_ref()
+            .1
+            .peer_certificates()
+            .and_then(<[_]>::first);
+        let end_point = certificate.and_then(|certificate| tls::end_point_hash(certificate));
+        Ok(Login::new(stream, end_point))
+    }
+
+    /// Logs in as the URL's user, with the other options of `startup`. The server's messages after
+    /// its acceptance of the password are still unread.
+    pub(super) async fn log_in(&self, startup: &Startup) -> io::Result<Login> {
+        let own = startup
+            .clone()
+            .with("database", startup.database())
+            .with("user", &self.address.user);
+        let attempt = async {
+            let mut login = self.connect().await?;
+            login.connection.send(&own.to_packet()).await?;
+            login.authenticate(&self.address).await?;
+            Ok(login)
+        };
+        timeout(LOGIN_TIMEOUT, attempt).await?
+    }
+
+    pub(super) async fn cancel(&self, key: &[u8]) -> io::Result<()> {
+        let mut connection = self.connect().await?.connection;
+        connection.send(&wire::cancel_request(key)).await?;
+        // The server closes the connection when it has passed the request on.
+        drop(connection.reader.fill().await);
+        Ok(())
+    }
+}
+
+impl Login {
+    fn new(stream: impl Stream, end_point: Option<Vec<u8>>) -> Self {
+        Self {
+            connection: Connection::new(Box::new(stream)),
+            greeting: Vec::new(),
+            end_point,
+        }
+    }
+
+    async fn authenticate(&mut self, address: &Address) -> io::Result<()> {
+        let password = || match &address.password {
+            Some(password) => Ok(password.0.as_bytes()),
+            None => Err(io::Error::other(
+                "it asks for a password, and none was given",
+            )),
+        };
+        let (method, data) = self.next_request().await?;
+        let offers_binding = method == authentication::SASL
+            && data
+                .split(|byte| *byte == 0)
+                .any(|name| name == SCRAM_SHA_256_PLUS.as_bytes());
+        let end_point = self
+            .end_point
+            .take()
+            .filter(|_| address.channel_binding != BindingMode::Disable);
+        let (mechanism, binding) = match end_point {
+            Some(hash) if offers_binding => (
+                SCRAM_SHA_256_PLUS,
+                ChannelBinding::tls_server_end_point(hash),
+            ),
+            _ if address.channel_binding == BindingMode::Require => {
+                return Err(io::Error::other("it does not offer channel binding"));
+            }
+            Some(_) => (SCRAM_SHA_256, ChannelBinding::unrequested()),
+            None => (SCRAM_SHA_256, ChannelBinding::unsupported()),
+        };
+
+        match method {
+            authentication::OK => {}
+            authentication::PLAIN_PASSWORD => self.send_password(password()?).await?,
+            authentication::MD5_PASSWORD => {
+                let hash = md5_hash(
+                    address.user.as_bytes(),
+                    password()?,
+                    Fields(&data).u32().to_be_bytes(),
+                );
+                self.send_password(hash.as_bytes()).await?;
+            }
+            authentication::SASL => {
+                self.scram(mechanism, ScramSha256::new(password()?, binding))
+                    .await?;
+            }
+            _ => {
+                return Err(io::Error::other(
+                    "it asks for something other than a password",
+                ));
+            }
+        }
+        self.greeting.extend(wire::message(
+            from_server::AUTHENTICATION,
+            &authentication::OK.to_be_bytes(),
+        ));
+        Ok(())
+    }
+
+    async fn send_password(&mut self, password: &[u8]) -> io::Result<()> {
+        self.connection
+            .send(&wire::password_message(password))
+            .await?;
+        self.expect(authentication::OK).await.map(drop)
+    }
+
+    async fn scram(&mut self, mechanism: &str, mut scram: ScramSha256) -> io::Result<()> {
+        let length = u32::try_from(scram.message().len()).map_err(io::Error::other)?;
+        let first = [
+            mechanism.as_bytes(),
+            b"\0",
+            &length.to_be_bytes(),
+            scram.message(),
+        ]
+        .concat();
+        self.connection
+            .send(&wire::message(from_client::PASSWORD, &first))
+            .await?;
+        scram.update(&self.expect(authentication::SASL_CONTINUE).await?)?;
+        self.connection
+            .send(&wire::message(from_client::PASSWORD, scram.message()))
+            .await?;
+        scram.finish(&self.expect(authentication::SASL_FINAL).await?)?;
+        self.expect(authentication::OK).await.map(drop)
+    }
+
+    async fn expect(&mut self, wanted: u32) -> io::Result<Vec<u8>> {
+        match self.next_request().await? {
+            (code, data) if code == wanted => Ok(data),
+            _ => Err(wire::protocol_error("an unexpected step of the login")),
+        }
+    }
+
+    /// Returns the code and the data of the server's next message about the login.
+    async fn next_request(&mut self) -> io::Result<(u32, Vec<u8>)> {
+        loop {
+            let (kind, body) = self.connection.reader.next_message().await?;
+            let mut fields = Fields(&body);
+            match kind {
+                from_server::AUTHENTICATION => return Ok((fields.u32(), fields.0.to_vec())),
+                from_server::ERROR => return Err(io::Error::other(wire::error_field(&body, b'M'))),
+                from_server::PROTOCOL_VERSION => self.greeting = wire::message(kind, &body),
+                _ => {}
+            }
+        }
+    }
+}

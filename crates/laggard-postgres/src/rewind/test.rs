@@ -1,0 +1,401 @@
+//! The steps and the reads of one test, and the way back through them.
+//!
+//! A *step* is what would be one commit in production. Steps are numbered from 1, and the savepoint
+//! `laggard_N` holds the state after step N.
+
+use std::{
+    cell::LazyCell,
+    mem,
+    sync::{Arc, Mutex},
+};
+
+use tokio::time::Instant;
+
+use super::catalog::Catalog;
+use crate::{
+    connection::{Connection, Row},
+    error::ServerError,
+    findings::{Findings, StaleRead, Standing, Suspect},
+    options::Port,
+    repetition::{Read, Repeater, Trial},
+    report::{Need, Reason, Warning},
+    requests::Execution,
+    results::{Difference, ResultSummary},
+    runtime::{lock, now},
+};
+
+/// Each savepoint with a write holds a lock in a table that all clients of the server share.
+const MAX_STEPS: u64 = 200;
+/// Reads at the primary get only the first half of these, so that some remain for the replica's.
+const MAX_REPETITIONS: usize = 5_000;
+const MAX_READ_BYTES: usize = 16 << 20;
+/// Returns the statement that would release each advisory lock of the session.
+const UNLOCK_STATEMENTS: &str = "select format('select pg_catalog.pg_advisory_unlock%s(%s)', \
+    case mode when 'ShareLock' then '_shared' end, \
+    case objsubid when 1 then ((classid::int8 << 32) | objid::int8)::text \
+    else concat(classid::int4, ', ', objid::int4) end) \
+    from pg_catalog.pg_locks where locktype = 'advisory' and pid = pg_backend_pid()";
+
+#[derive(Debug)]
+struct Step {
+    writes: Vec<Execution>,
+    ended_at: Instant,
+}
+
+/// A read that waits for the test's rollback.
+#[derive(Debug)]
+struct Case {
+    read: Read,
+    role: Port,
+    /// The answer that the application got, unless it came in parts.
+    answer: Option<ResultSummary>,
+    /// The state at the read.
+    state: u64,
+    /// The state at which its request began.
+    request_start: u64,
+    /// The write of the application's open transaction that the read most likely needs.
+    uncommitted: Option<Suspect>,
+    trial: Trial,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Test {
+    /// The number of savepoints that belong to the test, and not to the application.
+    pub(super) base: usize,
+    pub(super) mark: Option<Arc<str>>,
+    /// Why new reads cannot be judged until the next unit.
+    pub(super) obstacle: Option<Reason>,
+    steps: Vec<Step>,
+    /// Whether the savepoint after the last step has been set.
+    has_savepoint: bool,
+    /// A savepoint that no read needs, nor any later one.
+    unneeded: Option<u64>,
+    /// The state that a replica is sure to have.
+    unit_start: u64,
+    request_start: u64,
+    cases: Vec<Case>,
+    read_bytes: usize,
+    pub(super) has_changed_schema: bool,
+}
+
+fn savepoint(state: u64) -> String {
+    format!("laggard_{state}")
+}
+
+impl Test {
+    fn state(&self) -> u64 {
+        self.steps.len() as u64
+    }
+
+    fn step(&self, number: u64) -> Option<&Step> {
+        self.steps
+            .get(usize::try_from(number).ok()?.checked_sub(1)?)
+    }
+
+    /// Returns true if the test has nothing to go back to.
+    pub(super) fn is_empty(&self) -> bool {
+        self.steps.is_empty() && self.cases.is_empty()
+    }
+
+    /// Notes that the replica has caught up. Steps after the last read were only fixtures.
+    pub(super) fn begin_unit(&mut self) {
+        let needed = self.cases.last().map_or(0, |case| case.state + 1);
+        if needed < self.state() {
+            self.steps
+                .truncate(usize::try_from(needed).unwrap_or(usize::MAX));
+            self.unneeded = Some(needed);
+            self.has_savepoint = false;
+        }
+        self.obstacle = (self.state() >= MAX_STEPS).then_some(Reason::Limit);
+        self.unit_start = self.state();
+    }
+
+    pub(super) fn begin_request(&mut self, name: Option<&str>) {
+        self.mark = name.map(Arc::from);
+        self.request_start = self.state();
+    }
+
+    /// Keeps the present state, unless a savepoint does already.
+    pub(super) async fn save_state(
+        &mut self,
+        connection: &mut Connection,
+    ) -> Result<(), ServerError> {
+        if let Some(state) = self.unneeded.take() {
+            connection
+                .run(&[&format!("release {}", savepoint(state))])
+                .await?;
+        }
+        if !self.has_savepoint {
+            connection
+                .run(&[&format!("savepoint {}", savepoint(self.state()))])
+                .await?;
+            self.has_savepoint = true;
+        }
+        Ok(())
+    }
+
+    /// Removes our savepoints, and keeps all writes.
+    pub(super) async fn release_all(&self, connection: &mut Connection) -> Result<(), ServerError> {
+        if self.has_savepoint || self.unneeded.is_some() || !self.steps.is_empty() {
+            connection
+                .run(&[&format!("release {}", savepoint(0))])
+                .await?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn end_step(&mut self, writes: Vec<Execution>) {
+        if !self.has_savepoint {
+            self.obstacle = Some(Reason::NotRepeated);
+        } else if self.state() >= MAX_STEPS {
+            self.obstacle = Some(Reason::Limit);
+        } else {
+            self.steps.push(Step {
+                writes,
+                ended_at: now(),
+            });
+            self.has_savepoint = false;
+        }
+    }
+
+    /// Keeps a read for the rollback. Returns false if no write precedes it, so that it is fresh.
+    pub(super) fn add_read(
+        &mut self,
+        read: &Read,
+        role: Port,
+        answer: Option<ResultSummary>,
+        open_writes: &[Execution],
+    ) -> Result<bool, Reason> {
+        let state = self.state();
+        if let Some(reason) = self.obstacle {
+            return Err(reason);
+        } else if state == self.unit_start && open_writes.is_empty() {
+            return Ok(false);
+        } else if !read.is_repeatable()
+            || !(open_writes.is_empty() || (self.has_savepoint && answer.is_some()))
+        {
+            return Err(Reason::NotRepeated);
+        } else if self.cases.len() >= MAX_REPETITIONS || self.read_bytes > MAX_READ_BYTES {
+            return Err(Reason::Limit);
+        }
+
+        // For a read at the primary, one look tells enough about the earlier requests.
+        let first = if role == Port::Replica {
+            self.unit_start
+        } else {
+            self.request_start
+        };
+        let numbers: Vec<u64> = (first + 1..=state).collect();
+        let names = LazyCell::new(|| read.execution.statement.names());
+        let mut trial = Trial::around(&numbers, |number| {
+            self.step(number)
+                .is_some_and(|step| step.writes.iter().any(|it| it.statement.writes_any(&names)))
+        });
+        trial.states.extend([self.unit_start, state]);
+        let open_writes: Vec<&Execution> = open_writes.iter().collect();
+        self.read_bytes += read.execution.size();
+        self.cases.push(Case {
+            read: read.clone(),
+            role,
+            answer,
+            state,
+            request_start: self.request_start,
+            uncommitted: Suspect::among(
+                &open_writes,
+                &read.execution,
+                Difference::UncommittedWrite,
+            ),
+            trial,
+        });
+        Ok(true)
+    }
+
+    /// Takes the steps back, and judges the reads. **The client must be about to roll back all of
+    /// the test.** `is_healthy` is false if the transaction has failed.
+    pub(super) async fn rewind(
+        &mut self,
+        connection: &mut Connection,
+        is_healthy: bool,
+        findings: &Mutex<Findings>,
+    ) -> Result<(), ServerError> {
+        if self.cases.is_empty() {
+            return Ok(());
+        }
+        if is_healthy && !self.has_savepoint {
+            self.save_state(connection).await?;
+        }
+        let lost_state = (!self.has_savepoint).then(|| self.state());
+        for case in &mut self.cases {
+            case.start(lost_state);
+        }
+
+        let mut locks = None;
+        let mut repetitions = 0;
+        while let Some(state) = self
+            .cases
+            .iter()
+            .filter_map(|case| case.trial.states.last().copied())
+            .max()
+        {
+            connection
+                .run(&[&format!("rollback to {}", savepoint(state))])
+                .await?;
+            if locks.is_none() {
+                locks = Some(connection.run(&[UNLOCK_STATEMENTS]).await?);
+            }
+            // A name that was harmless at the read may mean something else at an earlier state.
+            let catalog = if self.has_changed_schema {
+                Some(Catalog::load(connection).await?)
+            } else {
+                None
+            };
+            let mut repeater = Repeater::new(connection, &savepoint(state), state);
+            repeater.count = repetitions;
+            for case in &mut self.cases {
+                if case.trial.states.remove(&state) {
+                    case.observe(&mut repeater, catalog.as_ref()).await?;
+                }
+            }
+            repetitions = repeater.count;
+        }
+        if let Some(locks) = locks {
+            release_new_locks(connection, &locks, findings).await?;
+        }
+        for case in mem::take(&mut self.cases) {
+            self.conclude(case, &mut lock(findings));
+        }
+        Ok(())
+    }
+
+    fn conclude(&self, case: Case, findings: &mut Findings) {
+        let execution = &case.read.execution;
+        let Some(change) = case.trial.changes.first() else {
+            return note_without_race(execution, case.role, case.trial.doubt, findings);
+        };
+        let mut stale = StaleRead::new(case.read.clone(), change.difference, Standing::Race);
+        if *change.commits.end() > case.state {
+            stale.difference = Difference::UncommittedWrite;
+            stale.suspects.extend(case.uncommitted);
+        } else {
+            let steps: Vec<&Step> = change
+                .commits
+                .clone()
+                .filter_map(|number| self.step(number))
+                .collect();
+            let writes: Vec<&Execution> = steps.iter().flat_map(|step| &step.writes).collect();
+            stale
+                .suspects
+                .extend(Suspect::among(&writes, execution, change.difference));
+            stale.gap = steps.last().map(|step| execution.sent_at - step.ended_at);
+            stale.is_within_mark = *change.commits.end() > case.request_start;
+        }
+        if case.role == Port::Replica {
+            findings.add(stale);
+        } else {
+            let need = if stale.is_within_mark {
+                Need::OwnRequest
+            } else {
+                Need::EarlierRequest
+            };
+            findings.add_primary_read(execution, need, stale.suspects.first());
+        }
+    }
+
+    /// Counts the reads that are left as not judged.
+    pub(super) fn abandon(self, reason: Reason, findings: &mut Findings) {
+        for case in self.cases {
+            note_without_race(&case.read.execution, case.role, Some(reason), findings);
+        }
+    }
+}
+
+impl Case {
+    /// Lets the application's own answer stand in if no savepoint has the data that the read saw.
+    fn start(&mut self, lost_state: Option<u64>) {
+        if self.uncommitted.is_some() {
+            self.trial.last = self.answer.take().map(|answer| (self.state + 1, answer));
+        } else if lost_state == Some(self.state) {
+            self.trial.states.remove(&self.state);
+            self.trial.last = self.answer.take().map(|answer| (self.state, answer));
+            if self.trial.last.is_none() {
+                self.give_up(Reason::NotRepeated);
+            }
+        }
+    }
+
+    async fn observe(
+        &mut self,
+        repeater: &mut Repeater<'_>,
+        catalog: Option<&Catalog>,
+    ) -> Result<(), ServerError> {
+        let limit = if self.role == Port::Replica {
+            MAX_REPETITIONS
+        } else {
+            MAX_REPETITIONS / 2
+        };
+        if repeater.count >= limit {
+            self.give_up(Reason::Limit);
+        } else if catalog.is_some_and(|catalog| {
+            self.read
+                .statements()
+                .any(|it| catalog.is_volatile(&it.statement))
+        }) {
+            self.give_up(Reason::Volatile);
+        } else {
+            self.trial.observe(&self.read, repeater).await?;
+            // The first repetition is at the read's own state, and should give the same answer.
+            let statement = &self.read.execution.statement;
+            match (self.answer.take(), &self.trial.last) {
+                (_, None) => self.give_up(Reason::NotRepeated),
+                (Some(own), Some((_, again))) if own.difference(again, statement).is_some() => {
+                    self.trial.doubt = Some(Reason::VaryingAnswer);
+                }
+                _ => {}
+            }
+            if !self.trial.changes.is_empty() || self.trial.doubt == Some(Reason::NotRepeated) {
+                self.trial.states.clear();
+            }
+        }
+        Ok(())
+    }
+
+    fn give_up(&mut self, reason: Reason) {
+        self.trial.doubt = Some(reason);
+        self.trial.states.clear();
+    }
+}
+
+/// Notes a read that is fresh, or that was not judged because of `doubt`.
+pub(super) fn note_without_race(
+    read: &Execution,
+    role: Port,
+    doubt: Option<Reason>,
+    findings: &mut Findings,
+) {
+    if let Some(reason) = doubt {
+        findings.skip(read, reason);
+    }
+    match (role, doubt) {
+        (Port::Replica, None) | (Port::Primary, Some(Reason::NoUnit)) => {}
+        (Port::Replica, Some(_)) => findings.unknown_reads += 1,
+        (Port::Primary, None) => findings.add_primary_read(read, Need::Nothing, None),
+        (Port::Primary, Some(_)) => findings.add_primary_read(read, Need::Unknown, None),
+    }
+}
+
+/// An advisory lock outlasts a rollback. The catalog should have kept any from being taken.
+async fn release_new_locks(
+    connection: &mut Connection,
+    before: &[Row],
+    findings: &Mutex<Findings>,
+) -> Result<(), ServerError> {
+    let mut locks = connection.run(&[UNLOCK_STATEMENTS]).await?;
+    locks.retain(|row| !before.contains(row));
+    let was_held = [vec![Some("t".to_owned())]];
+    for unlock in locks.iter().flatten().flatten() {
+        while connection.run(&[unlock]).await? == was_held {
+            lock(findings).warn(Warning::LockReleased);
+        }
+    }
+    Ok(())
+}

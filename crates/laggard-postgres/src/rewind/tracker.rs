@@ -1,0 +1,387 @@
+//! Follows the statements of one connection, and decides when to set a savepoint and when to rewind.
+
+use std::{
+    collections::BTreeSet,
+    io, mem,
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicU64, Ordering},
+    },
+};
+
+use super::{
+    catalog::Catalog,
+    test::{Test, note_without_race},
+};
+use crate::{
+    connection::Connection,
+    error::ServerError,
+    findings::{Findings, StaleRead, Standing},
+    options::Port,
+    repetition::Read,
+    report::Reason,
+    requests::Execution,
+    results::{Difference, ResultSummary},
+    runtime::lock,
+    session_state::{SessionState, Settings},
+    sql::{Assignment, Purpose, SessionCommand, Statement},
+    wire::{IDLE, IN_TRANSACTION},
+};
+
+const UNIT: &str = "laggard.unit";
+const REQUEST: &str = "laggard.request";
+
+/// What all connections share.
+#[derive(Debug, Default)]
+pub(super) struct Shared {
+    pub(super) findings: Mutex<Findings>,
+    pub(super) keeps_values: bool,
+    /// The keys with which our clients can cancel their statements.
+    pub(super) cancel_keys: Mutex<BTreeSet<Vec<u8>>>,
+    /// A number that grows whenever a connection may have changed the catalog.
+    pub(super) schema_version: AtomicU64,
+}
+
+#[derive(Debug)]
+pub(super) struct Tracker<'a> {
+    shared: &'a Shared,
+    port: Port,
+    state: SessionState,
+    /// The state of the transaction in the server's last `READY` message.
+    status: u8,
+    test: Option<Test>,
+    /// The catalog, and the version of the schema at which it was read.
+    catalog: Option<(u64, Catalog)>,
+    /// Whether the catalog was up to date when the running statements were sent.
+    can_trust_catalog: bool,
+    transaction: TransactionFacts,
+}
+
+#[derive(Debug, Default)]
+struct TransactionFacts {
+    has_unit: bool,
+    has_changed_schema: bool,
+}
+
+impl<'a> Tracker<'a> {
+    pub(super) fn new(shared: &'a Shared, port: Port) -> Self {
+        Self {
+            shared,
+            port,
+            state: SessionState::default(),
+            status: IDLE,
+            test: None,
+            catalog: None,
+            can_trust_catalog: false,
+            transaction: TransactionFacts::default(),
+        }
+    }
+
+    /// Sends our own statements before a batch of the client's, while the server owes no answer.
+    /// `is_whole` is false if more statements may join the batch.
+    pub(super) async fn before_batch(
+        &mut self,
+        batch: &[Execution],
+        is_whole: bool,
+        connection: &mut Connection,
+    ) -> io::Result<()> {
+        self.can_trust_catalog = false;
+        let Some(test) = &self.test else {
+            return Ok(());
+        };
+        let ends_test = match batch
+            .first()
+            .and_then(|first| first.statement.command.as_ref())
+        {
+            Some(SessionCommand::Rollback) => true,
+            Some(SessionCommand::RollbackTo(name)) => self
+                .state
+                .depth_outside(name)
+                .is_some_and(|depth| depth < test.base),
+            _ => false,
+        };
+        if ends_test {
+            return self.rewind(connection).await;
+        }
+        let result = self.prepare_step(batch, is_whole, connection).await;
+        self.tolerate(result)
+    }
+
+    /// Judges the test's reads. **The client must be about to roll back or to disconnect.**
+    pub(super) async fn rewind(&mut self, connection: &mut Connection) -> io::Result<()> {
+        let Some(test) = &mut self.test else {
+            return Ok(());
+        };
+        let result = test
+            .rewind(
+                connection,
+                self.status == IN_TRANSACTION,
+                &self.shared.findings,
+            )
+            .await;
+        self.abandon(Reason::NotRepeated);
+        self.tolerate(result)
+    }
+
+    /// Gives up the test if one of our statements has failed. Only a broken connection is an error.
+    fn tolerate(&mut self, result: Result<(), ServerError>) -> io::Result<()> {
+        let Err(error) = result else {
+            return Ok(());
+        };
+        lock(&self.shared.findings).note_failure(&error);
+        self.abandon(Reason::NotRepeated);
+        match error {
+            ServerError::Io(error) => Err(error),
+            _ => Ok(()),
+        }
+    }
+
+    fn abandon(&mut self, reason: Reason) {
+        if let Some(test) = self.test.take() {
+            test.abandon(reason, &mut lock(&self.shared.findings));
+        }
+        self.state.take_writes();
+    }
+
+    async fn prepare_step(
+        &mut self,
+        batch: &[Execution],
+        is_whole: bool,
+        connection: &mut Connection,
+    ) -> Result<(), ServerError> {
+        if self.status != IN_TRANSACTION {
+            return Ok(());
+        }
+        let statements = || batch.iter().map(|execution| &*execution.statement);
+        let needs_top_level = statements().any(needs_top_level);
+        if !needs_top_level && (!is_whole || statements().any(|it| it.query().is_some())) {
+            let version = self.shared.schema_version.load(Ordering::Relaxed);
+            if self
+                .catalog
+                .as_ref()
+                .is_none_or(|(known, _)| *known != version)
+            {
+                self.catalog = Some((version, Catalog::load(connection).await?));
+            }
+            self.can_trust_catalog = true;
+        }
+
+        let may_change_state = !is_whole || statements().any(|it| self.may_change_state(it));
+        let Some(test) = self
+            .test
+            .as_mut()
+            .filter(|test| test.base == self.state.depth())
+        else {
+            return Ok(());
+        };
+        if needs_top_level {
+            test.release_all(connection).await?;
+            let mut rest = Test::default();
+            rest.base = test.base;
+            rest.mark = test.mark.take();
+            rest.obstacle = if test.is_empty() {
+                test.obstacle
+            } else {
+                Some(Reason::NotRepeated)
+            };
+            self.abandon(Reason::NotRepeated);
+            self.test = Some(rest);
+        } else if may_change_state {
+            test.save_state(connection).await?;
+        }
+        Ok(())
+    }
+
+    fn is_volatile(&self, statement: &Statement) -> bool {
+        let catalog = self.catalog.as_ref().filter(|_| self.can_trust_catalog);
+        catalog.is_none_or(|(_, catalog)| catalog.is_volatile(statement))
+    }
+
+    fn may_change_state(&self, statement: &Statement) -> bool {
+        match &statement.command {
+            Some(SessionCommand::Savepoint(_)) => true,
+            Some(SessionCommand::Set(assignment)) => !assignment.name.starts_with("laggard."),
+            Some(_) => false,
+            None if statement.query().is_some() => self.is_volatile(statement),
+            None => !statement.begins_with(&["close", "deallocate", "show"]),
+        }
+    }
+
+    pub(super) fn after_statement(&mut self, execution: Execution, result: &ResultSummary) {
+        if result.error.is_some() {
+            return;
+        }
+        let statement = &execution.statement;
+        self.note_schema_change(statement);
+        let leaves_test = self
+            .test
+            .as_ref()
+            .is_some_and(|test| match &statement.command {
+                Some(SessionCommand::Release(name) | SessionCommand::RollbackTo(name)) => self
+                    .state
+                    .depth_outside(name)
+                    .is_none_or(|depth| depth < test.base),
+                Some(SessionCommand::Savepoint(_)) => false,
+                _ => matches!(
+                    result.tag.as_str(),
+                    "COMMIT" | "RELEASE" | "ROLLBACK" | "SAVEPOINT"
+                ),
+            });
+        if leaves_test {
+            self.abandon(Reason::NoRollback);
+        }
+        self.state.follow(&execution, result);
+        match &statement.command {
+            Some(SessionCommand::Set(assignment)) => self.on_setting(assignment),
+            Some(_) => {}
+            None => self.on_rows(execution, result),
+        }
+    }
+
+    fn note_schema_change(&mut self, statement: &Statement) {
+        let is_change = statement.begins_with(&["alter", "call", "create", "do", "drop", "import"]);
+        let undoes_change =
+            self.transaction.has_changed_schema && statement.begins_with(&["abort", "rollback"]);
+        if is_change || undoes_change {
+            self.shared.schema_version.fetch_add(1, Ordering::Relaxed);
+            self.transaction.has_changed_schema = true;
+            self.can_trust_catalog = false;
+            if let Some(test) = &mut self.test {
+                test.has_changed_schema = true;
+            }
+        }
+    }
+
+    fn on_setting(&mut self, assignment: &Assignment) {
+        let depth = self.state.depth();
+        if assignment.name == UNIT {
+            self.transaction.has_unit = true;
+            if self
+                .test
+                .as_ref()
+                .is_none_or(|test| test.base < depth && test.is_empty())
+            {
+                self.abandon(Reason::NoRollback);
+                // The server keeps the earlier settings during a rewind.
+                self.state.settings = Settings::default();
+                self.test.insert(Test::default()).base = depth;
+            }
+        }
+        let Some(test) = &mut self.test else {
+            return;
+        };
+        if assignment.name == UNIT {
+            if test.base == depth && self.state.writes().is_empty() {
+                test.begin_unit();
+            } else {
+                // No savepoint can hold a state in the middle of a step.
+                test.obstacle = Some(Reason::NotRepeated);
+            }
+        }
+        if assignment.name == UNIT || assignment.name == REQUEST {
+            test.begin_request(assignment.value.as_deref());
+        }
+    }
+
+    fn on_rows(&mut self, execution: Execution, result: &ResultSummary) {
+        let statement = Arc::clone(&execution.statement);
+        // A cursor is judged as a whole, where it is declared.
+        if matches!(result.verb(), "FETCH" | "MOVE" | "PREPARE") {
+            return;
+        }
+        let read = Read {
+            execution,
+            settings: self.state.settings.clone(),
+            mark: self.test.as_ref().and_then(|test| test.mark.clone()),
+        };
+        let is_query = statement.query().is_some();
+        let is_export = result.verb() == "COPY" && statement.has_word(&["stdout"]);
+        let names_write = !is_export && !statement.written_tables().is_empty();
+        let needs_primary = names_write || statement.locks_rows();
+        let role = statement
+            .tags()
+            .role
+            .or((self.port == Port::Replica).then_some(Port::Replica));
+        let is_in_block = self
+            .test
+            .as_ref()
+            .is_some_and(|test| self.state.depth() > test.base);
+        let is_read =
+            (is_query || result.is_query) && statement.is_from_application && !needs_primary;
+        match role {
+            Some(Port::Replica) if needs_primary => {
+                let refused =
+                    StaleRead::new(read.clone(), Difference::RefusedWrite, Standing::Doubtful);
+                lock(&self.shared.findings).add(refused);
+            }
+            Some(Port::Replica) if is_read => self.on_read(&read, Port::Replica, result),
+            None if is_read && !is_in_block => self.on_read(&read, Port::Primary, result),
+            _ => {}
+        }
+
+        let has_written = match result.written_rows() {
+            Some(rows) => rows > 0 || statement.written_tables().len() > 1,
+            None if is_query => self.is_volatile(&statement),
+            None => statement.purpose != Purpose::Session || statement.begins_with(&["create"]),
+        };
+        if has_written && self.test.is_some() {
+            self.state.add_write(read.execution);
+        }
+    }
+
+    fn on_read(&mut self, read: &Read, role: Port, result: &ResultSummary) {
+        let is_volatile = read.statements().any(|it| self.is_volatile(&it.statement));
+        let answer = (result.verb() == "SELECT").then(|| result.clone());
+        let is_kept = match &mut self.test {
+            None => Err(Reason::NoUnit),
+            Some(_) if !self.can_trust_catalog => Err(Reason::NotRepeated),
+            Some(_) if is_volatile => Err(Reason::Volatile),
+            Some(_) if read.execution.statement.reads_server_state() => Err(Reason::ServerState),
+            Some(test) => test.add_read(read, role, answer, self.state.writes()),
+        };
+        let mut findings = lock(&self.shared.findings);
+        if role == Port::Replica {
+            findings.reads += 1;
+            findings.reads_while_behind += u64::from(is_kept == Ok(true));
+        }
+        if is_kept != Ok(true) {
+            note_without_race(&read.execution, role, is_kept.err(), &mut findings);
+        }
+    }
+
+    /// Notes that the server is ready, with this state of the transaction.
+    pub(super) fn after_batch(&mut self, status: u8) {
+        let was_open = mem::replace(&mut self.status, status) != IDLE;
+        if status == IDLE {
+            self.abandon(Reason::NoRollback);
+            self.state = SessionState::default();
+            let ended = mem::take(&mut self.transaction);
+            if ended.has_changed_schema {
+                self.shared.schema_version.fetch_add(1, Ordering::Relaxed);
+            }
+            if was_open && !ended.has_unit {
+                lock(&self.shared.findings).transactions_without_unit += 1;
+            }
+        } else if let Some(test) = &mut self.test
+            && test.base == self.state.depth()
+            && !self.state.writes().is_empty()
+        {
+            test.end_step(self.state.take_writes());
+            lock(&self.shared.findings).commits += 1;
+        }
+    }
+}
+
+impl Drop for Tracker<'_> {
+    fn drop(&mut self) {
+        self.abandon(Reason::NoRollback);
+    }
+}
+
+/// Returns true for a statement that the server refuses inside a savepoint.
+fn needs_top_level(statement: &Statement) -> bool {
+    match &statement.command {
+        Some(SessionCommand::Set(assignment)) => assignment.name.starts_with("transaction"),
+        _ => statement.has_word(&["pg_export_snapshot"]),
+    }
+}

@@ -1,0 +1,308 @@
+//! `--server`, against a server that demands TLS and SCRAM of an ordinary role.
+
+use std::{
+    fs::{self, File},
+    io::{BufRead as _, BufReader},
+    net::TcpListener,
+    path::Path,
+    process::{Command, Stdio},
+    sync::atomic::{AtomicU16, Ordering},
+    thread,
+    time::Duration,
+};
+
+use laggard_postgres::Programs;
+use laggard_process::{Process, give_to_unprivileged_user, run_unprivileged, set_helper_program};
+use rustix::process::Signal;
+
+use super::{Folder, programs, repository_file};
+
+const PASSWORD: &str = "the-roles-password";
+/// Creates the data in the folder `$0` with the `initdb` `$1`, and two unrelated certificates.
+const SETUP: &str = r#"set -e
+"$1" -U postgres -E UTF8 --no-sync "$0"
+cd "$0"
+printf 'local all all trust\nhostssl all all all scram-sha-256\n' >pg_hba.conf
+for name in server other; do
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$name \
+    -addext subjectAltName=DNS:localhost -addext basicConstraints=CA:FALSE \
+    -keyout $name.key -out $name.crt
+done
+"#;
+
+struct Server {
+    process: Process,
+    programs: Programs,
+    port: u16,
+    folder: Folder,
+}
+
+impl Server {
+    fn start() -> Option<Self> {
+        // The system hands out no ports this low, so no other test can take one.
+        static NEXT_PORT: AtomicU16 = AtomicU16::new(15_000);
+        let mut ports = std::iter::repeat_with(|| NEXT_PORT.fetch_add(1, Ordering::Relaxed));
+        let port = ports.find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok())?;
+
+        let programs = programs()?;
+        set_helper_program(Path::new(env!("CARGO_BIN_EXE_laggard")));
+        let folder = Folder::new();
+        let data = folder.0.join("data");
+        fs::create_dir(&data).expect("our own folder");
+        give_to_unprivileged_user(&data).expect("a new owner");
+        run_unprivileged(
+            Command::new("sh")
+                .args(["-c", SETUP])
+                .arg(&data)
+                .arg(programs.path("initdb")),
+        )
+        .expect("a new database");
+        let mut postgres = Command::new(programs.path("postgres"));
+        postgres.args(["-F", "--ssl=on", "-h", "127.0.0.1", "-p", &port.to_string()]);
+        postgres.arg("-D").arg(&data).arg("-k").arg(&data);
+        let log = File::create(folder.0.join("log")).expect("our own folder");
+        let process = Process::spawn_unprivileged(&postgres, log, Signal::QUIT).expect("it starts");
+
+        let server = Self {
+            process,
+            programs,
+            port,
+            folder,
+        };
+        server.await_answer("select 1", "1");
+        server.query(&format!("create role app login createdb password '{PASSWORD}'; alter database postgres owner to app"));
+        Some(server)
+    }
+
+    fn superuser_url(&self) -> String {
+        format!(
+            "postgresql://postgres@:{}/postgres?host={}/data",
+            self.port,
+            self.folder.0.display()
+        )
+    }
+
+    fn url(&self) -> String {
+        format!(
+            "postgresql://app:{PASSWORD}@localhost:{}/postgres?channel_binding=require",
+            self.port
+        )
+    }
+
+    fn query(&self, sql: &str) -> String {
+        let output = Command::new(self.programs.path("psql"))
+            .args(["-XAtc", sql, &self.superuser_url()])
+            .output();
+        String::from_utf8_lossy(&output.expect("psql starts").stdout)
+            .trim()
+            .to_owned()
+    }
+
+    fn await_answer(&self, sql: &str, expected: &str) {
+        let has_come = (0..1_200).any(|_| {
+            thread::sleep(Duration::from_millis(50));
+            self.query(sql) == expected
+        });
+        assert!(has_come, "{sql}\n{}", self.folder.read("log"));
+    }
+
+    fn suite(&self, inputs: &str, line: &str) -> Option<Command> {
+        let mut suite = self
+            .folder
+            .suite(inputs, &["--values", "--server", &self.url()], line)?;
+        suite.env("DIRECT_URL", self.superuser_url());
+        Some(suite)
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        drop(self.process.signal(Signal::QUIT));
+        self.process.wait();
+    }
+}
+
+#[test]
+#[ignore = "needs PostgreSQL and Python"]
+fn the_races_of_tests_that_roll_back_are_found_with_their_writes() {
+    let Some(server) = Server::start() else {
+        return;
+    };
+    let Some(mut suite) = server.suite("server", "python3 -m pytest test_rewind.py") else {
+        return;
+    };
+    let outcome = server.folder.passing(&mut suite);
+    outcome.assert_races_of(&repository_file("tests/with/server/test_rewind.py"));
+    assert_eq!(
+        outcome.columns("not_judged", &["/reason"]),
+        ["varying_answer"]
+    );
+    assert_eq!(outcome.status, Some(1));
+    assert!(!format!("{}{}", outcome.text, outcome.json).contains(PASSWORD));
+}
+
+#[test]
+#[ignore = "needs PostgreSQL and Python"]
+fn the_server_takes_no_harm_and_what_was_left_out_for_that_is_counted() {
+    let Some(server) = Server::start() else {
+        return;
+    };
+    let Some(mut suite) = server.suite("server", "python3 -m pytest test_harm.py") else {
+        return;
+    };
+    let outcome = server.folder.passing(&mut suite);
+    assert_eq!(
+        outcome.columns("not_judged", &["/reason"]),
+        [
+            "limit",
+            "no_rollback",
+            "no_unit",
+            "not_repeated",
+            "volatile"
+        ]
+    );
+    assert_eq!(
+        outcome.list("warnings"),
+        ["A repeated read took an advisory lock 2 times, and laggard released it."]
+    );
+}
+
+#[test]
+#[ignore = "needs PostgreSQL and Python"]
+fn django_works_as_it_is_with_any_runner_and_without_a_replica() {
+    let Some(server) = Server::start() else {
+        return;
+    };
+    for line in [
+        "python3 manage.py test",
+        "python3 manage.py test --parallel 3",
+        "python3 -m pytest",
+    ] {
+        let Some(mut suite) = server.suite("django", line) else {
+            return;
+        };
+        let outcome = server.folder.passing(&mut suite);
+        assert_eq!(
+            outcome.columns(
+                "races",
+                &["/place/0/line", "/difference", "/missed/0/place/0/line"]
+            ),
+            [
+                "13 old_values 9",
+                "27 old_values 9",
+                "33 uncommitted_write 9",
+                "38 old_values 9"
+            ],
+            "{line}\n{}",
+            outcome.text
+        );
+        assert!(
+            !outcome.json["races"].to_string().contains("test_ok"),
+            "{}",
+            outcome.text
+        );
+    }
+
+    let mut suite = server
+        .suite("django", "python3 manage.py test")
+        .expect("it ran before");
+    let outcome = server.folder.passing(suite.env("SHOP_HAS_REPLICA", "0"));
+    assert_eq!(
+        outcome.columns("primary_reads", &["/place/line", "/needs"]),
+        [
+            "13 earlier_request",
+            "27 own_request",
+            "38 own_request",
+            "43 nothing"
+        ]
+    );
+    assert!(outcome.text.contains("only as far as these tests go"));
+    assert_eq!(outcome.status, Some(0));
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn the_login_checks_what_the_url_asks_for_and_shows_no_password() {
+    let Some(server) = Server::start() else {
+        return;
+    };
+    let nothing_judged = "NO READ FOR A REPLICA WAS JUDGED";
+    for (host, parameters, expected) in [
+        (
+            "localhost",
+            "sslmode=verify-full&sslrootcert=data/server.crt",
+            nothing_judged,
+        ),
+        (
+            "127.0.0.1",
+            "sslmode=verify-ca&sslrootcert=data/server.crt",
+            nothing_judged,
+        ),
+        (
+            "127.0.0.1",
+            "sslmode=verify-full&sslrootcert=data/server.crt",
+            "not valid for name",
+        ),
+        (
+            "localhost",
+            "sslmode=require&sslrootcert=data/other.crt",
+            "UnknownIssuer",
+        ),
+        ("localhost", "sslmode=disable", "no encryption"),
+        (
+            "localhost",
+            "password=wrong",
+            "password authentication failed",
+        ),
+    ] {
+        let url = format!(
+            "postgresql://app@{host}:{}/postgres?{parameters}",
+            server.port
+        );
+        let output = server
+            .folder
+            .laggard(&["--server", &url, "--", "env"])
+            .env("PGPASSWORD", PASSWORD)
+            .output();
+        let printed = format!("{:?}", output.expect("the program starts"));
+        assert!(
+            printed.contains(expected) && !printed.contains(PASSWORD),
+            "{parameters}: {printed}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_kill_in_the_middle_of_a_test_leaves_no_row_and_no_lock() {
+    let Some(server) = Server::start() else {
+        return;
+    };
+    server.query("create table item (id int); grant all on item to app");
+    let mut command = server.folder.laggard(&["--server", &server.url(), "--"]);
+    command.arg(server.programs.path("psql")).arg("-XAtq");
+    for sql in [
+        "begin",
+        "set local laggard.unit = 'a'",
+        "insert into item values (1)",
+        "table item",
+        r"\! sleep 60",
+    ] {
+        command.args(["-c", sql]);
+    }
+    let mut child = command
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("the program starts");
+    let row = BufReader::new(child.stdout.take().expect("a pipe"))
+        .lines()
+        .next();
+    assert_eq!(row.expect("a line").expect("text"), "1");
+    let locks =
+        "select count(*) from pg_locks join pg_stat_activity using (pid) where usename = 'app'";
+    assert_ne!(server.query(locks), "0");
+    child.kill().expect("it is running");
+    child.wait().expect("it ends");
+    server.await_answer(locks, "0");
+    assert_eq!(server.query("select count(*) from item"), "0");
+}
