@@ -11,7 +11,7 @@ use tokio::{io::AsyncRead, time::Instant};
 
 use crate::{
     runtime::now,
-    sql::{Purpose, Statement},
+    sql::{PositionUse, Purpose, Statement},
     wire::{Fields, MessageReader, Piece, from_client},
 };
 
@@ -104,8 +104,17 @@ enum Awaited {
 pub(crate) struct Needs {
     /// A statement may look at data.
     pub(crate) data: bool,
+    /// A statement that they parse or run asks how far the standby has got.
+    pub(crate) position: bool,
     /// The statements that the messages run.
     pub(crate) executions: Vec<Execution>,
+}
+
+impl Needs {
+    fn add(&mut self, statement: &Statement) {
+        self.data |= statement.purpose != Purpose::EndTransaction;
+        self.position |= statement.position_use >= Some(PositionUse::Asks);
+    }
 }
 
 #[derive(Debug)]
@@ -117,6 +126,7 @@ pub(crate) struct Requests {
     declared: BTreeMap<String, Execution>,
     last_parsed: Option<Arc<Statement>>,
     awaited: VecDeque<Awaited>,
+    is_within_batch: bool,
 }
 
 impl Requests {
@@ -127,6 +137,7 @@ impl Requests {
             portals: BTreeMap::new(),
             declared: BTreeMap::new(),
             last_parsed: None,
+            is_within_batch: false,
             // The server answers the login like a query.
             awaited: VecDeque::from([Awaited::QueryEnd]),
         }
@@ -148,6 +159,9 @@ impl Requests {
     }
 
     pub(crate) fn note(&mut self, piece: Piece<'_>, needs: &mut Needs) {
+        if !piece.is_copy_data() {
+            self.is_within_batch = !piece.ends_batch();
+        }
         if !piece.is_first {
             return;
         }
@@ -167,7 +181,7 @@ impl Requests {
                 let name = fields.string().to_vec();
                 let text = fields.string();
                 let statement = Statement::new(&String::from_utf8_lossy(text));
-                needs.data |= statement.purpose != Purpose::EndTransaction;
+                needs.add(&statement);
                 self.last_parsed = Some(Arc::clone(&statement));
                 let mut prepared = Execution::new(statement);
                 if piece.is_last && str::from_utf8(text).is_ok() {
@@ -221,7 +235,7 @@ impl Requests {
             binding => *binding = None,
         }
         // The server takes its snapshot of the data at this message.
-        needs.data |= execution.statement.purpose != Purpose::EndTransaction;
+        needs.add(&execution.statement);
         if self.keeps_values {
             execution.parameters = parameters(&mut fields);
         }
@@ -241,7 +255,7 @@ impl Requests {
                 execution.binding.clone_from(&declaration.binding);
             }
         }
-        needs.data |= purpose != Purpose::EndTransaction;
+        needs.add(&execution.statement);
         needs.executions.push(execution.clone());
         self.awaited.push_back(Awaited::Result(execution));
     }
@@ -271,7 +285,12 @@ impl Requests {
         while let Some(Awaited::Result(_)) = self.awaited.pop_front() {}
     }
 
-    /// Returns true if the server owes no answer.
+    /// Returns true if the client has sent only a part of a batch, whose answers may be under way.
+    pub(crate) fn is_within_batch(&self) -> bool {
+        self.is_within_batch
+    }
+
+    /// Returns true if the server owes no result.
     pub(crate) fn is_idle(&self) -> bool {
         self.awaited.is_empty()
     }

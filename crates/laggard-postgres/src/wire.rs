@@ -87,6 +87,23 @@ pub(crate) struct Piece<'a> {
 }
 
 impl<'a> Piece<'a> {
+    /// Returns true for the end of a client's message that the server answers with `READY`.
+    pub(crate) fn ends_batch(self) -> bool {
+        self.is_last
+            && matches!(
+                self.kind,
+                from_client::QUERY | from_client::SYNC | from_client::FUNCTION_CALL
+            )
+    }
+
+    /// Returns true for the data of a client's `COPY`, and for its end.
+    pub(crate) fn is_copy_data(self) -> bool {
+        matches!(
+            self.kind,
+            from_client::COPY_DATA | from_client::COPY_DONE | from_client::COPY_FAIL
+        )
+    }
+
     pub(crate) fn body(self) -> &'a [u8] {
         if self.is_first {
             &self.bytes[HEADER_LENGTH..]

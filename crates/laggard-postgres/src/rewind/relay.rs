@@ -140,10 +140,6 @@ impl<'a> Relay<'a> {
         while !matches!(self.phase, Phase::Awaiting | Phase::Ended)
             && let Some(piece) = self.client_reader.next_piece()?
         {
-            let is_copy = matches!(
-                piece.kind,
-                from_client::COPY_DATA | from_client::COPY_DONE | from_client::COPY_FAIL
-            );
             if piece.kind == from_client::TERMINATE {
                 let goodbye = piece.bytes.to_vec();
                 self.on_departure().await?;
@@ -152,15 +148,11 @@ impl<'a> Relay<'a> {
             }
             self.requests.note(piece, &mut self.needs);
             self.batch.extend_from_slice(piece.bytes);
-            let is_whole = piece.is_last
-                && matches!(
-                    piece.kind,
-                    from_client::QUERY | from_client::SYNC | from_client::FUNCTION_CALL
-                );
+            let is_whole = piece.ends_batch();
             let is_urgent =
                 piece.kind == from_client::FLUSH || self.batch.len() >= MAX_PIECE_LENGTH;
             // The rest of a `COPY` that has failed begins no batch, because the server ignores it.
-            if self.phase == Phase::Idle && !is_copy {
+            if self.phase == Phase::Idle && !piece.is_copy_data() {
                 if !is_whole && !is_urgent {
                     continue;
                 }
@@ -195,9 +187,13 @@ impl<'a> Relay<'a> {
                     self.requests.finish_batch();
                     self.tracker
                         .after_batch(piece.body().first().copied().unwrap_or(IDLE));
-                    if self.requests.is_idle() && self.phase != Phase::Ended {
-                        self.phase = Phase::Idle;
-                    }
+                    // After a `COPY`, the server may already have a part of the next batch.
+                    self.phase = match self.phase {
+                        Phase::Ended => Phase::Ended,
+                        _ if self.requests.is_within_batch() => Phase::Sending,
+                        _ if self.requests.is_idle() => Phase::Idle,
+                        _ => Phase::Awaiting,
+                    };
                 }
                 _ => {
                     if let Some(result) = self.results.follow(piece) {

@@ -87,14 +87,12 @@ async fn pass_requests(
     loop {
         client.fill().await?;
         let was_idle = lock(conversation).requests.is_idle();
+        let was_within_batch = lock(conversation).requests.is_within_batch();
         let mut needs = lock(conversation)
             .requests
             .note_all(&mut client, &mut bytes)?;
-        let mut answer = shared.options.answer;
         for execution in &needs.executions {
             if execution.statement.position_use >= Some(PositionUse::Asks) {
-                // With the true position, a client that waits shows that by asking again.
-                answer = Answer::Stale;
                 session.before_question(execution).await;
             } else if shared.options.answer == Answer::Stale {
                 end_retries(execution, session);
@@ -108,8 +106,13 @@ async fn pass_requests(
         };
         {
             let mut conversation = lock(conversation);
-            if was_idle {
-                conversation.answer = answer;
+            if was_idle && !was_within_batch {
+                // With the true position, a client that waits shows that by asking again.
+                conversation.answer = if needs.position {
+                    Answer::Stale
+                } else {
+                    shared.options.answer
+                };
             }
             if let Some(mut view) = view {
                 if !was_idle || conversation.is_in_transaction {
