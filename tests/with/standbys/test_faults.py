@@ -142,3 +142,15 @@ def test_ok_two_phase_commit(db):
 def test_ok_role_with_its_own_password(db):
     db.at_primary("create role shop login password 'example'")
     psycopg.connect(os.environ["DATABASE_URL"], user="shop", password="example").close()
+
+
+def test_race_beside_a_monitor_of_bytes(db, attempts):
+    db.at_primary("insert into {t} values (3)")
+    positions = []
+    # The monitor goes on until the replica has moved, and then asks once more.
+    for _ in attempts:
+        db.at_primary("select pg_current_wal_lsn()")
+        positions += db.at_replica("select pg_last_wal_replay_lsn()")
+        if len(set(positions[:-1])) > 1:
+            break
+    assert db.at_replica("select id from {t} where id = 3")

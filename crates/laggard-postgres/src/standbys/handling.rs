@@ -177,6 +177,18 @@ impl Attempts {
     }
 }
 
+/// Who asks for the replica's position.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Asker {
+    Unknown,
+    /// A client that waits for the position that was taken.
+    Waiting,
+    /// A client whose wait ends at once, because a change of the schema has moved the replica.
+    Satisfied,
+    /// A client that keeps asking without a fixed goal. It must not hang, but it proves nothing.
+    Monitor,
+}
+
 /// Tells a client that waits for the replica from one that only measures its lag. The first takes a
 /// position at the primary and then keeps asking. The second takes none, or one for each question.
 #[derive(Debug, Default)]
@@ -187,27 +199,42 @@ pub(super) struct PositionQuestions {
     surplus: u32,
     /// The replica's position at the last question, and when it was first reported.
     standstill: Option<(Lsn, Instant)>,
+    /// The position to which the replica has moved only because a monitor kept asking.
+    pub(super) moved_for_monitor: Option<Lsn>,
 }
 
 impl PositionQuestions {
     pub(super) fn on_position_taken(&mut self, last_commit: Lsn) {
-        if self.awaited.replace(last_commit).is_none() {
+        let previous = self.awaited.replace(last_commit);
+        if previous.is_none() {
             self.surplus = 0;
+        }
+        if previous != Some(last_commit) {
+            self.standstill = None;
         }
         self.surplus = self.surplus.saturating_sub(1);
     }
 
-    /// Returns true if a client is waiting for the position that was taken.
-    pub(super) fn is_waiting(&self) -> bool {
-        self.awaited.is_some() && self.surplus > STALE_ATTEMPTS
-    }
-
-    /// Returns true if the replica, which is at `position`, should move before it answers.
-    pub(super) fn on_question(&mut self, position: Lsn) -> bool {
+    /// Notes a question to the replica, which is at `position`, and says who seems to be asking.
+    pub(super) fn on_question(&mut self, position: Lsn) -> Asker {
         self.surplus = self.surplus.saturating_add(1);
         self.standstill
             .take_if(|(reported, _)| *reported != position);
         let (_, since) = *self.standstill.get_or_insert((position, now()));
-        self.is_waiting() || now() - since > PATIENCE
+        let is_overdue = now() - since > PATIENCE;
+        match self.awaited {
+            Some(_) if self.surplus > STALE_ATTEMPTS || (is_overdue && self.surplus > 1) => {
+                Asker::Waiting
+            }
+            Some(awaited)
+                if awaited <= position
+                    && !is_overdue
+                    && self.moved_for_monitor != Some(position) =>
+            {
+                Asker::Satisfied
+            }
+            _ if is_overdue => Asker::Monitor,
+            _ => Asker::Unknown,
+        }
     }
 }

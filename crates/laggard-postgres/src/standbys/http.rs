@@ -13,7 +13,7 @@ use axum::{
 use serde::Deserialize;
 use tokio::net::TcpListener;
 
-use super::session::Shared;
+use super::{handling::PositionQuestions, session::Shared};
 use crate::{error::ServerError, report::Warning};
 
 const MAX_MARK_LENGTH: usize = 300;
@@ -49,6 +49,7 @@ async fn check_secret(State(shared): State<Arc<Shared>>, request: Request, next:
 
 async fn catch_up(State(shared): State<Arc<Shared>>) -> Response {
     shared.observer().attempts.forget_all();
+    shared.observer().questions = PositionQuestions::default();
     match shared.replication.catch_up().await {
         Ok(()) => StatusCode::NO_CONTENT.into_response(),
         Err(error) => failure(&shared, &error),

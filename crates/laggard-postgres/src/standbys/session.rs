@@ -16,7 +16,10 @@ use tokio::{
 };
 
 use super::{
-    handling::PositionQuestions, log::Origin, observer::Observer, replication::Replication,
+    handling::{Asker, PositionQuestions},
+    log::Origin,
+    observer::Observer,
+    replication::Replication,
     servers::Server,
 };
 use crate::{
@@ -149,18 +152,18 @@ impl<'a> Session<'a> {
             return;
         }
         let position = *shared.replication.gate_limit().borrow();
-        let should_move = shared.observer().questions.on_question(position);
-        let is_waiting = shared.observer().questions.is_waiting();
-        if is_waiting || question.statement.position_use == Some(PositionUse::Waits) {
-            return self.end_wait(question).await;
-        }
-        // The first question of a wait succeeds if a change of the schema has moved the standby.
-        let awaited = shared.observer().questions.awaited;
-        if should_move {
-            shared.tolerate(shared.replication.replay_all().await);
-        }
-        if awaited.is_some_and(|awaited| should_move || awaited <= position) {
-            self.grant_awaited(question);
+        let asker = match question.statement.position_use {
+            Some(PositionUse::Waits) => Asker::Waiting,
+            _ => shared.observer().questions.on_question(position),
+        };
+        match asker {
+            Asker::Unknown => {}
+            Asker::Waiting => self.end_wait(question).await,
+            Asker::Satisfied => self.grant_awaited(question),
+            Asker::Monitor => {
+                let reached = shared.tolerate(shared.replication.replay_all().await);
+                shared.observer().questions.moved_for_monitor = reached;
+            }
         }
     }
 
