@@ -155,6 +155,13 @@ impl Case {
             .collect();
         let mut suspect = Suspect::among(&writes, &self.read.execution, difference)?;
         suspect.is_guess |= last > *numbers.end() || log.commit(*numbers.start()).is_none();
+        if !suspect
+            .write
+            .statement
+            .writes_any(&self.read.execution.statement.names())
+        {
+            suspect.is_guess |= commits.iter().any(|commit| commit.transaction.has_query);
+        }
         let has_write = |commit: &&Commit| {
             let mut writes = commit.transaction.statements.iter();
             writes.any(|write| Arc::ptr_eq(&write.statement, &suspect.write.statement))

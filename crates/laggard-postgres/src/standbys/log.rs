@@ -37,6 +37,8 @@ pub(crate) struct Transaction {
     pub(crate) change: Change,
     /// The statements that have written or may have.
     pub(crate) statements: Vec<Execution>,
+    /// Whether it also ran a query, in which a function may have written.
+    pub(crate) has_query: bool,
 }
 
 #[derive(Debug)]

@@ -279,6 +279,7 @@ impl Transactions<'_> {
         if open.change == Change::Nothing {
             return;
         }
+        let has_query = open.last_query.is_some();
         if statements.is_empty() {
             statements.extend(open.last_query);
         }
@@ -291,7 +292,14 @@ impl Transactions<'_> {
         };
         let recorded = shared
             .replication
-            .record(Transaction { change, statements }, self.session.origin())
+            .record(
+                Transaction {
+                    change,
+                    statements,
+                    has_query,
+                },
+                self.session.origin(),
+            )
             .await;
         if open.has_given_id {
             self.note_position_taken();

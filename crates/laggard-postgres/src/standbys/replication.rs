@@ -172,7 +172,7 @@ impl Replication {
             // A procedure has committed, and is still running.
             let unknown = Transaction {
                 change: Change::Unknown,
-                statements: Vec::new(),
+                ..Transaction::default()
             };
             self.record(unknown, reader).await?;
         }
