@@ -306,6 +306,7 @@ impl Findings {
             Design::Rewind if !has_judged => Verdict::NothingJudged,
             Design::Standbys if self.reads == 0 => Verdict::NoReads,
             Design::Standbys if self.commits == 0 && report.races.is_empty() => Verdict::NoCommits,
+            Design::Standbys if !has_judged => Verdict::Incomplete,
             _ => Verdict::NoRaces,
         }
     }

@@ -155,7 +155,7 @@ pub enum Reason {
     #[strum(to_string = "its test did not end with a rollback of its own")]
     NoRollback,
     /// It ran beside writes that were never committed, so it is unknown whether it needed them.
-    #[strum(to_string = "it ran beside writes that were then rolled back")]
+    #[strum(to_string = "it ran beside writes that were rolled back (see --server)")]
     RolledBack,
     /// A repetition could have an effect.
     #[strum(to_string = "it may call a volatile function or another server")]
@@ -214,7 +214,7 @@ pub enum Verdict {
     NoCommits,
     /// Nothing can be told, because no read could be repeated in a test that rolled back.
     NothingJudged,
-    /// No race was found, but a failure of the servers may have hidden one.
+    /// No race was found, but a failure of the servers, a limit or rollbacks may have hidden one.
     Incomplete,
 }
 

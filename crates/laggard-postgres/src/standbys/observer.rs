@@ -300,13 +300,13 @@ impl Observer {
             return;
         };
         for overlap in open.reads {
-            match commit {
-                Some(commit) => {
-                    if let Some(case) = overlap.into_case(commit) {
-                        self.submit(case, log, findings);
-                    }
-                }
-                None => findings.skip(&overlap.read.execution, Reason::RolledBack),
+            let Some(commit) = commit else {
+                findings.skip(&overlap.read.execution, Reason::RolledBack);
+                findings.unknown_reads += 1;
+                continue;
+            };
+            if let Some(case) = overlap.into_case(commit) {
+                self.submit(case, log, findings);
             }
         }
     }
