@@ -116,13 +116,13 @@ fn print_next_step(report: &Report, args: &WithArgs) {
     }
     match report.design {
         Design::Standbys => print_error(&format!(
-            "The application got fresh answers, so its fallbacks and retries did not run.\n\
+            "\nThe application got fresh answers, so its fallbacks and retries did not run.\n\
              To see which races it handles, and which do harm, run:\n  {}",
             command_line_with_stale_answers(args)
         )),
         Design::Rewind => print_error(
-            "With --server the application gets fresh answers, so its fallbacks and retries\n\
-             do not run. If it handles a race, put the fingerprint into a file for --accept.",
+            "\nWith --server the application gets fresh answers, so fallbacks, retries and waits\n\
+             are not seen. If it handles a race, put the fingerprint into a file for --accept.",
         ),
     }
 }

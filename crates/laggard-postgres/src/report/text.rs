@@ -125,7 +125,8 @@ impl Report {
             ),
             (
                 Need::Nothing,
-                "Could move, but only as far as these tests go:",
+                "Could move, but only as far as these tests go. Do not move a read whose rows are\n\
+                 written back, or whose write the tests replace with a fixture, as for a login:",
             ),
         ] {
             let mut lines = self
