@@ -311,10 +311,12 @@ impl Test {
 
 impl Case {
     /// Lets the application's own answer stand in if no savepoint has the data that the read saw.
+    /// For a read at the primary, which cannot fail the run, it also saves a repetition.
     fn start(&mut self, lost_state: Option<u64>) {
+        let trusts_answer = self.role == Port::Primary && self.answer.is_some();
         if self.uncommitted.is_some() {
             self.trial.last = self.answer.take().map(|answer| (self.state + 1, answer));
-        } else if lost_state == Some(self.state) {
+        } else if trusts_answer || lost_state == Some(self.state) {
             self.trial.states.remove(&self.state);
             self.trial.last = self.answer.take().map(|answer| (self.state, answer));
             if self.trial.last.is_none() {
