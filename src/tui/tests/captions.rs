@@ -289,6 +289,7 @@ impl Judge<'_> {
                 CacheOutlook::Empty => simulation
                     .key_ids()
                     .any(|key| simulation.cached(key).is_none()),
+                CacheOutlook::Down => self.0.is_cache_down(),
                 CacheOutlook::Current(value) => holds(value, false),
                 CacheOutlook::Old(value, _) => holds(value, true),
             }

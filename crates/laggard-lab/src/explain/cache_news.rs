@@ -154,6 +154,9 @@ impl Snapshot {
         let (Some(entry), Some(policy)) = (self.cache_entry(key), &self.view.settings.cache) else {
             return CacheOutlook::Empty;
         };
+        if self.is_cache_down() {
+            return CacheOutlook::Down;
+        }
         let value = self.held_text(key, &entry.value);
         if !self.is_cache_wrong(key) {
             return CacheOutlook::Current(value);

@@ -54,6 +54,8 @@ pub enum CacheOutlook {
     },
     /// The cache has no entry.
     Empty,
+    /// The cache has an entry, but is down.
+    Down,
     /// The entry has this value, and lacks no acknowledged write.
     Current(String),
     /// The entry has this value, which is old.
@@ -187,6 +189,7 @@ impl CacheOutlook {
                 }
             }
             Self::Empty => "The cache has no entry.".to_owned(),
+            Self::Down => "The cache is down, so reads go to the store.".to_owned(),
             Self::Current(value) => format!("Reads get {value} without asking the store."),
             Self::Old(value, until) => {
                 let until = match until {
