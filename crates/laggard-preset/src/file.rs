@@ -41,7 +41,7 @@ use laggard_sim::scenario::{DatabaseSystem, PhoneAccess};
 pub use laggard_sim::units::{
     ByteSize, ClockDrift, DurationOrOff, DurationOrUnlimited, SignedDuration, SpeculativeRetry,
 };
-pub use lesson::{GoalConfig, Lesson};
+pub use lesson::{GoalConfig, Lesson, ProblemEntry};
 pub use line::to_inline_yaml;
 pub use members::{AddReplicaStep, NewReplicaConfig, RemovalConfig, RemoveReplicaStep};
 pub use network::{

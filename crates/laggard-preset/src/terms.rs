@@ -101,7 +101,7 @@ mod tests {
             ("version", "── green v12 ► ──"),
             ("stale", "version 1   1 behind"),
             ("N", "N3 W2 R2"),
-            ("[oslo:1]", "seen [perth:4 oslo:1]"),
+            ("version vector", "seen [perth:4 oslo:1]"),
             ("quorum", "This is called a quorum."),
         ] {
             assert!(named(name).is_in(text), "{name} in {text}");
@@ -126,7 +126,11 @@ mod tests {
             ("r1", "R"),
             ("gossip", "anti-entropy"),
             ("ryw", "read your writes"),
-            ("dot", "[oslo:1]"),
+            ("dot", "version vector"),
+            ("acknowledged", "OK"),
+            ("majority", "quorum"),
+            ("hinted handoff", "hint"),
+            ("read-your-writes", "read your writes"),
             ("speed", "speed"),
         ] {
             assert!(named(name).is_spelled(word), "{word}");

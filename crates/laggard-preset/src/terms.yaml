@@ -12,13 +12,13 @@
   aliases: [versions, "v#"]
   meaning: The writes of a key are numbered in the order in which replicas accepted them, from v1. The number decides no conflict.
 - name: OK
-  aliases: [confirmed, confirm, confirms, ack, acknowledged]
-  meaning: A write is confirmed when as many replicas have it as its level asks for. Then its client receives OK.
+  aliases: [acknowledged, acknowledge, acknowledges, ack, acked, confirmed]
+  meaning: A write is acknowledged when as many replicas have it as its level asks for. Then its client receives OK.
 - name: fresh
-  meaning: The replica has every confirmed write.
+  meaning: The replica has every acknowledged write.
 - name: stale
   aliases: [behind]
-  meaning: A replica or a read lacks a confirmed write. "2 behind" means that it lacks two.
+  meaning: A replica or a read lacks an acknowledged write. "2 behind" means that it lacks two.
 - name: converged
   meaning: All replicas hold the same.
 - name: diverged
@@ -40,32 +40,54 @@
   meaning: The number of replicas that hold a key.
 - name: W
   aliases: ["W#", "W=#"]
-  meaning: The number of replicas that must confirm a write before its client receives OK.
+  meaning: The number of replicas that must acknowledge a write before its client receives OK.
 - name: R
   aliases: ["R#", "R=#"]
-  meaning: The number of replicas that must answer a read.
+  meaning: The number of replicas that must answer a read. The newest answer is returned.
+- name: key
+  aliases: [keys]
+  meaning: The name under which a value is stored.
+- name: value
+  aliases: [values]
+  meaning: The data that is stored under a key.
+- name: client
+  aliases: [clients]
+  meaning: A person or program that reads and writes.
+- name: node
+  aliases: [nodes]
+  meaning: One machine of a store.
+- name: latency
+  meaning: How long a message or a request takes.
 - name: quorum
   aliases: [majority, majorities]
   meaning: More than half of the replicas of a key.
+- name: overlap
+  aliases: [write + read, write+read, W&R]
+  meaning: A replica acknowledged the write and also answered the read.
 - name: level
   aliases: [ONE, ALL, TWO, LOCAL_QUORUM, consistency level]
   meaning: "How many replicas a client waits for: ONE, a QUORUM (more than half), or ALL."
 - name: partition
   aliases: [cut, cut off, isolated]
   meaning: No message passes between two groups of replicas. Both go on.
+- name: refused
+  meaning: The request was turned down, so it has changed nothing.
 - name: timeout
   aliases: [timed out]
   meaning: No answer came in time. The client cannot know whether the write was done.
-- name: unconfirmed
-  meaning: A replica stored the write, but the client got an error.
+- name: unacknowledged
+  aliases: [unconfirmed, no OK]
+  meaning: A replica stored the write, but the client got no OK.
 - name: session
   meaning: All operations of one client, one after the other.
+- name: load balancer
+  meaning: It chooses a replica for each request.
 - name: sticky
   meaning: A client always asks the same replica, as long as that replica is up.
 - name: token
   meaning: A client says which writes it has made or seen, and a replica answers only when it has them.
 - name: read your writes
-  aliases: [RYW]
+  aliases: [RYW, read-your-writes]
   meaning: A client that has written a value reads that value or a newer one.
 - name: monotonic reads
   aliases: [MR]
@@ -88,10 +110,14 @@
   meaning: Concurrent values that are both kept until a client replaces them by one.
 - name: CRDT
   meaning: A kind of data, such as a counter or a set, whose replicas merge concurrent writes and lose none.
-- name: lost
-  meaning: The write was confirmed, but no replica has it any more, nor a value that was built on it.
+- name: lost write
+  aliases: [lost writes, LOST]
+  meaning: The write was acknowledged, but no replica has it any more, nor a value that was built on it.
 - name: CAP
   meaning: While a partition lasts, a store answers every request (A) or never answers wrongly (C), not both.
+- name: availability
+  aliases: [available]
+  meaning: In CAP, every replica that is up answers every request.
 - name: CP
   meaning: During a partition this store refuses some requests, so that no answer is wrong.
 - name: AP
@@ -100,6 +126,13 @@
   meaning: With a partition (P) availability or consistency; else (E) latency or consistency.
 - name: primary
   meaning: The one replica that takes writes; the others follow it.
+- name: log
+  meaning: The list of writes, in the order that the primary gave them.
+- name: commit
+  aliases: [commits, committed]
+  meaning: To make a write final.
+- name: asynchronous
+  meaning: The primary says OK without waiting for another replica.
 - name: standby
   aliases: [standbys, read replica, read replicas]
   meaning: A replica of a SQL database. It follows the primary's log, and answers reads.
@@ -122,12 +155,26 @@
   meaning: A process that watches the primary. If enough monitors miss it, they promote a replica.
 - name: failover
   meaning: The primary is gone, and a replica takes its place.
+- name: term
+  meaning: A number that rises with each election of a primary.
+- name: leader
+  aliases: [election]
+  meaning: A primary that a majority has elected.
+- name: consensus
+  aliases: [Raft, Paxos]
+  meaning: A majority agrees on one order of writes before any of them gets an OK.
+- name: conditional write
+  aliases: [compare-and-set, CONDITION]
+  meaning: A write that fails unless the key is still as its client expects.
+- name: strong read
+  aliases: ["read: strong"]
+  meaning: A read that misses no write acknowledged in its region.
 - name: hint
   aliases: [hints, hinted handoff]
   meaning: A write that is kept for a replica that is down, and handed over when it is back.
-- name: stand-in
-  aliases: [stand-ins, sloppy quorum]
-  meaning: A healthy replica that takes a write in place of one that has failed.
+- name: sloppy quorum
+  aliases: [stand-in, stand-ins]
+  meaning: A quorum that counts stand-ins, which take writes in place of failed replicas.
 - name: ring
   aliases: [consistent hashing]
   meaning: Keys and replicas have places on a circle. The next N replicas after a key own it, so a new replica moves only a few keys.
@@ -147,9 +194,9 @@
   meaning: A name that all attempts of one write share. A replica that has one attempt does not apply another.
 - name: tombstone
   meaning: A marker in place of a deleted value, so that the value does not come back.
-- name: "[oslo:1]"
-  aliases: [vector, version vector, dot, "[*:#"]
-  meaning: "The version vector: the writes that this value builds on, here the first write that oslo took. One such entry is a dot."
+- name: version vector
+  aliases: [version vectors, dot, "[oslo:1]", "[*:#"]
+  meaning: For each replica, how many of its writes a value builds on, as in [oslo:1]. A dot names one such write.
 - name: cache
   aliases: [caches, cached]
   meaning: A fast copy in front of the store. A read that finds its key there is a hit. After a miss, the reader loads the value and fills the cache.
@@ -163,17 +210,23 @@
   aliases: [Lamport clocks]
   meaning: A number for each event, higher than that of every event before it. It cannot show that two events are concurrent.
 - name: vector clock
-  aliases: [vector clocks]
+  aliases: [vector clocks, vector, vectors]
   meaning: For each replica, how many of its events an event knows of. Two events are concurrent if each has a higher count somewhere.
 - name: Merkle tree
-  aliases: [Merkle trees, hash, hashes]
-  meaning: A tree of hashes, each a short fingerprint of the keys below it. Two replicas compare only the branches that differ.
+  aliases: [Merkle trees]
+  meaning: A tree of hashes. Two replicas compare only the branches that differ.
+- name: hash
+  aliases: [hashes]
+  meaning: A short fingerprint of some data.
 - name: speed
   aliases: ["×#"]
   meaning: How fast the simulation runs; ×1 is real time. :slower and :faster change it.
 - name: history
   meaning: All reads and writes of a run, each with its client, its result, and the times of request and answer.
+- name: model
+  aliases: [consistency model]
+  meaning: A rule that says which histories are allowed.
 - name: causal
   meaning: No client sees a write without the writes that its writer had made or seen before.
 - name: linearizable
-  meaning: "The replicas behave like a single copy: after a client has read a value, no later read returns an older one."
+  meaning: A single copy could have given all answers, with each operation taking effect between its request and its answer.

@@ -124,6 +124,9 @@ impl<'a> SchemaValidator<'a, '_> {
         form: SchemaAlternative<'a>,
         path: PathRef,
     ) {
+        if form.schema["additionalProperties"] == true {
+            return;
+        }
         let known = form.schema.get("properties").and_then(Json::as_object);
         let mut present = Vec::new();
         let mut has_unknown_key = false;

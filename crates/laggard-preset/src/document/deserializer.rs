@@ -16,7 +16,7 @@ use serde::{
 };
 use serde_yaml::Value;
 
-use super::{DocumentTree, LocatedValue, NodeContent, tree::entries_in_order};
+use super::{DocumentPath, DocumentTree, LocatedValue, NodeContent, tree::entries_in_order};
 
 /// The name of the enum in `file::either` whose variant is selected by the kind of the value.
 const BY_KIND: &str = "ValueByKind";
@@ -30,6 +30,24 @@ impl DocumentTree {
             value: self.root,
             defaults: None,
         })
+    }
+
+    /// Deserializes the value at `path`. Returns `None` if the document has no such value.
+    ///
+    /// # Errors
+    /// Fails if the value does not have the form of `T`. The error has no position.
+    pub fn read_at<T: for<'de> Deserialize<'de>>(
+        &self,
+        path: &DocumentPath,
+    ) -> Result<Option<T>, Error> {
+        let read = |value| {
+            T::deserialize(ValueDeserializer {
+                document: self,
+                value,
+                defaults: None,
+            })
+        };
+        self.find_exact(path).map(read).transpose()
     }
 
     /// Deserializes the value under the top-level `key`, merged with the same value of `defaults`.

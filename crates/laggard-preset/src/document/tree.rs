@@ -239,7 +239,7 @@ impl DocumentTree {
         &self.nodes[value.node].content
     }
 
-    fn find_exact(&self, path: &DocumentPath) -> Option<LocatedValue> {
+    pub(super) fn find_exact(&self, path: &DocumentPath) -> Option<LocatedValue> {
         path.0
             .iter()
             .try_fold(self.root, |found, segment| self.child(found, segment))

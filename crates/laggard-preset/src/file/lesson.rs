@@ -1,8 +1,8 @@
 //! `lesson`: what makes a preset a lesson of the course.
 
-use serde::Deserialize;
+use serde::{Deserialize, de::IgnoredAny};
 
-use super::{condition::ConditionConfig, step::StepConfig};
+use super::{condition::ConditionConfig, either::schema, step::StepConfig};
 
 /// The settings that make a preset a lesson of the course.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
@@ -21,9 +21,21 @@ pub struct Lesson {
     pub terms: Vec<String>,
     /// The limits of the rule: what it does not guarantee.
     pub beyond: Option<String>,
+    /// The practice problems after the lesson, which are also its homework. Default: none.
+    #[serde(default)]
+    pub problems: Vec<ProblemEntry>,
     /// An exercise after the lesson, which starts again from the initial state. Default: nothing.
     pub goal: Option<GoalConfig>,
 }
+
+/// An entry of `problems`. It is a template for other presets, which `laggard-practice` reads.
+#[derive(Debug, Clone, PartialEq, Deserialize)]
+pub struct ProblemEntry(IgnoredAny);
+
+schema!(ProblemEntry, "ProblemEntry", _generator => {
+    "description": "A problem as docs/problems.md describes it, or the name of a built-in lesson whose problems are taken.",
+    "anyOf": [{ "type": "string" }, { "type": "object", "additionalProperties": true }],
+});
 
 /// An exercise that students solve by themselves.
 #[derive(Debug, Clone, PartialEq, Deserialize)]

@@ -1,7 +1,6 @@
 //! Checks the rules that apply only to lessons.
 //!
-//! Sentences must be short, most of them must have a claim that the run verifies, and every
-//! question must get an answer.
+//! Sentences must be short, and every question must get an answer.
 
 use laggard_sim::{
     ClientId,
@@ -19,8 +18,6 @@ use crate::{
 
 /// The maximum length of a sentence, which fills two lines on a projector.
 const MAX_LETTERS: usize = 140;
-/// At most one in this many sentences may lack a claim.
-const SENTENCES_PER_ASIDE: usize = 5;
 
 impl PresetResolver<'_> {
     pub(super) fn check_lesson(&mut self, lesson: &Lesson, script: &[StepConfig], at: PathRef) {
@@ -69,11 +66,8 @@ impl PresetResolver<'_> {
 
     fn check_sentences(&mut self, steps: &[StepConfig]) {
         let script = BorrowedPath::Root.key("script");
-        let mut said = 0;
-        let mut asides = Vec::new();
         for (index, step) in steps.iter().enumerate() {
             let Some(text) = &step.say else { continue };
-            said += 1;
             let step_at = script.index(index);
             let letters = text.trim().chars().count();
             if letters > MAX_LETTERS {
@@ -83,21 +77,6 @@ impl PresetResolver<'_> {
                 let help = format!("say it in {MAX_LETTERS}, or in two steps");
                 self.add_error(&step_at.key("say"), message, help);
             }
-            if step.claim.is_none() {
-                asides.push(index);
-            }
-        }
-
-        if asides.len() * SENTENCES_PER_ASIDE > said
-            && let Some(index) = asides.first()
-        {
-            let message = format!(
-                "{} of {said} sentences claim nothing that the run could judge",
-                asides.len()
-            );
-            let help = "add a claim about what must be true then, such as `claim: {read: last, stale: true}`; one in five may \
-                        go without";
-            self.add_error(&script.index(*index).key("say"), message, help);
         }
     }
 

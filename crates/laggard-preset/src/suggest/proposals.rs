@@ -120,11 +120,17 @@ pub(crate) fn for_wrong_value(
     forms: &[SchemaAlternative<'_>],
     path: &DocumentPath,
 ) -> Corrections {
-    let mut corrections = Corrections::default();
+    let choices = forms.iter().flat_map(SchemaAlternative::choices);
+    let mut corrections = Corrections {
+        choices: choices
+            .clone()
+            .map(|name| exact(path, name, quoted(name)))
+            .collect(),
+        ..Corrections::default()
+    };
     match content {
         NodeContent::Scalar(Value::String(word)) => {
-            let choices = forms.iter().flat_map(SchemaAlternative::choices);
-            if let Some(name) = nearest(word, choices.clone()) {
+            if let Some(name) = nearest(word, choices) {
                 corrections
                     .likely
                     .push(exact(path, name, did_you_mean(name)));
@@ -139,9 +145,6 @@ pub(crate) fn for_wrong_value(
                     .likely
                     .push(exact(path, &number.to_string(), help));
             }
-            corrections.choices = choices
-                .map(|name| exact(path, name, quoted(name)))
-                .collect();
             corrections.examples = bare_word_as_key(word, forms, path);
             if path.keys().eq(["system"]) {
                 corrections.beyond_choices = Some(UNLISTED_SYSTEM_HELP);

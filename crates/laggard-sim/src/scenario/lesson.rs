@@ -38,6 +38,8 @@ pub enum Drawing {
     Rounds,
     /// The hashes and keys that the next exchange of anti-entropy sends.
     Exchange,
+    /// The reads and writes of each client, as bars from the request to the answer.
+    Operations,
 }
 
 impl Drawing {

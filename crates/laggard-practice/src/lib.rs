@@ -1,0 +1,33 @@
+//! Practice problems that are made from a seed, and homework that consists of them.
+//!
+//! A [`Problem`] is the template of a preset with a question. A seed fills in its variables, and the
+//! simulation then decides the answer. The result is a [`Question`], which has a run for each of its
+//! choices: one that confirms the right choice, and one that refutes each wrong choice.
+//!
+//! ```text
+//! problem     the YAML of a problem          experiment   plays one filled-in preset
+//! variables   the values of a variable       forms        turns runs into choices
+//! template    fills in `$name`               question     picks a case for a seed
+//! homework    a student's questions, the file of answers, and its grade
+//! ```
+//!
+//! `docs/problems.md` describes the YAML.
+
+#![warn(missing_docs)]
+
+mod error;
+mod experiment;
+mod forms;
+mod homework;
+mod problem;
+mod question;
+mod template;
+mod variables;
+
+pub use error::ProblemError;
+pub use homework::{AnswerSheet, Homework, PASS_PERCENT, Score, SheetError, StudentName};
+pub use problem::{Problem, read_problems};
+pub use question::{Choice, Question, letter};
+
+#[cfg(test)]
+mod tests;

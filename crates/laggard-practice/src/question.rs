@@ -1,0 +1,243 @@
+//! Picks the case of a problem for a seed.
+//!
+//! The seed first picks the choice that is to be right, and then draws cases until the simulation
+//! gives that answer. A rare outcome is thus asked as often as a common one, and guessing does not
+//! pay.
+
+use std::collections::BTreeMap;
+
+use laggard_sim::{RandomPurpose, RandomStream, Seed, scenario::Scenario};
+
+use crate::{
+    error::{Mistake, ProblemError},
+    experiment::Experiment,
+    forms::{Decision, decide},
+    problem::{Form, Problem},
+    template::{Scope, inline},
+    variables::draw,
+};
+
+/// The letters of the choices, for which the screen has keys.
+pub(crate) const LETTERS: [char; 5] = ['a', 'b', 'c', 'd', 'e'];
+/// A multiple of every possible number of choices.
+const ALL_CHOICE_COUNTS: usize = 60;
+/// After this many cases without the wanted answer, another answer is accepted.
+const MAX_DRAWS: usize = 40;
+const CHANCE_CHOICES: usize = 4;
+/// The least difference between two offered probabilities, so that rounding decides nothing.
+const MIN_CHANCE_GAP: f64 = 0.02;
+/// The number of cases that [`Problem::check`] makes.
+const CHECKED_CASES: usize = 12;
+/// No choice may be right in a larger share of the cases, in percent.
+const MAX_GUESS_PERCENT: usize = 60;
+
+/// Returns the letter of the choice with this index.
+pub fn letter(choice: usize) -> char {
+    LETTERS.get(choice).copied().unwrap_or('?')
+}
+
+/// One case of a problem.
+#[derive(Debug, Clone)]
+pub struct Question {
+    /// The words of the question.
+    pub text: String,
+    /// The run up to the question, which is its last step. It does not contain the answer.
+    pub scenario: Scenario,
+    /// Two to five choices, in the order of their letters.
+    pub choices: Vec<Choice>,
+    /// The index of the right choice.
+    pub answer: usize,
+}
+
+/// One of the answers that a question offers.
+#[derive(Debug, Clone)]
+pub struct Choice {
+    /// The words of the choice.
+    pub text: String,
+    /// The run that confirms or refutes the choice. It ends with one or two sentences.
+    pub evidence: Scenario,
+}
+
+struct Case {
+    scope: Scope,
+    decision: Decision,
+}
+
+impl Problem {
+    /// Makes the question for `seed`, which is the same on every machine.
+    ///
+    /// # Errors
+    /// Fails if a template is wrong, if a run fails, or if no case has a right choice.
+    pub fn question(&self, seed: Seed) -> Result<Question, ProblemError> {
+        let mut random = self.random(seed);
+        let wanted = random.index(ALL_CHOICE_COUNTS);
+        self.question_with(wanted, &mut random)
+            .map_err(|mistake| self.error(mistake))
+    }
+
+    /// Makes a few questions, in which each choice in turn is meant to be right.
+    ///
+    /// # Errors
+    /// Fails as [`Self::question`] does, or if one choice is right in more than 60 % of them.
+    pub fn check(&self, seed: Seed) -> Result<(), ProblemError> {
+        let mut random = self.random(seed);
+        let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+        for wanted in 0..CHECKED_CASES {
+            let question = self.question_with(wanted, &mut random);
+            let question = question.map_err(|mistake| self.error(mistake))?;
+            *counts
+                .entry(question.choices[question.answer].text.clone())
+                .or_default() += 1;
+        }
+        let cases = CHECKED_CASES;
+        let is_frequent = |count: usize| 100 * count > MAX_GUESS_PERCENT * cases;
+        match counts.into_iter().find(|(_, count)| is_frequent(*count)) {
+            Some((choice, count)) => Err(self.error(Mistake::Guessable {
+                choice,
+                count,
+                cases,
+            })),
+            None => Ok(()),
+        }
+    }
+
+    fn random(&self, seed: Seed) -> RandomStream {
+        mix(seed, &self.title).stream(RandomPurpose::Prediction, [0, 0])
+    }
+
+    fn question_with(&self, wanted: usize, random: &mut RandomStream) -> Result<Question, Mistake> {
+        let case = match self.form()? {
+            Form::Chance(..) => self.case_among_others(random)?,
+            _ => self.case_with_answer(wanted, random)?,
+        };
+        let mut case = case.ok_or(Mistake::NoCase(MAX_DRAWS))?;
+        if case.decision.candidates < case.decision.offers.len() {
+            shuffle(&mut case.decision, random);
+        }
+        self.present(case)
+    }
+
+    fn draw_case(&self, random: &mut RandomStream) -> Result<Option<Case>, Mistake> {
+        let Some(scope) = draw(&self.vary, random)? else {
+            return Ok(None);
+        };
+        Ok(decide(self, &scope)?.map(|decision| Case { scope, decision }))
+    }
+
+    fn case_with_answer(
+        &self,
+        wanted: usize,
+        random: &mut RandomStream,
+    ) -> Result<Option<Case>, Mistake> {
+        let mut others = BTreeMap::new();
+        let mut candidates = 1;
+        for _ in 0..MAX_DRAWS {
+            let Some(case) = self.draw_case(random)?.filter(has_distinct_choices) else {
+                continue;
+            };
+            candidates = case.decision.candidates;
+            if case.decision.answer == wanted % candidates {
+                return Ok(Some(case));
+            }
+            others.insert(case.decision.answer, case);
+        }
+        // The share of a choice that is never right goes to the others in equal parts.
+        let other = (wanted / candidates) % others.len().max(1);
+        Ok(others.into_values().nth(other))
+    }
+
+    /// Returns one of several cases with different answers, which become its choices.
+    fn case_among_others(&self, random: &mut RandomStream) -> Result<Option<Case>, Mistake> {
+        let mut cases: Vec<Case> = Vec::new();
+        let answer = |case: &Case| case.decision.offers[0].text.clone();
+        for _ in 0..MAX_DRAWS {
+            if cases.len() < CHANCE_CHOICES
+                && let Some(case) = self.draw_case(random)?
+                && cases.iter().all(|other| are_far_apart(other, &case))
+            {
+                cases.push(case);
+            }
+        }
+        if cases.len() < 2 {
+            return Ok(None);
+        }
+        let mut case = cases.swap_remove(random.index(cases.len()));
+        let offers = &mut case.decision.offers;
+        for other in &cases {
+            offers.push(offers[0].evidence.offer(answer(other)));
+        }
+        Ok(Some(case))
+    }
+
+    fn present(&self, Case { scope, decision }: Case) -> Result<Question, Mistake> {
+        let quoted = |text: &str| inline(&text.into());
+        let say = |text: &str| format!("say: {}", quoted(text));
+        let text = scope.text(&self.ask)?;
+
+        let mut choices = Vec::new();
+        let mut lettered = Vec::new();
+        for (offer, letter) in decision.offers.into_iter().zip(LETTERS) {
+            let mut experiment = Experiment::new(self, &offer.evidence.scope)?;
+            experiment.after.push(say(&offer.evidence.sentence));
+            if let Some(rule) = &self.rule {
+                experiment.after.push(say(&scope.text(rule)?));
+            }
+            lettered.push(format!("{letter}: {}", quoted(&offer.text)));
+            choices.push(Choice {
+                text: offer.text,
+                evidence: experiment.scenario(&self.title, &[])?,
+            });
+        }
+
+        let mut opening = Experiment::new(self, &decision.opening)?;
+        let lettered = lettered.join(", ");
+        opening.after = vec![format!(
+            "{{predict: {}, choices: {{{lettered}}}}}",
+            quoted(&text)
+        )];
+        Ok(Question {
+            text,
+            scenario: opening.scenario(&self.title, &[])?,
+            choices,
+            answer: decision.answer,
+        })
+    }
+}
+
+fn are_far_apart(one: &Case, other: &Case) -> bool {
+    let both = one.decision.probability.zip(other.decision.probability);
+    both.is_some_and(|(one, other)| (one - other).abs() >= MIN_CHANCE_GAP)
+}
+
+fn has_distinct_choices(case: &Case) -> bool {
+    let offers = &case.decision.offers;
+    let is_new = |index: usize| {
+        offers[..index]
+            .iter()
+            .all(|it| it.text != offers[index].text)
+    };
+    (2..=LETTERS.len()).contains(&offers.len()) && (0..offers.len()).all(is_new)
+}
+
+/// Shuffles the choices, so that the place of those that are always wrong gives nothing away.
+fn shuffle(decision: &mut Decision, random: &mut RandomStream) {
+    for last in 1..decision.offers.len() {
+        let other = random.index(last + 1);
+        decision.offers.swap(last, other);
+        if decision.answer == last {
+            decision.answer = other;
+        } else if decision.answer == other {
+            decision.answer = last;
+        }
+    }
+}
+
+/// Derives a new seed from a seed and a text.
+pub(crate) fn mix(seed: Seed, text: &str) -> Seed {
+    text.chars().fold(seed, |seed, character| {
+        Seed(
+            seed.stream(RandomPurpose::Prediction, [character.into(), 1])
+                .bits(),
+        )
+    })
+}
