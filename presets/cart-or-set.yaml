@@ -40,6 +40,7 @@ script:
   - isolate: nyc
   - remove: {by: phone, key: cart, value: pen}
   - add: {by: laptop, key: cart, value: pen}
+  - until: settled
   - say: In a second partition the phone removes the pen, while the laptop adds a pen again.
     claim: {all: [{replica: ams, key: cart, holds: cup}, {replica: nyc, key: cart, holds: [cup, pen]}]}
   - heal: nyc

@@ -10,14 +10,7 @@ lesson:
   terms: [cache, lease, TTL]
   rule: A fill can put an old value back after a delete. A lease stops a slow fill, but not a load from a lagging replica.
   beyond: A TTL only limits how long an old value stays. To stop both races, use leases and load from the primary.
-  goal:
-    say: Let the cache keep the old price after both databases have a new one.
-    actions: 2
-    reached: {all: [{cache: price, holds: 10}, {replica: db2, key: price, lacks: 10}]}
-    hints:
-      - A miss loads from the selected replica. db2 applies a write 2 s late.
-      - Write at db1 (w), read at db2 at once (2, r), and let time run (Space).
-    solution: [write: {at: db1, key: price, value: 12}, read: {at: db2, key: price}, pause: 3s]
+  problems: [caches]
 
 system: postgres
 cluster:
@@ -43,7 +36,7 @@ script:
   - write: {by: ann, key: price, value: 15}
   - until: converged
   - predict: Ben's fill of 12 is held up in the network. Ann commits 15 and deletes. The fill will arrive next. What does Ben read an hour later?
-    choices: {a: 15, b: an error, c: 12}
+    choices: {a: 15, b: nothing, c: 12}
     note: Most say a, because Ann has deleted the key. Ask what was in the cache when her delete arrived.
   - cache: {do: deliver, message: fill}
   - pause: 1h

@@ -8,17 +8,10 @@ about: An airline moves a gate while Perth is cut off. What can the store do, an
 lesson:
   minutes: 6
   predict: what a store can do while a partition lasts, and what it pays when there is none
-  terms: [CAP, CP, AP, PACELC]
-  rule: During a partition, refuse (CP) or answer with old data (AP). Without one, wait for the others, or answer sooner with what may be old.
-  beyond: Refusing is needed for C, but not enough. With plain quorums a read can still go back, as "Writes without an OK" shows.
-  goal:
-    say: Give up C. Let Zoe read the old gate although Ann has received her OK.
-    actions: 5
-    reached: {all: [{write: last, by: ann, outcome: ok}, {read: last, by: zoe, outcome: stale}]}
-    hints:
-      - How many replicas may a read ask, if Perth is to answer alone?
-      - Set the read level to ONE (K), cut Perth off (3, p), write in Oslo (1, w), run (Space), and read in Perth (3, r).
-    solution: [set: {read: one}, isolate: perth, write: {by: ann, key: gate, value: B7}, pause: 1s, read: {by: zoe, key: gate}]
+  terms: [CAP, CP, availability, AP, PACELC]
+  rule: During a partition, one side must refuse (CP), or reads may be stale (AP). Without one, wait for the others, or answer sooner with what may be old.
+  beyond: Refusing alone is not enough for C. With plain quorums a read can still go back, as "Writes without an OK" shows.
+  problems: [cap]
 
 cluster:
   replicas: [oslo, bonn, perth]
@@ -33,14 +26,16 @@ script:
   - isolate: perth
   - write: {by: ann, key: gate, value: B7}
   - read: {by: ann, key: gate}
-  - say: A partition cuts Perth off. That is the P of CAP. Ann moves the gate from A1 to B7, and a quorum confirms it.
+  - say: A partition cuts Perth off. That is the P of CAP. Ann moves the gate from A1 to B7, and a quorum acknowledges it.
     claim: {all: [{write: last, outcome: ok}, {replica: bonn, key: gate, holds: B7}, {replica: perth, key: gate, holds: A1}]}
   - read: {by: zoe, key: gate}
   - say: "Perth is up, but gives Zoe no answer rather than the old gate. The aim is consistency (C): answers as if from one copy. That is CP."
     claim: {all: [{read: last, by: zoe, outcome: error}, {history: linearizable}]}
+  - say: Availability (A) means that every replica that is up serves every read and write. This store lacks it, although the majority works on.
+    claim: {read: last, by: zoe, outcome: error}
   - set: {write: one, read: one}
-  - predict: Now every replica that is up answers alone. That is availability (A). Zoe asks again. What does the store give up?
-    choices: {a: nothing, b: consistency, c: speed}
+  - predict: From now on each replica will answer alone, for the sake of availability. Zoe will ask again. What does the store give up?
+    choices: {a: nothing, b: consistency, c: low latency}
     note: Some say a, because Perth could ask the others. Ask how, during a partition.
   - read: {by: zoe, key: gate}
   - judge: {a: {all: [{read: last, outcome: ok}, {history: linearizable}]}, b: {not: {history: linearizable}}, c: {read: last, took: 1ms}}
@@ -53,7 +48,7 @@ script:
   - heal: all
   - until: converged
   - set: {write: all}
-  - say: The partition is over. We want Perth to answer reads alone, and never with old data. So now all three replicas must confirm each write.
+  - say: The partition is over. We want Perth to answer reads alone, and never with old data. So now all three replicas must acknowledge each write.
     claim: {replica: perth, key: gate, holds: B7}
   - predict: Perth is 140 ms from Oslo. How long does Ann wait for the OK of her next write?
     choices: {a: not at all, b: 140 ms, c: 280 ms}

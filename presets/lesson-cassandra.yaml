@@ -8,16 +8,9 @@ about: A replica is away for an hour while writes go on. It returns, and is aske
 lesson:
   minutes: 3
   predict: what a Cassandra node answers right after a restart, and how it catches up
-  terms: [hint]
-  rule: After a restart, a Cassandra node answers at once, even if it has missed writes. Hints, reads and repairs bring it up to date later.
-  goal:
-    say: Let Cassandra answer with the old order.
-    actions: 2
-    reached: {read: last, stale: true}
-    hints:
-      - One answer is enough here. Who has not received the order yet?
-      - Order in Oslo (1, w), and ask Rome at once (3, r).
-    solution: [write: {by: ann, key: order, value: tea}, read: {by: ben, key: order}]
+  terms: [node, hint, read repair]
+  rule: After a restart, a Cassandra node answers at once, even if it has missed writes. Hints, repairs and reads that ask several nodes bring it up to date later.
+  problems: [cassandra]
 
 system: cassandra
 cluster: {replicas: [oslo, lima, rome]}
@@ -30,12 +23,14 @@ script:
   - pause: 1h
   - write: {by: ann, key: order, value: tea, level: quorum}
   - pause: 1s
-  - say: Rome has been off for an hour. Ann orders tea, at QUORUM for this one write. Oslo keeps a note for Rome, called a hint.
+  - say: Cassandra calls a machine a node. The node Rome has been off for an hour. Ann orders tea at QUORUM.
     claim: {all: [{replica: lima, key: order, holds: tea}, {replica: rome, key: order, holds: none}]}
+  - say: Oslo keeps the write as a hint, to hand it to Rome later. This is hinted handoff. It covers only the first 3 hours of an outage.
+    claim: {replica: rome, key: order, lacks: tea}
   - restart: rome
   - pause: 1s
   - predict: Rome is back, and Ben asks it a second later. One answer is enough for him. What does he get?
-    choices: {a: none, b: tea, c: an error}
+    choices: {a: none, b: tea}
     note: Most say b, because a node surely catches up before it serves. Ask who would answer until then.
   - read: {by: ben, key: order, level: one}
     answer: a
@@ -43,7 +38,7 @@ script:
     claim: {read: last, stale: true}
   - until: {replica: rome, key: order, holds: tea}
   - pause: 100ms
-  - say: Many seconds later, Oslo has sent the hint, and Rome has the tea. At QUORUM, Ben would have seen the tea at once.
+  - say: Many seconds later, the hint has brought Rome the tea. A read at QUORUM would have found it at once and copied it to Rome, a read repair.
     claim: {replica: rome, key: order, holds: tea}
 
 expect: [{lost_writes: 0}]

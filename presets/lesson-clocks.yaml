@@ -8,17 +8,10 @@ about: Three people change one color. Which write came before which, if no clock
 lesson:
   minutes: 6
   predict: from two vectors whether one write replaces the other, or both stay as siblings
-  terms: [Lamport clock, vector clock, siblings]
-  rule: A vector that is nowhere higher than another came before it. If each is higher somewhere, they are concurrent.
-  beyond: Vectors find a conflict, but they do not resolve it. The application must read the siblings and write one value.
-  goal:
-    say: Make two siblings at Lima.
-    actions: 2
-    reached: {replica: lima, key: color, siblings: 2}
-    hints:
-      - Two people write, and neither has seen what the other wrote.
-      - Write in Oslo (1, w) and in Lima (2, w) before time goes on. Then let it run (Space).
-    solution: [write: {by: ann, key: color, value: green}, write: {by: ben, key: color, value: red}, pause: 2s]
+  terms: [Lamport clock, vector clock, version vector, siblings]
+  rule: Of two different vectors, one that is nowhere higher came before the other. If each is higher somewhere, they are concurrent.
+  beyond: Vectors only find a conflict. The application must read the siblings and write one value.
+  problems: [clocks]
 
 cluster:
   replicas: [oslo, lima, tokyo]
@@ -41,14 +34,16 @@ script:
   - read: {by: ben, key: color}
   - write: {by: ben, key: color, value: lilac}
   - pause: 900ms
-  - say: A Lamport clock numbers events. Oslo writes green (1). Lima receives it and counts on from there (2), and then writes lilac (3).
+  - say: A Lamport clock counts events. A replica adds 1 when it writes. When it receives a write, it takes the higher of both numbers and adds 1.
+    claim: {replica: oslo, key: color, holds: green}
+  - say: Oslo writes green (1). Lima receives it and counts on from there (2), and then writes lilac (3). Tokyo writes red (1).
     claim: {replica: lima, key: color, holds: lilac}
   - predict: An event is "before" another if bars and arrows lead from it to the other. Red has (1) and lilac has (3). Is red before lilac?
     choices: {a: "yes", b: "no"}
     note: Many say a, since 1 is less than 3 and red is further left. Ask how Lima could have known of red.
   - judge: {a: {not: {replica: lima, key: color, lacks: red}}, b: {replica: lima, key: color, lacks: red}}
     answer: b
-  - say: No. No arrow links red and lilac, so they are called concurrent. Green and red both have (1), but only green is before lilac.
+  - say: No. Red has not reached Lima, so red and lilac are concurrent. Green and red both have (1), but only green is before lilac.
     claim: {all: [{replica: lima, key: color, lacks: red}, {replica: tokyo, key: color, holds: red}]}
   - pause: 10ms
     show: vector_clocks

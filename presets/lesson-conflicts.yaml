@@ -7,11 +7,12 @@ about: Both sides of a partition change one shopping list. What is on it afterwa
 lesson:
   minutes: 5
   predict: what is left of two writes that did not know of each other, and what a wrong clock does to the last of them
-  terms: [last write wins, timestamp, concurrent]
-  rule: If the last write wins, a concurrent write is lost. Its client gets no error. "Last" is what the clocks of the machines say.
+  terms: [concurrent, conflict, timestamp, last write wins]
+  rule: If the last write wins, only the write with the latest timestamp stays. The other writers of that key get no error. "Last" is what the clocks of the machines say.
   beyond: Other stores keep both writes, and the application must merge them.
+  problems: [conflicts]
   goal:
-    say: Lose a confirmed write without a partition.
+    say: Lose an acknowledged write without a partition.
     actions: 2
     reached: {lost_writes: {at_least: 1}}
     hints:
@@ -31,16 +32,20 @@ script:
   - write: {by: ann, key: list, value: milk}
   - pause: 500ms
   - write: {by: ben, key: list, value: eggs}
-  - say: "During a partition Ann adds milk to the list, and then Ben adds eggs. Neither sees the other: the writes are concurrent."
+  - say: In a partition Ann replaces the list with "milk", and then Ben with "eggs". Neither sees the other, so the writes are concurrent.
     claim: {all: [{replica: home, key: list, holds: milk}, {replica: shop, key: list, holds: eggs}]}
-  - predict: Both received an OK. Now the partition will end. What does Ann read then?
-    choices: {a: milk, b: eggs, c: milk and eggs}
-    note: Some say c, because surely a database merges lists. Others expect that the loser gets an error. Ask when it would come, after an OK.
+  - say: "That is a conflict. Each write has a timestamp from its replica's clock, here 0 s and 0.5 s. The later one is kept: the last write wins."
+    show: operations
+    claim: {replica: shop, key: list, holds: eggs}
+  - predict: Both received an OK. Now the partition will end, and a repair will follow. What does Ann then get when she reads the list?
+    choices: {a: milk, b: eggs, c: a warning}
+    note: Some say c, because surely the loser is told. Ask when that would happen, after an OK.
   - heal: all
+    show: replicas
   - until: converged
   - read: {by: ann, key: list}
     answer: b
-  - say: "Eggs. Each write carries a timestamp, and the later one wins: eggs at 0.5 s beat milk at 0 s. Nobody tells Ann that her milk is lost."
+  - say: Eggs, because its timestamp of 0.5 s is later than 0 s. The store does not unite the lists. Nobody tells Ann that her milk is lost.
     claim: {all: [{lost_writes: 1}, {read: last, returns: eggs}]}
   - skew: {replica: home, by: +5s}
   - write: {by: ann, key: list, value: tea}

@@ -7,14 +7,15 @@ about: Four copies of a balance, and machines that fail. What is one more copy g
 lesson:
   minutes: 5
   predict: how many machines may fail before a majority is gone, and how many copies lack a write right after its OK
-  terms: [level, quorum]
-  rule: A quorum is more than half of the copies. 3 copies survive one loss, 5 survive two, and 4 still only one. Each further copy is one more that may lag.
+  terms: [quorum, refused, level]
+  rule: A quorum is more than half of the copies. At QUORUM, 3 copies survive one loss, 5 survive two, and 4 still only one. Each further copy is one more that may lag.
+  problems: [copies]
   goal:
     say: Make a write fail although all four machines are up.
     actions: 2
     reached: {all: [{write: last, outcome: error}, {timed_out: 1}]}
     hints:
-      - Three of four must confirm. What if one replica cannot reach the others?
+      - Three of four must acknowledge. What if one replica cannot reach the others?
       - Cut off Bern (1, p), write there (w), and let time run (Space).
     solution: [isolate: bern, write: {key: balance, value: 150}]
 
@@ -26,12 +27,12 @@ clients: [{name: ann, at: bern}, {name: ben, at: cork}]
 data: {balance: 100}
 
 script:
-  - say: Four copies of a balance. More than half must confirm a write or answer a read. Such a majority, here three, is a quorum.
+  - say: Four copies of a balance. More than half must acknowledge a write or answer a read. Such a majority, here three, is a quorum.
     claim: {replica: bern, key: balance, holds: 100}
   - crash: rome
   - write: {by: ann, key: balance, value: 150}
   - pause: 1s
-  - say: One machine has failed. The three others confirm a write of 150.
+  - say: One machine has failed. The three others acknowledge a write of 150.
     claim: {all: [{replica: lima, key: balance, holds: 150}, {write: last, outcome: ok}]}
   - crash: lima
   - predict: A second machine fails. Ben asks for the balance. What does he get?
@@ -39,7 +40,7 @@ script:
     note: Many say b, because two machines hold it. Let them count how many are more than half of four.
   - read: {by: ben, key: balance}
     answer: c
-  - say: An error, although two healthy machines hold 150. With four copies, a quorum is three. Only two can answer.
+  - say: An error, although two healthy machines hold 150. A quorum of four is three. Only two are up, so the read is refused at once.
     claim: {all: [{replica: bern, key: balance, holds: 150}, {replica: cork, key: balance, holds: 150}, {refused: 1}]}
     note: Ask how many copies survive two losses. The usual answer is four. It takes five, so that three are left.
   - set: {read: one}
@@ -48,14 +49,14 @@ script:
     claim: {read: last, returns: 150}
   - set: {write: all}
   - write: {by: ann, key: balance, value: 160}
-  - say: At level ALL a write fails. If each of the four is up 90 % of the time, ALL works 66 % of the time, and ONE 99.99 %.
+  - say: ALL needs all four. If each is up 90 % of the time, independently, ALL works 0.9^4 = 66 % of the time, and ONE 1 - 0.1^4 = 99.99 %.
     claim: {refused: 2}
   - restart: lima
   - restart: rome
   - repair: all
   - until: converged
   - set: {write: one}
-  - predict: All four are back. Ann will write 175 at level ONE. How many copies lack it when she gets her OK?
+  - predict: All four are back and repaired. Ann will write 175 at level ONE. How many copies lack it when she gets her OK?
     choices: {a: none, b: one, c: three}
     note: Many expect that more copies make fresher data. At level ONE it is the other way round.
   - write: {by: ann, key: balance, value: 175}

@@ -6,13 +6,13 @@
 title: Gossip
 about: Sixty-four replicas, and each talks to one other at a time. How soon do all have a write, and how much do they send?
 lesson:
-  minutes: 5
+  minutes: 6
   predict: how the rounds of gossip grow with the number of replicas, and what a Merkle tree saves
-  terms: [anti-entropy, Merkle tree]
-  rule: Many times more replicas need only a few more rounds of gossip. Merkle trees let two replicas find a difference without sending all their keys.
-  beyond: A tree saves data but costs messages, one for each level. If most keys differ, it saves nothing.
+  terms: [anti-entropy, Merkle tree, hash]
+  rule: With random partners, many times more replicas need only a few more rounds of gossip. Merkle trees let two replicas find a difference without sending all their keys.
+  beyond: A tree costs messages, one for each of its layers. If most keys differ, it saves nothing.
   goal:
-    say: Let gossip lose a confirmed write.
+    say: Let gossip lose an acknowledged write.
     actions: 2
     reached: {lost_writes: {at_least: 1}}
     hints:
@@ -58,7 +58,7 @@ script:
     claim: {all: [{replica: n63, key: news, holds: snow}, {replica: n64, key: news, lacks: snow}]}
   - predict: n64 will restart, and nobody will write again. What does n64 hold 2 s later?
     choices: {a: snow, b: rain, c: fog}
-    note: Some say b, as in the first lesson. Ask whether these replicas ever stop talking.
+    note: Some say b, as in "One write, many replicas". Ask whether these replicas ever stop talking.
   - restart: n64
   - pause: 2s
   - judge:

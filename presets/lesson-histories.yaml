@@ -8,17 +8,10 @@ about: Four times you see what clients wrote and read. Is it linearizable, only 
 lesson:
   minutes: 7
   predict: the strongest consistency model that a history of reads and writes satisfies
-  terms: [history, linearizable, causal]
-  rule: Linearizable follows the clock; causal follows what one saw. Every linearizable history is also causal.
+  terms: [history, model, linearizable, causal]
+  rule: A linearizable history respects real time, and a causal one only what each client had seen. Every linearizable history is also causal.
   beyond: One good history proves nothing about a store. One bad history is enough to refute its promise.
-  goal:
-    say: Make a history that is causal, but not linearizable.
-    actions: 2
-    reached: {all: [{history: causal}, {not: {history: linearizable}}]}
-    hints:
-      - A reader who has seen nothing yet may miss a confirmed write.
-      - Write as Ann (1, w), and read as Ben (2, r) before it arrives.
-    solution: [write: {by: ann, key: x, value: 1}, read: {by: ben, key: x}]
+  problems: [histories]
 
 cluster: {replicas: [oslo, lima, rome]}
 network:
@@ -28,11 +21,9 @@ clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: rome}]
 data: {x: 0, "y": 0, z: 0, post: none, reply: none}
 
 script:
-  - say: A history lists all requests and their answers. Linearizable means that one copy could have given these answers, at these times.
-    claim: {replica: oslo, key: x, holds: 0}
-  - say: Causal is weaker. If you see Ben's write, you also see all that Ben wrote or read before it. Time does not matter.
-    claim: {replica: lima, key: x, holds: 0}
-  - write: {by: ann, key: x, value: 1, level: all}
+  - set: {write: all}
+  - write: {by: ann, key: x, value: 1}
+    show: operations
   - pause: 200ms
   - read: {by: ben, key: x}
     claim: {read: last, returns: 0}
@@ -41,6 +32,12 @@ script:
   - pause: 200ms
   - read: {by: cleo, key: x}
     claim: {read: last, returns: 1}
+  - say: A history lists all requests and their answers. A consistency model says which histories are allowed. A stronger model allows fewer.
+    claim: {replica: rome, key: x, holds: 1}
+  - say: Linearizable means that one copy could have given these answers, if each operation took effect between its request and its answer.
+    claim: {replica: oslo, key: x, holds: 1}
+  - say: Causal is weaker, and ignores time. A client keeps what it has seen. With a write, it also sees all that its writer wrote or read before.
+    claim: {replica: lima, key: x, holds: 1}
   - predict: Ann writes x = 1 at 0 s and gets her OK at 1.4 s. Ben reads 0 at 0.2 s. Cleo reads 1 at 1.6 s. Which is the strongest model that fits?
     choices: {a: linearizable, b: causal, c: neither}
     note: Many say b, because Ben read after Ann began. Ask at which moment her write took effect.
@@ -48,6 +45,7 @@ script:
     answer: a
   - say: Linearizable. A write takes effect at some moment between its request and its OK. Here that was after Ben's read.
     claim: {history: linearizable}
+  - set: {write: one}
   - pause: 400ms
   - write: {by: ann, key: x, value: 2}
   - pause: 200ms
@@ -91,7 +89,7 @@ script:
     note: Many say b, because it is only one more stale read. Ask what Cleo had seen before it.
   - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
     answer: c
-  - say: Neither. Cleo saw the reply without the post that its writer had seen. `laggard judge` checks the histories of real stores.
+  - say: Neither. Cleo saw Ben's reply without the post that Ben had read before it, so the history is not even causal.
     claim: {not: {history: causal}}
 
 expect: [converged]

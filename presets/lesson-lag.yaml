@@ -9,14 +9,7 @@ lesson:
   predict: how long a write takes until every replica has it, and what "usually within a second" is worth
   terms: [lag, time to consistency]
   rule: The slowest replica decides when all agree. Nothing limits that time, and "usually" is no promise.
-  goal:
-    say: Make a write take more than five seconds until every replica has it.
-    actions: 3
-    reached: {time_to_consistency: {max: {at_least: 5s}}}
-    hints:
-      - What keeps a replica from receiving it?
-      - Cut Perth off (4, p), write in Rome (1, w), let time run (Space), and heal the partition (P) after five seconds.
-    solution: [isolate: perth, write: {key: price, value: 12}, pause: 5s, heal: all]
+  problems: [lag]
 
 cluster:
   replicas: [rome, bern, cork, perth]
@@ -47,23 +40,19 @@ script:
   - pause: 150ms
   - say: Ann writes 13. After 150 ms only Perth lacks it. How far a replica is behind is its lag.
     claim: {all: [{replica: cork, key: price, holds: 13}, {replica: perth, key: price, holds: 12}]}
-  - say: One read in four gets the old price. With ten reads, the chance of at least one old price is 94 %.
+  - say: A read at a random replica gets the 13 with a chance of 3/4. So the chance that not all of ten such reads do is 1 - (3/4)^10 = 94 %.
     claim: {all: [{replica: rome, key: price, holds: 13}, {replica: bern, key: price, holds: 13}, {replica: perth, key: price, holds: 12}]}
     note: Each read picks one of the four at random. All ten miss Perth with a chance of 0.75 to the power of 10, which is 6 %.
   - until: converged
   - isolate: perth
   - write: {by: ann, key: price, value: 15}
   - pause: 2s
-  - predict: The manual says "usually within a second". Ann wrote 15 two seconds ago, during a partition. What does Dora read in Perth?
+  - predict: All had 13. Then Perth was cut off, and Ann wrote 15 two seconds ago. Writes "usually arrive within a second". What does Dora read in Perth?
     choices: {a: 13, b: 15, c: an error}
     note: Many take "usually within a second" for a promise and say b. Ask how a manual could limit a partition.
   - read: {by: dora, key: price}
     answer: a
   - say: Still 13. "Usually" says what is common and sets no limit. A partition stretches the lag for as long as it lasts.
     claim: {read: last, returns: 13}
-  - heal: perth
-  - until: converged
-  - say: The partition is over, the replicas compare what they hold, and Perth has 15.
-    claim: {replica: perth, key: price, holds: 15}
 
-expect: [converged, {stale_reads: 1}]
+expect: [{stale_reads: 1}]

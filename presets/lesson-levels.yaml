@@ -7,18 +7,9 @@ about: A shop keeps likes, a cart and a balance. Which level does each need, and
 lesson:
   minutes: 6
   predict: which level is good enough for a kind of data, and its price in time, errors or stale reads
-  terms: [CRDT]
-  rule: Use ONE if stale reads do no harm. QUORUM is slower, and fails on the smaller side of a partition.
-  beyond: No level makes "read, change, write" safe. A balance also needs a write that fails if the value has changed.
-  goal:
-    say: Pay the price of QUORUM. Let Zoe's like end in an error.
-    by: zoe
-    actions: 3
-    reached: {write: last, by: zoe, outcome: error}
-    hints:
-      - At ONE Perth needs no other replica. At QUORUM it does.
-      - Set the write level to QUORUM (K), cut Perth off (p), add a like (w), and let time run (Space).
-    solution: [set: {write: quorum}, isolate: perth, increment: {by: zoe, key: likes}]
+  rule: Use ONE if stale reads do no harm and concurrent writes merge. QUORUM is slower, and fails on a side of a partition that has no majority.
+  beyond: No level makes "read, change, write" safe. A balance also needs a conditional write.
+  problems: [levels]
 
 key: likes
 cluster:
@@ -57,17 +48,20 @@ script:
   - add: {by: zoe, key: cart, value: pen}
   - judge: {a: {all: [{timed_out: 2}, {write: last, outcome: ok}]}, b: {timed_out: 1}, c: {timed_out: 0}}
     answer: a
-  - say: Only ONE. Zoe adds a pen, and Perth can reach no other replica. Oslo lacks the pen until the partition ends.
+  - say: Only ONE. Zoe sends three updates. Those at QUORUM and ALL time out, because Perth can reach no other replica. At ONE she gets an OK.
+    show: operations
     claim: {all: [{replica: perth, key: cart, holds: [book, pen]}, {replica: oslo, key: cart, holds: book}]}
   - heal: all
+    show: replicas
   - until: converged
   - write: {by: ann, key: balance, value: 80}
   - read: {by: zoe, key: balance}
   - say: Now the balance. At ONE, Ann writes 80 and gets an OK, but Zoe still reads the old 100.
     claim: {all: [{write: last, outcome: ok}, {read: last, returns: 100}, {read: last, stale: true}]}
-  - predict: A read of the balance must never miss a confirmed write. Reads and writes use the same level. Which is the lowest level that is enough?
+  - predict: A read of the balance must never miss an acknowledged write. Reads and writes use the same level. Which is the lowest level that is enough?
     choices: {a: ONE, b: QUORUM, c: ALL}
     note: Some say c. It works too, but then one failed machine stops everything.
+  - pause: 10ms
   - set: {write: quorum, read: quorum}
   - write: {by: ann, key: balance, value: 60}
   - until: {write: last, by: ann, took: 80ms}
@@ -77,6 +71,9 @@ script:
   - say: QUORUM. Ann writes 60 and gets an OK, and then Zoe reads 60.
     claim: {all: [{stale_reads: 3}, {read: last, returns: 60}]}
   - say: "The price: Ann waited 80 ms for her write, and Zoe 280 ms for her read. During a partition Perth would answer nothing."
+    show: operations
     claim: {all: [{write: last, took: {at_least: 80ms, at_most: 80ms}}, {read: last, took: {at_least: 280ms, at_most: 280ms}}]}
+  - say: To change the balance safely, Ann also needs a conditional write, as in the lesson "Consensus". No level replaces that.
+    claim: {replica: oslo, key: balance, holds: 60}
 
 expect: [converged, {timed_out: 2}]

@@ -6,19 +6,12 @@
 title: Values that merge
 about: Two replicas change likes, a cart and a photo while they are apart. What do they hold after they merge?
 lesson:
-  minutes: 6
+  minutes: 7
   predict: the result of merging two counters or two sets, and when a deleted value comes back
-  terms: [tombstone]
-  rule: A CRDT merges to the same result in any order, and any number of times. A deletion must be remembered until every replica has it.
+  terms: [CRDT, tombstone]
+  rule: Replicas of a CRDT that have the same updates agree, in whatever order and however often they merge. A deletion must be remembered until every replica has it.
   beyond: A merge cannot enforce a limit. Two replicas can each sell the last ticket, and the merged counter then shows -1.
-  goal:
-    say: Let both replicas count a like at the same time, and lose neither.
-    actions: 2
-    reached: {all: [{replica: oslo, key: likes, holds: 2}, {replica: lima, key: likes, holds: 2}]}
-    hints:
-      - Each replica adds only to its own count.
-      - Add a like in Oslo (1, w) and in Lima (2, w). Then let time run (Space).
-    solution: [increment: {by: ann, key: likes}, increment: {by: ben, key: likes}, pause: 2s]
+  problems: [merging]
 
 key: likes
 cluster:
@@ -85,7 +78,7 @@ script:
   - until: converged
   - delete: {by: ann, key: photo}
   - until: {replica: lima, key: photo, lacks: cat}
-  - say: Ann deletes a plain value. Oslo keeps a marker in its place, a tombstone. That is a later version, so it beats Lima's cat.
+  - say: Ann deletes a plain value. Oslo keeps a marker in its place, a tombstone. It has a later timestamp, so it beats Lima's cat.
     claim: {replica: lima, key: photo, lacks: cat}
   - isolate: lima
     show: replicas

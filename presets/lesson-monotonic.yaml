@@ -8,16 +8,9 @@ lesson:
   minutes: 3
   predict: whether a reload can show an older value than before, and what prevents that
   terms: [monotonic reads]
-  rule: With monotonic reads, a session never sees time go back. Read-your-writes does not promise that.
-  beyond: The value may still be old. But it is never older than a value that this session has already read.
-  goal:
-    say: Let Ben see a goal, and then the score from before it.
-    actions: 3
-    reached: {violated: monotonic_reads, by: ben}
-    hints:
-      - Ben must ask a replica that has the goal, and then one that lacks it.
-      - Write (w), run (Space) until only near has it, and pause. Read at near (2, r), then as Ben at far (3, r).
-    solution: [write: {by: ann, key: goals, value: 1}, pause: 200ms, read: {by: ben, key: goals}, read: {by: ben, at: far, key: goals}]
+  rule: With monotonic reads, a session never reads an older value after a newer one. Read-your-writes does not promise that.
+  beyond: The value may still be old. The promise covers only what this session has already read.
+  problems: [monotonic]
 
 cluster:
   replicas: [stadium, near, far]
@@ -35,13 +28,15 @@ script:
   - pause: 200ms
   - read: {by: ben, key: goals}
   - predict: Ann reports a goal, and Ben reads 1. He reloads, and a replica far away answers. What does he see?
-    choices: {a: 0, b: 1, c: an error}
+    choices: {a: 0, b: 1}
     note: Many say b, because of the promise. Ask what Ben has written.
   - read: {by: ben, at: far, key: goals}
     answer: a
-  - say: "0. Read-your-writes does not help, because Ben wrote nothing. He needs another promise: monotonic reads."
+  - say: 0, after he saw 1. Read-your-writes does not help, because Ben wrote nothing. The promise never to go back is called monotonic reads.
+    show: operations
     claim: {all: [{read: last, returns: 0}, {violated: monotonic_reads, by: ben}]}
   - until: converged
+    show: replicas
   - set: {client: ben, guarantees: [monotonic_reads], by: token, when_unable: wait}
   - write: {by: ann, key: goals, value: 2}
   - read: {by: ben, key: goals}

@@ -6,17 +6,11 @@ title: ONE, QUORUM, ALL
 about: Reads and writes that each wait for more than half. What do they promise, and what not?
 lesson:
   minutes: 6
-  predict: whether a read can miss a confirmed write, and what is left when two people read, change and write
-  rule: On N fixed replicas, R + W > N makes reads and writes overlap. A read always asks one of the replicas that confirmed a write. At QUORUM, the smaller side of a partition gets no answer.
+  predict: whether a read can miss an acknowledged write, and what is left when two people read, change and write
+  terms: [coordinator, overlap, lost write]
+  rule: If R + W > N and the N replicas stay the same, a read misses no write that had its OK before the read began. At QUORUM, a side of a partition without a majority gets no answer.
   beyond: A quorum is no lock. Of two clients that read, change and write, one can overwrite the other.
-  goal:
-    say: Lose a confirmed write, although reads and writes use QUORUM.
-    actions: 2
-    reached: {lost_writes: {at_least: 1}}
-    hints:
-      - Two people change the balance, and neither has read the other's change.
-      - Write in Amsterdam (1, w) and in London (2, w), and let time run (Space).
-    solution: [write: {by: alice, key: balance, value: 150}, write: {by: bob, key: balance, value: 120}]
+  problems: [quorum]
 
 cluster:
   replicas: [ams, lon, nyc]
@@ -28,10 +22,12 @@ clients: [{name: alice, at: ams}, {name: bob, at: lon}, {name: carol, at: nyc}]
 data: {balance: 100, savings: 100}
 
 script:
-  - predict: Three replicas hold a balance, and two must confirm each write. How many must a read ask to be sure of it?
-    choices: {a: one, b: two, c: all three}
-    note: Many say c, to be safe. Let them draw the two that confirm, and try to avoid them.
   - set: {read: one}
+  - say: The replica that a client asks is the coordinator. For a read it collects R answers, here only one, and returns the newest of them.
+    claim: {replica: ams, key: balance, holds: 100}
+  - predict: Two of the three replicas must acknowledge each write. What is the least R with which no later read can miss that write?
+    choices: {a: one, b: two, c: all three}
+    note: Many say c, to be safe. Let them draw the two that acknowledge, and try to avoid them.
   - write: {by: alice, key: balance, value: 150}
   - until: {write: last, outcome: ok}
   - read: {by: carol, key: balance}
@@ -41,11 +37,11 @@ script:
     answer: b
   - say: Two. Alice wrote 150. Carol read at ONE and got the old 100. Bob asked two replicas and got 150.
     claim: {all: [{read: last, by: carol, outcome: stale}, {read: last, returns: 150}]}
-  - say: Two replicas confirmed the write, and two answered Bob. London is in both groups. If R + W > N (2 + 2 > 3), some replica always is.
+  - say: Two replicas acknowledged the write, and two answered Bob. The groups overlap in London. If R + W > N (2 + 2 > 3), they always overlap.
     claim: {all: [{read: last, returns: 150}, {replica: lon, key: balance, holds: 150}, {replica: nyc, key: balance, holds: 100}]}
   - pause: 2s
   - compare: {set: [levels=quorum], words: QUORUM for both}
-  - say: In the second run, Carol reads at QUORUM, too. She gets 150, because every such read asks at least one replica that has the write.
+  - say: On the left, Carol has read at ONE. In a second run at QUORUM she got 150, because every such read overlaps with the write.
     claim: {stale_reads: 1}
   - isolate: nyc
   - read: {by: carol, key: balance}
@@ -59,15 +55,17 @@ script:
   - predict: Alice will write her sum, and a moment later Bob will write his, both at QUORUM. What are the savings afterwards?
     choices: {a: 170, b: 150, c: 120}
     note: Most say a, or expect an error for Bob. Ask what Bob sends, "add 20" or "120".
+  - pause: 100ms
   - write: {by: alice, key: savings, value: 150}
   - pause: 50ms
   - write: {by: bob, key: savings, value: 120}
   - until: converged
   - read: {by: alice, key: savings}
     answer: c
-  - say: "120. Both received an OK, and Alice's 50 are lost. Bob's read missed nothing: he read before she wrote."
+  - say: 120. Alice's write succeeded, but her 50 are gone, which is a lost write. Bob's read missed nothing, because he read before she wrote.
+    show: operations
     claim: {all: [{lost_writes: 1}, {stale_reads: 1}, {write: last, by: alice, outcome: ok}, {write: last, by: bob, outcome: ok}]}
-  - say: A quorum is no lock. To add safely, use a counter that merges, or a write that fails if the value has changed.
+  - say: A quorum does not keep others out between your read and your write. The lesson "Consensus" shows a write that fails in that case.
     claim: {lost_writes: 1}
 
 expect: [converged, {stale_reads: 1}, {lost_writes: 1}]

@@ -5,19 +5,12 @@
 title: Read replicas
 about: One PostgreSQL server takes the writes, and two others answer the reads. Where does their lag come from?
 lesson:
-  minutes: 4
+  minutes: 5
   predict: whether a read replica shows a write that it has received, and which remedy helps at what price
-  terms: [primary, standby, apply]
+  terms: [primary, log, standby, apply, commit]
   rule: A read replica receives a write first and applies it later. Its readers see only what it has applied.
   beyond: If the primary waits for one replica only, the other one may still show the old value.
-  goal:
-    say: Let Ann miss her own write.
-    actions: 2
-    reached: {violated: read_your_writes, by: ann}
-    hints:
-      - The primary has her write at once. A replica needs 400 ms more.
-      - Write at db1 (1, w), and read at db2 at once (2, r).
-    solution: [write: {at: db1, key: photo, value: dog}, read: {at: db2, key: photo}]
+  problems: [read-replicas]
 
 system: postgres
 cluster:
@@ -28,11 +21,11 @@ clients: [{name: ann, at: db2, route: round_robin}]
 data: {photo: cat}
 
 script:
-  - say: One server, the primary db1, takes all writes. It sends them to two read replicas (standbys), which answer the reads.
+  - say: One server, the primary db1, takes all writes and lists them in order, in its log. Two read replicas (standbys) copy that log.
     claim: {all: [{primary: db1}, {replica: db1, key: photo, holds: cat}]}
   - write: {by: ann, key: photo, value: dog}
-  - predict: Ann changes her photo from a cat to a dog. The write reaches both replicas in 1 ms. What does she read there 50 ms later?
-    choices: {a: dog, b: cat, c: an error}
+  - predict: Ann changes a cat to a dog. That reaches both standbys in 1 ms, but they are busy with other work. What does she read there 50 ms later?
+    choices: {a: dog, b: cat}
     note: Most say a, because the write has arrived. Ask what a server must still do with a write that has arrived.
   - pause: 50ms
   - read: {by: ann, key: photo}
@@ -42,14 +35,16 @@ script:
     note: An idle replica needs less than a millisecond. Even there, more than half of the reads right after the OK were stale.
   - until: converged
   - set: {synchronous_standby_names: "ANY 2 (db2, db3)"}
-  - predict: Now the primary says OK only when both replicas have the write on disk. Ann will save a fox. What does she read 50 ms later?
-    choices: {a: fox, b: dog, c: an error}
+  - say: To commit a write is to make it final and say OK. The primary did that alone, but from now on a commit waits for both standbys.
+    claim: {replica: db2, key: photo, holds: dog}
+  - predict: The primary says OK only when both replicas have the write on disk. Ann will save a fox. What does she read 50 ms later?
+    choices: {a: fox, b: dog}
     note: Most say a, since this is called synchronous replication. It is `synchronous_commit = on`, with both standbys named.
   - write: {by: ann, key: photo, value: fox}
   - pause: 50ms
   - read: {by: ann, key: photo}
     answer: b
-  - say: Still the dog. The fox is safe on three disks, but no replica has applied it yet.
+  - say: Still the dog. The fox is safe on three disks, but no standby has applied it yet.
     claim: {all: [{read: last, returns: dog}, {replica: db1, key: photo, holds: fox}]}
   - until: converged
   - set: {synchronous_commit: remote_apply}
@@ -63,6 +58,6 @@ script:
   - read: {by: ann, key: photo}
   - say: "Second remedy: no write waits, and Ann reads from the primary. She sees her bee at once, but the primary does all the work."
     claim: {all: [{read: last, returns: bee}, {write: last, took: {at_most: 10ms}}, {replica: db2, key: photo, holds: owl}]}
-    note: Many applications do this only for some seconds after a user's write. The token of the last lesson works here too.
+    note: Many applications do this only for some seconds after a user's write. The token of "Read your own writes" works here too.
 
 expect: [converged]

@@ -7,18 +7,10 @@ title: "Real systems: Redis"
 about: The primary says OK and fails, and a replica takes over. Where is the write?
 lesson:
   minutes: 3
-  predict: where a write is that a Redis primary has confirmed, when that primary fails
-  terms: [monitor, failover]
-  rule: In Redis, OK means only that the primary has the write. What the new primary has not received is gone after a failover.
-  goal:
-    say: Lose an order that Redis has confirmed.
-    actions: 3
-    reached: {lost_writes: {at_least: 1}}
-    hints:
-      - Who has the order right after the OK?
-      - Cut off redis1 (p) and order there (w). Let time run (Space) until there is a new primary, and heal the partition (P).
-      - The monitors then take about 15 seconds to demote redis1. Type :faster to make time run faster.
-    solution: [isolate: redis1, write: {key: order, value: tea}, until: {primary: redis2}, heal: all]
+  predict: where a write is that a Redis primary has acknowledged, when that primary fails
+  terms: [monitor, failover, term]
+  rule: By default, an OK from Redis means only that the primary has the write. What the new primary has not received is gone after a failover.
+  problems: [redis]
 
 system: redis
 cluster:
@@ -31,12 +23,14 @@ data: {order: none}
 script:
   - say: Redis has one primary, which takes all writes and sends them on. Monitors (Redis Sentinel) watch it and replace it if it fails.
     claim: {all: [{primary: redis1}, {replica: redis1, key: order, holds: none}]}
+  - say: Such a replacement is a failover. Each failover begins a new term, and the number of the term tells a new primary from an old one.
+    claim: {primary: redis1}
   - isolate: redis1
   - write: {by: ann, key: order, value: tea}
   - say: The primary, redis1, loses contact with its replicas. Ann orders tea there, and gets an OK.
     claim: {all: [{write: last, outcome: ok}, {replica: redis1, key: order, holds: tea}, {replica: redis2, key: order, holds: none}]}
   - predict: Now redis1 will crash, and a replica will take over. Then Ben reads Ann's order at the new primary. What does he get?
-    choices: {a: tea, b: none, c: an error}
+    choices: {a: tea, b: none}
     note: "Most say a: that is what the replica is for. Ask whom the primary asks before it says OK."
   - crash: redis1
   - until: {primary: redis2}
@@ -44,7 +38,7 @@ script:
     answer: b
   - say: Nothing. Only redis1 had Ann's tea, in memory, and lost it in the crash. By default, OK means only that the primary has the write.
     claim: {all: [{read: last, returns: none}, {replica: redis1, key: order, lacks: tea}]}
-  - say: redis1 was silent for 3 s (the default is 30 s), so the monitors made redis2 the primary. That is a failover. redis2 never got the tea.
+  - say: redis1 was silent for 3 s (the default is 30 s), so the monitors made redis2 the primary for term 2. redis2 never got the tea.
     claim: {all: [{primary: redis2}, {replica: redis2, key: order, holds: none}]}
 
 expect: [{lost_writes: 1}]

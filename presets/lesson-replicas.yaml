@@ -7,17 +7,10 @@ about: Ann changes her favorite color. Who has it when, and what if a message is
 lesson:
   minutes: 5
   predict: where a write is right after its OK, and what becomes of a replica that missed it
-  terms: [replica, "N", W, R, OK, stale, eventual consistency, partition, repair]
-  rule: "Eventual consistency: if writes stop, all replicas agree in the end. A write is sent to every replica, even if only one must confirm it."
+  terms: [version, "N", W, R, OK, stale, converged, eventual consistency, partition, repair]
+  rule: "Eventual consistency: if writes stop and each reaches every replica, all agree in the end. A write is sent to all N replicas, even if W = 1."
   beyond: A replica that has missed a write needs a repair. Nothing says how long it takes until all replicas agree.
-  goal:
-    say: Let somebody read the old color although Ann has received her OK.
-    actions: 2
-    reached: {all: [{write: last, by: ann, outcome: ok}, {read: last, stale: true}]}
-    hints:
-      - Ann writes in Oslo (w). The two others receive it half a second later.
-      - Pick Lima (2) and read there (r) before that.
-    solution: [write: {by: ann, key: color, value: green}, read: {by: ben, key: color}]
+  problems: [replicas]
 
 cluster: {replicas: [oslo, lima, rome]}
 network: {latency: 500ms}
@@ -25,9 +18,9 @@ clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: rome}]
 data: {color: blue}
 
 script:
-  - say: Three replicas hold Ann's favorite color, blue. On the screen, the key ? explains every word.
+  - say: N = 3 replicas hold Ann's favorite color, blue. Each write of a key makes a new version, and blue is version 1.
     claim: {replica: oslo, key: color, holds: blue}
-  - say: There are N = 3 copies. A write waits until W = 1 replica confirms it. A read asks R = 1 replica.
+  - say: A replica acknowledges a write when it has taken it. The client gets its OK once W = 1 replica has done so. A read asks R = 1 replica.
     claim: {replica: rome, key: color, holds: blue}
   - write: {by: ann, key: color, value: green}
   - predict: Ann writes green in Oslo and gets an OK. At once Ben asks Lima. What does he get?
@@ -38,10 +31,10 @@ script:
   - say: Blue, the old color. That is a stale read. Nothing is broken, but Lima has not received the write yet.
     claim: {read: last, stale: true}
   - until: converged
-  - say: Half a second later all three hold green. Only one had to confirm the write, but it was sent to all.
+  - say: Half a second later all three hold green, so they have converged. Only one had to acknowledge the write, but it was sent to all.
     claim: {all: [{replica: lima, key: color, holds: green}, {replica: rome, key: color, holds: green}]}
-    note: Many believe that W = 1 means one copy. It says how many confirm, and never how many get it.
-  - say: That is eventual consistency. Replicas may differ for a while, but if writes stop, they all agree in the end.
+    note: Many believe that W = 1 means one copy. It says how many acknowledge, and never how many get it.
+  - say: That is eventual consistency. Replicas may differ for a while, but if writes stop and each reaches every replica, all agree in the end.
     claim: {all: [converged, {stale_reads: 1}]}
   - isolate: rome
   - write: {by: ann, key: color, value: red}
@@ -49,7 +42,7 @@ script:
   - say: "A partition cuts Rome off: no message gets through. Ann writes red, and the message to Rome is lost."
     claim: {all: [{replica: lima, key: color, holds: red}, {replica: rome, key: color, holds: green}]}
   - heal: rome
-  - predict: The partition is over, and nobody writes any more. What does Cleo read in Rome a day later?
+  - predict: The partition is over. Nobody writes any more, and this store sends each write only once. What does Cleo read in Rome a day later?
     choices: {a: red, b: green}
     note: Most say a. "Eventually" sounds as if time did the work. Ask who would do it, and when.
   - pause: 1d

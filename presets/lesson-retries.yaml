@@ -5,19 +5,12 @@
 title: Retries
 about: A like times out, and the app sends it again. How often does it count?
 lesson:
-  minutes: 4
+  minutes: 6
   predict: what a counter shows after a write was sent twice, with and without an idempotency key
   terms: [retry, idempotency key]
-  rule: A write that is sent again may count twice. An idempotency key prevents that only at a replica that has the first attempt.
-  beyond: If one primary takes all writes and stores each key with its write, no retry counts twice.
-  goal:
-    say: Make one of Ann's likes count twice.
-    actions: 2
-    reached: {counted_twice: {at_least: 1}}
-    hints:
-      - When does Ann's app send a like again?
-      - Cut off Amsterdam (p), add a like there (w), and let time run (Space).
-    solution: [isolate: ams, increment: {by: ann, key: likes}, pause: 3s]
+  rule: An increment that is sent again may count twice. An idempotency key prevents that only at a replica that has the first attempt.
+  beyond: If one primary takes all writes and keeps each idempotency key with its write, no retry counts twice there.
+  problems: [retries]
 
 cluster:
   replicas: [ams, lon, nyc]
@@ -30,7 +23,7 @@ script:
   - isolate: ams
   - increment: {by: ann, key: likes}
   - pause: 1200ms
-  - say: "Amsterdam is cut off. It counts Ann's like, but no other replica confirms it: a timeout. Her app will send it again, which is a retry."
+  - say: "Amsterdam is cut off. It counts Ann's like, but no other replica acknowledges it: a timeout. Her app will send it again, which is a retry."
     claim: {all: [{replica: ams, key: likes, holds: 11}, {replica: lon, key: likes, holds: 10}]}
   - predict: There were 10 likes, and Ann added one. The partition will end, and her retry will get an OK. What will the counter show?
     choices: {a: 11, b: 12}
@@ -47,30 +40,32 @@ script:
   - isolate: ams
   - increment: {by: ann, key: likes}
   - pause: 1200ms
-  - predict: Her next like timed out too. It has a unique ID, an idempotency key, which Amsterdam has stored. What does the counter show after her retry?
+  - say: Her next like has a unique ID, called an idempotency key. Unlike the key of a value, it names one request with all its attempts.
+    claim: {replica: ams, key: likes, holds: 13}
+  - predict: That like timed out too, but Amsterdam has stored its idempotency key. What does the counter show after her retry?
     choices: {a: 13, b: 14}
   - heal: all
   - pause: 1200ms
   - until: converged
   - judge: {a: {replica: ams, key: likes, holds: 13}, b: {replica: ams, key: likes, holds: 14}}
     answer: a
-  - say: 13. Amsterdam knew the key of attempt 2, so it said OK and did not count again. The key has reached the other replicas with the like.
+  - say: 13. Amsterdam knew the idempotency key, so it said OK and did not count again. The other replicas received it with the like.
     claim: {all: [{counted_twice: 1}, {available: 100%}, {replica: nyc, key: likes, holds: 13}]}
   - isolate: ams
   - increment: {by: ann, key: likes}
   - pause: 1200ms
   - set: {client: ann, at: lon}
-  - predict: Another like has timed out. It has a new key, which only Amsterdam has. She will retry at London, with that key. Will London count attempt 2?
+  - predict: Another like timed out, with a new idempotency key, which only Amsterdam has. Ann will retry at London. Will London count attempt 2?
     choices: {a: "no", b: "yes"}
     note: Some say a, because the key worked a moment ago. Ask how London could know it.
   - pause: 1200ms
   - judge: {a: {replica: lon, key: likes, holds: 13}, b: {replica: lon, key: likes, holds: 14}}
     answer: b
-  - say: Yes. The key could not cross the partition, so London took attempt 2 for a new like. Each side now has 14, and each has the key.
+  - say: Yes. The idempotency key could not cross the partition, so London took attempt 2 for a new like. Each side now has 14.
     claim: {all: [{counted_twice: 1}, {replica: ams, key: likes, holds: 14}, {replica: lon, key: likes, holds: 14}]}
   - heal: all
   - until: converged
-  - say: The partition has ended. The replicas add both counts to the initial 10. That makes 15, so this like counts twice despite its key.
+  - say: The partition has ended. The replicas add both counts to the initial 10. That makes 15, so this like counts twice after all.
     claim: {all: [{counted_twice: 2}, {replica: nyc, key: likes, holds: 15}]}
 
 expect: [converged, {counted_twice: 2}, {lost_writes: 0}]

@@ -10,6 +10,7 @@ lesson:
   predict: which keys move when a replica joins, and what a local quorum reads in another data centre
   terms: [ring, data centre]
   rule: On a ring, a new replica takes over some keys, and all others stay where they are. Local quorums overlap only within one data centre.
+  problems: [ring]
   goal:
     say: Press a until you see the price. Make Ann's write time out, although both owners in Europe store it.
     actions: 3
@@ -38,7 +39,7 @@ data: {cart: tea, name: ann, price: 10}
 script:
   - write: {by: ann, key: price, value: 12}
   - pause: 1s
-  - say: The replicas of Europe (eu) stand on a ring. It is drawn as a line, which leads from ams over ber and par back to ams.
+  - say: Europe (eu) and America (us) are two data centres. Europe's replicas stand on a ring, which leads from ams over ber and par back to ams.
     claim: converged
   - say: Europe keeps two copies of each key. A hash puts the key on the ring (▲), and the next two replicas own it (●).
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ber, key: cart, holds: tea}, {replica: ams, key: cart, lacks: tea}]}
@@ -70,7 +71,7 @@ script:
   - pause: 1s
   - say: rom has joined, and now owns the price with par. Ann's 18 does not go to ams, which is left with an old copy.
     claim: {all: [{replica: rom, key: price, holds: 18}, {replica: ams, key: price, holds: 15}]}
-  - say: America (us) is a second data centre, with two copies of its own. Ann waited only for the two in Europe, which are a local quorum.
+  - say: America has two copies of its own. Ann waited only for the two in Europe. A majority within one data centre is a local quorum.
     claim: {all: [{replica: nyc, key: price, holds: 18}, {replica: sfo, key: price, holds: 18}]}
   - partition: [[ams, ber, par, rom], [nyc, sfo]]
   - predict: A partition separates Europe, on the left, from America. Ann will write 20 in par, and then Ben will read in nyc. What does he get?

@@ -7,17 +7,10 @@ about: Ann changes her photo and reloads the page. How can she be sure to see he
 lesson:
   minutes: 5
   predict: why your own change may be missing after a reload, and which remedy survives a failed server
-  terms: [session, sticky, token, read your writes]
-  rule: Read-your-writes is a promise to one session. A sticky session keeps it while its server lives; a token keeps it at any server.
+  terms: [load balancer, session, read your writes, sticky, token]
+  rule: Read-your-writes is a promise to one session. A sticky session keeps it only while its server lives. A token keeps it at any server, but the read may wait or fail.
   beyond: Another session, even of the same person, is promised nothing.
-  goal:
-    say: Let Ann miss her own write.
-    actions: 2
-    reached: {violated: read_your_writes, by: ann}
-    hints:
-      - The next server has not received her write yet.
-      - Write at web1 (1, w), and read at web2 at once (2, r).
-    solution: [write: {at: web1, key: photo, value: dog}, read: {at: web2, key: photo}]
+  problems: [sessions]
 
 cluster:
   replicas: [web1, web2, web3]
@@ -28,12 +21,14 @@ data: {photo: cat}
 
 script:
   - write: {by: ann, key: photo, value: dog}
-  - say: Ann changes her photo from a cat to a dog, and web1 confirms it. A load balancer sends each request to the next server.
+  - say: Ann changes her photo from a cat to a dog at the server web1. A load balancer sends each of her requests to the next server.
     claim: {all: [{replica: web1, key: photo, holds: dog}, {replica: web2, key: photo, holds: cat}]}
   - read: {by: ann, key: photo}
-  - say: "She reloads and sees the cat, because web2 has not received the dog yet. Nothing is lost, but read-your-writes is broken."
+  - say: She reloads and sees the cat, because web2 has not received the dog yet. Nothing is lost, but she misses her own write.
     claim: {all: [{read: last, returns: cat}, {violated: read_your_writes, by: ann}]}
-    note: The usual wish is now that all servers confirm every write. Ask who pays for that. Only her own reads need care.
+    note: The usual wish is now that all servers acknowledge every write. Ask who pays for that. Only her own reads need care.
+  - say: The requests from her browser form a session. The promise that a session sees its own writes is called read-your-writes.
+    claim: {violated: read_your_writes, by: ann}
   - until: converged
   - set: {client: ann, route: sticky}
   - write: {by: ann, key: photo, value: fox}
@@ -41,8 +36,8 @@ script:
   - say: "First remedy, a sticky session: Ann always goes to web1, which has her own writes. She saves a fox and sees it."
     claim: {all: [{read: last, returns: fox}, {replica: web1, key: photo, holds: fox}]}
   - until: converged
-  - predict: Ann will save an owl. Her server will confirm that and crash. What does she see if she reloads at once?
-    choices: {a: fox, b: owl, c: an error}
+  - predict: Ann will save an owl. Her server will acknowledge that and crash. What does she see if she reloads at once?
+    choices: {a: fox, b: owl}
     note: Most say b, because the session is sticky. It sticks to a server, and not to what she wrote.
   - write: {by: ann, key: photo, value: owl}
   - crash: web1
@@ -53,11 +48,11 @@ script:
   - restart: web1
   - until: converged
   - set: {client: ann, route: round_robin, guarantees: [read_your_writes], by: token, when_unable: wait}
-  - say: "Second remedy, with web1 back: each of Ann's requests carries a token. It says what she has written."
+  - say: "Second remedy, with web1 back: from now on Ann's requests carry a token that names her last write. No server may answer without that write."
     claim: {replica: web2, key: photo, holds: owl}
   - predict: She will save a bee and reload at once, at a server 400 ms away. What does the token cost her?
     choices: {a: nothing, b: a slower write, c: a slower read}
-    note: Many say b. The write is confirmed by one server as before; ask what the next server can do without it.
+    note: Many say b. The write is acknowledged by one server as before; ask what the next server can do without it.
   - write: {by: ann, key: photo, value: bee}
   - read: {by: ann, key: photo}
   - judge:
@@ -65,6 +60,7 @@ script:
       b: {write: last, took: 1ms}
       c: {read: last, took: 1ms}
     answer: c
+  - pause: 1ms
   - say: A slower read. She wrote at web3 and reads at web1. web1 waits 400 ms for her write, and then answers with the bee.
     claim: {all: [{read: last, returns: bee}, {read: last, took: {at_least: 400ms, at_most: 400ms}}]}
     note: Ask about her phone. It has a session of its own, so it gets no guarantee. Many think that the guarantee is for the person.

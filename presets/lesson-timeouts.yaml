@@ -1,23 +1,16 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# `laggard lesson timeouts`: quorums promise nothing about a write that is not confirmed.
+# `laggard lesson timeouts`: quorums promise nothing about a write that is not acknowledged.
 
 title: Writes without an OK
 about: One write ends in an error, another is still in flight. What do reads at QUORUM return?
 lesson:
   minutes: 4
-  predict: what an error says about a write, and whether a read at QUORUM can go back
-  terms: [timeout, unconfirmed]
-  rule: An error does not undo a write. Until a write is confirmed, one read may return it and the next may not.
-  beyond: Reads do not go back if each read copies its value to a quorum before it answers.
-  goal:
-    say: Let a write fail, and let every replica have it in the end.
-    actions: 3
-    reached: {all: [{write: last, outcome: error}, converged, {replica: ams, key: balance, lacks: 100}, {available: {at_most: 0%}}]}
-    hints:
-      - Which replica could take a write, and not receive a second confirmation?
-      - Cut off New York (3, p), write there (w), let time run (Space) until the error, and heal the partition (P).
-    solution: [isolate: nyc, write: {by: carol, key: balance, value: 200}, pause: 1500ms, heal: all]
+  predict: what a timeout says about a write, and whether a read at QUORUM can go back
+  terms: [timeout]
+  rule: A timeout does not undo a write. Until a write is acknowledged, one read at QUORUM may return it and the next may not.
+  beyond: Reads at QUORUM do not go back if each read copies its value to a quorum before it answers.
+  problems: [timeouts]
 
 cluster:
   replicas: [ams, lon, nyc]
@@ -32,7 +25,7 @@ script:
   - isolate: nyc
   - write: {by: carol, key: balance, value: 200}
   - pause: 1500ms
-  - say: "A partition cuts New York off. Carol writes 200 there, at QUORUM. No second replica confirms it in time: a timeout."
+  - say: "A partition cuts New York off. Carol writes 200 there, at QUORUM. No second replica acknowledges it in time: a timeout."
     claim: {all: [{timed_out: 1}, {replica: nyc, key: balance, holds: 200}, {replica: ams, key: balance, holds: 100}]}
   - predict: The partition will end, and the replicas will compare what they hold. What does Alice read then?
     choices: {a: 100, b: 200}
@@ -41,7 +34,7 @@ script:
   - until: converged
   - read: {by: alice, key: balance}
     answer: b
-  - say: Carol's 200. An error says that a write was not confirmed. It does not say that it was undone.
+  - say: Carol's 200. A timeout says that a write was not acknowledged. It does not say that it was undone.
     claim: {read: last, returns: 200}
   - set: {anti_entropy: off}
   - pause: 500ms
@@ -53,14 +46,16 @@ script:
   - set: {latency_percent: 100}
   - read: {by: carol, at: ams, key: price}
     claim: {read: last, returns: 12}
+  - pause: 20ms
   - read: {by: bob, key: price}
   - judge: {a: {read: last, returns: 10}, b: {read: last, returns: 12}}
     answer: a
-  - say: Yes. Only Amsterdam has 12. Carol's read asked Amsterdam. Bob's answers came from London and New York.
+  - say: Yes. Alice's messages are delayed, so only Amsterdam has 12. Carol's read asked Amsterdam. Bob's answers came from London and New York.
+    show: operations
     claim: {all: [{read: last, returns: 10}, {replica: ams, key: price, holds: 12}, {replica: lon, key: price, holds: 10}, {replica: nyc, key: price, holds: 10}]}
   - until: {write: last, by: alice, outcome: ok}
   - read: {by: bob, key: price}
-  - say: Now a quorum has confirmed the 12, and Bob reads it. R + W > N protects a write only from then on.
+  - say: Now a quorum has acknowledged the 12, and Bob reads it. R + W > N protects a write only from then on.
     claim: {read: last, returns: 12}
 
 expect: [converged, {stale_reads: 0}, {lost_writes: 0}]

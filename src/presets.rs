@@ -3,6 +3,7 @@
 mod levels;
 #[cfg(feature = "native")]
 mod measured;
+mod problems;
 
 use std::{
     collections::BTreeSet,
@@ -17,6 +18,7 @@ use laggard_sim::scenario::Scenario;
 pub use levels::{builtin_level, builtin_level_names};
 #[cfg(feature = "native")]
 pub use measured::{find_preset, find_preset_with_notes};
+pub use problems::problems_of;
 
 #[cfg(not(feature = "native"))]
 pub use self::find as find_preset;
@@ -31,14 +33,12 @@ macro_rules! presets {
 
 presets! {
     "favorite-color"
-    "lesson-replicas" "lesson-lag" "lesson-copies" "lesson-quorum" "lesson-timeouts"
-    "lesson-sessions" "lesson-read-replicas" "lesson-monotonic" "lesson-conflicts" "lesson-cap"
-    "lesson-histories" "lesson-levels" "lesson-redis" "lesson-cassandra" "lesson-dynamo"
-    "lesson-clocks" "lesson-merging"
-    "lesson-retries"
-    "lesson-gossip"
-    "lesson-caches"
-    "lesson-ring"
+    "lesson-why" "lesson-replicas" "lesson-lag" "lesson-copies" "lesson-quorum" "lesson-sessions"
+    "lesson-conflicts"
+    "lesson-read-replicas" "lesson-monotonic" "lesson-timeouts" "lesson-cap" "lesson-histories"
+    "lesson-redis" "lesson-cassandra" "lesson-dynamo" "lesson-consensus"
+    "lesson-clocks" "lesson-merging" "lesson-levels" "lesson-retries" "lesson-gossip"
+    "lesson-caches" "lesson-ring"
     "cart" "split-brain" "quorum"
     "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
     "riak-siblings" "couchdb-notes" "dynamo-sloppy"
@@ -167,7 +167,7 @@ mod tests {
         let mut files = Vec::new();
         for entry in std::fs::read_dir(folder).unwrap() {
             let name = entry.unwrap().file_name().into_string().unwrap();
-            if name != "levels" {
+            if name != "levels" && name != "problems" {
                 files.push(name.replace(".yaml", ""));
             }
         }

@@ -55,7 +55,7 @@ impl Bookmark {
     fn of(ui: &Ui, snapshot: &Snapshot) -> Option<Self> {
         let scenario = &snapshot.scenario;
         let is_lesson = scenario.lesson.is_some();
-        if !is_lesson {
+        if !is_lesson || ui.exercise.is_active() {
             return None;
         }
         let step = snapshot.script.next;

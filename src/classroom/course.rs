@@ -3,7 +3,7 @@
 
 use std::{path::Path, sync::Arc};
 
-use laggard_preset::terms::TERMS;
+use laggard_preset::terms::{GlossaryTerm, TERMS};
 use laggard_sim::scenario::{Scenario, ScriptStep};
 
 use crate::presets::{LESSON_PREFIX, find_preset};
@@ -54,8 +54,19 @@ pub fn sentences(lesson: &Scenario) -> Vec<&str> {
     sentences
 }
 
+/// Returns true if `text` uses `term`. A title in a reference, as in `the lesson "Consensus"`, is
+/// no use of its words.
+fn uses(text: &str, term: &GlossaryTerm) -> bool {
+    if let Some((before, rest)) = text.split_once("lesson \"")
+        && let Some((_, after)) = rest.split_once('"')
+    {
+        return term.is_in(before) || uses(after, term);
+    }
+    term.is_in(text)
+}
+
 /// Returns a message for each term that a lesson uses too early. The message quotes the first
-/// sentence with that term.
+/// sentence with that term. A term that no lesson of `course` introduces is taken as known.
 pub fn unintroduced_terms(course: &[Arc<Scenario>]) -> Vec<String> {
     let mut found = Vec::new();
     for term in TERMS.iter() {
@@ -69,7 +80,7 @@ pub fn unintroduced_terms(course: &[Arc<Scenario>]) -> Vec<String> {
             continue;
         };
         for lesson in &course[..introduced_in] {
-            if let Some(sentence) = sentences(lesson).into_iter().find(|text| term.is_in(text)) {
+            if let Some(sentence) = sentences(lesson).into_iter().find(|text| uses(text, term)) {
                 let later = &course[introduced_in].title;
                 let why = format!(
                     "it uses \"{}\" before {later} introduces that term",
@@ -80,4 +91,116 @@ pub fn unintroduced_terms(course: &[Arc<Scenario>]) -> Vec<String> {
         }
     }
     found
+}
+
+#[cfg(test)]
+mod tests {
+    use laggard_sim::{Seed, scenario::StepAction};
+    use laggard_testkit::runs;
+
+    use super::*;
+    use crate::presets::{builtin_text, find, lesson_names, problems_of};
+
+    /// Returns the texts of a lesson in their order, each with whether it can introduce a term. Only
+    /// a sentence can, because a question and the rule must be understood as they stand.
+    fn texts(scenario: &Scenario) -> Vec<(&str, bool)> {
+        let mut texts: Vec<(&str, bool)> = Vec::new();
+        for step in &scenario.script {
+            let is_sentence = matches!(step.action, StepAction::Say(_));
+            texts.extend(step.prompt().map(|text| (text, is_sentence)));
+            if let StepAction::Predict { choices, .. } = &step.action {
+                texts.extend(choices.iter().map(|choice| (&*choice.text, false)));
+            }
+        }
+        let lesson = scenario.lesson.as_ref().expect("a lesson");
+        texts.push((lesson.rule.as_str(), false));
+        texts.extend(lesson.beyond.as_deref().map(|text| (text, false)));
+        texts
+    }
+
+    /// Returns the faults of a course that takes no term as known. A term is introduced by the first
+    /// sentence that has it, in the lesson that lists it.
+    fn term_faults(course: &[Scenario]) -> Vec<String> {
+        let mut faults = Vec::new();
+        for term in TERMS.iter() {
+            for scenario in course {
+                let lesson = scenario.lesson.as_ref().expect("a lesson");
+                let is_listed = lesson.terms.iter().any(|name| name == term.name);
+                let first = texts(scenario)
+                    .into_iter()
+                    .find(|(text, _)| uses(text, term));
+                match first {
+                    Some((_, true)) if is_listed => break,
+                    Some((text, _)) => faults.push(format!("{} is unexplained: {text}", term.name)),
+                    None if is_listed => faults.push(format!("{} is never said", term.name)),
+                    None => {}
+                }
+            }
+        }
+        faults
+    }
+
+    /// Returns the opening lesson, with `new` in place of `old`.
+    fn opening_with(old: &str, new: &str) -> Scenario {
+        let text = builtin_text("lesson-why").expect("built in");
+        assert!(text.contains(old), "{old}");
+        laggard_preset::parse("planted", text.replace(old, new).as_bytes()).expect("a lesson")
+    }
+
+    #[test]
+    fn the_course_introduces_each_term_before_it_uses_it() {
+        let lessons = lesson_names().map(|name| find(&name).expect("built in"));
+        let faults = term_faults(&lessons.collect::<Vec<_>>());
+        assert!(faults.is_empty(), "{faults:#?}");
+    }
+
+    #[test]
+    fn problems_use_only_the_terms_of_the_lessons_so_far() {
+        let mut unknown: Vec<_> = TERMS.iter().collect();
+        let mut faults = Vec::new();
+        for name in lesson_names() {
+            let scenario = find(&name).expect("built in");
+            let lesson = scenario.lesson.as_ref().expect("a lesson");
+            unknown.retain(|term| lesson.terms.iter().all(|name| name != term.name));
+            for problem in problems_of(&scenario).expect("valid") {
+                for seed in 0..runs(1, 12) {
+                    let question = problem.question(Seed(seed.into())).expect("valid");
+                    let mut texts = vec![problem.title.as_str(), question.text.as_str()];
+                    for choice in &question.choices {
+                        texts.push(&choice.text);
+                        texts.extend(sentences(&choice.evidence));
+                    }
+                    let text = texts.join(" ");
+                    let early = unknown.iter().filter(|term| uses(&text, term));
+                    faults.extend(early.map(|term| format!("{}: {}", problem.title, term.name)));
+                }
+            }
+        }
+        assert!(faults.is_empty(), "{faults:#?}");
+    }
+
+    #[test]
+    fn a_planted_term_is_found() {
+        let early_question = "script:\n  - {predict: Which key?, choices: {a: 10, b: 11}}\n  \
+                              - {read: {key: price}, answer: a}\n";
+        for (old, new, fault) in [
+            ("Two machines", "Two nodes", "node is unexplained"),
+            ("b: nothing", "b: a timeout", "timeout is unexplained"),
+            ("rule: Data", "rule: A log", "log is unexplained"),
+            ("script:\n", early_question, "key is unexplained"),
+            ("terms: [", "terms: [quorum, ", "quorum is never said"),
+        ] {
+            let faults = term_faults(&[opening_with(old, new)]);
+            assert_eq!(faults.len(), 1, "{new}: {faults:?}");
+            assert!(faults[0].starts_with(fault), "{faults:?}");
+        }
+    }
+
+    #[test]
+    fn a_teacher_may_take_a_term_as_known_unless_a_later_lesson_introduces_it() {
+        let mut course = vec![Arc::new(opening_with("Two machines", "Two nodes"))];
+        assert!(unintroduced_terms(&course).is_empty());
+        course.push(Arc::new(find("lesson-cassandra").expect("built in")));
+        assert_eq!(unintroduced_terms(&course).len(), 1);
+    }
 }

@@ -7,7 +7,7 @@ use crate::presets::lesson_names;
 /// The title and the last lesson of each part but the final one, which has all remaining lessons.
 const EARLY_PARTS: [(&str, &str); 2] = [
     ("The basics", "conflicts"),
-    ("Models and real systems", "dynamo"),
+    ("Models and real systems", "consensus"),
 ];
 const FINAL_PART: &str = "Mechanisms";
 
@@ -24,7 +24,7 @@ pub const CLOSING: [(&str, &str); 5] = [
     (
         "Its limits",
         "It does not say when they agree. Until then, a read may miss your own write or go back in \
-         time. The value that they agree on may lack a confirmed write.",
+         time. The value that they agree on may lack an acknowledged write.",
     ),
     (
         "You can add",
@@ -38,8 +38,8 @@ pub const CLOSING: [(&str, &str); 5] = [
     ),
     (
         "Its price",
-        "With Paxos or Raft, a majority agrees on the order of writes before any OK. Each write \
-         waits for that majority, and a minority that is cut off must refuse.",
+        "With Paxos or Raft, a majority agrees on the order of writes before any OK. Writes and \
+         strong reads need that majority, so a minority cannot serve them.",
     ),
 ];
 
@@ -111,8 +111,35 @@ impl Part {
 
 #[cfg(test)]
 mod tests {
+    use laggard_sim::scenario::StepAction;
+
     use super::*;
-    use crate::classroom::course::minutes;
+    use crate::{classroom::course::minutes, presets::find};
+
+    /// The time to read a sentence or a rule aloud, and to point at the picture.
+    const SENTENCE_SECONDS: u32 = 20;
+    /// The time to read a question, to think and to vote once.
+    const VOTE_SECONDS: u32 = 60;
+
+    #[test]
+    fn the_minutes_of_a_lesson_cover_its_sentences_its_votes_and_its_rule() {
+        for name in lesson_names() {
+            let scenario = find(&name).expect("built in");
+            let steps = scenario.script.iter().map(|step| match step.action {
+                StepAction::Say(_) => SENTENCE_SECONDS,
+                StepAction::Predict { .. } => VOTE_SECONDS,
+                _ => 0,
+            });
+            let seconds = steps.sum::<u32>() + SENTENCE_SECONDS;
+            let planned = scenario.lesson.as_ref().expect("a lesson").minutes;
+            assert!(seconds <= 60 * planned, "{name} takes {seconds} s");
+        }
+    }
+
+    #[test]
+    fn the_first_part_leaves_a_third_of_50_minutes_for_discussion() {
+        assert!(minutes(&Part::all()[0].lessons) <= 33);
+    }
 
     #[test]
     fn the_parts_hold_every_lesson_once_and_each_fits_into_45_minutes() {

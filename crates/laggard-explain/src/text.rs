@@ -87,3 +87,19 @@ pub fn csv_row(fields: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     let bytes = writer.into_inner().expect("writing to memory cannot fail");
     String::from_utf8(bytes).expect("the writer adds only ASCII to the fields")
 }
+
+/// Puts `'` before text that a spreadsheet would evaluate as a formula. Text after a `;` counts
+/// too, because spreadsheets in many countries split lines there.
+pub fn without_formulas(cell: &str) -> String {
+    let defuse = |part: &str| {
+        let is_formula = part
+            .trim_start_matches([' ', '"'])
+            .starts_with(['=', '+', '-', '@']);
+        if is_formula {
+            format!("'{part}")
+        } else {
+            part.to_owned()
+        }
+    };
+    cell.split(';').map(defuse).collect::<Vec<_>>().join(";")
+}

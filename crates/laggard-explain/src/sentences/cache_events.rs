@@ -7,7 +7,7 @@ use laggard_sim::{
     data::KeyState,
 };
 
-use super::text::versions_text;
+use super::{possessive, text::versions_text};
 
 /// Returns the noun for a message of the cache.
 pub(crate) fn cache_message_text(message: CacheMessageKind) -> &'static str {
@@ -24,7 +24,12 @@ pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
     let client = event.client.map_or("the watcher", |it| names.client(it));
     let key = event.key.map_or("", |key| names.key(key));
     let shown = |value: &KeyState| versions_text(value, names);
-    let whose = |message: &CacheMessageKind| format!("{client}'s {}", cache_message_text(*message));
+    let owner = possessive(client);
+    let (goes, waits, has) = match client {
+        "you" => ("go", "wait", "have"),
+        _ => ("goes", "waits", "has"),
+    };
+    let whose = |message: &CacheMessageKind| format!("{owner} {}", cache_message_text(*message));
     match &event.kind {
         CacheEventKind::Hit(value) => format!("{client} found {} in the cache", shown(value)),
         CacheEventKind::Miss { has_lease: false } => format!("{client} missed {key} in the cache"),
@@ -32,18 +37,16 @@ pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
             format!("{client} missed {key} in the cache, and got a lease")
         }
         CacheEventKind::Bypassed => {
-            format!(
-                "the cached {key} is too old for {client}'s session: the read goes to the store"
-            )
+            format!("the cached {key} is too old for {owner} session: the read goes to the store")
         }
         CacheEventKind::GaveUp => {
-            format!("{client} stopped waiting for the cache, and goes on to the store")
+            format!("{client} stopped waiting for the cache, and {goes} on to the store")
         }
         CacheEventKind::AwaitsLease => {
-            format!("{client} missed {key} in the cache, and waits for another reader's lease")
+            format!("{client} missed {key} in the cache, and {waits} for another reader's lease")
         }
         CacheEventKind::JoinedLoad => {
-            format!("{client} missed {key} in the cache, and waits for another reader's load")
+            format!("{client} missed {key} in the cache, and {waits} for another reader's load")
         }
         CacheEventKind::SharedLoad(value) => {
             format!("{client} got {} from another reader's load", shown(value))
@@ -92,7 +95,7 @@ pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
             client_left: true,
         } => {
             format!(
-                "{} of {key} will never arrive: {client} has left",
+                "{} of {key} will never arrive: {client} {has} left",
                 whose(message)
             )
         }

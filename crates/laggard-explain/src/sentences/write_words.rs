@@ -228,10 +228,10 @@ pub fn name_list(names: &[String]) -> String {
 
 /// Returns `Ann's`, or `Your` for the client that is called you.
 pub fn possessive(client: &str) -> String {
-    if client == "You" {
-        "Your".into()
-    } else {
-        format!("{client}'s")
+    match client {
+        "You" => "Your".into(),
+        "you" => "your".into(),
+        _ => format!("{client}'s"),
     }
 }
 

@@ -19,12 +19,12 @@ pub(in crate::check) struct FirstReturns(BTreeMap<SimTime, u64>);
 
 impl FirstReturns {
     pub(in crate::check) fn of(history: &RunHistory) -> Self {
+        Self::among(history.operations.iter())
+    }
+
+    fn among<'a>(operations: impl Iterator<Item = &'a RunOperation>) -> Self {
         let mut first = BTreeMap::new();
-        for returned in history
-            .operations
-            .iter()
-            .filter_map(|operation| operation.returned)
-        {
+        for returned in operations.filter_map(|operation| operation.returned) {
             let known = first.entry(returned.at.at).or_insert(returned.order);
             *known = returned.order.min(*known);
         }
@@ -40,6 +40,20 @@ impl FirstReturns {
         }
         let first = self.0.get(&invoked.at.at);
         first.map_or(invoked.order, |first| invoked.order.min(*first))
+    }
+}
+
+impl RunOperation {
+    /// Returns the number of the point just before which this operation begins, in a picture of
+    /// `operations`. As in the checkers, a write overlaps what other clients finished at the instant
+    /// of its request. It still begins after the earlier operations of its own client.
+    pub fn start_among(&self, operations: &[&Self]) -> u64 {
+        let earliest = FirstReturns::among(operations.iter().copied()).earliest(self);
+        let own = operations.iter().filter(|it| it.client == self.client);
+        own.filter_map(|operation| operation.returned)
+            .filter(|returned| *returned < self.invoked)
+            .map(|returned| returned.order + 1)
+            .fold(earliest, u64::max)
     }
 }
 
