@@ -3,6 +3,7 @@
 
 mod exchange;
 mod merge;
+mod operations;
 mod rounds;
 mod vectors;
 
@@ -12,6 +13,7 @@ use laggard_sim::{
     data::{Value, Version},
     scenario::Drawing,
 };
+pub(super) use operations::latest_operations;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -51,6 +53,7 @@ impl ScriptDrawing {
             Drawing::Merge => merge::lines(snapshot, styles),
             Drawing::Rounds => rounds::lines(snapshot, styles, area),
             Drawing::Exchange => exchange::lines(snapshot, styles, area.width),
+            Drawing::Operations => operations::lines(snapshot, styles, area),
         }?;
         let width = lines.iter().map(Line::width).max().unwrap_or(0);
         if cells(width) > area.width || cells(lines.len()) > area.height {

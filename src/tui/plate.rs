@@ -2,6 +2,7 @@
 //! header, because the page around it shows the title and the time.
 
 use laggard_lab::Snapshot;
+use laggard_sim::scenario::Drawing;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},
@@ -45,7 +46,7 @@ impl Plates {
 
     pub(crate) fn cluster(&mut self, snapshot: &Snapshot) -> Buffer {
         self.assign_colours(snapshot);
-        let mut buffer = empty_buffer(size(snapshot.view.replicas.len()));
+        let mut buffer = empty_buffer(size(snapshot));
         let styles = self.ui.styles();
         let mut area = buffer.area;
         if snapshot.drawing().has_clocks() {
@@ -103,10 +104,10 @@ impl Plates {
 }
 
 /// Returns the size of a cluster's plate. It is narrow, because the page may be read on a phone.
-fn size(replicas: usize) -> Size {
-    match replicas {
-        0..=3 => Size::new(66, 15),
-        4..=6 => Size::new(78, 15),
+fn size(snapshot: &Snapshot) -> Size {
+    match snapshot.view.replicas.len() {
+        0..=3 if snapshot.drawing() != Drawing::Operations => Size::new(66, 15),
+        0..=6 => Size::new(78, 15),
         _ => Size::new(78, 20),
     }
 }

@@ -181,7 +181,7 @@ fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
         version.dot.counter
     ));
     if snapshot.convergence.unconfirmed.contains(&version.id) {
-        parts.push("unconfirmed: its client got an error".into());
+        parts.push("unacknowledged: its client got an error".into());
     }
     parts.join(", ")
 }
@@ -190,6 +190,9 @@ fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
 fn freshness_field(node: NodeId, snapshot: &Snapshot) -> Field {
     let name = "state";
     match snapshot.freshness(node) {
+        ReplicaFreshness::Fresh if !snapshot.replica(node).owns[snapshot.focus.index()] => {
+            Field::plain(name, "not judged, because it does not own this key")
+        }
         ReplicaFreshness::Fresh => Field::plain(name, "fresh: no acknowledged write is newer"),
         ReplicaFreshness::Hidden => Field::plain(name, "hidden for the question"),
         ReplicaFreshness::InConflict => Field::trouble(

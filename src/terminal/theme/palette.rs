@@ -3,7 +3,7 @@
 use laggard_explain::text::compact_value;
 use ratatui::style::{Color, Modifier, Style};
 
-use super::colour::Rgb;
+use super::{ThemeKind, colour::Rgb};
 
 /// The text colour on bright fills.
 const INK: Rgb = Rgb(16, 18, 24);
@@ -183,6 +183,25 @@ impl ValueColours {
                 self.take_free_colour(value);
             }
         }
+    }
+
+    /// Returns each value that has a colour, shortened as on a phone, with that colour for CSS.
+    pub(crate) fn css_colours(&self, theme: ThemeKind) -> Vec<(String, String)> {
+        let owners = self.owners.iter().zip(&PALETTE);
+        let owned = owners.filter_map(|(owner, swatch)| Some((&owner.as_ref()?.value, swatch)));
+        let named = self.named.iter().map(|(value, swatch)| (value, *swatch));
+        let mut colours = Vec::new();
+        for (value, swatch) in owned.chain(named) {
+            let fill = if theme == ThemeKind::Light {
+                swatch.light
+            } else {
+                swatch.dark
+            };
+            let Rgb(red, green, blue) = fill.rgb;
+            let colour = format!("#{red:02x}{green:02x}{blue:02x}");
+            colours.push((compact_value(value).into_owned(), colour));
+        }
+        colours
     }
 
     /// Marks the value that stands out on terminals without colours.

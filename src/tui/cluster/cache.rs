@@ -9,6 +9,7 @@
 //!                   ▼                      │
 //!          1 db1         PRIMARY   2 db2        standby
 //!          ░░░░░░░░░░░░░░░░░░░░░   ░░░░░░░░░░░░░░░░░░░░
+//!   time ─ 1 miss ─ 2 load ─ 3 commit ─ 4 delete ─ 5 fill ─►
 //! ```
 //!
 //! The store is drawn as it would be without a cache, except that it has no clients.
@@ -44,7 +45,7 @@ use super::{
 };
 use crate::{
     terminal::{paint::cells, theme::ColourRole},
-    tui::spacing::RowBudget,
+    tui::spacing::{RowBudget, row_if},
 };
 
 /// In a lower area the cache stands beside the store, without any steps.
@@ -57,6 +58,8 @@ const LIST_HEIGHT: u16 = 7;
 const LINK_HEIGHT: u16 = 2;
 /// The columns on each side of the cache that are enough for any step.
 const SIDE_WIDTH: u16 = 36;
+/// The name of the cache, and a row for each of three steps.
+const MIN_CACHE_HEIGHT_FOR_STEPS: u16 = 4;
 const MIN_CARD_WIDTH: u16 = 12;
 const MAX_CARD_WIDTH: u16 = 48;
 /// The columns that a replica takes beyond the width of the cache, including its gap.
@@ -153,7 +156,13 @@ impl<'a> CacheAndStore<'a> {
         };
         let stage =
             area.centered_horizontally(Length(store_width.max(card_width + 2 * SIDE_WIDTH)));
-        let [top, store] = split_top(stage, cache_height(area.height) + LINK_HEIGHT);
+        let cache_rows = cache_height(area.height);
+        let order_rows = row_if(cache_rows > MIN_CACHE_HEIGHT_FOR_STEPS);
+        let [stage, order] = split_top(stage, stage.height - order_rows);
+        if let Some(line) = self.order_line(order.width) {
+            line.centered().render(order, buffer);
+        }
+        let [top, store] = split_top(stage, cache_rows - order_rows + LINK_HEIGHT);
         let cache = Rect {
             height: top.height - LINK_HEIGHT,
             ..top.centered_horizontally(Length(card_width))
@@ -173,6 +182,25 @@ impl<'a> CacheAndStore<'a> {
         };
         rails.render(top, buffer);
         places
+    }
+
+    /// Returns the steps on an axis of time, if a reader and a writer both take part. The rails sort
+    /// them by their places, which does not show who won a race.
+    fn order_line(&self, width: u16) -> Option<Line<'static>> {
+        let side = self.steps.first()?.side;
+        if self.steps.iter().all(|step| step.side == side) {
+            return None;
+        }
+        let styles = self.scene.styles;
+        let form = |wire: &str| {
+            let mut line = Line::from(styles.span("time", ColourRole::Dim));
+            for step in &self.steps {
+                line += styles.span(wire, ColourRole::Border);
+                line.extend(StepLabel::new(self.scene, step).brief());
+            }
+            line + styles.span(" ─►", ColourRole::Border)
+        };
+        first_fitting([" ─── ", " ─ ", " "].map(form), width)
     }
 
     fn draw_replicas(

@@ -135,6 +135,10 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             // A reply to a read could give away the answer to a question.
             Cargo::Answer if snapshot.has_question() => false,
             _ if note.is_some() => true,
+            // It would look like a surviving copy of a write that its sender may have lost.
+            _ if !snapshot.is_up(message.from) && snapshot.blocks(message.from, message.to) => {
+                false
+            }
             Cargo::Write | Cargo::Gossip => true,
             Cargo::Answer | Cargo::Signal(_) => waiting.includes(message),
         };

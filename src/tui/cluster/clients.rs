@@ -122,7 +122,9 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
             continue;
         }
         seen.push(kind);
-        if is_left_behind(snapshot, operation) {
+        // A question would seem to be about an old failure. It matters only if it has left a write.
+        let is_over = is_old_failure(snapshot, operation) && operation.accepted.is_none();
+        if is_left_behind(snapshot, operation) || (is_over && snapshot.has_question()) {
             continue;
         }
         let Some(line) = operation_line(view, operation, styles) else {
@@ -156,6 +158,13 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
         }
     }
     lines
+}
+
+/// Returns true if an operation failed before the latest fault, repair or change of a setting.
+fn is_old_failure(snapshot: &Snapshot, operation: &RunOperation) -> bool {
+    let last_change = snapshot.operations.faults.last();
+    operation.answer.as_ref().is_some_and(|it| !it.is_ok())
+        && last_change.is_some_and(|change| operation.returned < Some(change.at))
 }
 
 /// Returns true if a wall now stands between an operation and its client. An operation that waits,
@@ -302,8 +311,8 @@ impl OperationWords<'_> {
                 self.attempt(detail),
                 waiting_time(self.operation),
             ],
-            Detail::Brief => vec![self.token(), self.attempt(detail)],
-            Detail::Bare => vec![self.attempt(detail)],
+            Detail::Brief => vec![self.token(), self.lower_level(), self.attempt(detail)],
+            Detail::Bare => vec![self.lower_level(), self.attempt(detail)],
             Detail::Verdict | Detail::Least => Vec::new(),
         };
         remarks.into_iter().flatten().collect()
@@ -317,6 +326,9 @@ impl OperationWords<'_> {
     }
 
     fn verb(&self) -> &'static str {
+        if is_old_failure(&self.view.snapshot, self.operation) {
+            return "had tried";
+        }
         let (present, past) = match &*self.operation.act {
             KeyOperation::Read if self.is_faded => ("reads", "had read"),
             KeyOperation::Read => ("reads", "read"),
@@ -469,6 +481,16 @@ impl OperationWords<'_> {
             && snapshot.losses.iter().any(|loss| Some(loss.write) == write)
     }
 
+    /// Points out a read that asked one replica although the level in the header requires more.
+    fn lower_level(&self) -> Option<String> {
+        let snapshot = &self.view.snapshot;
+        let settings = &snapshot.view.settings;
+        let usual = settings.block_for(settings.read_level, snapshot.zone_of(self.node));
+        let asked_one = self.operation.act.is_read() && self.operation.required == 1;
+        let is_shown = self.has_succeeded() && settings.protocol.has_no_leader();
+        (is_shown && asked_one && usual.count > 1).then(|| "asked 1".to_owned())
+    }
+
     /// Returns the replicas that made a quorum: `via ams+lon`.
     fn responders(&self) -> Option<String> {
         let snapshot = &self.view.snapshot;
@@ -478,12 +500,7 @@ impl OperationWords<'_> {
             return None;
         }
         if answered.len() < 2 {
-            // Point out a read that asked only one replica although the read level in the header
-            // requires more.
-            let usual = settings.block_for(settings.read_level, snapshot.zone_of(self.node));
-            let is_unusual =
-                self.operation.act.is_read() && self.operation.required == 1 && usual.count > 1;
-            return is_unusual.then(|| "asked 1".to_owned());
+            return self.lower_level();
         }
         let names: Vec<&str> = answered
             .iter()
@@ -505,14 +522,13 @@ impl OperationWords<'_> {
         if own.next()?.op != self.operation.op {
             return None;
         }
+        // The session may not have had its token yet.
+        let last_command = snapshot.run.log()[..snapshot.run.applied_commands()].last();
+        if last_command.is_some_and(|logged| matches!(logged.command, Command::SetClient { .. })) {
+            return None;
+        }
         let write = snapshot.token_version(self.operation.client, self.view.key())?;
         Some(format!("· token {}", short_version(snapshot, write)))
-    }
-
-    /// Returns true if a fault, a repair or a new setting came after the answer.
-    fn has_cluster_changed(&self) -> bool {
-        let last_change = self.view.snapshot.operations.faults.last();
-        last_change.is_some_and(|change| self.operation.returned < Some(change.at))
     }
 
     /// Returns true for a read that is the latest operation and was answered at this instant. Its
@@ -529,6 +545,9 @@ impl OperationWords<'_> {
     /// Returns true if the replica has changed since it answered.
     fn is_outdated(&self) -> bool {
         let snapshot = &self.view.snapshot;
+        if is_old_failure(snapshot, self.operation) && !self.is_lost() {
+            return true;
+        }
         if snapshot.hidden_replica() == Some(self.node) || self.is_lost() || self.has_just_read() {
             return false;
         }
@@ -551,7 +570,6 @@ impl OperationWords<'_> {
         };
         match (&self.operation.answer, &self.operation.accepted) {
             (Some(OperationOutcome::Found(found)), _) => is_ahead_of(found),
-            (Some(outcome), _) if !outcome.is_ok() && self.has_cluster_changed() => true,
             (Some(_), Some(accepted)) => {
                 held.as_crdt().is_none()
                     && !held.contains(&accepted.version)

@@ -17,7 +17,7 @@ use laggard_explain::cause::Conflict;
 use laggard_explain::text::clip;
 use laggard_lab::Snapshot;
 use laggard_run::check::WriteRecord;
-use laggard_sim::{NodeId, data::Version};
+use laggard_sim::{NodeId, data::Version, scenario::Drawing};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -326,7 +326,9 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
         role: ColourRole::Dim,
     };
     let writers = secondary(records.map(|record| writer(record, snapshot)));
-    let vectors = vectors(records, snapshot).map(secondary);
+    let vectors = vectors(records, snapshot)
+        .filter(|_| knows_vectors(snapshot))
+        .map(secondary);
 
     let mut columns = Vec::new();
     if conflict.rule.uses_timestamps() {
@@ -356,6 +358,13 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
         columns.push(writers);
     }
     columns
+}
+
+/// Returns false in a lesson that does not teach version vectors.
+fn knows_vectors(snapshot: &Snapshot) -> bool {
+    let mut steps = snapshot.scenario.script.iter();
+    snapshot.scenario.lesson.is_none()
+        || steps.any(|step| step.show == Some(Drawing::VersionVectors))
 }
 
 /// Returns who made a write, and where: `Ann, at lima`.

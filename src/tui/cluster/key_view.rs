@@ -281,18 +281,20 @@ impl KeyView {
         if held.as_crdt().is_some() {
             return Vec::new();
         }
-        if self.has_rival_primaries() {
-            return term_note.unwrap_or_default();
-        }
 
         let unconfirmed = &snapshot.convergence.unconfirmed;
         let mut versions = held.versions().iter();
         let is_unconfirmed = versions.any(|version| unconfirmed.contains(&version.id));
-        let unconfirmed_note = vec!["unconfirmed".to_owned(), "no OK".to_owned()];
+        let unconfirmed_note = vec!["unacknowledged".to_owned(), "no OK".to_owned()];
+        if self.has_rival_primaries() && !is_unconfirmed {
+            return term_note.unwrap_or_default();
+        }
         match snapshot.freshness(node) {
             ReplicaFreshness::Hidden => return Vec::new(),
             // Of two rivals, this tells the failed write from the one that succeeded.
             ReplicaFreshness::InConflict if is_unconfirmed => return unconfirmed_note,
+            // After an election, the terms tell which value will stay.
+            ReplicaFreshness::InConflict if term > Some(1) && self.has_one_log() => {}
             ReplicaFreshness::InConflict => return vec!["conflict".to_owned()],
             ReplicaFreshness::Stale(stale) if stale.versions > 0 => {
                 return vec![format!("{} behind", stale.versions), "behind".to_owned()];
@@ -320,7 +322,12 @@ impl KeyView {
         let leaders = view.replicas.iter().filter(|replica| {
             replica.member.is_some() && replica.role.is_some_and(ReplicaRole::is_leader)
         });
-        view.settings.regions().is_none() && leaders.count() > 1
+        self.has_one_log() && leaders.count() > 1
+    }
+
+    fn has_one_log(&self) -> bool {
+        let regions = self.snapshot.view.settings.regions();
+        regions.is_none_or(|regions| regions.names.len() == 1)
     }
 
     /// Returns the value of a lost write that this replica accepted, as long as the replica holds
@@ -333,8 +340,11 @@ impl KeyView {
             .rfind(|loss| loss.key == self.key())?;
         let (winner, ..) = loss.dropped_for?;
         let record = self.snapshot.run.ledger().record(loss.key, loss.write)?;
-        let was_held =
-            record.coordinator == node && record.reflected(node) == Some(record.accepted.at);
+        // A replica that had the winner already has never stored the loser.
+        let winner_came = self.snapshot.run.ledger().find(winner)?.reflected(node)?;
+        let was_held = record.coordinator == node
+            && record.reflected(node) == Some(record.accepted.at)
+            && winner_came > record.accepted.at;
         let holds_winner = self.held(node).contains_id(winner);
         (was_held && holds_winner && record.version.id != winner).then_some(&record.version.value)
     }

@@ -328,7 +328,7 @@ impl<'a> Legend<'a> {
     fn add_quorums(&self, entries: &mut Entries) {
         let quorums = self.quorums;
         for (operation, mark, verb, noun) in [
-            (quorums.write, "W ", "confirmed", "the write"),
+            (quorums.write, "W ", "acknowledged", "the write"),
             (quorums.read, "R ", "answered", "the read"),
         ] {
             let Some(operation) = operation else {

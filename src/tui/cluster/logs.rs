@@ -12,6 +12,7 @@ pub(super) mod log_strip;
 mod notes;
 
 use entries::{EntryChips, ShownKeys, recent_branch};
+use laggard_explain::sentences::possessive;
 use laggard_lab::Snapshot;
 use laggard_sim::{KeyId, NodeId, protocol::LogView};
 use log_strip::EntryRow;
@@ -218,7 +219,7 @@ impl<'a> ReplicaLogs<'a> {
     /// lacks it.
     fn token_note(&self, token: &Token, log: &LogView, entries: &EntryRow) -> Note {
         let text = |text: String| self.styles.span(text, ColourRole::Text);
-        let name = format!("{}'s token", token.owner);
+        let name = format!("{} token", possessive(&token.owner));
         let entry = log
             .entries
             .iter()

@@ -97,12 +97,15 @@ impl<'a> Quorums<'a> {
         };
         let (forms, role): (&[&str], _) = match (has_answered(self.write), has_answered(self.read))
         {
-            _ if self.is_in_both(node) => (&["IN BOTH", "BOTH", "WR", "&"], ColourRole::Title),
+            _ if self.is_in_both(node) => (
+                &["write + read", "write+read", "W&R", "WR", "&"],
+                ColourRole::Title,
+            ),
             (true, true) => (
-                &["acked, answered", "acked, read", "WR", "&"],
+                &["wrote, answered", "wrote, read", "WR", "&"],
                 ColourRole::Text,
             ),
-            (true, false) => (&["acked", "W"], ColourRole::Text),
+            (true, false) => (&["wrote", "W"], ColourRole::Text),
             (false, true) => (&["answered", "read", "R"], ColourRole::Text),
             (false, false) => return Vec::new(),
         };
@@ -174,7 +177,7 @@ impl Quorums<'_> {
         let Some(write) = self.write else {
             return;
         };
-        let count = format!("{} confirmed", answer_count(write));
+        let count = format!("{} acknowledged", answer_count(write));
         let owner = possessive(&scene.snapshot.client_name(write.client));
         let labels = [
             format!("{owner} write: {count}"),

@@ -1,7 +1,8 @@
-//! Draws the hash ring as a line, and below it a row for each of several keys.
+//! Draws the hash ring as a flat loop, and below it a row for each of several keys.
 //!
 //! ```text
-//! ring    ams ─────────► ber ─────────► par ───► rom ───► ams
+//!       ╭────────────────────────◄─────────────────────────╮
+//! ring  ╰ ams ─────────► ber ─────────► par ───► rom ───►──╯
 //! cart              ▲─────●──────────────●                      stays
 //! price  ──●                      ▲──────●────────○─────        ams → rom
 //! ```
@@ -15,11 +16,15 @@ use ratatui::{buffer::Buffer, layout::Rect, text::Line};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    band::split_top,
     canvas::{Canvas, first_fitting, middle},
     scene::{Placement, Scene},
     strip::replica_cell,
 };
-use crate::terminal::{paint::cells, theme::ColourRole};
+use crate::{
+    terminal::{paint::cells, theme::ColourRole},
+    tui::spacing::row_if,
+};
 
 /// The rows of the ring with one key.
 pub(super) const MIN_RING_HEIGHT: u16 = 2;
@@ -57,7 +62,7 @@ impl<'a> KeyRing<'a> {
         };
         let keys = scene.snapshot.view.keys.iter();
         let key_width = keys.map(|key| key.width()).max()?.min(MAX_KEY_WIDTH);
-        let left = area.x + cells(key_width.max(title.width()) + 1);
+        let left = area.x + cells(key_width.max(title.width() + 1) + 1);
 
         let arrange = |note_width: u16| {
             let notes_x = area.right().checked_sub(note_width)?;
@@ -86,9 +91,24 @@ impl<'a> KeyRing<'a> {
     }
 
     /// Draws the ring and its keys. Returns the area of each replica on it.
+    ///
+    /// With a row more than [`Self::height`], a line closes the ring. Otherwise the first replica is
+    /// named again at the end.
     pub(super) fn draw(&self, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
-        let mut canvas = Canvas::new(area, buffer);
-        let places = self.draw_replicas(&mut canvas);
+        let whole = area;
+        let [way_back, area] = split_top(whole, row_if(whole.height > self.height()));
+        let places = self.draw_replicas(&mut Canvas::new(area, buffer));
+        let mut canvas = Canvas::new(whole, buffer);
+        if way_back.is_empty() {
+            let again = stop_label(self.scene, places[0].node);
+            canvas.put(
+                self.end,
+                area.y,
+                self.scene.styles.span(again, ColourRole::Border),
+            );
+        } else {
+            self.draw_way_back(&mut canvas);
+        }
 
         // The keys are divided into pages, and the page with the shown key is drawn.
         let rows = usize::from(area.height.saturating_sub(1)).max(1);
@@ -99,6 +119,17 @@ impl<'a> KeyRing<'a> {
             self.draw_key(&mut canvas, key, y);
         }
         places
+    }
+
+    /// Draws the line from the last arrow back to the first replica, in the first two rows.
+    fn draw_way_back(&self, canvas: &mut Canvas<'_>) {
+        let wire = |text: &str| self.scene.styles.span(text, ColourRole::Border);
+        let left = self.stops[0].x - 1;
+        let y = canvas.area.y;
+        let length = usize::from(self.end + 1 - left);
+        canvas.put(left, y, wire(&format!("╭{:─^length$}╮", "◄")));
+        canvas.put(left, y + 1, wire("╰"));
+        canvas.put(self.end, y + 1, wire("──╯"));
     }
 
     /// Returns the column at which the arrow after a replica ends.
@@ -125,8 +156,6 @@ impl<'a> KeyRing<'a> {
             let area = Rect { y, ..*stop };
             places.push(Placement { node, area });
         }
-        let again = stop_label(scene, places[0].node);
-        canvas.put(self.end, y, styles.span(again, ColourRole::Border));
         places
     }
 

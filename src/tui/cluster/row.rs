@@ -172,7 +172,22 @@ impl<'a> CardRow<'a> {
             heights.cards += budget.take(1);
         }
         let mut band = budget.take_up_to(LOW_BAND_HEIGHT * row_if(has_band));
-        heights.cards += budget.take_up_to(4 - heights.cards);
+        if heights.ring > 0 {
+            let view = &scene.snapshot.view;
+            let has_grown = view.replicas.len() > scene.snapshot.scenario.replicas.len();
+            // The cards give a row to the line that closes the ring. Once members change, they need
+            // it for their notes, and the band gives one instead.
+            if (has_grown || view.transfer.is_some()) && band == LOW_BAND_HEIGHT {
+                band -= 1;
+                budget.left += 1;
+                heights.cards += budget.take_up_to(4 - heights.cards);
+            } else {
+                heights.cards += budget.take_up_to(3 - heights.cards);
+            }
+            heights.ring += budget.take(1);
+        } else {
+            heights.cards += budget.take_up_to(4 - heights.cards);
+        }
         let mut clients = scene.snapshot.view.active_clients();
         if clients.any(|(_, client)| is_balanced(client)) {
             heights.balancer = budget.take(client_rows);

@@ -14,7 +14,7 @@ use laggard_explain::{sentences::short_duration, text::clip};
 use laggard_lab::{Snapshot, drawings::Merge};
 use laggard_sim::{
     SimTime,
-    data::{CrdtState, KeyState, ValueKind},
+    data::{ConflictResolution, CrdtState, KeyState, ValueKind},
 };
 use ratatui::text::Line;
 
@@ -44,7 +44,7 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
                 (counts(states, snapshot), "the larger of each count")
             }
         }
-        _ => (Vec::new(), version_rule(&merge)),
+        _ => (Vec::new(), version_rule(&merge, snapshot)),
     };
 
     let dim = |text: &str| Line::from(styles.span(text, ColourRole::Dim));
@@ -129,13 +129,16 @@ fn adds(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
 }
 
 /// Says what has decided a merge of plain values.
-fn version_rule(merge: &Merge) -> &'static str {
+fn version_rule(merge: &Merge, snapshot: &Snapshot) -> &'static str {
+    let conflicts = snapshot.view.settings.conflict_resolution(snapshot.focus);
     if merge.own.is_empty() {
         "any version beats nothing"
     } else if merge.result.all_versions().len() > 1 {
         "concurrent versions both stay"
+    } else if conflicts == ConflictResolution::LastWriteWins {
+        "the later timestamp wins"
     } else {
-        "the later version wins"
+        "one version replaces the other"
     }
 }
 

@@ -3,8 +3,12 @@
 use std::ops::RangeInclusive;
 
 use laggard_lab::chart::{Cut, Wire};
-use laggard_sim::{DropReason, NodeId, net::PartitionShape};
-use ratatui::{layout::Position, style::Style, text::Line};
+use laggard_sim::{DropReason, NodeId, SharedSort, net::PartitionShape};
+use ratatui::{
+    layout::Position,
+    style::Style,
+    text::{Line, Span},
+};
 
 use super::{
     grid::{Content, DOWN, Grid, LEFT, RIGHT, UP},
@@ -107,12 +111,16 @@ pub(super) fn draw_some_wires(
     if wires.len() > scene.capacity() {
         return;
     }
-    for wire in wires {
-        if is_wanted(wire)
-            && let Some(route) = Route::of(scene, wire)
-        {
-            route.draw(grid);
+    let mut routes: Vec<Route> = Vec::new();
+    let wanted = wires.into_iter().filter(|wire| is_wanted(wire));
+    for route in wanted.filter_map(|wire| Route::of(scene, wire)) {
+        match routes.iter_mut().find(|other| other.can_carry(&route)) {
+            Some(other) => other.destinations.extend(route.destinations),
+            None => routes.push(route),
         }
+    }
+    for route in routes {
+        route.draw(grid);
     }
 }
 
@@ -131,6 +139,8 @@ struct Route {
     style: Style,
     /// `None` for a message in flight.
     tip: Option<Tip>,
+    /// The names after the arrow of a message in flight, if clocks are drawn.
+    destinations: Vec<String>,
 }
 
 /// The end of a wire whose message has arrived or was dropped.
@@ -213,16 +223,36 @@ impl Route {
             }
         });
         let (back, ahead) = if is_downward { (UP, DOWN) } else { (DOWN, UP) };
+        let mut tracks = tracks(&rows, &layout.rows);
+        let mut destinations = Vec::new();
+        // Clocks are read by following the wires. A wire that crossed a third ribbon when it was
+        // sent would seem to have arrived there, so it stays beside its sender.
+        if scene.snapshot.drawing().has_clocks() {
+            let crossing = rows.iter().position(|row| layout.rows.is_ribbon(*row));
+            tracks.shared_sort_by_key(|track| crossing.is_some_and(|first| *track > first));
+            if tip.is_none() {
+                destinations.push(scene.snapshot.replica_name(wire.to).to_owned());
+            }
+        }
         Some(Self {
             first_column: layout.x(wire.sent.at),
             last_column: layout.x(end.map_or(scene.end.at, |end| end.at.at)),
-            tracks: tracks(&rows, &layout.rows),
+            tracks,
+            destinations,
             rows,
             back,
             ahead,
             style,
             tip,
         })
+    }
+
+    /// Returns true if two messages in flight left together, so that one arrow can name both ends.
+    fn can_carry(&self, other: &Self) -> bool {
+        let start = |route: &Self| (route.first_column, route.rows[0], route.ahead, route.style);
+        !self.destinations.is_empty()
+            && !other.destinations.is_empty()
+            && start(self) == start(other)
     }
 
     fn draw(&self, grid: &mut Grid<'_>) {
@@ -258,6 +288,16 @@ impl Route {
             grid.join(x, track_row, LEFT | RIGHT, self.style);
         }
         if self.tip.is_none() {
+            if !self.destinations.is_empty() {
+                let names = format!(" {}", self.destinations.join(", "));
+                let label = Line::from(Span::styled(names, self.style));
+                let columns = last + 1..last + 1 + cells(label.width());
+                if grid.all(columns, track_row, |content| content == Content::Free) {
+                    grid.text(last + 1, track_row, &label);
+                } else if usize::from(last.saturating_sub(first)) > label.width() + 1 {
+                    grid.text(last - 1 - cells(label.width()), track_row, &label);
+                }
+            }
             let at = Position::new(last, track_row);
             return grid.put(at, "►", self.style, Content::Solid);
         }

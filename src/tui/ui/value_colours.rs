@@ -1,14 +1,15 @@
 //! Chooses the values that need colours of their own: those that a frame shows.
 
 use laggard_lab::Snapshot;
+use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     KeyId, SharedSort,
     action::{ClientOperation, Command, KeyOperation},
     data::{KeyState, Value},
-    scenario::{Scenario, StepAction},
+    scenario::{Drawing, Scenario, StepAction},
 };
 
-use crate::terminal::theme::ValueColours;
+use crate::{terminal::theme::ValueColours, tui::drawings::latest_operations};
 
 /// The number of recent writes of a key whose values keep their colours if they can.
 const RECENT_WRITES: usize = 8;
@@ -24,7 +25,10 @@ pub(crate) struct ColourAssignment {
 impl ColourAssignment {
     /// Gives colours to the values of `keys` in a snapshot, and in the run that it is compared with.
     pub(crate) fn update(&mut self, snapshot: &Snapshot, keys: &[KeyId]) {
-        if self.key != keys.first().copied() {
+        // The bars of all keys stay on the screen when the shown key changes.
+        let has_bars = snapshot.drawing() == Drawing::Operations;
+        let keeps_colours = has_bars && self.key.is_some();
+        if self.key != keys.first().copied() && !keeps_colours {
             self.key = keys.first().copied();
             self.colours = ValueColours::default();
             // The script's values get their colours first, so that they do not depend on which
@@ -44,6 +48,12 @@ impl ColourAssignment {
                 held.extend(held_values(run, *key));
                 recent.extend(recent_values(run, *key));
             }
+        }
+
+        if has_bars {
+            let operations = latest_operations(snapshot).into_iter().rev();
+            let versions = operations.flat_map(RunOperation::versions);
+            held.extend(versions.map(|version| &version.value));
         }
 
         let merged = merged_values(snapshot);

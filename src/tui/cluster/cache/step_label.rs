@@ -61,7 +61,7 @@ impl<'a> StepLabel<'a> {
     /// Returns the fullest form that fits `width`, or else the number alone.
     pub(super) fn line(&self, width: u16) -> Line<'static> {
         let full = self.words();
-        let word = self.step.word.split(',').next().unwrap_or_default();
+        let word = self.word();
         let mut forms = Vec::new();
         for words in [&full, word] {
             for chip in self.chips() {
@@ -71,9 +71,18 @@ impl<'a> StepLabel<'a> {
                 forms.push(self.form(words, None));
             }
         }
-        forms.push(self.form(word, None));
+        forms.push(self.brief());
         forms.push(self.number() + self.text(word));
         first_fitting(forms, width).unwrap_or_else(|| self.number().into())
+    }
+
+    /// Returns the number, the word and any trouble.
+    pub(super) fn brief(&self) -> Line<'static> {
+        self.form(self.word(), None)
+    }
+
+    fn word(&self) -> &'static str {
+        self.step.word.split(',').next().unwrap_or_default()
     }
 
     fn number(&self) -> Span<'static> {
