@@ -206,7 +206,7 @@ function linearLink(link) {
   const words = link
     .slice(1)
     .replace(/^lesson%20(?=[a-z])/, "lesson-")
-    .replace(/^lesson$/, "lesson-replicas")
+    .replace(/^lesson$/, "lesson-why")
     .replace(/^(?=\w+=)/, "&");
   return `--linear%20${words}`;
 }

@@ -118,7 +118,7 @@ test("every preset gives the same bytes natively and under Node", async () => {
     closeSync(stdout);
     return readFileSync(file);
   };
-  const presets = native("list").toString().trim().split("\n").map((line) => line.split(" ")[0]);
+  const presets = native("list").toString().match(/(?<=^ {2})\S+/gm);
   assert.ok(presets.length > 40);
   const commands = presets.flatMap((preset) => [["run", preset, "--json"], ["run", preset]]);
   commands.push(["run", "quorum", "--why", "last-read"], ["export", "split-brain", "--format", "svg"], ["check", "lesson-histories"], ["play", "--solve"]);
@@ -178,6 +178,8 @@ test("on a phone, the bar of keys and taps on cards and answers do it all", asyn
   await page.goto(`${site}#lesson quorum`);
   await shows(/begin the lesson/);
   await key("next");
+  await shows(/coordinator/);
+  await key("next");
   await page.touchscreen.tap(...(await placeOf("b two")));
   await shows(/►\s+b/);
   await picture("phone-question");
@@ -194,6 +196,27 @@ test("#play opens the game; taps win a level, and the page remembers it", async 
   await shows(/1 of \d+ solved/);
   await page.getByRole("link", { name: /screen readers/ }).click();
   await page.getByRole("log").getByText(/Which level/).waitFor();
+});
+
+test("a lesson has its problems, and the native program grades the page's homework", async (t) => {
+  const lesson = await open(t, `${site}#lesson conflicts`);
+  await lesson.shows(/Two writes at once/);
+  await lesson.command("practice");
+  await lesson.shows(/Enter check/);
+  for (const key of ["a", "Enter"]) await lesson.press(key);
+  await lesson.shows(/remains, because/);
+
+  const { page, shows, press } = await open(t, `${site}#lesson lag --student ann-lee --seed 7`);
+  const download = page.waitForEvent("download", { timeout: 120_000 });
+  for (let number = 1; number <= 6; number++) {
+    await shows(new RegExp(`question ${number} of 6`));
+    for (const key of ["a", "Enter"]) await press(key);
+  }
+  const saved = await download;
+  const file = `${await saved.path()}.${saved.suggestedFilename()}`;
+  await saved.saveAs(file);
+  // The file would be refused if the page had made other questions.
+  assert.throws(() => native("grade", "lag", file, "--seed", "7"), ({ stdout }) => /ann-lee +fail +\d +6 +wrong: [\d ]+\n/.test(stdout));
 });
 
 test("the page in one file asks the network for nothing, and saves files as downloads", async (t) => {

@@ -7,11 +7,12 @@
 //! typing       prompts and lists                  copy       clipboard
 //! mouse        clicks and the wheel               snapshot   what a new snapshot changes
 //! explanation  the panels of `e` and Enter        settings   the settings panel
-//! links        the picked link
+//! links        the picked link                    exercise   practice and homework
 //! ```
 
 mod cluster;
 mod copy;
+mod exercise;
 mod explanation;
 mod lesson;
 mod links;
@@ -28,9 +29,9 @@ use laggard_sim::action::KeyOperation;
 use super::{
     registry::Action,
     ui::{
-        ActionResult, CommandPlan, Effect, ListKind, PromptKind, SidePanel, Ui, WatchNotice,
-        next_removal, next_write, palette_entries, preset_entries, session_entries,
-        verdict_entries,
+        ActionResult, CommandPlan, Effect, Exercise, ListKind, PromptKind, SidePanel, Ui,
+        WatchNotice, next_removal, next_write, palette_entries, preset_entries, refusal,
+        session_entries, verdict_entries,
     },
     views,
 };
@@ -73,6 +74,9 @@ impl Ui {
         self.close_explanation_before(action);
         if self.question.dismiss(action, snapshot) {
             return Vec::new();
+        }
+        if let Some(effects) = self.on_exercise_action(action, snapshot) {
+            return effects;
         }
         if let Some(result) = self.on_lesson_action(action, snapshot) {
             return result.unwrap_or_else(|why| self.refuse_action(why));
@@ -177,7 +181,7 @@ impl Ui {
             RemotePause => self.control_time(PauseOrRun, snapshot)?,
             Branches => self.open_branches(snapshot)?,
             MarkMoment => self.toggle_mark(snapshot)?,
-            Answer(_) | Hands(_) | MoreHands | FewerHands | VoteAgain | Reveal => {
+            Answer(_) | Hands(_) | MoreHands | FewerHands | VoteAgain | ShowVotes | Reveal => {
                 self.on_question_action(action, snapshot)?
             }
             Explain => self.toggle_explanation(snapshot),
@@ -205,7 +209,13 @@ impl Ui {
             Copy => self.copy(snapshot)?,
             CopyCommand => self.copy_run(snapshot)?,
             Record => vec![Effect::ToggleRecording],
+            Practice => self.start_practice(snapshot)?,
+            Save if matches!(self.exercise, Exercise::Homework(_)) => vec![Effect::SaveHomework],
             Save => vec![Effect::SaveSession],
+            SaveVotes => vec![Effect::SaveVotes],
+            Resume if matches!(self.exercise, Exercise::Homework(_)) => {
+                return Err(refusal("the homework already has your saved answers"));
+            }
             Resume => vec![Effect::Resume],
             Screenshot => vec![Effect::Screenshot],
             Redraw => vec![Effect::Repaint],

@@ -15,7 +15,7 @@ use super::{
     registry::{self, Action, KeymapLayer, lookup},
     resume::SessionResumer,
     save::{self, SaveError, ScreenRecording},
-    ui::{Effect, Motion, Ui},
+    ui::{Effect, Exercise, Motion, Ui},
     watch::{POLL_INTERVAL, PresetWatcher, WatchEvent},
 };
 use crate::{
@@ -255,6 +255,14 @@ impl App {
             }
             Effect::Resume => self.resumer.resume(&self.actor)?,
             Effect::SaveSession => self.report(save::session(snapshot)),
+            Effect::SaveVotes => self.report(save::votes(&self.ui.vote_log)),
+            Effect::SaveHomework => {
+                if let Exercise::Homework(assignment) = &mut self.ui.exercise
+                    && let Err(error) = save::homework(assignment)
+                {
+                    self.report(Err(error));
+                }
+            }
             Effect::Screenshot => {
                 let result = save::screenshot(size, &mut self.ui, snapshot);
                 self.report(result);

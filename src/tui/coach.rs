@@ -78,6 +78,9 @@ pub(super) fn advised_action(ui: &Ui, snapshot: &Snapshot) -> Option<Action> {
 }
 
 fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    if ui.exercise.is_active() {
+        return None;
+    }
     if let Some(lesson) = &snapshot.scenario.lesson
         && is_before_script(snapshot)
     {

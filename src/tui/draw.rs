@@ -469,7 +469,10 @@ impl Canvas<'_> {
     fn draw_summary_page(&mut self, area: Rect) {
         let status_rows = self.status_height(area.width);
         let [area, status] = Layout::vertical([Fill(1), Length(status_rows)]).areas(area);
-        panels::SummaryWidget::new(self.ui, self.snapshot).render(area, self.buffer);
+        let page = panels::SummaryWidget::new(self.ui, self.snapshot);
+        if let Some(picture) = page.draw(area, self.buffer) {
+            self.draw_replicas_tab(picture);
+        }
         self.draw_status(status);
     }
 

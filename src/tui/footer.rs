@@ -33,6 +33,7 @@ use super::{
     header::Header,
     notice::{self, Notice},
     panels::{QuestionLines, QuestionWidget},
+    registry::Action,
     tab_bar::TabBar,
     ui::{LastFrame, Ui},
 };
@@ -117,7 +118,11 @@ impl<'a> Footer<'a> {
         };
         let needed = match &subject {
             Subject::Caption(lines) => lines.len(),
-            Subject::Question(question) => question.lines(room.width, 0).lines.len(),
+            // A problem's long question keeps a row for the response to a key.
+            Subject::Question(question) => {
+                let has_response = ui.exercise.is_active() && ui.question.is_open();
+                question.lines(room.width, 0).lines.len() + usize::from(has_response)
+            }
         };
         height.rows = height.rows.max(cells(needed));
         Self {
@@ -139,7 +144,9 @@ impl<'a> Footer<'a> {
                     && notice::finding(self.ui, self.snapshot).is_some()
             }
             // The marks and the votes say the same as the response to the end of the vote.
-            Subject::Question(_) => !self.ui.question.is_open(),
+            Subject::Question(_) => {
+                !self.ui.question.is_open() && self.ui.previous_action != Some(Action::SaveVotes)
+            }
         };
         match notice {
             Some(Notice::Quiet(_)) if is_redundant => None,

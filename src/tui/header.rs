@@ -28,7 +28,7 @@ use crate::{
         registry,
         registry::Action,
         settings::LatencyRange,
-        ui::{LastFrame, Toggle, Ui},
+        ui::{LastFrame, Overlay, Toggle, Ui},
     },
 };
 
@@ -89,6 +89,7 @@ impl<'a> Header<'a> {
             total: prompts,
         } = self.snapshot.script.prompt_counts;
         let step = (said > 0).then(|| format!("{said}/{prompts}"));
+        let step = self.ui.exercise.position().or(step);
         let keys = self.snapshot.view.keys.len();
         if keys < 2 {
             return step.into_iter().collect();
@@ -257,6 +258,10 @@ impl StatefulWidget for Header<'_> {
                 rules.keep_common(&Rules::of(&comparison.other, &self.ui.selection));
             }
             None => rest = self.render_latency(second, buffer, frame),
+        }
+        // A problem states its own settings, and may ask for one of them.
+        if self.ui.exercise.is_active() && matches!(self.ui.overlay, Overlay::Question) {
+            return;
         }
         self.span(rules.text(rest.width.into()), ColourRole::Dim)
             .render(rest, buffer);

@@ -16,7 +16,7 @@ use ratatui::{
 use super::{
     coach,
     registry::{self, Action, KeymapLayer},
-    ui::{LastFrame, PickedLink, SidePanel, SummaryPage, Ui, View},
+    ui::{Exercise, LastFrame, PickedLink, SidePanel, SummaryPage, Ui, View},
 };
 use crate::terminal::{
     paint::cells,
@@ -124,18 +124,7 @@ impl<'a> KeyLine<'a> {
 
         match layer {
             KeymapLayer::Main | KeymapLayer::Events => add_main_keys(&mut hints, ui, snapshot),
-            KeymapLayer::Question => {
-                match &snapshot.script.said {
-                    Some(LessonPrompt::Question { choices, .. }) if !choices.is_empty() => {
-                        let last = &choices[choices.len() - 1].letter;
-                        hints.add_group(&format!("{}-{last}", choices[0].letter), "answer");
-                    }
-                    _ => hints.add(Action::Answer(0), "answer"),
-                }
-                hints.add(Action::Reveal, "reveal");
-                hints.add(Action::MoreHands, "one more hand");
-                hints.add(Action::VoteAgain, "vote again");
-            }
+            KeymapLayer::Question => add_question_keys(&mut hints, ui, snapshot),
             KeymapLayer::Help if ui.overlay.shows_help_page() => {
                 hints.add(Action::Down, "all other keys");
                 hints.add(Action::Close, "close");
@@ -222,15 +211,48 @@ impl StatefulWidget for &KeyLine<'_> {
     }
 }
 
+fn add_question_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    match &snapshot.script.said {
+        Some(LessonPrompt::Question { choices, .. }) if !choices.is_empty() => {
+            let last = &choices[choices.len() - 1].letter;
+            hints.add_group(&format!("{}-{last}", choices[0].letter), "answer");
+        }
+        _ => hints.add(Action::Answer(0), "answer"),
+    }
+    match ui.exercise {
+        Exercise::None => {
+            hints.add(Action::Reveal, "reveal");
+            hints.add(Action::MoreHands, "one more hand");
+            hints.add(Action::VoteAgain, "vote again");
+            hints.add(Action::ShowVotes, "bars");
+        }
+        Exercise::Practice(_) => {
+            hints.add(Action::Reveal, "check");
+            hints.add(Action::Close, "experiment");
+            hints.add(Action::TellBack, "back to the rule");
+        }
+        Exercise::Homework(_) => {
+            hints.add(Action::Reveal, "next question");
+            hints.add(Action::TellBack, "previous");
+            hints.add(Action::Close, "experiment");
+        }
+    }
+}
+
 fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     if ui.summary_page != SummaryPage::Hidden {
         if ui.summary_page == SummaryPage::Shown {
             if let Some(label) = ui.next_lesson_label() {
                 hints.add(Action::TellOn, label);
             }
-            if snapshot.scenario.goal.is_some() {
+            if ui.practice_record.offers_goal(&snapshot.scenario) {
                 hints.add(Action::Inspect, "try it");
+            } else if ui.practice_record.problems > 0 {
+                hints.add(Action::Inspect, "practice");
             }
+        }
+        if ui.summary_page == SummaryPage::Homework {
+            hints.add(Action::TellOn, "to the questions");
         }
         if matches!(ui.summary_page, SummaryPage::Course(_))
             && let Some(part) = ui.finished_part()
@@ -310,6 +332,13 @@ fn add_explanation_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
 
 fn add_script_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     let script = &snapshot.script;
+    match &ui.exercise {
+        Exercise::None => {}
+        Exercise::Practice(practice) if practice.is_answered => {
+            return hints.add_all(&[Action::TellOn, Action::TellBack], snapshot);
+        }
+        _ => return hints.add(Action::TellOn, "back to the question"),
+    }
     match snapshot.goal_attempt.as_ref().map(GoalAttempt::progress) {
         Some(GoalProgress::Reached(_)) if snapshot.scenario.allowed_actions.is_some() => {
             hints.add(Action::Save, "");

@@ -128,14 +128,19 @@ pub fn group(group: ActionGroup) -> impl Iterator<Item = &'static ActionEntry> {
     TABLE.iter().filter(move |entry| entry.group == group)
 }
 
-/// Returns a Markdown table of each action's keys, command name and description, with a heading for
-/// each group.
+/// Returns a Markdown table of the actions, with a heading for each group. An action without a key
+/// is only named, because the list in which the user runs it has its description.
 pub fn markdown_table() -> String {
     let mut table = String::from("| key | command | does |\n|---|---|---|\n");
     for &heading in ActionGroup::VARIANTS {
         // Writing to a String cannot fail.
         let _ = writeln!(table, "| **{}** | | |", heading.name());
+        let mut commands = Vec::new();
         for entry in group(heading) {
+            if let Some(command) = entry.palette_command() {
+                commands.push(format!("`{command}`"));
+                continue;
+            }
             let keys: Vec<String> = entry
                 .key_names()
                 .iter()
@@ -148,6 +153,9 @@ pub fn markdown_table() -> String {
                 entry.name,
                 entry.doc
             );
+        }
+        if !commands.is_empty() {
+            let _ = writeln!(table, "| no key | | {} |", commands.join(", "));
         }
     }
     table

@@ -1,5 +1,5 @@
 //! Resumes the last session, and records the screen's own state in the journal: the preset, the
-//! course and the votes by show of hands.
+//! course, the votes by show of hands, and the finished votes.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     registry::{self, Action},
-    ui::{Overlay, QuestionPanel, Ui},
+    ui::{Overlay, QuestionPanel, Ui, VoteLog},
 };
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -18,6 +18,8 @@ struct ScreenState {
     preset: Option<String>,
     course: Arc<[String]>,
     question: QuestionPanel,
+    #[serde(default)]
+    vote_log: VoteLog,
 }
 
 #[derive(Debug, Default)]
@@ -37,7 +39,9 @@ impl SessionResumer {
     /// Offers the last session on the status line, if there is one.
     pub(super) fn new(folder: Option<&JournalFolder>, ui: &mut Ui) -> Self {
         let last_session = folder.and_then(|folder| folder.last_session(None));
-        if let Some(EndedSession { title, .. }) = &last_session {
+        if let Some(EndedSession { title, .. }) = &last_session
+            && !ui.exercise.is_active()
+        {
             let key = registry::main_key(Action::Resume);
             let offer = format!("{key} brings back the last session");
             ui.status.show(match &ui.status.line {
@@ -94,6 +98,7 @@ impl SessionResumer {
             preset: ui.preset.clone(),
             course: Arc::clone(&ui.options.course),
             question: ui.question.clone(),
+            vote_log: ui.vote_log.clone(),
         };
         if self.kept.as_ref() != Some(&state) {
             actor.keep_state(StatePart::Screen, &state);
@@ -108,11 +113,13 @@ fn restore(ui: &mut Ui, run: &SavedRun) {
         preset,
         course,
         question,
+        vote_log,
     }) = run.state(StatePart::Screen)
     {
         ui.preset = preset;
         ui.options.course = course;
         ui.question = question;
+        ui.vote_log = vote_log;
     }
     if ui.question.is_open() {
         ui.overlay = Overlay::Question;

@@ -1,4 +1,5 @@
-//! Saves sessions, screenshots and recordings in the working directory. It never overwrites a file.
+//! Saves sessions, votes, homework, screenshots and recordings in the working directory. It
+//! overwrites no file except that of the open homework.
 
 use std::{
     fs::{self, File},
@@ -6,15 +7,22 @@ use std::{
 };
 
 use laggard_lab::{JOURNAL_ENDING, Snapshot, encode_journal, encode_session};
+use laggard_practice::SheetError;
 use laggard_preset::io::describe_io_error;
 use ratatui::layout::Size;
 use tokio::time::Instant;
 
-use super::{picture::render_for_export, ui::Ui};
-use crate::terminal::{
-    cast::{AsciicastVersion, AsciicastWriter},
-    input::now,
-    svg,
+use super::{
+    picture::render_for_export,
+    ui::{Assignment, Ui, VoteLog},
+};
+use crate::{
+    system::{WriteMode, write_whole_file},
+    terminal::{
+        cast::{AsciicastVersion, AsciicastWriter},
+        input::now,
+        svg,
+    },
 };
 
 /// The reason why a file was not saved, or why a recording ended.
@@ -22,8 +30,12 @@ use crate::terminal::{
 pub(super) enum SaveError {
     #[error("nothing is saved: {reason}")]
     CommandsUnavailable { reason: String },
+    #[error("there are no votes to save; let the class vote and reveal the answer first")]
+    NoVotes,
     #[error("not saved: {} ({name})", describe_io_error(.source))]
     NotWritten { name: String, source: io::Error },
+    #[error("not saved, because {name} has changed: {source}; move it away and type :save")]
+    OtherHomework { name: String, source: SheetError },
     #[error("there are too many files named {stem} here already")]
     NoFreeName { stem: String },
     #[error("nothing was recorded: {}", describe_io_error(.source))]
@@ -69,6 +81,33 @@ pub(super) fn session(snapshot: &Snapshot) -> Result<String, SaveError> {
     let stem = format!("laggard-{}", file_stem(&scenario.title));
     let (name, _) = write_new(&stem, ending, text.as_bytes())?;
     Ok(format!("saved {name}; `laggard {name}` does it all again"))
+}
+
+/// Saves the finished votes as CSV. Returns the confirmation for the user.
+pub(super) fn votes(log: &VoteLog) -> Result<String, SaveError> {
+    if log.is_empty() {
+        return Err(SaveError::NoVotes);
+    }
+    let (name, _) = write_new("laggard-votes", "csv", log.to_csv().as_bytes())?;
+    Ok(format!("saved {name}"))
+}
+
+/// Writes the answers so far to the file that the student hands in.
+pub(super) fn homework(assignment: &mut Assignment) -> Result<(), SaveError> {
+    let name = assignment.file.clone();
+    if let Err(source) = assignment.read_file() {
+        return Err(SaveError::OtherHomework { name, source });
+    }
+    let text = assignment.homework.to_yaml();
+    let written = if cfg!(feature = "native") {
+        write_whole_file(name.as_ref(), &text, WriteMode::Replace)
+    } else {
+        // The web page downloads a file under the name that it has when it is closed.
+        fs::write(&name, text)
+    };
+    written.map_err(|source| SaveError::NotWritten { name, source })?;
+    assignment.saved = Some(assignment.homework.answers.clone());
+    Ok(())
 }
 
 /// An asciicast file that is being recorded. Each frame is written to it immediately.

@@ -9,6 +9,7 @@
 //! watch_notice     mistakes of a watched preset
 //! last_frame       positions in the last frame, for the mouse and the arrow keys
 //! question_panel   votes of the class
+//! exercise         practice problems and homework
 //! explanation_panel
 //!                  the read that `e` explains, and how far the answer is scrolled
 //! command_plan     commands of a key, with their confirmation
@@ -22,6 +23,7 @@ mod cache_messages;
 mod calm_picture;
 mod command_plan;
 mod effect;
+mod exercise;
 mod explanation_panel;
 mod filter_list;
 mod last_frame;
@@ -44,6 +46,7 @@ mod stop_list;
 mod timeline_mark;
 mod value_colours;
 mod verdict_list;
+mod vote_log;
 mod watch_notice;
 
 use std::{mem, sync::Arc};
@@ -54,6 +57,8 @@ use calm_picture::CalmPicture;
 pub(super) use command_plan::{CommandPlan, next_removal, next_write};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, key_source, refusal, request_from_key};
+pub(crate) use exercise::Assignment;
+pub(super) use exercise::{Exercise, Practice, PracticeRecord};
 use explanation_panel::ExplanationPanel;
 pub(super) use filter_list::FilterList;
 use laggard_lab::{
@@ -83,6 +88,7 @@ pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
 pub(super) use value_colours::{ColourAssignment, absence_word};
 pub(super) use verdict_list::verdict_entries;
+pub(super) use vote_log::VoteLog;
 pub(super) use watch_notice::WatchNotice;
 
 pub use super::views::View;
@@ -115,6 +121,8 @@ pub struct Ui {
     pub(crate) explanation: ExplanationPanel,
     pub(crate) marks: Vec<TimelineMark>,
     pub(crate) question: QuestionPanel,
+    /// The votes on all presets since the program started.
+    pub(crate) vote_log: VoteLog,
     /// The participants with phones. This state is shared with the server.
     pub(crate) class: Arc<Classroom>,
     /// The name or path of the open preset, or `None` if it cannot be opened again by a name.
@@ -122,6 +130,8 @@ pub struct Ui {
     /// The focus of the last script step that the screen followed.
     pub(crate) step_focus: Option<StepFocus>,
     pub(crate) summary_page: SummaryPage,
+    pub(crate) exercise: Exercise,
+    pub(crate) practice_record: PracticeRecord,
     /// The number of the hint that is shown in place of the goal, counted from 1. It is 0 while the
     /// goal is shown.
     pub(crate) hint: usize,
@@ -145,6 +155,8 @@ pub(crate) enum SummaryPage {
     Course(Vec<(String, String)>),
     /// The closing words of the built-in course.
     Closing,
+    /// The page after the last question of a homework.
+    Homework,
 }
 
 /// The panel that the user has opened below the cards.
@@ -197,6 +209,7 @@ impl Ui {
         let old = mem::replace(self, new);
         self.status = old.status;
         self.class = old.class;
+        self.vote_log = old.vote_log;
         self.options = old.options;
         self.status.clear();
     }
@@ -206,6 +219,7 @@ impl Ui {
     pub(crate) fn forget_old_run(&mut self) {
         self.class.reset();
         self.question = QuestionPanel::default();
+        self.exercise = Exercise::None;
         self.selection.link = None;
         self.views.events = ViewStates::default().events;
         if !matches!(self.layer(), KeymapLayer::Help | KeymapLayer::Prompt) {

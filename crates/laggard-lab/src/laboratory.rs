@@ -395,6 +395,7 @@ impl Laboratory {
             Request::Try => self.try_goal(),
             Request::PreviousSentence => self.previous_sentence(),
             Request::RunScriptTo(step) => self.run_script_to(step),
+            Request::SkipScriptTo(step) => self.skip_script_to(step),
             Request::Switch(index) => self.start_rewrite(self.timeline.prepare_switch(index)),
             Request::Frame => {}
             Request::Comparison(with) => self.compare_with(with),

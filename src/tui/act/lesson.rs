@@ -9,16 +9,21 @@ use laggard_lab::{
     sentences::{Refusal, SAVE_ANSWER},
 };
 use laggard_run::script::LessonPrompt;
-use laggard_sim::scenario::Goal;
+use laggard_sim::{SimTime, scenario::Goal};
 
 use crate::{
     classroom::{course, parts::Part},
+    presets::problems_of,
     tui::{
         registry,
         registry::{Action, ActionGroup},
         ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View},
     },
 };
+
+/// Every change of a colour is sent to every phone, so a larger class gets the colours only while
+/// the clock is paused.
+const MAX_PHONES_WITH_LIVE_COLOURS: usize = 100;
 
 impl Ui {
     /// Handles the actions that have a special meaning on the summary page or during an attempt at
@@ -50,6 +55,10 @@ impl Ui {
                 Some(self.leave_rules())
             }
             (Action::Inspect, _) if on_page => {
+                let record = &self.practice_record;
+                if record.problems > 0 && !record.offers_goal(&snapshot.scenario) {
+                    return Some(self.start_practice(snapshot));
+                }
                 let goal = snapshot.scenario.goal.as_ref()?;
                 Some(Ok(self.start_attempt(goal, snapshot)))
             }
@@ -60,9 +69,11 @@ impl Ui {
                 GoalProgress::Reached(_) => self.open_next_lesson(),
                 _ => self.give_hint(attempt),
             }),
+            (Action::TellOn | Action::Forward, None) if on_page => Some(self.open_next_lesson()),
             (Action::TellOn | Action::Forward, None) if self.is_lesson_over(snapshot) => {
-                if on_page {
-                    return Some(self.open_next_lesson());
+                match problems_of(&snapshot.scenario) {
+                    Ok(problems) => self.practice_record.problems = problems.len(),
+                    Err(error) => self.status.warn(error.to_string()),
                 }
                 self.summary_page = SummaryPage::Shown;
                 Some(Ok(Vec::new()))
@@ -183,6 +194,7 @@ impl Ui {
             Some(LessonPrompt::Question { question, choices }) if is_new => {
                 self.class.ask(question, choices);
                 self.question.open(step);
+                self.question.marked = self.exercise.saved_choice();
                 self.overlay = Overlay::Question;
             }
             Some(LessonPrompt::Question { .. }) => {}
@@ -208,25 +220,52 @@ impl Ui {
             return Err(Refusal::NoQuestion);
         };
         let class = self.class.state();
+        let title = &snapshot.scenario.title;
+        let hands = self.question.hands;
         match action {
             Action::VoteAgain => {
                 self.question.start_second_vote(&class)?;
+                self.vote_log.add_round(title, &class, hands);
                 self.class.ask(question, choices);
                 Ok(self.done("talk about it; then vote again"))
             }
+            Action::ShowVotes => {
+                self.question.shows_bars = !self.question.shows_bars;
+                Ok(self.done(if self.question.shows_bars {
+                    "the votes are shown"
+                } else {
+                    "the votes are hidden"
+                }))
+            }
             Action::Reveal => {
                 self.overlay = Overlay::None;
-                if let Some(result) = self.question.lock(choices, &class) {
+                if let Some(result) = self.question.describe_votes(choices, &class) {
                     self.status.show(result);
                 }
-                self.class.end_vote();
+                self.end_vote(snapshot);
                 Ok(vec![Effect::Request(LaboratoryRequest::NextSentence)])
             }
             _ => {
                 self.question.count(action, choices.len())?;
-                Ok(Vec::new())
+                Ok(self.keep_marked_answer())
             }
         }
+    }
+
+    pub(super) fn end_vote(&mut self, snapshot: &Snapshot) {
+        let hands = self.question.hands;
+        self.question.phase = QuestionPhase::Locked;
+        self.class.end_vote(&hands);
+        self.vote_log
+            .add_round(&snapshot.scenario.title, &self.class.state(), hands);
+    }
+
+    /// Shows the answer on the screen and on the phones, which learn of their stale reads up to `now`.
+    pub(super) fn reveal(&mut self, answer: AnswerState, now: SimTime, snapshot: &Snapshot) {
+        self.class.reveal(answer, now);
+        let class = self.class.state();
+        self.question.record_result(&class);
+        self.vote_log.add_answer(&snapshot.scenario.title, &class);
     }
 
     /// Sends the phones what the screen shows: the sentence of the script, the question and its
@@ -246,6 +285,7 @@ impl Ui {
                 is_paused: !snapshot.is_running(),
                 phones: script.phones,
                 generation: snapshot.run.generation(),
+                colours: self.colours_for_phones(snapshot),
             });
         }
 
@@ -256,12 +296,22 @@ impl Ui {
             Some(AnswerState::Open) if !is_asking => self.class.withdraw(),
             Some(AnswerState::Pending) => {
                 if let Some(answer) = self.question.step.and_then(|step| outcome(snapshot, step)) {
-                    self.class.reveal(answer, snapshot.view.position.at);
-                    self.question.record_result(&self.class.state());
+                    self.reveal(answer, snapshot.view.position.at, snapshot);
                 }
             }
             _ => {}
         }
+    }
+
+    /// Returns the colours of the values. There are none during a vote, because a colour would
+    /// tell which of the choices a replica holds.
+    fn colours_for_phones(&self, snapshot: &Snapshot) -> Vec<(String, String)> {
+        let phones = self.class.state().present().count();
+        let is_too_costly = snapshot.is_running() && phones > MAX_PHONES_WITH_LIVE_COLOURS;
+        if phones == 0 || is_too_costly || self.question.is_open() {
+            return Vec::new();
+        }
+        self.colours.colours.css_colours(self.theme.kind)
     }
 
     /// Hides the names of all participants, or shows them again.

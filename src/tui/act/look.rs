@@ -90,6 +90,10 @@ impl Ui {
             Overlay::Choice(_, list) if list.covers_question => {
                 return self.back_to_question();
             }
+            Overlay::Question if self.exercise.is_active() => {
+                self.status
+                    .show("try anything; n brings back the question with its cluster");
+            }
             // Only the overlay closes. The question stays open, so phones can still vote.
             Overlay::Question => self
                 .status

@@ -1,6 +1,7 @@
 //! Brings the state of the screen up to date with a new snapshot.
 
 use laggard_lab::{Snapshot, StepFocus};
+use laggard_sim::scenario::Drawing;
 
 use crate::tui::ui::{
     ListKind, Overlay, SidePanel, Ui, View, message_entries, session_entries, verdict_entries,
@@ -19,8 +20,8 @@ impl Ui {
         self.refresh_lists(snapshot);
         self.refresh_cures(snapshot);
         self.follow_question(snapshot);
-        self.update_class(snapshot);
         self.assign_colours(snapshot);
+        self.update_class(snapshot);
     }
 
     /// Rebuilds the entries of an open list that depend on the run.
@@ -55,10 +56,7 @@ impl Ui {
                 comparison: Some(_),
                 ..
             }) => Some(View::Replicas),
-            Some(StepFocus {
-                shows_history: true,
-                ..
-            }) => Some(View::Events),
+            Some(focus) if focus.drawing == Drawing::Operations => Some(View::Replicas),
             Some(focus) if focus.drawing.has_clocks() => Some(View::Timeline),
             _ => None,
         };

@@ -297,10 +297,9 @@ fn series_rows<'a>(series: &[(u64, &'a EventLine)]) -> Vec<(u64, Subject<'a>)> {
 }
 
 /// Returns false for an event that the row of its operation covers, or that would give away the
-/// answer to an open question. A script that shows a history gets only what the clients saw.
+/// answer to an open question.
 fn is_listed(event: &EventLine, snapshot: &Snapshot) -> bool {
-    let focus = snapshot.script.focus.as_ref();
-    if event.is_operation || focus.is_some_and(|focus| focus.shows_history) {
+    if event.is_operation {
         return false;
     }
     match event.category {

@@ -19,9 +19,10 @@ use crate::{
     terminal::{
         backdrop::BackgroundQuery,
         emulator::Emulator,
-        theme::{ASCII, Theme, UNICODE},
+        svg::svg,
+        theme::{ASCII, ColourDepth, Theme, ThemeKind, UNICODE},
     },
-    tui::ui::Motion,
+    tui::{tests::gallery::check_drawn, ui::Motion},
 };
 
 fn screen(motion: Motion) -> GameScreen {
@@ -120,6 +121,16 @@ fn lose(screen: &mut GameScreen) {
     while screen.session.page().is_turn() {
         screen.choose(GameChoice::Pass);
     }
+}
+
+#[test]
+fn the_gallery_shows_the_first_turn() {
+    let mut screen = begin("old-color");
+    screen.set_appearance(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
+    let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));
+    screen.drawn = draw(&screen, &mut buffer);
+    let picture = svg(&buffer, ThemeKind::Dark, "laggard: A turn of the game");
+    check_drawn("docs/pictures/gallery/game.svg", &picture);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The rules of a cluster in one row: its copies, what a write waits for, and who answers a read.
 
 use laggard_explain::{
-    sentences::short_duration,
+    sentences::{mid_sentence, possessive, short_duration},
     text::{clip, join},
 };
 use laggard_lab::Snapshot;
@@ -17,7 +17,7 @@ use laggard_sim::{
     protocol::{
         leaderless::policy::ReadTargets,
         primary::policy::{PrimaryPolicy, ReadPreference},
-        sql::policy::SqlPolicy,
+        sql::policy::{SqlPolicy, SynchronousCommit},
     },
     scenario::DatabaseSystem,
 };
@@ -270,7 +270,14 @@ impl Rules {
             0 => self.add("asynchronous", "asynchronous"),
             count => {
                 let followers = pluralize(count.into(), follower);
-                self.add(format!("commit waits for {followers}"), "synchronous");
+                let until = match policy.synchronous_commit {
+                    SynchronousCommit::RemoteApply => " to apply",
+                    _ => "",
+                };
+                self.add(
+                    format!("commit waits for {followers}{until}"),
+                    "synchronous",
+                );
             }
         }
         match policy.reads_from {
@@ -325,7 +332,7 @@ impl Level {
                 let name = snapshot.client_name(selection.client);
                 Self {
                     level,
-                    subject: format!("{name}'s {noun}"),
+                    subject: format!("{} {noun}", mid_sentence(&possessive(&name))),
                 }
             }
             _ => Self {

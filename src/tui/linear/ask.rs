@@ -43,13 +43,18 @@ impl Repl {
                 Effect::OpenPreset(preset) => match find_preset(&preset) {
                     Ok(scenario) => {
                         let seed = scenario.seed;
+                        let vote_log = self.ui.vote_log.clone();
                         *self = Self::new(Arc::new(scenario), seed);
+                        self.ui.vote_log = vote_log;
                         say(self.greeting().trim_end());
                     }
                     Err(problems) => say(&problems.to_string()),
                 },
                 Effect::SaveSession => {
                     say(&save::session(&self.snapshot()).unwrap_or_else(|error| error.to_string()));
+                }
+                Effect::SaveVotes => {
+                    say(&save::votes(&self.ui.vote_log).unwrap_or_else(|error| error.to_string()));
                 }
                 Effect::Copy { text, .. } => say(&text),
                 // The other effects need a screen.
@@ -128,8 +133,14 @@ impl Repl {
             request,
             LaboratoryRequest::Execute(..) | LaboratoryRequest::NextStep
         );
+        // The steps of a problem are played together, and its question may be about their events.
+        let is_problem = self.ui.exercise.is_active()
+            && matches!(
+                request,
+                LaboratoryRequest::SkipScriptTo(_) | LaboratoryRequest::NextSentence
+            );
         let result = self.laboratory.handle(request);
-        if has_events {
+        if has_events || is_problem {
             print_events(&self.laboratory, &mut self.reported_step, say);
         }
         // The events that a jump in time has passed over are not printed.

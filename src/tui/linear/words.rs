@@ -248,14 +248,17 @@ pub(super) fn describe_name_conflicts(snapshot: &Snapshot) -> Option<String> {
 /// Returns the reason why an action cannot run: it needs a screen or a clock, or a question is open.
 pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<LineError> {
     let entry = registry::entry(action)?;
+    let needs_screen = LineError::NeedsScreen { action: entry.name };
     if is_question(layer) {
+        if action == Action::ShowVotes {
+            return Some(needs_screen);
+        }
         if action == Action::Close || entry.group == ActionGroup::Question {
             return None;
         }
         return Some(LineError::QuestionPending);
     }
 
-    let needs_screen = LineError::NeedsScreen { action: entry.name };
     match action {
         Action::Explain | Action::Verdicts => None,
         Action::PauseOrRun | Action::Slower | Action::Faster => {

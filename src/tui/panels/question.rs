@@ -3,7 +3,7 @@
 //! ```text
 //! What does Ann read?                        Oslo. The standby has not applied her write.
 //!   a Rome    ► b Oslo      c an error         a Rome      b Oslo (correct)     c an error
-//!   a ▄ 3     b ▄▄▄ 9     c 0                  a ▄ 3       b ▄▄▄ 9              c 0
+//! 12 of 20 phones have voted                   a ▄ 3       b ▄▄▄ 9              c 0
 //! ```
 
 use std::sync::Arc;
@@ -50,7 +50,7 @@ pub(crate) struct QuestionWidget<'a> {
     marked: Option<usize>,
     votes: Votes,
     first_votes: Option<Votes>,
-    /// How many phones have voted, or how many voters were right.
+    /// How many have voted, or how many voters were right.
     note: String,
     styles: Styles<'a>,
 }
@@ -77,14 +77,14 @@ impl<'a> QuestionWidget<'a> {
 
         let class = ui.class.state();
         let state = &ui.question;
-        let votes = state.votes(&class);
+        let votes = if state.hides_votes() {
+            Votes::default()
+        } else {
+            state.votes(&class)
+        };
         let note = match state.phase {
             QuestionPhase::Open if matches!(ui.overlay, Overlay::Question) => {
-                let count = class.present().filter(|phone| phone.vote.is_some()).count();
-                match class.present().count() {
-                    0 => None,
-                    phones => Some(format!("{count} of {phones} phones have voted")),
-                }
+                Some(state.turnout(&class))
             }
             QuestionPhase::Open | QuestionPhase::Closed => return None,
             QuestionPhase::Answered if votes != Votes::default() => {
@@ -102,7 +102,7 @@ impl<'a> QuestionWidget<'a> {
             correct: correct_choice(question),
             marked: state.marked.map(usize::from),
             votes,
-            first_votes: state.first_votes,
+            first_votes: state.first_votes.filter(|_| !state.hides_votes()),
             note: note.unwrap_or_default(),
             styles: ui.styles(),
         })

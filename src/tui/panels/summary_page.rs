@@ -1,8 +1,9 @@
-//! The last page of a lesson, with its rule and a summary of the run, and the last page of a
-//! course, with all its rules. Both pages make sense to someone who has not seen the lessons.
+//! The closing card of a lesson, the last page of a course with all its rules, and the last page of
+//! a homework.
 
 use laggard_explain::text::join;
 use laggard_lab::Snapshot;
+use laggard_practice::PASS_PERCENT;
 use laggard_run::check::pluralize;
 use laggard_sim::scenario::Lesson;
 use ratatui::{
@@ -22,13 +23,15 @@ use crate::{
         paint::{cells, wrap},
         theme::{ColourRole, Styles},
     },
-    tui::ui::{QuestionResult, SummaryPage, Ui},
+    tui::ui::{Assignment, Exercise, SummaryPage, Ui},
 };
 
 /// Lesson names up to this width are aligned in one column, however narrow the screen is.
 const MIN_NAME_WIDTH: usize = 12;
 /// The width of the heading before each paragraph of a lesson's page.
-const HEADING_WIDTH: usize = 7;
+const HEADING_WIDTH: usize = 6;
+/// A card that leaves fewer rows than this has no picture.
+const MIN_PICTURE_HEIGHT: u16 = 6;
 /// The maximum width of text, because longer lines are hard to read.
 const MAX_TEXT_WIDTH: u16 = 110;
 
@@ -48,35 +51,121 @@ impl<'a> SummaryWidget<'a> {
         }
     }
 
-    fn render_lesson(&self, lesson: &Lesson, area: Rect, buffer: &mut Buffer) {
-        let scenario = &self.snapshot.scenario;
-        let title = format!("{}: the end", scenario.title);
-        titled_rule(&title, "", area.width, self.styles).render(area, buffer);
+    /// Draws the page. Returns the area that a lesson's card leaves free for its last picture.
+    pub(crate) fn draw(self, area: Rect, buffer: &mut Buffer) -> Option<Rect> {
+        match (
+            &self.ui.summary_page,
+            &self.snapshot.scenario.lesson,
+            &self.ui.exercise,
+        ) {
+            (SummaryPage::Course(rules), ..) => self.render_course(rules, area, buffer),
+            (SummaryPage::Closing, ..) => self.render_closing(area, buffer),
+            (SummaryPage::Shown, Some(lesson), _) => {
+                return self.render_lesson(lesson, area, buffer);
+            }
+            (SummaryPage::Homework, _, Exercise::Homework(assignment)) => {
+                self.render_homework(assignment, area, buffer);
+            }
+            _ => {}
+        }
+        None
+    }
+
+    fn render_lesson(&self, lesson: &Lesson, area: Rect, buffer: &mut Buffer) -> Option<Rect> {
+        let title = &self.snapshot.scenario.title;
+        titled_rule(title, "what to remember", area.width, self.styles).render(area, buffer);
         let page = text_area(area);
 
-        let results = self.ui.question.results.iter();
-        let asked = results.filter_map(describe_question);
-        let words = if lesson.terms.is_empty() {
-            String::new()
-        } else {
-            format!("{} (? explains them)", lesson.terms.join(", "))
-        };
-        let goal = scenario.goal.as_ref().map(|goal| goal.text.to_string());
-        let sections = [
-            ("But", lesson.beyond.clone().unwrap_or_default()),
-            ("Words", words),
-            ("Seen", describe_run(self.snapshot)),
-            ("Asked", join(asked, ". ")),
-            ("Now", format!("You can predict {}.", lesson.predict)),
-            ("Try", goal.unwrap_or_default()),
-        ];
-        let rule = wrapped(&lesson.rule, page.width, ColourRole::Title, self.styles);
-        let mut paragraphs = vec![rule];
-        for (heading, text) in sections {
-            if !text.is_empty() {
+        let mut paragraphs = vec![wrapped(
+            &lesson.rule,
+            page.width,
+            ColourRole::Title,
+            self.styles,
+        )];
+        for (heading, text) in [("But", lesson.beyond.clone()), ("Try", self.invitation())] {
+            if let Some(text) = text {
                 paragraphs.push(self.paragraph(heading, HEADING_WIDTH, &text, page.width));
             }
         }
+        let lines = spaced(paragraphs, page.height);
+        let [_, picture, text] = Layout::vertical([Length(1), Fill(1), Length(cells(lines.len()))])
+            .spacing(1)
+            .areas(area);
+        let has_script = !self.snapshot.scenario.script.is_empty();
+        let has_picture = has_script && picture.height >= MIN_PICTURE_HEIGHT;
+        Paragraph::new(lines).render(if has_picture { text } else { page }, buffer);
+        has_picture.then_some(picture)
+    }
+
+    /// Says how the last round of practice went, and what Enter begins.
+    fn invitation(&self) -> Option<String> {
+        let record = &self.ui.practice_record;
+        let scenario = &self.snapshot.scenario;
+        let mut sentences = Vec::new();
+        if !record.results.is_empty() {
+            let right = record.results.iter().filter(|is_right| **is_right).count();
+            sentences.push(format!("You solved {right} of {}.", record.results.len()));
+        }
+        match &scenario.goal {
+            Some(goal) if record.offers_goal(scenario) => {
+                if record.problems > 0 {
+                    sentences
+                        .push("Type :practice for new cases, or press Enter for this task.".into());
+                }
+                sentences.push(goal.text.to_string());
+            }
+            _ if record.problems == 0 => return None,
+            _ if record.rounds > 0 => sentences.push("Press Enter for new cases.".into()),
+            _ => {
+                let problems = pluralize(record.problems as u64, "problem");
+                sentences.push(format!(
+                    "Press Enter for {problems} with other numbers and events."
+                ));
+            }
+        }
+        Some(sentences.join(" "))
+    }
+
+    fn render_homework(&self, assignment: &Assignment, area: Rect, buffer: &mut Buffer) {
+        let Assignment { homework, file, .. } = assignment;
+        let title = format!("The homework of {}", homework.student);
+        let seed = format!("seed {}", homework.seed.0);
+        titled_rule(&title, &seed, area.width, self.styles).render(area, buffer);
+        let page = text_area(area);
+
+        let open = homework.score().open;
+        let total = homework.questions.len();
+        let progress = format!(
+            "You have answered {} of {total} questions.",
+            total - open.len()
+        );
+        let mut paragraphs = vec![wrapped(
+            &progress,
+            page.width,
+            ColourRole::Title,
+            self.styles,
+        )];
+        let mut add = |heading, text: String| {
+            paragraphs.push(self.paragraph(heading, HEADING_WIDTH, &text, page.width));
+        };
+        if !open.is_empty() {
+            add("Open", join(open.iter().map(ToString::to_string), ", "));
+        }
+        if assignment.is_saved() {
+            add(
+                "File",
+                format!("Your answers are in {file}. Hand in this file."),
+            );
+        } else {
+            add(
+                "File",
+                format!("{file} could not be written. Type :save to try again."),
+            );
+        }
+        add(
+            "Pass",
+            format!("At least {PASS_PERCENT} % of the answers must be right."),
+        );
         Paragraph::new(spaced(paragraphs, page.height)).render(page, buffer);
     }
 
@@ -147,42 +236,9 @@ impl<'a> SummaryWidget<'a> {
     }
 }
 
-impl Widget for SummaryWidget<'_> {
-    fn render(self, area: Rect, buffer: &mut Buffer) {
-        match (&self.ui.summary_page, &self.snapshot.scenario.lesson) {
-            (SummaryPage::Course(rules), _) => self.render_course(rules, area, buffer),
-            (SummaryPage::Closing, _) => self.render_closing(area, buffer),
-            (SummaryPage::Shown, Some(lesson)) => self.render_lesson(lesson, area, buffer),
-            _ => {}
-        }
-    }
-}
-
 /// Returns the part of a page below its title.
 fn text_area(page: Rect) -> Rect {
     let [_, below] = Layout::vertical([Length(2), Fill(1)]).areas(page);
     let [text] = Layout::horizontal([Length(MAX_TEXT_WIDTH)]).areas(below);
     text
-}
-
-/// Returns the last sentence of a question, the answer, and the votes. Returns `None` if there
-/// was no guess.
-fn describe_question(result: &QuestionResult) -> Option<String> {
-    let votes = result.describe()?;
-    let last_sentence = result.question.rsplit(". ").next().unwrap_or_default();
-    Some(format!("{last_sentence} {}: {votes}", result.answer))
-}
-
-/// Returns a sentence about the answers and losses of the run.
-fn describe_run(snapshot: &Snapshot) -> String {
-    let tally = &snapshot.tally;
-    let lost: u64 = snapshot.lost_writes().iter().map(|(_, lost)| lost).sum();
-    let failed = tally.refused + tally.timed_out;
-    format!(
-        "{} answered, {} of them stale; {} confirmed, {lost} of them lost; {} ended in an error.",
-        pluralize(tally.reads, "read"),
-        tally.stale_reads,
-        pluralize(tally.writes, "write"),
-        pluralize(failed, "request"),
-    )
 }

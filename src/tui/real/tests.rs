@@ -15,10 +15,13 @@ use super::{
     worker::{Reply, Request, Update, next_colour, next_lag},
 };
 use crate::{
-    terminal::theme::{ASCII, ColourDepth, ColourRole, Styles, Theme, ThemeKind, UNICODE},
+    terminal::{
+        svg::svg,
+        theme::{ASCII, ColourDepth, ColourRole, Styles, Theme, ThemeKind, UNICODE},
+    },
     tui::{
         registry::{Action, KeymapLayer, TABLE},
-        tests::stage::rows,
+        tests::{gallery::check_drawn, stage::rows},
     },
 };
 
@@ -342,4 +345,15 @@ fn the_password_is_on_the_screen_only_on_request() {
         scene.state.on_action(closing);
     }
     assert!(!scene.text(80, 24).contains("PGPASSWORD"));
+}
+
+#[test]
+fn the_gallery_shows_a_stale_read() {
+    let screen = stale_blue().buffer(80, 24);
+    let picture = svg(
+        &screen,
+        ThemeKind::Dark,
+        "laggard: A PostgreSQL replica lags",
+    );
+    check_drawn("docs/pictures/gallery/real-replica.svg", &picture);
 }

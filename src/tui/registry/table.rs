@@ -249,6 +249,8 @@ actions! {
         "Play the preset's script up to its next sentence or question. Pressed again on the way, it skips the wait.",
     TellBack "tell-back" Time Hidden "go back", Main Question: key('N') =>
         "Go back to the sentence or question before.",
+    Practice "practice" Time Hidden "practice" also "problems exercise" =>
+        "Solve the practice problems of this lesson, with new cases each time.",
     NextStep "next-step" Time Hidden "next step" =>
         "Do only the next step of the preset.",
     Verdicts "verdicts" Views Aside "verdicts" =>
@@ -277,6 +279,8 @@ actions! {
         "List the presets and lessons with a preview, and open one.",
     Save "save" Program Hidden "save" =>
         "Save the session up to now as a preset in the working directory: it replays identically.",
+    SaveVotes "save-votes" Program Hidden "save votes" also "export csv" =>
+        "Save the votes of all lessons so far as a CSV table in the working directory.",
     Resume "resume" Program Hidden "resume" =>
         "Resume the last session where it ended, also after a kill: its run, its script, its class and their votes.",
     Screenshot "screenshot" Program Hidden "screenshot" =>
@@ -324,6 +328,8 @@ actions! {
         "Count one hand less for the marked answer.",
     VoteAgain "vote-again" Question Shown "second vote", Question: key('v') =>
         "Keep the votes and take a second one, after the class has talked about the question.",
+    ShowVotes "show-votes" Question Shown "bars", Question: key('s'); RemoteQuestion: key('.') =>
+        "Show the votes for each answer as bars while the vote is open, or hide them again.",
     Reveal "reveal" Question Shown "reveal", Question: Key(Enter), key('n') =>
         "Reveal the answer.",
     Forward "forward" Remote Shown "forward", Remote RemoteQuestion: Key(PageDown) =>

@@ -245,12 +245,14 @@ fn keys_are_shown_as_people_write_them() {
 }
 
 #[test]
-fn the_markdown_table_has_a_row_for_every_action_and_group() {
+fn the_markdown_table_names_every_action_and_group() {
     let table = markdown_table();
-    assert_eq!(
-        table.lines().count(),
-        2 + ActionGroup::VARIANTS.len() + TABLE.len()
-    );
+    assert_eq!(table.matches("| **").count(), ActionGroup::VARIANTS.len());
+    for entry in TABLE.iter() {
+        let has_row = table.contains(&format!("| {} |", entry.name));
+        let is_named = table.contains(&format!("`:{}`", entry.name));
+        assert!(has_row || is_named, "{}", entry.name);
+    }
     assert!(table.contains(
         "| `w` | write | Write the next value at the selected replica, as the selected client. |\n"
     ));

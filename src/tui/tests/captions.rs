@@ -570,12 +570,14 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
             check(&stage, &format!("{name} after {pressed:?} and e"));
         }
     }
-    // Random keys seldom leave a primary down for long enough.
-    let mut stage = Stage::built_in("mariadb-lost-order");
-    for press in 0..40 {
-        stage.request(laggard_lab::LaboratoryRequest::NextStep);
-        stage.wait(500);
-        kinds.insert(check(&stage, &format!("a failover after {press} steps")));
+    // Random keys seldom lead to a failover, to quorums that overlap, or to a lost write.
+    for name in ["mariadb-lost-order", "lesson-quorum", "split-brain"] {
+        let mut stage = Stage::built_in(name);
+        for press in 0..40 {
+            stage.request(laggard_lab::LaboratoryRequest::NextStep);
+            stage.wait(500);
+            kinds.insert(check(&stage, &format!("{name} after {press} steps")));
+        }
     }
     for kind in [
         "Saved",
@@ -641,7 +643,7 @@ fn a_caption_says_how_a_write_got_around_a_slow_or_cut_link() {
 
     let mut stage = Stage::built_in("favorite-color");
     stage.keys("K▼▼►►►⎋1l3o⎋w||||||||||||·");
-    stage.assert_shows(&["tokyo got it indirectly", "2 of 3 confirmed"]);
+    stage.assert_shows(&["tokyo got it indirectly", "2 of 3 acknowledged"]);
     stage.keys("||||·");
     stage.assert_shows(&["TIMEOUT", "tokyo got it indirectly"]);
 }

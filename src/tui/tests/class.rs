@@ -76,6 +76,70 @@ fn phones_count_beside_the_hands_and_receive_the_answer() {
 }
 
 #[test]
+fn the_screen_does_not_depend_on_what_phones_chose_until_the_lecturer_asks() {
+    let mut stages = [at_question(), at_question()];
+    for (keys, is_hidden) in [
+        ("b+", true),
+        ("s", false),
+        ("v", true),
+        ("s", false),
+        ("s", true),
+    ] {
+        let [one, other] = [0, 1].map(|choice| {
+            let stage = &mut stages[choice];
+            stage.keys(keys);
+            assert!(stage.ui.class.vote("ada", choice));
+            stage.text(80, 24)
+        });
+        assert_eq!(one == other, is_hidden, "{keys}\n{one}\n{other}");
+    }
+}
+
+#[test]
+fn after_the_vote_phones_get_the_counts_and_the_colours_of_the_screen() {
+    let mut stage = at_question();
+    assert!(stage.ui.class.vote("ada", 1));
+    assert!(stage.ui.class.state().screen.colours.is_empty());
+    stage.keys("a3b1⏎|");
+    let class = stage.ui.class.state();
+    assert_eq!([0, 1].map(|choice| class.votes_with_hands(choice)), [3, 2]);
+    stage.assert_shows(&["of 5 were right"]);
+    assert!(
+        class
+            .screen
+            .colours
+            .contains(&("blue".into(), "#2c5ee0".into()))
+    );
+}
+
+#[test]
+fn both_rounds_of_a_vote_are_kept_when_the_next_lesson_opens() {
+    let preset = "title: T\ndata: {x: old}\nscript:\n\
+                  - {predict: Which, choices: {a: new, b: old}}\n\
+                  - {read: {key: x}, answer: b}\n\
+                  - say: Done.\n";
+    let scenario = laggard_preset::parse("votes", preset.as_bytes()).expect("a preset");
+    let mut stage = Stage::played(scenario, "n|");
+    stage.ui.class.join(None, "ada", "ada").expect("a place");
+    for (choice, keys) in [(0, "a3b2v"), (1, "5⏎|")] {
+        assert!(stage.ui.class.vote("ada", choice));
+        stage.keys(keys);
+    }
+    stage.ui.reset();
+    let table = stage.ui.vote_log.to_csv();
+    assert_eq!(
+        table.lines().collect::<Vec<_>>(),
+        [
+            "lesson,question,round,choice,text,correct,phones,hands",
+            "T,Which,1,a,new,no,1,3",
+            "T,Which,1,b,old,yes,0,2",
+            "T,Which,2,a,new,no,0,0",
+            "T,Which,2,b,old,yes,1,5",
+        ]
+    );
+}
+
+#[test]
 fn a_question_that_is_put_aside_keeps_its_votes() {
     let mut stage = at_question();
     assert!(stage.ui.class.vote("ada", 1));

@@ -63,18 +63,12 @@ pub(super) fn go_on(stage: &mut Stage, answer: &str) -> Option<String> {
         .map(str::to_owned)
 }
 
-/// Plays each lesson once, checks every frame of it, and then reaches its goal.
+/// Plays each lesson once, and checks every frame of it.
 #[test]
-fn every_lesson_reads_well_hides_its_answers_and_has_a_goal_that_keys_reach() {
-    let names: Vec<&str> = GOAL_KEYS.iter().map(|(name, _)| *name).collect();
-    assert_eq!(names, lesson_names().collect::<Vec<_>>());
-
+fn every_lesson_reads_well_and_hides_its_answers() {
     let mut questions = Vec::new();
-    for (name, keys) in GOAL_KEYS {
-        let mut stage = Stage::new(lesson(name));
-        questions.extend(play_to_the_rule(&mut stage, name, "a"));
-        stage.keys("⏎");
-        check_goal_is_reached(&mut stage, name, keys);
+    for name in lesson_names() {
+        questions.extend(play_to_the_rule(&mut Stage::new(lesson(&name)), &name, "a"));
     }
 
     let total = questions.len();
@@ -85,6 +79,16 @@ fn every_lesson_reads_well_hides_its_answers_and_has_a_goal_that_keys_reach() {
     assert!(
         3 * about_a_stale_read <= total,
         "{about_a_stale_read} of {total}"
+    );
+    let errors = questions
+        .iter()
+        .filter(|asked| asked.error_choice.is_some());
+    let right_errors = errors
+        .clone()
+        .filter(|asked| asked.error_choice == Some(asked.right_choice));
+    assert!(
+        3 * right_errors.count() >= errors.count(),
+        "an error is too rarely the right choice"
     );
     for letter in 0..3 {
         let right = questions
@@ -108,6 +112,8 @@ fn a_lesson_reads_as_well_if_the_class_gives_other_answers() {
 struct AskedQuestion {
     /// The index of the right choice.
     right_choice: usize,
+    /// The index of the choice "an error".
+    error_choice: Option<usize>,
     is_about_a_stale_read: bool,
 }
 
@@ -194,6 +200,9 @@ fn check_answer_was_hidden(stage: &Stage, asked: &Snapshot, text: &str) -> Asked
     let has_read = played.iter().any(|step| is_read(&step.action));
     AskedQuestion {
         right_choice: right_choice.expect("a choice"),
+        error_choice: choices
+            .iter()
+            .position(|choice| *choice.text == *PredictionChoice::ERROR),
         is_about_a_stale_read: has_read && after.tally.stale_reads > asked.tally.stale_reads,
     }
 }
@@ -201,8 +210,8 @@ fn check_answer_was_hidden(stage: &Stage, asked: &Snapshot, text: &str) -> Asked
 #[test]
 fn the_timestamps_that_a_sentence_names_are_drawn_above_it() {
     let mut stage = Stage::new(lesson("lesson-conflicts"));
-    for stamp in ["0.5 s", "5.7 s"] {
-        while !go_on(&mut stage, "a").expect("a sentence").contains(stamp) {
+    for (words, stamp) in [("timestamp of 0.5 s", "0.5 s"), ("5.7 s", "5.7 s")] {
+        while !go_on(&mut stage, "a").expect("a sentence").contains(words) {
             assert_eq!(stage.ui.summary_page, SummaryPage::Hidden, "{stamp}");
         }
         let text = stage.text(80, 24);
@@ -211,8 +220,8 @@ fn the_timestamps_that_a_sentence_names_are_drawn_above_it() {
 }
 
 #[test]
-fn the_first_lesson_defines_eventual_consistency_in_a_step_and_in_its_rule() {
-    let first = lesson(&lesson_names().next().expect("a lesson"));
+fn the_lesson_on_replicas_defines_eventual_consistency_in_a_step_and_in_its_rule() {
+    let first = lesson("lesson-replicas");
     let has_term = |text: &str| text.to_lowercase().contains("eventual consistency");
     let mut steps = first.script.iter().filter_map(ScriptStep::prompt);
     assert!(steps.any(has_term));
@@ -251,14 +260,37 @@ fn a_sentence_of_a_lesson_has_two_lines_and_a_claim_of_its_own() {
     }
 }
 
-/// Plays a lesson to its end, and starts the attempt at its goal.
-fn attempt(name: &str) -> Stage {
-    let mut stage = Stage::new(lesson(name));
+/// Plays a lesson to its end, leaves its problems, and starts the attempt at its goal.
+fn attempt(scenario: Scenario) -> Stage {
+    let mut stage = Stage::new(scenario);
     while stage.ui.summary_page == SummaryPage::Hidden {
         go_on(&mut stage, "a");
     }
     stage.keys("⏎");
+    if stage.ui.exercise.is_active() {
+        stage.wait_for_script();
+        stage.keys("N⏎");
+    }
     stage
+}
+
+/// Returns a built-in lesson with a goal in place of its problems.
+fn with_goal(name: &str, goal: &str) -> Scenario {
+    let text = lesson(&format!("lesson-{name}")).text;
+    let text = text.replace(
+        &format!("problems: [{name}]"),
+        &format!("goal: {{say: Try it., solution: [], {goal}}}"),
+    );
+    laggard_preset::parse(name, text.as_bytes()).expect("a lesson")
+}
+
+#[test]
+fn keys_reach_each_goal() {
+    let with_goals = lesson_names().filter(|name| lesson(name).goal.is_some());
+    assert!(with_goals.eq(GOAL_KEYS.iter().map(|(name, _)| *name)));
+    for (name, keys) in GOAL_KEYS {
+        check_goal_is_reached(&mut attempt(lesson(name)), name, keys);
+    }
 }
 
 fn progress(stage: &Stage) -> GoalProgress {
@@ -302,7 +334,7 @@ fn check_goal_is_reached(stage: &mut Stage, name: &str, keys: &str) {
 fn each_goal_is_also_reached_if_every_key_comes_late() {
     let mut missed = Vec::new();
     for (name, keys) in sample(GOAL_KEYS, 5) {
-        let mut stage = attempt(name);
+        let mut stage = attempt(lesson(name));
         for key in keys.chars() {
             stage.keys(&key.to_string());
             stage.wait(7_300);
@@ -316,7 +348,9 @@ fn each_goal_is_also_reached_if_every_key_comes_late() {
 
 #[test]
 fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
-    let mut stage = attempt("lesson-replicas");
+    let goal =
+        "actions: 2, reached: {all: [{write: last, by: ann, outcome: ok}, {stale_reads: 1}]}";
+    let mut stage = attempt(with_goal("replicas", goal));
     stage.keys("3w2r");
     assert_eq!(
         (stage.snapshot().tally.stale_reads, progress(&stage)),
@@ -346,7 +380,8 @@ fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
         "after the goal the run is free"
     );
 
-    let mut stage = attempt("lesson-levels");
+    let goal = "by: zoe, actions: 3, reached: {write: last, by: zoe, outcome: error}";
+    let mut stage = attempt(with_goal("levels", goal));
     assert_eq!(
         (stage.ui.selection.client, stage.ui.selection.replica),
         (ClientId(1), NodeId(2))
@@ -398,7 +433,7 @@ fn rules_page(lessons: &[String], course: &[String]) -> Stage {
     stage
 }
 
-fn in_one_line(text: &str) -> String {
+pub(super) fn in_one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -435,7 +470,7 @@ fn a_selection_of_lessons_ends_with_the_rule_of_every_lesson() {
 }
 
 #[test]
-fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
+fn votes_stand_beside_the_answer_until_the_next_press() {
     let mut stage = Stage::new(lesson("lesson-replicas"));
     while stage.ui.layer() != KeymapLayer::Question {
         go_on(&mut stage, "a");
@@ -449,7 +484,11 @@ fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
     assert_eq!(stage.votes(), [0; 5], "a second vote");
     stage.keys("b++a+⏎|");
     let text = stage.text(80, 24);
-    for shown in ["blue (correct)", "1 of 4 were right, then 2", "(first 3)"] {
+    for shown in [
+        "blue (correct)",
+        "1 of 4 were right, then 2 of 3",
+        "(first 3)",
+    ] {
         assert!(text.contains(shown), "{shown}\n{text}");
     }
     stage.keys("c");
@@ -471,7 +510,7 @@ fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
         go_on(&mut stage, "b");
     }
     let text = stage.text(80, 24);
-    assert!(text.contains("Asked"), "{text}");
+    assert!(text.contains("Press Enter for 2 problems"), "{text}");
     stage.keys("?⎋");
     assert_eq!(
         stage.text(80, 24),

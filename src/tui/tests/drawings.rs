@@ -73,8 +73,22 @@ fn the_lesson_on_merging_draws_both_inputs_and_the_result_of_each_merge() {
                 "A remove",
                 &["oslo sent removed not seen", "has removed has it {pen}"],
             ),
-            ("marker", &["had cat v1", "lima has tombstone v2"]),
+            (
+                "marker",
+                &["had cat v1", "later timestamp", "lima has tombstone v2"],
+            ),
             ("is back", &["oslo had nothing", "oslo has hello v1"]),
+        ],
+    );
+}
+
+#[test]
+fn the_lesson_on_consensus_draws_a_stale_read_at_a_leader_that_was_replaced() {
+    assert_drawn(
+        "lesson-consensus",
+        &[
+            ("sold twice", &["with eventual consistency"]),
+            ("must not answer", &["oslo LEADER", "lima LEADER", "STALE"]),
         ],
     );
 }
@@ -163,4 +177,51 @@ fn each_drawing_fits_the_smallest_and_the_largest_screens_or_gives_way() {
             }
         }
     }
+}
+
+/// Returns the screen at the first sentence or question of a script.
+fn screen_after(script: &str) -> String {
+    let preset = format!(
+        "title: A list
+cluster: {{replicas: [oslo, lima, rome]}}
+network: {{latency: 1s}}
+clients: [{{name: ann, at: oslo}}, {{name: ben, at: lima}}]
+data: {{x: egg}}
+script: [{script}]"
+    );
+    let scenario = laggard_preset::parse("list", preset.as_bytes()).expect("a preset");
+    let mut stage = Stage::new(scenario);
+    go_on(&mut stage, "a");
+    stage.text(80, 24)
+}
+
+#[test]
+fn a_card_names_a_lost_value_only_if_its_replica_has_held_it() {
+    for (pause, was_held) in [("500ms", true), ("2s", false)] {
+        let text = screen_after(&format!(
+            "skew: {{replica: oslo, by: +5s}}, write: {{by: ann, key: x, value: tea}}, \
+             pause: {pause}, write: {{by: ben, key: x, value: jam}}, pause: 2s, say: Look."
+        ));
+        assert_eq!(text.contains("was jam"), was_held, "{text}");
+    }
+}
+
+#[test]
+fn a_question_does_not_stand_under_a_failure_from_before_the_last_change() {
+    for (change, is_shown) in [("pause: 1ms", true), ("set: {read: quorum}", false)] {
+        let text = screen_after(&format!(
+            "crash: oslo, read: {{by: ann, key: x}}, {change}, \
+             {{predict: And Ben, choices: {{a: egg, b: tea}}}}, {{read: {{by: ben, key: x}}, answer: a}}"
+        ));
+        assert_eq!(text.contains("REFUSED"), is_shown, "{text}");
+    }
+}
+
+#[test]
+fn among_clocks_a_message_in_flight_has_crossed_no_ribbon() {
+    let text = screen_after(
+        "write: {by: ann, key: x, value: tea}, pause: 500ms, {say: Look., show: lamport_clocks}",
+    );
+    let (above, below) = text.split_once("\n lima").expect("a ribbon");
+    assert!(above.contains("─►") && !below.contains("─►"), "{text}");
 }

@@ -181,7 +181,7 @@ fn a_client_stays_where_it_read_last_unless_the_user_asks() {
 #[test]
 fn a_write_without_a_quorum_counts_down_and_is_not_said_to_conflict() {
     let mut stage = after(&format!("{FIVE}{QUORUMS}1p2p"));
-    assert!(caption(&stage).contains("Only the side with three replicas can confirm a write."));
+    assert!(caption(&stage).contains("Only the side with three replicas can acknowledge a write."));
     stage.keys("1w|||||·");
     stage.assert_shows(&["●●○", "and oslo can reach only 2.", "It times out in 10 s."]);
     stage.keys("3w|||||||||·");

@@ -1,6 +1,7 @@
 //! The picture holds still while captions, questions and notices change below it.
 
 use laggard_run::script::LessonPrompt;
+use laggard_sim::scenario::Drawing;
 use laggard_testkit::sample;
 use ratatui::{layout::Rect, style::Modifier};
 
@@ -30,7 +31,10 @@ impl Seating {
         // Another tab, a comparison, or a drawing in place of the cards counts as an opened panel.
         let has_cards = cards.iter().any(|card| !card.is_empty());
         let panels = (stage.ui.view, snapshot.comparison.is_some(), has_cards);
-        let reason = format!("{members:?} {walls:?} {panels:?}");
+        // The bars of operations take the rows that they need from the cards.
+        let has_bars = snapshot.drawing() == Drawing::Operations;
+        let bars = has_bars.then_some(snapshot.operations.revision);
+        let reason = format!("{members:?} {walls:?} {panels:?} {bars:?}");
         Self { cards, reason }
     }
 }
@@ -112,6 +116,23 @@ script:
     );
     let scenario = laggard_preset::parse("long", preset.as_bytes()).expect("valid");
     assert!(play_through("long", Stage::new(scenario), 80, 24) < 15);
+}
+
+#[test]
+fn a_question_of_five_lines_with_five_long_choices_is_shown_whole() {
+    let question = "This sentence is one of many. ".repeat(12);
+    let long = "is a choice that is long enough to need a row of its own";
+    let preset = format!(
+        "title: Long
+data: {{x: 0}}
+script:
+  - predict: {question}
+    choices: {{a: A {long}, b: B {long}, c: C {long}, d: D {long}, e: 0}}
+  - {{read: {{key: x}}, answer: e}}
+"
+    );
+    let scenario = laggard_preset::parse("long", preset.as_bytes()).expect("valid");
+    assert!(play_through("long", Stage::new(scenario), 80, 24) >= 10);
 }
 
 #[test]

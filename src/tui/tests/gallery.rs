@@ -1,7 +1,7 @@
-//! Generates `docs/gallery.md`, which shows real screens with the keys that lead to them.
-//! `RUNS=all UPDATE_DOCS=1 cargo test -p laggard --lib gallery` writes it again.
+//! Draws the pictures of the book that need key presses.
+//! `RUNS=all UPDATE_DOCS=1 cargo test -p laggard --lib gallery` writes them again.
 
-use std::{env, fmt::Write, fs, path::Path, time::Duration};
+use std::{env, fs, path::Path, time::Duration};
 
 use laggard_testkit::sample;
 use ratatui::{
@@ -20,17 +20,15 @@ use crate::{
     tui::picture::render_for_export,
 };
 
-/// One screen of the gallery.
+/// One screen in the book.
 struct Plate {
     /// The stem of its file.
     name: &'static str,
     title: &'static str,
     preset: &'static str,
-    /// The keys, as [`Stage::keys`] takes them. Words between ‹ and › are shown as typed text.
+    /// The keys, as [`Stage::keys`] takes them.
     keys: &'static str,
     size: Size,
-    /// The caption, which says what to look at.
-    see: &'static str,
 }
 
 const PROJECTOR: Size = Size::new(80, 24);
@@ -42,8 +40,6 @@ const PLATES: &[Plate] = &[
         preset: "favorite-color",
         keys: "w|2r",
         size: PROJECTOR,
-        see: "Each replica is a block in the colour of its value. The write is still in flight \
-              to lima, so the read there is stale, and the clock stops.",
     },
     Plate {
         name: "why",
@@ -51,8 +47,6 @@ const PLATES: &[Plate] = &[
         preset: "favorite-color",
         keys: "w|2re",
         size: PROJECTOR,
-        see: "The explanation has three dated steps, and then the changes that would have \
-              helped.",
     },
     Plate {
         name: "partition",
@@ -60,8 +54,6 @@ const PLATES: &[Plate] = &[
         preset: "favorite-color",
         keys: "2pw|3w||||",
         size: Size::new(120, 36),
-        see: "A partition is a wall. From 36 rows on, ribbons under the cards show which value \
-              each replica held when.",
     },
     Plate {
         name: "links",
@@ -69,7 +61,6 @@ const PLATES: &[Plate] = &[
         preset: "favorite-color",
         keys: "1l2++⎋2l3o⎋2w|",
         size: PROJECTOR,
-        see: "A copy that cannot get through waits at the cut until it is due.",
     },
     Plate {
         name: "five",
@@ -77,8 +68,6 @@ const PLATES: &[Plate] = &[
         preset: "favorite-color",
         keys: "K►►▼▼►►▼►►⎋1p2pw3w||",
         size: PROJECTOR,
-        see: "Four to six replicas stand around their links. Each side says whether it has a \
-              quorum.",
     },
     Plate {
         name: "lost-write",
@@ -86,8 +75,6 @@ const PLATES: &[Plate] = &[
         preset: "favorite-color",
         keys: "2pw|3w|Pg||||||||||",
         size: PROJECTOR,
-        see: "Two writes did not know of each other. The later timestamp wins, and the other \
-              write is lost although it was acknowledged.",
     },
     Plate {
         name: "quorum",
@@ -95,8 +82,6 @@ const PLATES: &[Plate] = &[
         preset: "quorum",
         keys: "nn||",
         size: PROJECTOR,
-        see: "The brackets span the replicas that confirmed the write and those that answered \
-              the read.",
     },
     Plate {
         name: "failover",
@@ -104,7 +89,6 @@ const PLATES: &[Plate] = &[
         preset: "redis-failover",
         keys: "n|n||nnn|||",
         size: PROJECTOR,
-        see: "Arrows show who follows whom, and under each card stands the end of its log.",
     },
     Plate {
         name: "siblings",
@@ -112,23 +96,20 @@ const PLATES: &[Plate] = &[
         preset: "cart-siblings",
         keys: "nn||n||n||n||",
         size: PROJECTOR,
-        see: "A replica that keeps concurrent versions has a band for each.",
     },
     Plate {
-        name: "zones",
-        title: "Two data centres",
-        preset: "cassandra-multi-dc",
-        keys: "n|nn|",
+        name: "question",
+        title: "A question of the course",
+        preset: "lesson-why",
+        keys: "n|n|n|n|",
         size: PROJECTOR,
-        see: "Zones stand side by side.",
     },
     Plate {
-        name: "tiles",
-        title: "Sixty-four replicas",
-        preset: "sixty-four",
-        keys: "w||||",
+        name: "save",
+        title: "Saving a session",
+        preset: "favorite-color",
+        keys: "w|2r:save",
         size: PROJECTOR,
-        see: "Many replicas are tiles.",
     },
     Plate {
         name: "timeline",
@@ -136,8 +117,6 @@ const PLATES: &[Plate] = &[
         preset: "favorite-color",
         keys: "|w|2r |||1w||⇥",
         size: PROJECTOR,
-        see: "Each replica has a ribbon, with the messages between them. A click travels to that \
-              time.",
     },
     Plate {
         name: "settings",
@@ -145,16 +124,13 @@ const PLATES: &[Plate] = &[
         preset: "favorite-color",
         keys: "w|2rK▼▼►",
         size: PROJECTOR,
-        see: "Settings change while the cluster runs, and the cards stay in sight.",
     },
     Plate {
         name: "comparison",
         title: "One seed under two settings",
         preset: "favorite-color",
-        keys: "V‹read level all›⏎w|2r",
+        keys: "Vread level all⏎w|2r",
         size: PROJECTOR,
-        see: "Both runs get the same commands on one clock, which stops where an answer first \
-              differs.",
     },
     Plate {
         name: "phone",
@@ -162,7 +138,6 @@ const PLATES: &[Plate] = &[
         preset: "favorite-color",
         keys: "w|2r",
         size: Size::new(40, 28),
-        see: "Under 60 columns the cards are stacked.",
     },
 ];
 
@@ -173,7 +148,7 @@ impl Plate {
 
     fn draw(&self) -> String {
         let mut stage = stage(self.preset);
-        stage.keys(&self.keys.replace(['‹', '›'], ""));
+        stage.keys(self.keys);
         stage.frame();
         let screen = stage.buffer(self.size.width, self.size.height);
         svg(
@@ -182,61 +157,6 @@ impl Plate {
             &format!("laggard: {}", self.title),
         )
     }
-}
-
-/// Returns a string of keys as Markdown, such as `` `w` *2 s* `Enter` ``.
-fn keys_as_markdown(keys: &str) -> String {
-    let mut words = Vec::new();
-    let mut keys = keys.chars().peekable();
-    while let Some(key) = keys.next() {
-        words.push(match key {
-            '·' => continue,
-            '|' => {
-                let mut seconds = 1;
-                while keys.next_if_eq(&'|').is_some() {
-                    seconds += 1;
-                }
-                format!("*{seconds} s*")
-            }
-            '‹' => {
-                let typed: String = keys.by_ref().take_while(|key| *key != '›').collect();
-                format!("`{typed}`")
-            }
-            '⏎' => "`Enter`".into(),
-            '⎋' => "`Esc`".into(),
-            '▼' => "`↓`".into(),
-            '►' => "`→`".into(),
-            '⇥' => "`Tab`".into(),
-            ' ' => "`Space`".into(),
-            other => format!("`{other}`"),
-        });
-    }
-    words.join(" ")
-}
-
-fn gallery() -> String {
-    let mut text = String::from(
-        "# Gallery\n\nThe program drew these screens for this page. Each names the keys that lead there; \
-         *2 s* means to let two seconds pass.\n",
-    );
-    for plate in PLATES {
-        // Writing to a String cannot fail.
-        let _ = write!(
-            text,
-            "\n## {title}\n\n`laggard {}`, then {}. {}\n\n![{title}]({})\n",
-            plate.preset,
-            keys_as_markdown(plate.keys),
-            plate.see,
-            plate.file(),
-            title = plate.title
-        );
-    }
-    text.push_str(
-        "\n## The class joins\n\n`laggard --serve=lan favorite-color`, then `:` `join` `Enter`: phones that open the code read, write and \
-         vote ([how](class.md)).\n\n![The screen with a QR code, the address and who has \
-         joined](pictures/join.svg)\n\n![The page on a phone](pictures/phone.png)\n",
-    );
-    text
 }
 
 fn stage(preset: &str) -> Stage {
@@ -357,7 +277,7 @@ fn split_brain() -> String {
 }
 
 /// Asserts that `file` contains `drawn`. With `UPDATE_DOCS` set, writes the file instead.
-fn check_drawn(file: &str, drawn: &str) {
+pub(crate) fn check_drawn(file: &str, drawn: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
     if env::var_os("UPDATE_DOCS").is_some() {
         fs::create_dir_all(path.parent().expect("a folder")).expect("writable");
@@ -373,7 +293,6 @@ fn check_drawn(file: &str, drawn: &str) {
 
 #[test]
 fn the_gallery_shows_what_the_program_draws() {
-    check_drawn("docs/gallery.md", &gallery());
     for plate in PLATES {
         check_drawn(&format!("docs/{}", plate.file()), &plate.draw());
     }

@@ -71,7 +71,11 @@ fn replica_after_mark(text: &str, key: &str) -> String {
     let ring = ring_row(text, "ring ");
     let mark = mark.expect("a mark");
     assert!(['─', '►'].contains(&ring[mark]), "{text}");
-    let rest = ring[mark..].iter().skip_while(|cell| !cell.is_alphabetic());
+    let way_back = ring.iter().skip_while(|cell| **cell != '╰');
+    let rest = ring[mark..]
+        .iter()
+        .chain(way_back)
+        .skip_while(|cell| !cell.is_alphabetic());
     rest.take_while(|cell| cell.is_alphanumeric()).collect()
 }
 

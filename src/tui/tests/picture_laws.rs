@@ -371,7 +371,7 @@ fn brackets_show_whether_a_read_overlaps_the_write() {
         let ui = Ui::new(Theme::default(), &UNICODE);
         for_each_moment(name, |snapshot| {
             let text = rows(&Picture::draw(snapshot, &ui, SIZES[0]).buffer).join("\n");
-            let overlaps = text.contains("BOTH");
+            let overlaps = text.contains("write + read") || text.contains("W&R");
             let misses = text.contains("no overlap");
             let is_stale = text
                 .lines()

@@ -239,7 +239,7 @@ fn a_question_counts_hands_and_goes_on_with_the_script() {
     assert_eq!(stage.ui.layer(), KeymapLayer::Question);
     stage.keys("+");
     assert_eq!(stage.refusal(), Some(&Refusal::NoAnswerMarked));
-    stage.keys("b+++-a+");
+    stage.keys("sb+++-a+");
     let text = stage.text(80, 24);
     assert!(
         text.contains("► a") && text.contains("▄ 1  ") && text.contains("▄ 2  "),

@@ -26,7 +26,7 @@ fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
             "looked like a new like",
             &["OK but TWICE", "attempt 2, no key"],
         ),
-        ("knew the key", &["OK", "attempt 2, key known"]),
+        ("knew the idempotency key", &["OK", "attempt 2, key known"]),
         ("could not cross", &["PARTITION", "attempt 2, same key"]),
         (
             "That makes 15",
@@ -73,7 +73,7 @@ fn only_the_replicas_that_store_an_attempt_show_its_idempotency_key() {
     for (sentence, cards) in [
         ("looked like a new like", 0),
         ("has a unique ID", 1),
-        ("knew the key", 3),
+        ("knew the idempotency key", 3),
         ("which only Amsterdam has", 1),
     ] {
         let is_said =

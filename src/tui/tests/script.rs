@@ -158,7 +158,7 @@ fn assert_card(stage: &mut Stage, name: &str, words: &[&str]) {
 fn the_picture_tells_who_asked_and_what_came_back() {
     let mut stage = Stage::built_in("quorum");
     play_until(&mut stage, "Two of three are enough");
-    stage.assert_shows(&["Alice wrote  150  OK", "2 confirmed", "Bob read  150"]);
+    stage.assert_shows(&["Alice wrote  150  OK", "2 acknowledged", "Bob read  150"]);
     play_until(&mut stage, "What does she get?");
     stage.keys("⎋n|");
     stage.assert_shows(&["Carol", "●○"]);
@@ -181,10 +181,10 @@ fn a_write_that_was_not_acknowledged_does_not_look_accepted() {
     play_until(&mut stage, "times out");
     stage.assert_shows(&["bob  TIMEOUT", "alice  OK"]);
     stage.keys("⏎");
-    stage.assert_shows(&["Details of nyc", "unconfirmed"]);
+    stage.assert_shows(&["Details of nyc", "unacknowledged"]);
     stage.keys("1");
     assert!(
-        !stage.text(80, 24).contains("unconfirmed"),
+        !stage.text(80, 24).contains("unacknowledged"),
         "Alice has her ticket"
     );
 }

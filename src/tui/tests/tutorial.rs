@@ -1,5 +1,9 @@
-//! Plays the keys of the README and of `docs/tutorials/partition.md`, quickly and with pauses, and
+//! Plays the keys of the README and of the tutorials, quickly and with pauses, and
 //! checks what these texts promise.
+
+mod reader;
+
+use std::{fs, path::Path};
 
 use laggard_lab::Snapshot;
 
@@ -24,6 +28,26 @@ fn other_run(stage: &Stage) -> Snapshot {
 fn wait_for_pause(stage: &mut Stage, seconds: u64) {
     stage.wait(seconds * 1_000);
     assert!(!stage.snapshot().is_running(), "{}", stage.text(80, 24));
+}
+
+#[test]
+fn the_keys_of_every_tutorial_lead_to_what_it_quotes() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/tutorials");
+    for entry in fs::read_dir(folder).expect("a folder") {
+        let path = entry.expect("an entry").path();
+        let page = fs::read_to_string(&path).expect("a page");
+        let has_keys = page.to_lowercase().contains("press `");
+        for pace in PACES {
+            let quotes = reader::follow(&page, pace);
+            assert_eq!(quotes > 0, has_keys, "{}", path.display());
+        }
+    }
+}
+
+#[test]
+#[should_panic(expected = "the screen never shows")]
+fn a_tutorial_with_a_false_promise_fails() {
+    reader::follow("Run `laggard`, and press `r` to see \"STALE\".", 0);
 }
 
 #[test]

@@ -44,7 +44,7 @@ fn each_zone_has_a_row_with_its_name_its_clients_and_their_quorum() {
     assert_eq!(row_of("Ann wrote 15 OK") + 1, row_of("1 ams"), "{text}");
     assert_eq!(row_of("Ben read 12 STALE") + 1, row_of("7 hkg"), "{text}");
     let names = |card| text.lines().nth(row_of(card)).expect("a row");
-    assert_eq!(names("1 ams").matches(" acked ").count(), 2, "{text}");
+    assert_eq!(names("1 ams").matches(" wrote ").count(), 2, "{text}");
     assert_eq!(names("7 hkg").matches(" read ").count(), 2, "{text}");
     let order = ["6 yul", "━━━", "9 tyo"].map(row_of);
     assert!(order.is_sorted_by(|one, other| one < other), "{text}");

@@ -31,6 +31,10 @@ pub enum Effect {
     Action(Action),
     /// Saves the session as a preset.
     SaveSession,
+    /// Saves the votes of the class as CSV.
+    SaveVotes,
+    /// Writes the answers of the homework to its file.
+    SaveHomework,
     /// Resumes the last session.
     Resume,
     /// Saves the screen as SVG.

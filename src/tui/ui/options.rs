@@ -20,6 +20,8 @@ pub struct UiOptions {
     pub server: Option<Arc<ServerInfo>>,
     /// The lessons in their order, as the command line names them.
     pub course: Arc<[String]>,
+    /// The seed of the practice problems.
+    pub practice_seed: u64,
     /// The address of the web page that links open.
     pub page: String,
 }

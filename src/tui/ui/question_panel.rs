@@ -8,6 +8,7 @@ use laggard_lab::{
     class::participants::{AnswerState, ClassQuestion, ClassState},
     sentences::Refusal,
 };
+use laggard_run::check::pluralize;
 use laggard_sim::{SharedSort, scenario::PredictionChoice};
 use serde::{Deserialize, Serialize};
 
@@ -30,6 +31,9 @@ pub(crate) struct QuestionPanel {
     pub(crate) hands: Votes,
     /// True while the user types a number for the marked answer.
     typing: bool,
+    /// True if the lecturer has asked to show the votes for each answer while the vote is open.
+    #[serde(default)]
+    pub(crate) shows_bars: bool,
     /// The votes before the class talked about the question.
     pub(crate) first_votes: Option<Votes>,
     /// The results of all questions of the script so far, in its order.
@@ -50,13 +54,10 @@ pub(crate) enum QuestionPhase {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct QuestionResult {
     pub(crate) step: usize,
-    pub(crate) question: Arc<str>,
     pub(crate) answer: Arc<str>,
     /// For the first vote and for a second one: the number of correct votes, and of all votes.
     /// Saved sessions store these pairs.
     votes: Vec<(u32, u32)>,
-    /// Whether the marked answer was correct. This is for a single user, who counts no hands.
-    marked_correct: Option<bool>,
 }
 
 impl QuestionPanel {
@@ -78,6 +79,36 @@ impl QuestionPanel {
     /// Returns the votes by hand and by phone together.
     pub(crate) fn votes(&self, class: &ClassState) -> Votes {
         array::from_fn(|choice| self.hands[choice] + class.votes(choice))
+    }
+
+    /// Returns true while the screen must not show how the class has voted, because late voters
+    /// would follow the others.
+    pub(crate) fn hides_votes(&self) -> bool {
+        self.is_open() && !self.shows_bars
+    }
+
+    /// Says how many have voted so far. It includes the hands for the marked answer, which the
+    /// lecturer needs for counting, and which the class sees anyway.
+    pub(crate) fn turnout(&self, class: &ClassState) -> String {
+        let mut parts = Vec::new();
+        if self.hides_votes() && self.first_votes.is_some() {
+            parts.push("second vote".to_owned());
+        }
+        let phones = class.present().count();
+        if phones > 0 {
+            let voted = class.present().filter(|phone| phone.vote.is_some()).count();
+            parts.push(format!("{voted} of {phones} phones have voted"));
+        }
+        let all: u32 = self.hands.iter().sum();
+        if self.hides_votes()
+            && all > 0
+            && let Some(marked) = self.marked
+        {
+            let hands = pluralize(self.hands[usize::from(marked)].into(), "hand");
+            let letter = char::from(b'a' + marked);
+            parts.push(format!("{hands} for {letter}, {all} in all"));
+        }
+        parts.join("; ")
     }
 
     /// Marks an answer, or counts hands for the marked one.
@@ -111,16 +142,17 @@ impl QuestionPanel {
         }
         self.first_votes.get_or_insert(votes);
         self.hands = Votes::default();
+        self.typing = false;
+        self.shows_bars = false;
         Ok(())
     }
 
-    /// Ends the vote, and returns its result in words, or `None` if there was no guess.
-    pub(crate) fn lock(
-        &mut self,
+    /// Returns the result of the vote in words, or `None` if there was no guess.
+    pub(crate) fn describe_votes(
+        &self,
         choices: &[PredictionChoice],
         class: &ClassState,
     ) -> Option<String> {
-        self.phase = QuestionPhase::Locked;
         let voted = choices
             .iter()
             .zip(self.votes(class))
@@ -161,10 +193,8 @@ impl QuestionPanel {
 
         let result = QuestionResult {
             step,
-            question: Arc::clone(&question.text),
             answer: Arc::clone(&question.choices[right].text),
             votes,
-            marked_correct: self.marked.map(|marked| usize::from(marked) == right),
         };
         self.results.retain(|earlier| earlier.step != step);
         self.results.push(result);
@@ -211,19 +241,15 @@ impl QuestionPanel {
 }
 
 impl QuestionResult {
-    /// Returns the result in words, such as `4 of 23 were right, then 19`, or `None` if there
-    /// was no guess.
+    /// Returns the result in words, such as `4 of 23 were right, then 19 of 22`, or `None` if
+    /// nobody has voted.
     pub(crate) fn describe(&self) -> Option<String> {
-        match (&self.votes[..], self.marked_correct) {
-            ([(right, all), later @ ..], _) => {
-                let mut parts = vec![format!("{right} of {all} were right")];
-                parts.extend(later.iter().map(|(right, _)| format!("then {right}")));
-                Some(parts.join(", "))
-            }
-            ([], Some(true)) => Some("as you said".into()),
-            ([], Some(false)) => Some("you thought otherwise".into()),
-            ([], None) => None,
+        let ((right, all), later) = self.votes.split_first()?;
+        let mut parts = vec![format!("{right} of {all} were right")];
+        for (right, all) in later {
+            parts.push(format!("then {right} of {all}"));
         }
+        Some(parts.join(", "))
     }
 }
 

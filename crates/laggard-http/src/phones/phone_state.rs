@@ -44,6 +44,8 @@ pub(super) struct PhoneState<'a> {
     is_story: bool,
     /// The values that the phone suggests for a write.
     offers: Vec<String>,
+    /// Pairs of a value and its colour on the screen.
+    colours: &'a [(String, String)],
     /// The sentence that the screen shows.
     said: Option<&'a str>,
     /// A number that grows after an undo or with another preset, when the past has changed.
@@ -67,7 +69,7 @@ struct QuestionJson<'a> {
     choices: Vec<Cow<'a, str>>,
     /// The index of the answer that the participant chose.
     vote: Option<usize>,
-    /// The number of votes for each answer; `null` while the vote is open.
+    /// The votes for each answer, by phone and by hand; `null` while the vote is open.
     votes: Option<Vec<u32>>,
     /// Whether the vote has ended and the lesson reveals the answer by some means other than a
     /// read.
@@ -138,6 +140,7 @@ pub(super) fn phone_state<'a>(
         key: snapshot.key_name(key).to_owned(),
         is_story,
         offers,
+        colours: &class.screen.colours,
         said: class.screen.said.as_deref(),
         run: class.run_version,
         is_paused: class.screen.is_paused,
@@ -162,7 +165,7 @@ fn question_json<'a>(
     let votes = if question.answer == AnswerState::Open {
         None
     } else {
-        let counts = (0..choices.len()).map(|choice| class.votes(choice));
+        let counts = (0..choices.len()).map(|choice| class.votes_with_hands(choice));
         Some(counts.collect())
     };
     let outcome = match &question.answer {

@@ -248,8 +248,9 @@ fn step_state(snapshot: &Snapshot) -> StepState {
 fn play_script(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepState> {
     let class = Class::open(scenario, seed, names);
     // The clock is paused, so a write that needs a message would never be answered.
-    let answers_at_once =
-        scenario.settings.cache.is_none() && scenario.settings.per_zone.is_empty();
+    let answers_at_once = scenario.settings.cache.is_none()
+        && scenario.settings.per_zone.is_empty()
+        && scenario.settings.regions().is_none();
     if scenario.lesson.is_some() && answers_at_once {
         // Before the script starts, phones are ordinary clients of the run.
         let level = if scenario.settings.sql().is_some() {
@@ -476,15 +477,15 @@ fn phones_and_metrics_follow_the_key_that_the_screen_shows() {
 fn phones_use_up_no_action_of_a_goal() {
     let class = Class::open(
         &laggard_preset::parse(
-            "lesson-replicas",
-            laggard_testkit::preset_text("lesson-replicas").as_bytes(),
+            "lesson-conflicts",
+            laggard_testkit::preset_text("lesson-conflicts").as_bytes(),
         )
         .expect("a preset"),
         Seed(1),
         &["ada"],
     );
     class.request(LaboratoryRequest::Try);
-    class.use_every_address("color");
+    class.use_every_address("list");
     let commands = class.request(LaboratoryRequest::Frame).commands;
     assert_eq!((commands.so_far, commands.total), (0, 0));
 }

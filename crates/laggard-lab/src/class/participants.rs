@@ -71,6 +71,9 @@ pub struct ScreenSummary {
     pub phones: PhoneAccess,
     /// The timeline's generation.
     pub generation: u64,
+    /// The values that have a colour on the screen, each with that colour as `#rrggbb`.
+    #[serde(skip)]
+    pub colours: Vec<(String, String)>,
 }
 
 /// A student who has joined the class.
@@ -147,6 +150,9 @@ pub struct ClassQuestion {
     pub answer: AnswerState,
     /// The votes for each choice when the vote ended. They still count if a voter leaves later.
     counted: Option<Vec<u32>>,
+    /// The hands that the teacher had counted for each choice when the vote ended.
+    #[serde(default)]
+    hands: Vec<u32>,
 }
 
 /// The state of a question's vote and of its right answer.
@@ -307,6 +313,7 @@ impl Classroom {
             choices: choices.into(),
             answer: AnswerState::Open,
             counted: None,
+            hands: Vec::new(),
         };
         self.change_for_phones(|class| {
             for participant in &mut class.participants {
@@ -322,8 +329,14 @@ impl Classroom {
         self.change_for_phones(|class| class.question.take().is_some());
     }
 
-    /// Closes the vote and fixes its counts.
-    pub fn end_vote(&self) {
+    /// Closes the vote and fixes its counts. `hands` are the raised hands for each choice.
+    pub fn end_vote(&self, hands: &[u32]) {
+        self.change(|class| {
+            if let Some(question) = &mut class.question {
+                question.hands = hands.to_vec();
+            }
+            class.question.is_some()
+        });
         self.answer(AnswerState::Pending);
     }
 
@@ -504,7 +517,14 @@ impl ClassState {
         names.len() >= MAX_CLIENTS
     }
 
-    /// Returns the number of votes for a choice.
+    /// Returns the votes for a choice in a vote that has ended, by phone and by hand together.
+    pub fn votes_with_hands(&self, choice: usize) -> u32 {
+        let question = self.question.as_ref();
+        let hands = question.and_then(|question| question.hands.get(choice));
+        self.votes(choice) + hands.copied().unwrap_or_default()
+    }
+
+    /// Returns the number of phones that have voted for a choice.
     pub fn votes(&self, choice: usize) -> u32 {
         if let Some(counted) = self
             .question
@@ -572,7 +592,7 @@ mod tests {
         class.take_out("@ben");
         class.vote("ben", 1);
         assert_eq!([0, 1].map(|choice| class.state().votes(choice)), [1, 1]);
-        class.end_vote();
+        class.end_vote(&[]);
         assert!(!class.vote("ada", 0), "it is over");
         class.take_out("@ada");
         class.leave("cyn");

@@ -5,7 +5,7 @@ use std::ops::Range;
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{OperationOutcome, RunPosition};
 
-use laggard_explain::sentences::capitalize;
+use laggard_explain::sentences::{capitalize, possessive};
 
 /// Follows the answers of two runs. Operations are paired in the order of their invocation.
 #[derive(Debug, Default)]
@@ -45,8 +45,9 @@ impl DifferenceWatch {
             let two = other.history().operations.get(number - there.start)?;
             if differ(one, two) {
                 let client = capitalize(this.simulation().names().client(one.client));
+                let owner = possessive(&client);
                 return Some(format!(
-                    "Here the two runs first differ. {client}'s {} {} in this run, and {} in the other.",
+                    "Here the two runs first differ. {owner} {} {} in this run, and {} in the other.",
                     one.act.verb(),
                     describe(one),
                     describe(two)

@@ -157,7 +157,7 @@ impl Snapshot {
         })
     }
 
-    /// Returns which sides of the partition can confirm a write.
+    /// Returns which sides of the partition can acknowledge a write.
     pub(super) fn writers(&self) -> Writers {
         let sides = self.member_sides();
         if !(2..=MAX_JUDGED_SIDES).contains(&sides.len()) {

@@ -27,6 +27,8 @@ use laggard_explain::{describe_failure, sentences::step_text};
 const LONG_WAIT: Duration = Duration::from_secs(20);
 /// The longest wait in a lesson, in wall time. A longer wait jumps to [`LEAD_IN`] before its end.
 const LONG_LESSON_WAIT: Duration = Duration::from_secs(5);
+/// The most steps of the simulation for which a skip keeps other requests waiting.
+const MAX_SKIPPED_STEPS: usize = 200_000;
 const LEAD_IN: SimDuration = SimDuration::secs(1);
 
 impl PerformedStep {
@@ -138,6 +140,12 @@ impl Laboratory {
         if self.script.next < step.min(self.script.steps) {
             self.advance_script(ScriptAdvance::To(step));
         }
+    }
+
+    pub(super) fn skip_script_to(&mut self, step: usize) {
+        self.run_script_to(step);
+        // A failure has become the notification.
+        drop(self.run_to_completion(MAX_SKIPPED_STEPS, MAX_SKIPPED_STEPS, |_| {}));
     }
 
     /// Goes back to the previous prompt, or to the beginning.

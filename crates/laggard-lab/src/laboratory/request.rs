@@ -77,6 +77,9 @@ pub enum LaboratoryRequest {
     PreviousSentence,
     /// Performs the script as fast as possible until this step is next.
     RunScriptTo(usize),
+    /// Like [`Self::RunScriptTo`], but is done before the next request is taken. It gives up on a
+    /// long script.
+    SkipScriptTo(usize),
     /// Switches to the branch with this index.
     Switch(usize),
     /// Explains the state of this key at this replica in every snapshot, and tries what would help.

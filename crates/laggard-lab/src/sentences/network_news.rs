@@ -19,11 +19,11 @@ pub struct SidesNews {
     pub cut_off: Option<String>,
     /// The replicas on each side.
     pub sides: Vec<Vec<String>>,
-    /// The sides that can confirm a write.
+    /// The sides that can acknowledge a write.
     pub writers: Writers,
 }
 
-/// The sides of a partition that can confirm a write.
+/// The sides of a partition that can acknowledge a write.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Writers {
     /// Several can, or it is uncertain which can.
@@ -134,12 +134,12 @@ impl Writers {
     pub(super) fn text(&self) -> Option<String> {
         Some(match self {
             Self::Unremarkable => return None,
-            Self::NoSide => "No side can confirm a write.".into(),
+            Self::NoSide => "No side can acknowledge a write.".into(),
             Self::SideOfSize(size) => format!(
-                "Only the side with {} replicas can confirm a write.",
+                "Only the side with {} replicas can acknowledge a write.",
                 count_word(*size)
             ),
-            Self::SideOf(replica) => format!("Only the side of {replica} can confirm a write."),
+            Self::SideOf(replica) => format!("Only the side of {replica} can acknowledge a write."),
         })
     }
 }

@@ -123,7 +123,7 @@ pub enum News {
         value: String,
         /// The replicas that answered.
         answered: Vec<String>,
-        /// The answering replicas that had also confirmed the write.
+        /// The answering replicas that had also acknowledged the write.
         overlap: Vec<String>,
     },
     /// A read missed a write.
@@ -185,7 +185,7 @@ pub enum News {
         saved: WriteWords,
         /// The other write.
         unconfirmed: WriteWords,
-        /// The sides of a partition that can confirm a write.
+        /// The sides of a partition that can acknowledge a write.
         writers: Writers,
     },
     /// Two acknowledged writes are concurrent.
@@ -562,7 +562,7 @@ impl News {
             Self::QuorumRead { overlap, .. } if overlap.is_empty() => "That read was fresh.".into(),
             Self::QuorumRead { overlap, .. } => {
                 format!(
-                    "The quorums overlap: {} also confirmed the write.",
+                    "The quorums overlap: {} also acknowledged the write.",
                     name_list(overlap)
                 )
             }

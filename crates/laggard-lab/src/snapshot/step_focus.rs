@@ -20,10 +20,8 @@ pub struct StepFocus {
     pub endpoints: Option<(ClientId, NodeId)>,
     /// A change of the preset whose run is shown beside the main run.
     pub comparison: Option<PresetChange>,
-    /// True if the step is about a consistency model, so that the screen shows all clients'
-    /// operations.
-    pub shows_history: bool,
-    /// The drawing that this step or an earlier one has asked for.
+    /// The drawing that this step or an earlier one has asked for. A step about a consistency model
+    /// shows the operations, unless it asks for another drawing itself.
     pub drawing: Drawing,
 }
 
@@ -94,14 +92,16 @@ impl StepFocus {
             .chain(awaited)
             .flat_map(simple_conditions)
             .find_map(key_of);
-        let shows_history = is_about_history(script, step);
-        let drawing = script[..=step].iter().rev().find_map(|step| step.show);
+        let drawing = if is_about_history(script, step) {
+            this.show.or(Some(Drawing::Operations))
+        } else {
+            script[..=step].iter().rev().find_map(|step| step.show)
+        };
         Self {
             step,
             key: asked_key(script, step).or(named).or(key),
             endpoints,
             comparison,
-            shows_history,
             drawing: drawing.unwrap_or_default(),
         }
     }

@@ -37,6 +37,8 @@ pub(super) const SCENES: &[Scene] = &[
         opens: Opens::Remote(ASKS),
         rows: &[
             lead("⇟", &["Which of these five?"]),
+            lead("e+", &["1 hand for e"]),
+            shows(RemoteQuestion, "show-votes", ".", &["e ▄", "▄ 1"]),
             shows(RemoteQuestion, "forward", "PageDown", &["Nobody knows."]),
             lead("⇟", &["And now?"]),
             shows(RemoteQuestion, "backward", "PageUp", &["Nobody knows."]),

@@ -1,6 +1,9 @@
 //! Keys while the class is asked a question.
 
-use super::{Layer::Question, Opens, Scene, close, hides, lead, shows};
+use super::{
+    Layer::{Choice, Main, Question},
+    Opens, Scene, close, hides, lead, shows,
+};
 
 /// A preset with two questions. The first has five choices.
 pub(super) const ASKS: &str = "\
@@ -25,7 +28,8 @@ pub(super) const SCENES: &[Scene] = &[Scene {
         shows(Question, "answer", "c", &["► c "]),
         shows(Question, "answer", "d", &["► d "]),
         shows(Question, "answer", "e", &["► e "]),
-        shows(Question, "more-hands", "+", &["e ▄", "▄ 1"]),
+        shows(Question, "more-hands", "+", &["1 hand for e"]),
+        shows(Question, "show-votes", "s", &["e ▄", "▄ 1"]),
         shows(Question, "more-hands", "=", &["e ▄", "▄ 2"]),
         shows(Question, "fewer-hands", "-", &["e ▄", "▄ 1"]),
         shows(Question, "help", "?", &["Eventual consistency:"]),
@@ -34,7 +38,8 @@ pub(super) const SCENES: &[Scene] = &[Scene {
         close("⎋", &["Nobody can join yet"]),
         shows(Question, "palette", ":", &["Actions and settings"]),
         close("⎋", &["Actions and settings"]),
-        shows(Question, "vote-again", "v", &["(first 1)"]),
+        shows(Question, "vote-again", "v", &["second vote"]),
+        lead("s", &["(first 1)"]),
         shows(Question, "hands", "1", &["e 1 (first"]),
         shows(Question, "hands", "2", &[" 12 ("]),
         shows(Question, "hands", "3", &[" 123 ("]),
@@ -53,5 +58,14 @@ pub(super) const SCENES: &[Scene] = &[Scene {
         lead("N", &["Nobody knows."]),
         lead("n", &["And now?"]),
         hides(Question, "close", "Esc", &["Enter reveal"]),
+        shows(
+            Main,
+            "save-votes",
+            ":save-votes",
+            &["saved laggard-votes", ".csv"],
+        ),
+        lead("\x0flesson-conflicts", &["► Two writes"]),
+        shows(Choice, "accept", "Enter", &["n begin"]),
+        shows(Main, "practice", ":practice", &["problem 1 of 2"]),
     ],
 }];

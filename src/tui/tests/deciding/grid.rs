@@ -218,10 +218,10 @@ fn exactly_the_members_of_the_quorums_are_marked() {
         let name_row = Rect { height: 1, ..*card };
         let name: String = name_row.positions().map(|at| buffer[at].symbol()).collect();
         let expected = [write, read].map(|operation| operation.answered.contains(&node));
-        let marks = ["acked", "answered"].map(|mark| name.contains(mark) || name.contains("BOTH"));
+        let marks = ["wrote", "answered"].map(|mark| name.contains(mark) || name.contains('+'));
         assert_eq!(marks, expected, "{name}");
     }
-    stage.assert_shows(&["W 5 confirmed", "R 5 answered", " in both"]);
+    stage.assert_shows(&["W 5 acknowledged", "R 5 answered", " in both"]);
 }
 
 #[test]

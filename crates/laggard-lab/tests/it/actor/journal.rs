@@ -210,7 +210,7 @@ async fn a_lesson_resumes_correctly_after_a_kill_at_or_between_any_sentences() {
 async fn an_attempt_at_a_goal_goes_on() {
     let folder = folder("attempt");
     let class = Arc::default();
-    let mut actor = TestActor::with_journal(preset("lesson-quorum"), &folder, &class);
+    let mut actor = TestActor::with_journal(preset("lesson-copies"), &folder, &class);
     actor.request(Request::Try).await;
     let before = actor
         .execute(latency(90))

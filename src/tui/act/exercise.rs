@@ -1,0 +1,262 @@
+//! Practice and homework. Each question is a small scenario of its own, and so is the run that
+//! follows an answer.
+
+use std::{mem, sync::Arc};
+
+use laggard_lab::{LaboratoryRequest, Snapshot, class::participants::AnswerState};
+use laggard_practice::letter;
+use laggard_run::script::is_prompt;
+use laggard_sim::{RandomPurpose, Seed, SimTime, scenario::Scenario};
+
+use crate::{
+    presets::problems_of,
+    tui::{
+        registry::Action,
+        ui::{
+            ActionResult, Assignment, Effect, Exercise, Overlay, Practice, SidePanel, SummaryPage,
+            Toggle, Ui, View, refusal,
+        },
+    },
+};
+
+/// How often a question is drawn again if the last round had the same one.
+const MAX_REDRAWS: usize = 8;
+
+impl Ui {
+    /// Handles the keys that go forward and back among the questions. Returns `None` for any other
+    /// action, and within the run after an answer.
+    pub(super) fn on_exercise_action(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> Option<Vec<Effect>> {
+        // Enter has checked the answer, so it also goes on from there.
+        if action == Action::Inspect
+            && matches!(&self.exercise, Exercise::Practice(practice) if practice.is_answered)
+            && self.side_panel == SidePanel::Closed
+            && self.view == View::Replicas
+        {
+            return Some(vec![Effect::Action(Action::TellOn)]);
+        }
+        let is_forward = match action {
+            Action::Reveal | Action::TellOn | Action::Forward => true,
+            Action::TellBack | Action::Backward => false,
+            _ => return None,
+        };
+        let is_asking = matches!(self.overlay, Overlay::Question);
+        let is_on_last_page = self.summary_page == SummaryPage::Homework;
+        let script = &snapshot.script;
+        let is_over = script.next >= script.steps && script.waits_for.is_none();
+        Some(match &mut self.exercise {
+            Exercise::None => return None,
+            Exercise::Practice(practice) if practice.is_answered => {
+                if !is_forward && script.prompt_counts.so_far <= 1 {
+                    practice.is_answered = false;
+                    return Some(self.ask());
+                }
+                if !is_forward || !is_over {
+                    return None;
+                }
+                self.next_problem()
+            }
+            Exercise::Homework(assignment) if is_on_last_page => {
+                if is_forward {
+                    assignment.current = assignment.first_open();
+                }
+                self.ask()
+            }
+            // The student has closed the question, perhaps to experiment with its cluster.
+            _ if !is_asking => self.ask(),
+            Exercise::Practice(_) if is_forward => self.judge_answer(snapshot),
+            Exercise::Practice(_) => self.end_practice(),
+            Exercise::Homework(_) => self.turn_page(is_forward),
+        })
+    }
+
+    /// Begins a round through the problems of the open lesson.
+    pub(super) fn start_practice(&mut self, snapshot: &Snapshot) -> ActionResult {
+        if self.exercise.is_active() {
+            return Err(refusal("a problem is open already; n goes on"));
+        }
+        let problems = problems_of(&snapshot.scenario).map_err(refusal)?;
+        if problems.is_empty() {
+            return Err(refusal(
+                "this preset has no practice problems; most lessons do",
+            ));
+        }
+        self.practice_record.problems = problems.len();
+        self.exercise = Exercise::Practice(Box::new(Practice {
+            lesson: Arc::clone(&snapshot.scenario),
+            problems,
+            questions: Vec::new(),
+            results: Vec::new(),
+            is_answered: false,
+        }));
+        Ok(self.next_problem())
+    }
+
+    /// Opens a homework at its first question without an answer.
+    pub(crate) fn start_homework(&mut self, mut assignment: Assignment) -> Vec<Effect> {
+        assignment.current = assignment.first_open();
+        self.exercise = Exercise::Homework(Box::new(assignment));
+        self.ask()
+    }
+
+    fn next_problem(&mut self) -> Vec<Effect> {
+        let Exercise::Practice(practice) = &mut self.exercise else {
+            return Vec::new();
+        };
+        let Some(problem) = practice.problems.get(practice.questions.len()) else {
+            return self.end_practice();
+        };
+        let round = [self.practice_record.rounds, 0];
+        let mut random = Seed(self.options.practice_seed).stream(RandomPurpose::Prediction, round);
+        let mut question = problem.question(Seed(random.bits()));
+        let asked = &self.practice_record.asked;
+        for _ in 0..MAX_REDRAWS {
+            if question
+                .as_ref()
+                .is_ok_and(|it| asked.contains(&it.scenario.text))
+            {
+                question = problem.question(Seed(random.bits()));
+            }
+        }
+        match question {
+            Ok(question) => {
+                practice.questions.push(question);
+                practice.is_answered = false;
+                self.ask()
+            }
+            Err(error) => {
+                let effects = self.end_practice();
+                let error = error.to_string();
+                let first_line = error.lines().next().unwrap_or_default();
+                self.status
+                    .warn(format!("{first_line}; `laggard check` says more"));
+                effects
+            }
+        }
+    }
+
+    /// Returns to the closing card of the lesson.
+    fn end_practice(&mut self) -> Vec<Effect> {
+        let Exercise::Practice(practice) = mem::take(&mut self.exercise) else {
+            return Vec::new();
+        };
+        self.practice_record.rounds += 1;
+        let asked = practice.questions.into_iter().map(|it| it.scenario.text);
+        self.practice_record.asked = asked.collect();
+        self.practice_record.results = practice.results;
+        self.class.reset();
+        let effects = self.load(practice.lesson, LaboratoryRequest::RunScriptTo(usize::MAX));
+        self.summary_page = SummaryPage::Shown;
+        effects
+    }
+
+    /// Shows the current question, on a new run.
+    fn ask(&mut self) -> Vec<Effect> {
+        let Some(question) = self.exercise.question() else {
+            return Vec::new();
+        };
+        let scenario = self.exercise.as_lesson(&question.scenario);
+        self.class.reset();
+        self.load(scenario, LaboratoryRequest::SkipScriptTo(usize::MAX))
+    }
+
+    /// Reveals the right choice. After a wrong answer it plays the run that refutes it, and after a
+    /// right one it shows only the end of the run.
+    fn judge_answer(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let Some(question) = self.exercise.question().cloned() else {
+            return Vec::new();
+        };
+        let votes = self.question.votes(&self.class.state());
+        let supported = (0..question.choices.len()).filter(|choice| votes[*choice] > 0);
+        let favourite = supported.clone().max_by_key(|choice| votes[*choice]);
+        let chosen = favourite.or(self.question.marked.map(usize::from));
+        if chosen.is_none() && self.options.remote == Toggle::Off {
+            return self.done("press the letter of your answer first");
+        }
+        // A class sees the run against its most common mistake.
+        let mistakes = supported
+            .chain(chosen)
+            .filter(|choice| *choice != question.answer);
+        let mistake = mistakes.max_by_key(|choice| votes[*choice]);
+        let is_right = chosen == Some(question.answer);
+        if let Exercise::Practice(practice) = &mut self.exercise {
+            practice.is_answered = true;
+            practice.results.resize(practice.questions.len(), is_right);
+        }
+
+        self.end_vote(snapshot);
+        let right_text = question.choices[question.answer].text.as_str();
+        self.reveal(
+            AnswerState::Known(right_text.into()),
+            SimTime::ZERO,
+            snapshot,
+        );
+
+        let run = &question.choices[mistake.unwrap_or(question.answer)].evidence;
+        let request = match run.script.iter().position(is_prompt) {
+            Some(sentence) if is_right && mistake.is_none() => {
+                LaboratoryRequest::SkipScriptTo(sentence + 1)
+            }
+            _ => LaboratoryRequest::NextSentence,
+        };
+        let panel = mem::take(&mut self.question);
+        let effects = self.load(self.exercise.as_lesson(run), request);
+        self.question = panel;
+        let right = letter(question.answer);
+        self.status
+            .show(format!("the right answer is {right}: {right_text}"));
+        effects
+    }
+
+    /// Goes to the next question of a homework, or to the one before.
+    fn turn_page(&mut self, is_forward: bool) -> Vec<Effect> {
+        let Exercise::Homework(assignment) = &mut self.exercise else {
+            return Vec::new();
+        };
+        let current = assignment.current;
+        if is_forward && current + 1 == assignment.homework.questions.len() {
+            self.overlay = Overlay::None;
+            self.summary_page = SummaryPage::Homework;
+            return vec![Effect::SaveHomework];
+        }
+
+        assignment.current = if is_forward {
+            current + 1
+        } else {
+            current.saturating_sub(1)
+        };
+        self.ask()
+    }
+
+    /// Takes the marked choice as the answer, if a homework is open.
+    pub(super) fn keep_marked_answer(&mut self) -> Vec<Effect> {
+        let Exercise::Homework(assignment) = &mut self.exercise else {
+            return Vec::new();
+        };
+        assignment.homework.answers[assignment.current] = self.question.marked.map(usize::from);
+        // The web page would download the file after every answer.
+        if cfg!(feature = "native") {
+            vec![Effect::SaveHomework]
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// Opens another run within the same lesson or homework, and sends `request` to it.
+    fn load(&mut self, scenario: Arc<Scenario>, request: LaboratoryRequest) -> Vec<Effect> {
+        let exercise = mem::take(&mut self.exercise);
+        let record = mem::take(&mut self.practice_record);
+        let preset = self.preset.take();
+        self.reset_screen();
+        self.exercise = exercise;
+        self.practice_record = record;
+        self.preset = preset;
+
+        let seed = scenario.seed;
+        let load = LaboratoryRequest::Load(scenario, seed);
+        vec![Effect::Request(load), Effect::Request(request)]
+    }
+}

@@ -1,0 +1,158 @@
+//! Practice problems and homework, played by keys alone.
+
+use laggard_practice::{Homework, Question, letter};
+use laggard_sim::{Seed, scenario::ScriptStep};
+use laggard_testkit::{runs, sample};
+
+use super::{course::in_one_line, stage::Stage};
+use crate::{
+    classroom::parts::Part,
+    presets::{find, lesson_names, problems_of},
+    tui::{
+        registry::KeymapLayer,
+        ui::{Assignment, Exercise, SummaryPage},
+    },
+};
+
+/// Checks that the screen shows the whole question and no verdict. No time may pass before that, or
+/// a quick student's letter would act on the cluster.
+fn asked(stage: &mut Stage) -> Question {
+    let question = stage.ui.exercise.question().expect("a question").clone();
+    assert_shows(stage, &question.text);
+    assert_eq!(stage.ui.layer(), KeymapLayer::Question);
+    let text = stage.text(80, 24);
+    for (index, choice) in question.choices.iter().enumerate() {
+        assert!(
+            text.contains(&format!("{} {}", letter(index), choice.text)),
+            "{text}"
+        );
+    }
+    for verdict in ["STALE", "LOST", "(correct)"] {
+        assert!(!text.contains(verdict), "{text}");
+    }
+    question
+}
+
+#[track_caller]
+fn assert_shows(stage: &mut Stage, sentence: &str) {
+    let text = stage.text(80, 24);
+    assert!(in_one_line(&text).contains(sentence), "{sentence}\n{text}");
+}
+
+fn practice(lesson: &str) -> Stage {
+    let mut stage = Stage::launched(lesson);
+    stage.run("practice");
+    stage
+}
+
+#[test]
+fn every_lesson_of_the_first_two_parts_has_problems() {
+    for lesson in Part::all()[..2].iter().flat_map(|part| &part.lessons) {
+        let problems = problems_of(&find(lesson).expect("built in")).expect("valid");
+        assert!(!problems.is_empty(), "{lesson}");
+    }
+}
+
+#[test]
+fn each_answer_leads_to_its_own_run_and_the_card_counts_the_right_ones() {
+    for lesson in sample(lesson_names().filter(|name| name != "lesson-gossip"), 7) {
+        let mut stage = Stage::launched(&lesson);
+        for round in 0..runs(2, 5) as usize {
+            stage.run("practice");
+            let mut results = Vec::new();
+            while stage.ui.summary_page == SummaryPage::Hidden {
+                let question = asked(&mut stage);
+                let chosen = (question.answer + round) % question.choices.len();
+                results.push(chosen == question.answer);
+                stage.keys(&format!("{}⏎", letter(chosen)));
+                let right = &question.choices[question.answer].text;
+                assert_shows(&mut stage, &format!("{right} (correct)"));
+
+                let run = &question.choices[chosen].evidence;
+                assert_eq!(stage.snapshot().scenario.text, run.text);
+                for sentence in run.script.iter().filter_map(ScriptStep::prompt) {
+                    stage.wait_for_script();
+                    assert_shows(&mut stage, sentence);
+                    stage.keys("n");
+                }
+            }
+            stage.wait_for_script();
+            let right = results.iter().filter(|is_right| **is_right).count();
+            assert_shows(
+                &mut stage,
+                &format!("You solved {right} of {}.", results.len()),
+            );
+        }
+    }
+}
+
+#[test]
+fn the_round_and_the_seed_choose_the_case_and_an_experiment_does_not() {
+    let mut stage = practice("lesson-lag");
+    let first = asked(&mut stage).text;
+    stage.keys("⎋wp||n");
+    assert_eq!(asked(&mut stage).text, first);
+    assert_eq!(stage.snapshot().commands.total, 0);
+    stage.keys("N⏎");
+    assert_ne!(asked(&mut stage).text, first);
+
+    let mut stage = Stage::launched("lesson-lag");
+    stage.ui.options.practice_seed = 2;
+    stage.run("practice");
+    assert_ne!(asked(&mut stage).text, first);
+}
+
+#[test]
+fn a_problem_needs_an_answer_and_only_the_first_one_counts() {
+    let mut stage = practice("lesson-why");
+    stage.keys("⏎");
+    assert_shows(&mut stage, "press the letter");
+    let answer = asked(&mut stage).answer;
+    stage.keys(&format!("{}⏎N", letter((answer + 1) % 4)));
+    asked(&mut stage);
+    stage.keys(&format!("{}⏎⏎⏎", letter(answer)));
+    assert_shows(&mut stage, "You solved 0 of 1.");
+}
+
+#[test]
+fn a_class_sees_the_run_against_its_most_common_mistake() {
+    let mut stage = practice("lesson-why");
+    let question = asked(&mut stage);
+    let [right, common, rare] = [0, 1, 2].map(|offset| letter((question.answer + offset) % 4));
+    stage.keys(&format!("{right}9{common}5{rare}1⏎"));
+    assert_shows(&mut stage, "9 of 15 were right");
+    let run = &question.choices[(question.answer + 1) % 4].evidence;
+    assert_eq!(stage.snapshot().scenario.text, run.text);
+    assert!(stage.ui.vote_log.to_csv().contains(",yes,0,9"));
+}
+
+#[test]
+fn homework_reveals_nothing_and_lets_the_student_change_an_answer() {
+    let lesson = find("lesson-conflicts").expect("built in");
+    let problems = problems_of(&lesson).expect("valid");
+    let student = "Ann".parse().expect("a name");
+    let mut stage = Stage::launched("favorite-color");
+    let effects = stage.ui.start_homework(Assignment {
+        homework: Homework::new(&problems, student, Seed(1)).expect("valid"),
+        lesson: lesson.lesson,
+        file: "ann.yaml".into(),
+        saved: None,
+        current: 0,
+    });
+    stage.obey(effects);
+    for keys in ["a⏎", "bN", "c⏎", "⏎", "⏎", "a⏎"] {
+        asked(&mut stage);
+        stage.keys(keys);
+    }
+    assert_shows(&mut stage, "You have answered 3 of 4 questions. Open 3");
+    stage.keys("n");
+    asked(&mut stage);
+    assert_shows(&mut stage, "question 3 of 4");
+    let Exercise::Homework(assignment) = &stage.ui.exercise else {
+        panic!("the homework is closed");
+    };
+    assert_eq!(
+        assignment.homework.answers,
+        [Some(2), Some(1), None, Some(0)]
+    );
+}

@@ -1,0 +1,143 @@
+//! Follows a tutorial as its reader would.
+//!
+//! A command that opens the screen starts the program, code that names a key presses it, and text in
+//! double quotes must appear on the screen. Other commands are left to the tests of `xtask`.
+
+use std::sync::Arc;
+
+use laggard_lab::{AccessCodes, ClockMode, ServerInfo};
+
+use crate::tui::{tests::stage::Stage, ui::Effect};
+
+/// The seconds for which the reader waits for a quoted text.
+const PATIENCE: u64 = 12;
+
+/// Follows `page` with `delay` seconds before each key. Returns the number of quotes that it has seen.
+pub(super) fn follow(page: &str, delay: u64) -> usize {
+    let mut reader = Reader {
+        page,
+        delay,
+        stage: None,
+        quotes: 0,
+    };
+    for (text, is_block) in split_at_marks(page, "```") {
+        if is_block {
+            for line in text.lines() {
+                reader.start(line);
+            }
+        } else {
+            reader.read(text);
+        }
+    }
+    reader.quotes
+}
+
+/// Returns the pieces of `text`, and for each whether a pair of `mark` encloses it.
+fn split_at_marks<'a>(text: &'a str, mark: &str) -> Vec<(&'a str, bool)> {
+    text.split(mark)
+        .zip([false, true].into_iter().cycle())
+        .collect()
+}
+
+/// Returns the keys that `code` names, as [`Stage::keys`] takes them.
+fn keys_of(code: &str) -> Option<&str> {
+    match code {
+        "Space" => Some(" "),
+        "Enter" => Some("⏎"),
+        "Esc" => Some("⎋"),
+        "Tab" => Some("⇥"),
+        "Left" => Some("◄"),
+        "Right" => Some("►"),
+        "Up" => Some("▲"),
+        "Down" => Some("▼"),
+        _ => (code.len() == 1 || code.starts_with(':')).then_some(code),
+    }
+}
+
+struct Reader<'a> {
+    page: &'a str,
+    delay: u64,
+    /// The program, while it runs.
+    stage: Option<Stage>,
+    quotes: usize,
+}
+
+impl Reader<'_> {
+    fn read(&mut self, prose: &str) {
+        for (text, is_code) in split_at_marks(prose, "`") {
+            if !is_code {
+                for quote in text.split('"').skip(1).step_by(2) {
+                    self.look_for(quote);
+                }
+            } else if let Some(keys) = keys_of(text) {
+                self.press(keys);
+            } else {
+                self.start(text);
+            }
+        }
+    }
+
+    /// Starts the program if `command` opens the screen.
+    fn start(&mut self, command: &str) {
+        let words: Vec<&str> = command.split_whitespace().collect();
+        let mut stage = match words[..] {
+            ["laggard"] => Stage::launched("favorite-color"),
+            ["laggard", "lesson", name, ..] => Stage::built_in(&format!("lesson-{name}")),
+            ["laggard", file] => {
+                let marker = format!("<!-- file: {file} -->");
+                let Some((_, rest)) = self.page.split_once(&marker) else {
+                    return;
+                };
+                let block = rest.split("```").nth(1).expect("a code block");
+                let preset = block.trim_start_matches("yaml").as_bytes();
+                Stage::for_newcomer(laggard_preset::parse(file, preset).expect("a valid preset"))
+            }
+            _ => return,
+        };
+        if words.contains(&"--serve=lan") {
+            stage.ui.options.server = Some(Arc::new(ServerInfo {
+                addresses: vec!["192.168.1.5:8080".to_owned()],
+                codes: Some(AccessCodes {
+                    join: "K7QM".into(),
+                    admin: "SECRET".into(),
+                }),
+                clock: ClockMode::WallClock,
+            }));
+        }
+        self.stage = Some(stage);
+    }
+
+    fn press(&mut self, keys: &str) {
+        let stage = self.stage.as_mut().expect("a key needs a running program");
+        stage.keys_slowly(keys, self.delay);
+        match keys {
+            "n" => stage.wait_for_script(),
+            "q" => {
+                assert!(matches!(stage.effects.last(), Some(Effect::Quit)));
+                self.stage = None;
+            }
+            _ => {}
+        }
+    }
+
+    fn look_for(&mut self, quote: &str) {
+        let stage = self
+            .stage
+            .as_mut()
+            .expect("a quote needs a running program");
+        for _ in 0..PATIENCE {
+            let screen = stage.text(80, 24);
+            let words: Vec<&str> = screen.split_whitespace().collect();
+            if words.join(" ").contains(quote) {
+                self.quotes += 1;
+                return;
+            }
+            stage.wait(1_000);
+        }
+        let screen = stage.text(80, 24);
+        panic!(
+            "the screen never shows {quote:?} at {} s a key:\n{screen}",
+            self.delay
+        );
+    }
+}
