@@ -6,15 +6,18 @@
 //! ```text
 //! content    sentences, questions with their answers, and a replay of the run
 //! frames     the moments of the run that the page shows
-//! markdown   the handout, and a separate sheet with the answers
+//! sheet      the handout for paper, and a separate sheet with the answers
+//! markup     the elements of a sheet, in Markdown and in HTML
 //! page       one HTML file with a slider through the run
 //! ```
 
 mod content;
 mod frames;
-mod markdown;
+mod markup;
 mod page;
+mod sheet;
 
 pub use content::{HandoutContent, PresetReference};
-pub use markdown::{answers, closing, handout};
+pub use markup::Markup;
 pub use page::page;
+pub use sheet::{answers, handout};

@@ -17,7 +17,7 @@ use super::{
 use crate::{
     classroom::{
         handout,
-        handout::{HandoutContent, PresetReference},
+        handout::{HandoutContent, Markup, PresetReference},
         parts::Part,
     },
     link::RunLink,
@@ -37,46 +37,50 @@ enum PageError {
 
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "a web page holds one lesson, and {} is a part of the course\n\
-     help: name one of its lessons, or leave out `--format html` and `--playable`",
+    "a playable page opens one lesson, and {} is a part of the course\n\
+     help: name one of its lessons, or leave out `--playable`",
     quoted(.0)
 )]
 struct PartAsPage(String);
 
 pub(super) fn handout(args: &HandoutArgs) -> CliResult {
-    if let Some(part) = Part::named(&args.lesson) {
-        return write_output(&part_handout(&part, args)?, args.output.as_deref());
+    let part = Part::named(&args.lesson);
+    let names = match &part {
+        Some(part) if args.playable.is_some() => return Err(PartAsPage(part.name()).into()),
+        Some(part) => part.lessons.clone(),
+        None => vec![find_lesson(&args.lesson)?],
+    };
+    let mut lessons = Vec::new();
+    for name in &names {
+        lessons.push(load_content(name, args.seed, &args.page)?);
     }
-    let name = find_lesson(&args.lesson)?;
-    let content = load_content(&name, args.seed, &args.page)?;
-    let text = match (&args.playable, args.format) {
-        (Some(page), _) => playable(page, &content.reference.link)?,
-        _ if args.answers => handout::answers(&content),
-        (None, HandoutFormatArg::Markdown) => handout::handout(&content),
-        (None, HandoutFormatArg::Html) => handout::page(&content),
+
+    let first = &lessons[0];
+    let title = part
+        .as_ref()
+        .map_or_else(|| first.scenario().title.clone(), Part::heading);
+    let markup = choose_markup(args.format, args.output.as_deref());
+    let text = if let Some(page) = &args.playable {
+        playable(page, &first.reference.link)?
+    } else if args.answers {
+        let ends_course = part.as_ref().is_some_and(Part::is_final);
+        handout::answers(&title, &lessons, ends_course, markup)
+    } else if markup == Markup::Html && part.is_none() {
+        handout::page(first)
+    } else {
+        handout::handout(&title, &lessons, markup)
     };
     write_output(&text, args.output.as_deref())
 }
 
-/// Returns the sheets of all lessons of a part. The answers of the final part end with the closing
-/// words of the course.
-fn part_handout(part: &Part, args: &HandoutArgs) -> CliResult<String> {
-    if args.playable.is_some() || matches!(args.format, HandoutFormatArg::Html) {
-        return Err(PartAsPage(part.name()).into());
+/// Returns the format that `--format` names, or else the one that the name of the file implies.
+fn choose_markup(format: Option<HandoutFormatArg>, output: Option<&Path>) -> Markup {
+    let ending = output.and_then(Path::extension).unwrap_or_default();
+    let is_html = ending.eq_ignore_ascii_case("html") || ending.eq_ignore_ascii_case("htm");
+    match (format, is_html) {
+        (Some(HandoutFormatArg::Html), _) | (None, true) => Markup::Html,
+        (Some(HandoutFormatArg::Markdown), _) | (None, false) => Markup::Markdown,
     }
-    let mut sheets = Vec::new();
-    for lesson in &part.lessons {
-        let content = load_content(lesson, args.seed, &args.page)?;
-        sheets.push(if args.answers {
-            handout::answers(&content)
-        } else {
-            handout::handout(&content)
-        });
-    }
-    if args.answers && part.is_final() {
-        sheets.push(handout::closing());
-    }
-    Ok(sheets.join("\n"))
 }
 
 /// Returns a copy of the web page that opens `link` by default. A link in the page's URL takes
@@ -115,4 +119,26 @@ pub(super) fn load_content(
     Ok(with_progress_message(preset, &scenario, || {
         HandoutContent::of(&scenario, seed, reference)
     }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_format_follows_the_name_of_the_file_unless_it_is_given() {
+        for (format, file, markup) in [
+            (None, "p.html", Markup::Html),
+            (None, "P.HTM", Markup::Html),
+            (None, "html.md", Markup::Markdown),
+            (Some(HandoutFormatArg::Markdown), "p.html", Markup::Markdown),
+            (Some(HandoutFormatArg::Html), "p.md", Markup::Html),
+        ] {
+            assert_eq!(
+                choose_markup(format, Some(Path::new(file))),
+                markup,
+                "{file}"
+            );
+        }
+    }
 }

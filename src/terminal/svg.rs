@@ -10,4 +10,4 @@ mod visible_elements;
 
 pub use animated_svg::AnimatedSvg;
 pub use elements::svg;
-pub use frame_sequence::{FrameSequence, ThemedFrame};
+pub use frame_sequence::{FrameSequence, ThemedFrame, light_still};

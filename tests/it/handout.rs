@@ -7,12 +7,13 @@ use laggard::{
     classroom::parts::{CLOSING_TITLE, Part},
     presets::lesson_names,
 };
+use laggard_explain::text::escape_xml;
 use laggard_sim::scenario::StepAction;
 use laggard_testkit::sample;
 use regex_lite::Regex;
 
 /// The page of the first lesson.
-static FIRST_PAGE: LazyLock<String> = LazyLock::new(|| laggard("handout 1 --format html"));
+static FIRST_PAGE: LazyLock<String> = LazyLock::new(|| laggard("handout 2 --format html"));
 
 fn laggard(arguments: &str) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
@@ -44,6 +45,40 @@ fn a_part_on_paper_has_each_of_its_lessons_and_the_final_answers_close_the_cours
     assert_eq!(titles.count(), part.lessons.len());
     let answers = laggard(&format!("handout {} --answers", part.name()));
     assert!(answers.contains(CLOSING_TITLE));
+}
+
+#[test]
+fn a_part_in_html_has_a_picture_for_each_question_and_then_the_terms() {
+    let sheet = laggard("handout part1 --format html");
+    let answers = laggard("handout part1 --format html --answers");
+    let (lessons, terms) = sheet.split_once("<h2>Terms</h2>").expect("the terms");
+    let mut questions = 0;
+    for name in Part::named("part1").expect("a part").lessons {
+        let scenario = laggard::presets::find(&name).expect("built in");
+        let steps = scenario.script.iter();
+        let asked = steps
+            .filter(|step| matches!(step.action, StepAction::Predict { .. }))
+            .count();
+        questions += asked;
+        let lesson = scenario.lesson.expect("a lesson");
+        let rule = escape_xml(&lesson.rule.replace('\n', " "));
+        assert!(answers.contains(&rule), "{name}");
+        assert_eq!(sheet.contains(&rule), asked == 0, "{name}");
+        for term in &lesson.terms {
+            assert!(
+                terms.contains(&format!("<b>{}:</b>", escape_xml(term))),
+                "{term}"
+            );
+        }
+    }
+    assert_eq!(lessons.matches("</ul>\n<figure").count(), questions);
+    assert_eq!(answers.matches("<b>Question ").count(), questions);
+    for page in [&sheet, &answers] {
+        assert!(elements(page).iter().any(|(name, _)| name == "svg"));
+    }
+
+    let keys = Regex::new(r"\bPress |(key|press) \?|\? explains|\bn goes on").expect("a pattern");
+    assert_eq!(keys.find(&sheet).map(|found| found.as_str()), None);
 }
 
 #[test]
@@ -128,7 +163,7 @@ fn elements(page: &str) -> Vec<(String, String)> {
     const EMPTY: [&str; 5] = ["!doctype", "meta", "link", "input", "path"];
     let tag = Regex::new(r#"<(/?)([!a-z0-9]+)((?:[^>"]|"[^"]*")*)>"#).expect("a pattern");
     // Leave out the script, which is not markup.
-    let (markup, _) = page.split_once("<script>").expect("a script");
+    let markup = page.split("<script>").next().unwrap_or_default();
     let mut open = Vec::new();
     let mut found = Vec::new();
     for tag in tag.captures_iter(markup) {
@@ -179,7 +214,7 @@ fn the_page_has_every_sentence_and_question_and_loads_nothing_external() {
     assert_eq!(count("label", "right"), questions);
     assert_eq!(count("input", "type=\"radio\""), 6);
     assert!(
-        count("figure", "still") >= sentences,
+        count("figure", "still") + count("figure", "compared") >= sentences,
         "each sentence has its picture"
     );
     assert_eq!(
@@ -283,7 +318,7 @@ fn an_unknown_lesson_or_a_wrong_option_is_refused() {
     assert!(refused(&["handout", "lesson-qorum"]).contains("did you mean `quorum`?"));
     assert!(refused(&["lesson", "1", "qorum"]).contains("did you mean `quorum`?"));
     assert!(refused(&["lesson", "part9"]).contains("the parts of the course are part1, "));
-    assert!(refused(&["handout", "part1", "--format", "html"]).contains("holds one lesson"));
+    assert!(refused(&["handout", "part1", "--playable", "p.html"]).contains("opens one lesson"));
     assert!(refused(&["lesson", "monday.txt"]).contains("there is no file `monday.txt`"));
     let empty = std::env::temp_dir().join(format!("laggard-{}-empty.txt", std::process::id()));
     std::fs::write(&empty, "# nothing yet\n").expect("a file");

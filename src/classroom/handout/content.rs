@@ -163,7 +163,7 @@ impl HandoutContent {
             format!("laggard {preset}")
         };
         vec![
-            (open, "on the screen; n goes on"),
+            (open, "step by step"),
             (
                 format!("laggard run {preset} --seed {seed}"),
                 "every event as a line",
@@ -198,7 +198,9 @@ impl HandoutContent {
                 // The picture of a question must not give away any answer.
                 snapshot.script.said = LessonPrompt::of(&self.scenario().script[step]);
                 snapshot.script.next = step + 1;
-                snapshot.operations = Arc::default();
+                if snapshot.drawing() != Drawing::Operations {
+                    snapshot.operations = Arc::default();
+                }
             }
             visit(*moment, &snapshot);
         }

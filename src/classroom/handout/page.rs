@@ -11,6 +11,8 @@ use laggard_sim::{RunPosition, SimDuration};
 use super::{
     content::{AnsweredQuestion, HandoutContent, NarrationLine},
     frames::{moment_names, select_moments},
+    markup::Markup,
+    sheet::terms,
 };
 use crate::{
     terminal::{
@@ -292,9 +294,10 @@ impl<'a> HandoutPage<'a> {
             .as_ref()
             .map(|beyond| format!("<p>{}</p>", escape_xml(beyond)));
         let rule = format!(
-            "<blockquote>{}</blockquote>{}",
+            "<blockquote>{}</blockquote>{}{}",
             escape_xml(&lesson.rule),
-            beyond.unwrap_or_default()
+            beyond.unwrap_or_default(),
+            terms(self.content, Markup::Html)
         );
         let rule = if self.content.has_questions() {
             covered(&rule)
@@ -373,15 +376,20 @@ fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String 
         light: draw(ThemeKind::Light),
         dark: draw(ThemeKind::Dark),
     };
-    let mut words = describe_cluster(snapshot);
-    words.push("The other run:".into());
-    if let Some(comparison) = &snapshot.comparison {
-        words.extend(describe_cluster(&comparison.other));
-    }
     format!(
         "<figure class=\"compared\">{}</figure>",
-        frames.still(&frame, &words.join(" "))
+        frames.still(&frame, &describe_runs(snapshot))
     )
+}
+
+/// Describes the cluster for screen readers, and the run that it is compared with, if there is one.
+pub(super) fn describe_runs(snapshot: &Snapshot) -> String {
+    let mut words = describe_cluster(snapshot);
+    if let Some(comparison) = &snapshot.comparison {
+        words.push("The other run:".into());
+        words.extend(describe_cluster(&comparison.other));
+    }
+    words.join(" ")
 }
 
 /// Hides text that gives away an answer until the reader opens it.
@@ -392,7 +400,7 @@ fn covered(html: &str) -> String {
 }
 
 /// Replaces each `{{name}}` in the template. The parts may contain `{{`.
-fn fill_template(template: &str, parts: &[(&str, String)]) -> String {
+pub(super) fn fill_template(template: &str, parts: &[(&str, String)]) -> String {
     let mut text = String::new();
     for piece in template.split("{{") {
         let part = piece.split_once("}}").and_then(|(name, rest)| {
@@ -407,6 +415,6 @@ fn fill_template(template: &str, parts: &[(&str, String)]) -> String {
     text
 }
 
-fn plates(kind: ThemeKind) -> Plates {
+pub(super) fn plates(kind: ThemeKind) -> Plates {
     Plates::new(Theme::new(kind, ColourDepth::True))
 }

@@ -47,9 +47,7 @@ impl FrameSequence {
 
     /// Returns a single frame that is not part of the sequence, but shares its style sheet.
     pub fn still(&mut self, frame: &ThemedFrame, title: &str) -> String {
-        let light = self.record_colours(frame);
-        let size = frame.light.area.as_size();
-        svg_element(size, title, svg_body(&light, ThemeKind::Light))
+        light_still(&self.record_colours(frame), title)
     }
 
     /// Records the dark colour for each light one. Returns the light frame, adjusted so that each
@@ -116,6 +114,15 @@ impl FrameSequence {
         };
         own.into_iter().chain(seen).map(rule).collect()
     }
+}
+
+/// Returns a frame in the light theme as an SVG element for a web page.
+pub fn light_still(frame: &Buffer, title: &str) -> String {
+    svg_element(
+        frame.area.as_size(),
+        title,
+        svg_body(frame, ThemeKind::Light),
+    )
 }
 
 fn svg_element(size: Size, title: &str, drawn: impl Display) -> String {
