@@ -17,6 +17,7 @@ mod given;
 mod handout;
 mod headless;
 mod help;
+mod homework;
 mod json;
 mod judge;
 mod linear;
@@ -30,6 +31,7 @@ mod play;
 mod questions;
 mod repeated_lines;
 mod screen;
+mod script_warnings;
 mod settings;
 mod systems;
 mod threads;
@@ -187,8 +189,15 @@ fn dispatch(args: &Args) -> CliResult {
         None => screen::run(&args.screen),
         Some(CliCommand::Lesson {
             lessons,
+            student,
+            seed,
             presentation,
-        }) => screen::run_lessons(lessons, presentation),
+        }) => match student {
+            Some(student) => {
+                screen::run_homework(lessons, student, Seed(seed.unwrap_or(0)), presentation)
+            }
+            None => screen::run_lessons(lessons, seed.unwrap_or(0), presentation),
+        },
         Some(CliCommand::Play(args)) => play::play(args),
         Some(CliCommand::Notes { appearance }) => edition::notes(appearance),
         Some(CliCommand::New { name }) => new::new(name.as_deref()),

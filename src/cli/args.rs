@@ -45,21 +45,22 @@ use crate::{
     tui::ui::{Motion, Toggle, View},
 };
 
-const SETTINGS_AND_STATUS_HELP: &str = "\
+const SETTINGS_HELP: &str = "\
 The options --theme, --color, --glyphs, --motion, --mouse, --remote and --cast
 can also be set in the environment (LAGGARD_THEME=light), or in the file
 $XDG_CONFIG_HOME/laggard/config.yaml or ~/.config/laggard/config.yaml
 (`theme: light`). Flags override the environment, which overrides the file.
 
-LAGGARD_LOG=FILE writes a log of connections and requests to FILE.
+LAGGARD_LOG=FILE writes a log of connections and requests to FILE.";
 
+pub(super) const STATUS_HELP: &str = "\
 Exit status: 0 all expectations hold, 1 some do not, 2 the input was refused,
 3 the answer is unknown.";
 
 /// A laboratory for eventual consistency: watch replicas disagree and converge.
 #[derive(Debug, Parser)]
 #[command(name = "laggard", version, args_conflicts_with_subcommands = true)]
-#[command(after_long_help = SETTINGS_AND_STATUS_HELP)]
+#[command(after_long_help = format!("{SETTINGS_HELP}\n\n{STATUS_HELP}"))]
 pub(super) struct Args {
     #[command(flatten)]
     pub(super) screen: ScreenArgs,
@@ -171,8 +172,6 @@ pub(super) struct PageArgs {
 #[derive(Debug, Subcommand)]
 pub(super) enum CliCommand {
     /// List the built-in presets, or search them by words
-    ///
-    /// For example, `laggard list partition` lists the presets that have a partition.
     #[command(display_order = CommandGroup::Explore.order())]
     List {
         /// Words that must all occur in a preset's name, title, settings or script
@@ -220,6 +219,12 @@ pub(super) enum CliCommand {
     Lesson {
         /// The lesson to begin with, by name (quorum) or number, or a part of the course (part2). Several lessons or presets are played in the given order, and a .txt file may list them, one per line [default: where you left off, or part1]
         lessons: Vec<String>,
+        /// Do the homework of these lessons under this name (in quotes if it has a space), and write the file to hand in
+        #[arg(long, value_name = "NAME", requires_all = ["lessons", "seed"], conflicts_with_all = ["watch", "serve"])]
+        student: Option<laggard_practice::StudentName>,
+        /// The seed of the practice problems, or the teacher's seed for homework
+        #[arg(long, value_name = "N")]
+        seed: Option<u64>,
         #[command(flatten)]
         presentation: PresentationArgs,
     },
@@ -233,7 +238,7 @@ pub(super) enum CliCommand {
         appearance: AppearanceArgs,
     },
 
-    /// Write a lesson as a handout, with pictures and without answers
+    /// Write a lesson or a part of the course as a handout
     #[command(display_order = CommandGroup::Teach.order())]
     Handout(HandoutArgs),
 
@@ -257,9 +262,9 @@ pub(super) enum CliCommand {
         seed: Option<u64>,
     },
 
-    /// Grade the scripts that students hand in for a challenge
+    /// Grade the homework that students hand in
     ///
-    /// See docs/writing-lessons.md.
+    /// See docs/homework.md.
     #[command(display_order = CommandGroup::Teach.order())]
     Grade(GradeArgs),
 
@@ -422,9 +427,9 @@ pub(super) struct HandoutArgs {
     #[arg(long)]
     pub(super) answers: bool,
 
-    /// The format of the handout
-    #[arg(long, value_enum, default_value_t = HandoutFormatArg::Markdown, conflicts_with = "answers")]
-    pub(super) format: HandoutFormatArg,
+    /// The format of the handout [default: html if the file of -o ends in .html, else markdown]
+    #[arg(long, value_enum)]
+    pub(super) format: Option<HandoutFormatArg>,
 
     /// Write a copy of this web page (laggard.html) that opens the lesson and works offline
     #[arg(long, value_name = "PAGE.html", conflicts_with_all = ["answers", "format", "page"])]
@@ -446,7 +451,7 @@ pub(super) struct HandoutArgs {
 pub(super) enum HandoutFormatArg {
     /// Printable text, with pictures drawn in characters
     Markdown,
-    /// A web page with a slider for time; each answer is hidden until it is clicked
+    /// Pictures in colour: pages to print for a part or for answers, else a page with a slider for time
     Html,
 }
 

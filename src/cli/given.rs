@@ -143,13 +143,22 @@ pub(super) fn expand_lesson_lists(lessons: &[String]) -> Vec<String> {
             .extension()
             .is_some_and(|ending| ending == "txt");
         if is_list && let Ok(text) = fs::read_to_string(name) {
-            expanded.extend(listed_lessons(&text));
+            expanded.extend(listed_lessons(&text).map(|lesson| beside(name, lesson)));
         } else {
             expanded.push(name.clone());
         }
     }
     let lessons_of = |name: String| Part::named(&name).map_or(vec![name], |part| part.lessons);
     expanded.into_iter().flat_map(lessons_of).collect()
+}
+
+/// Returns the path of `lesson` if such a file lies beside `list`, and otherwise `lesson` itself.
+fn beside(list: &str, lesson: String) -> String {
+    let path = Path::new(list).with_file_name(&lesson);
+    if path.is_file() {
+        return path.to_string_lossy().into_owned();
+    }
+    lesson
 }
 
 /// Parses a list with one lesson on each line. A `#` begins a comment.

@@ -1,12 +1,14 @@
 //! `laggard grade`: grades submissions on all cores, or prints the seeds of students.
 
 mod files;
+mod homework;
 mod table;
 
 use std::{
     collections::BTreeMap,
     num::NonZeroUsize,
     path::{Path, PathBuf},
+    slice::from_ref,
 };
 
 use laggard_history::threads;
@@ -22,7 +24,7 @@ use self::{
 use super::{
     args::{GradeArgs, GradeFormat, NameSource},
     error::CliResult,
-    given::load,
+    given::{expand_lesson_lists, find_lesson, load},
     output::{print, print_error},
     threads::thread_count,
 };
@@ -43,6 +45,10 @@ enum GradeError {
     NotFound(PathBuf),
     #[error("there is no submission\nhelp: name YAML files, or folders that hold them")]
     NoSubmission,
+    #[error(
+        "--seeds is only for a challenge\nhelp: for homework, give all students one seed; their names choose their questions"
+    )]
+    SeedsForHomework,
 }
 
 struct Submission {
@@ -52,11 +58,18 @@ struct Submission {
 }
 
 pub(super) fn grade(args: &GradeArgs) -> CliResult {
-    let challenge =
-        Challenge::new(load(&args.challenge)?).map_err(|reason| GradeError::InvalidChallenge {
-            preset: args.challenge.clone(),
-            reason: reason.to_string(),
-        })?;
+    let lessons = expand_lesson_lists(from_ref(&args.challenge));
+    if lessons != [args.challenge.as_str()] {
+        return homework::grade(args);
+    }
+    let scenario = load(&find_lesson(&args.challenge)?)?;
+    if scenario.lesson.is_some() {
+        return homework::grade(args);
+    }
+    let challenge = Challenge::new(scenario).map_err(|reason| GradeError::InvalidChallenge {
+        preset: args.challenge.clone(),
+        reason: reason.to_string(),
+    })?;
     if !args.seeds.is_empty() {
         return Ok(print_seeds(&challenge, args));
     }
@@ -79,30 +92,36 @@ pub(super) fn grade(args: &GradeArgs) -> CliResult {
     for (submission, grade) in submissions.iter().zip(&grades) {
         rows.push(row(submission, grade));
     }
-    print(&format_rows(&rows, args.format));
+    let results: Vec<GradeResult> = grades.iter().map(|grade| grade.result).collect();
+    let status = print_grades(&rows, &results, args.format);
+    if let Some(warning) = repeated_name_warning(&submissions, args.names) {
+        print_error(&warning);
+    }
+    Ok(status)
+}
 
-    let count = |result: GradeResult| grades.iter().filter(|grade| grade.result == result).count();
-    if args.format == GradeFormat::Table {
+/// Prints the rows, and below a table the count of each result. Returns the exit status.
+fn print_grades(rows: &[Vec<String>], results: &[GradeResult], format: GradeFormat) -> u8 {
+    print(&format_rows(rows, format));
+    let count = |wanted: GradeResult| results.iter().filter(|result| **result == wanted).count();
+    if format == GradeFormat::Table {
         let counts: Vec<String> = GradeResult::VARIANTS
             .iter()
             .map(|&result| format!("{} {}", count(result), result.name()))
             .collect();
         print(&format!("\n{}\n", counts.join(", ")));
     }
-    if let Some(warning) = repeated_name_warning(&submissions, args.names) {
-        print_error(&warning);
+    if count(GradeResult::Pass) < results.len() {
+        return EXIT_FAILED;
     }
-    if count(GradeResult::Pass) < grades.len() {
-        return Ok(EXIT_FAILED);
-    }
-    Ok(0)
+    0
 }
 
 fn path_text(path: &Path) -> String {
     printable(&path.to_string_lossy())
 }
 
-fn find_files(args: &GradeArgs) -> Result<Vec<PathBuf>, GradeError> {
+fn list_files(args: &GradeArgs) -> Result<SubmissionFiles, GradeError> {
     let mut files = SubmissionFiles::default();
     for path in &args.submissions {
         if path
@@ -115,6 +134,12 @@ fn find_files(args: &GradeArgs) -> Result<Vec<PathBuf>, GradeError> {
     }
 
     files.remove(Path::new(&args.challenge));
+    Ok(files)
+}
+
+/// Returns the answers to a challenge, and warns about other files.
+fn find_files(args: &GradeArgs) -> Result<Vec<PathBuf>, GradeError> {
+    let files = list_files(args)?;
     for path in files.skipped.iter().map(|path| path_text(path)) {
         print_error(&format!(
             "warning: `{path}` is not graded: it does not end in .yaml or .yml"

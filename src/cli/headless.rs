@@ -9,6 +9,7 @@ use laggard_explain::{
     sentences::{outdated_entry_text, stranded_text},
 };
 use laggard_lab::TimePrecision;
+use laggard_practice::ProblemError;
 use laggard_run::{
     ExpectationResult, REST_LIMIT, RunReport,
     check::{AnomalyKind, Verdict, convergence_blocker, pluralize},
@@ -24,10 +25,11 @@ use super::{
     output::print,
     questions::check_questions,
     repeated_lines::{RunLine, background_pattern, fold_repetitions},
+    script_warnings::script_warnings,
 };
 use crate::{
     classroom::course::{lesson_name, unintroduced_terms},
-    presets::lesson_names,
+    presets::{lesson_names, problems_of},
 };
 
 /// The number of lost writes that the summary explains.
@@ -313,6 +315,9 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
         {
             print(&format!("{}\n", expectation_text(finding)));
         }
+        for warning in script_warnings(&scenario, &report) {
+            print(&format!("  warning  {warning}\n"));
+        }
         worst = worse_exit_code(worst, report.exit_code());
         if scenario.lesson.is_some() {
             course.push((shell_order(preset), scenario));
@@ -348,7 +353,24 @@ fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
     });
     results.extend(laggard_game::check_level(&level));
     results.extend(unsavable_challenge(scenario));
+    results.extend(check_problems(scenario, seed));
     results
+}
+
+/// Makes a few cases of each problem that the lesson itself defines.
+fn check_problems(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
+    let judged = |what: &str, error: Option<ProblemError>| {
+        let why = error.map(|error| error.to_string());
+        ExpectationResult::other(0, what, Verdict::from_evidence(why, RunPosition::default()))
+    };
+    match problems_of(scenario) {
+        Ok(problems) => {
+            let own = problems.iter().filter(|problem| !problem.is_built_in);
+            own.map(|problem| judged(&problem.title, problem.check(seed).err()))
+                .collect()
+        }
+        Err(error) => vec![judged("the problems", Some(error))],
+    }
 }
 
 /// Returns a failed check if `:save` cannot save an answer to this challenge. Saving needs a preset

@@ -2,14 +2,17 @@
 //!
 //! Without scrolling on a screen of 80×24, `-h` should show what the program is, the names of all
 //! commands grouped by purpose, and where to begin. `--help` has the same groups with a line for
-//! each command, and then every option of the screen.
+//! each command, and then examples.
 //!
 //! This module lists no commands. Each variant of [`CliCommand`](super::args::CliCommand) names its
 //! [`CommandGroup`], and its doc comment is its description.
 
+mod examples;
+
 use clap::{Command, CommandFactory as _};
 
-use super::args::Args;
+use super::args::{Args, STATUS_HELP};
+use crate::classroom::{course::lesson_name, parts::Part};
 
 /// The purpose of a subcommand.
 ///
@@ -49,18 +52,15 @@ impl CommandGroup {
     }
 }
 
-/// The template of the help. The groups are inserted as `{before-help}`, because clap keeps both a
+/// The template of the help. Most of it is inserted as `{after-help}`, because clap keeps both a
 /// short and a long text for that placeholder.
-const TEMPLATE: &str = "\
-{about}
+const TEMPLATE: &str = "{about}\n\n{usage-heading} {usage}{after-help}";
 
-{usage-heading} {usage}
+const PRESET: &str = "PRESET is a built-in name, a YAML file, a link, or - for standard input.";
 
-{before-help}Arguments:
-{positionals}
-
-Options:
-{options}{after-help}";
+const FURTHER_HELP: &str = "\
+`laggard help COMMAND` describes a command, with its options and examples.
+`laggard help lesson` has the other options of the screen, such as --serve.";
 
 const FIRST_STEPS: &str = "\
 New here? Run `laggard` to watch a first example, or `laggard lesson` to learn.
@@ -71,15 +71,45 @@ pub(super) fn parser() -> Command {
     let program = Args::command();
     let names = groups_with_names(&program);
     let descriptions = groups_with_descriptions(&program);
+    let examples = examples::of_program();
     program
         .help_template(TEMPLATE)
-        .before_help(names)
-        .before_long_help(descriptions)
-        .after_help(FIRST_STEPS)
-        .mut_args(|arg| {
-            let is_option = !arg.is_positional();
-            arg.hide_short_help(is_option)
-        })
+        .after_help(format!("{PRESET}\n\n{names}\n\n{FIRST_STEPS}"))
+        .after_long_help([PRESET, &descriptions, &examples, FURTHER_HELP, STATUS_HELP].join("\n\n"))
+        .mut_subcommand("lesson", |lesson| lesson.after_help(lessons_by_part()))
+        .mut_subcommands(with_examples)
+}
+
+/// Puts the examples of a subcommand before the text that ends its help.
+fn with_examples(command: Command) -> Command {
+    let Some(examples) = examples::of_subcommand(command.get_name()) else {
+        return command;
+    };
+    let text = match command.get_after_help() {
+        Some(rest) => format!("{examples}\n\n{rest}"),
+        None => examples,
+    };
+    command.after_help(text)
+}
+
+/// Returns the heading of each part of the course, and the numbers and names of its lessons.
+fn lessons_by_part() -> String {
+    const PER_LINE: usize = 4;
+
+    let mut lines = Vec::new();
+    let mut numbers = 1_usize..;
+    for part in Part::all() {
+        lines.push(format!("{} ({})", part.heading(), part.name()));
+        for lessons in part.lessons.chunks(PER_LINE) {
+            let cells: Vec<String> = lessons
+                .iter()
+                .zip(&mut numbers)
+                .map(|(lesson, number)| format!("{number:>4} {:<14}", lesson_name(lesson)))
+                .collect();
+            lines.push(cells.concat().trim_end().to_owned());
+        }
+    }
+    lines.join("\n")
 }
 
 /// Returns the command line for the manual page, which has room for the long descriptions.
@@ -146,6 +176,35 @@ mod tests {
         assert!(help.lines().count() < 24, "{help}");
         for line in help.lines() {
             assert!(line.chars().count() <= 80, "{line}");
+        }
+    }
+
+    #[test]
+    fn the_long_help_is_short_and_leads_to_every_option_of_the_screen() {
+        let help = parser().render_long_help().to_string();
+        assert!(help.lines().count() <= 55, "{help}");
+        let both = help + &lesson_help();
+        for option in Args::command()
+            .get_arguments()
+            .filter(|it| !it.is_hide_set())
+        {
+            if let Some(name) = option.get_long() {
+                assert!(both.contains(&format!("--{name}")), "{name}");
+            }
+        }
+    }
+
+    fn lesson_help() -> String {
+        let result = parser().try_get_matches_from(["laggard", "lesson", "--help"]);
+        result.expect_err("the help").to_string()
+    }
+
+    #[test]
+    fn the_help_of_lesson_names_every_lesson_with_its_number() {
+        let help = lesson_help();
+        for (index, lesson) in crate::presets::lesson_names().enumerate() {
+            let entry = format!(" {} {}", index + 1, lesson_name(&lesson));
+            assert!(help.contains(&entry), "{entry}\n{help}");
         }
     }
 

@@ -1,11 +1,30 @@
-//! `laggard list [WORDS]`: lists the built-in presets that match all of the words.
+//! `laggard list [WORDS]`: lists the built-in presets that match all of the words. Without words,
+//! it lists all presets in groups.
 
 use laggard_preset::problem::{nearest, quoted};
 
 use super::{error::CliResult, output::print};
-use crate::tui::find::{PRESETS, SearchablePreset, ranked_matches};
+use crate::{
+    classroom::parts::Part,
+    tui::find::{PRESETS, SearchablePreset, ranked_matches},
+};
 
 const LIST_ALL: &str = "`laggard list` shows every preset";
+
+/// The first preset and the heading of each group, apart from the parts of the course.
+const GROUPS: [(&str, &str); 8] = [
+    ("favorite-color", "A first example"),
+    ("cart", "Partitions, quorums and conflicts"),
+    (
+        "riak-siblings",
+        "Riak, CouchDB, Dynamo, Cassandra and DynamoDB",
+    ),
+    ("clock-skew", "Clocks, sessions and lost messages"),
+    ("postgres-saved-profile", "SQL replicas and caches"),
+    ("redis-wait", "Redis, MongoDB and chain replication"),
+    ("dynamodb-global", "Stores in several regions"),
+    ("sixty-four", "Large clusters"),
+];
 
 /// The reason why no preset matches.
 #[derive(Debug, thiserror::Error)]
@@ -22,10 +41,29 @@ pub(super) fn list(words: &[String]) -> CliResult {
     let found = search(&words.join(" "))?;
     let widths = found.iter().map(|preset| preset.name.len());
     let width = widths.max().unwrap_or_default();
+    let indent = if words.is_empty() { "  " } else { "" };
+    let mut gap = "";
     for SearchablePreset { name, title, .. } in found {
-        print(&format!("{name:<width$}  {title}\n"));
+        if words.is_empty()
+            && let Some(heading) = heading_before(name)
+        {
+            print(&format!("{gap}{heading}\n"));
+            gap = "\n";
+        }
+        print(&format!("{indent}{name:<width$}  {title}\n"));
     }
     Ok(0)
+}
+
+/// Returns the heading of the group that begins with this preset, if one does.
+fn heading_before(preset: &str) -> Option<String> {
+    if let Some((_, heading)) = GROUPS.iter().find(|(first, _)| *first == preset) {
+        return Some((*heading).to_owned());
+    }
+    let part = Part::all()
+        .into_iter()
+        .find(|part| part.lessons[0] == preset)?;
+    Some(format!("The course, part {}: {}", part.number, part.title))
 }
 
 /// Returns the presets that match `query`, the best first.
@@ -73,6 +111,21 @@ mod tests {
     }
 
     #[test]
+    fn every_group_is_listed_and_those_of_the_course_have_only_lessons() {
+        let mut headings = Vec::new();
+        for name in names("") {
+            headings.extend(heading_before(name));
+            let heading = headings.last().expect("a group");
+            assert_eq!(
+                heading.starts_with("The course"),
+                name.starts_with("lesson-"),
+                "{name}"
+            );
+        }
+        assert_eq!(headings.len(), GROUPS.len() + Part::all().len());
+    }
+
+    #[test]
     fn a_fault_finds_exactly_the_presets_whose_script_has_it() {
         let found = names("partition");
         for SearchablePreset { name, .. } in PRESETS.iter() {
@@ -89,7 +142,7 @@ mod tests {
         assert_eq!(names("siblings")[0], "siblings");
         assert_eq!(
             names("one Far"),
-            ["cosmos-levels", "lesson-lag", "sibling-explosion"]
+            ["cosmos-levels", "lesson-why", "sibling-explosion"]
         );
         for (word, preset) in [
             ("save", "sessions"),

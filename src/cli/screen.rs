@@ -7,6 +7,7 @@ use laggard_lab::{
     ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, ServerInfo,
     StaleReadAction, spawn_with_journal,
 };
+use laggard_practice::StudentName;
 use laggard_sim::Seed;
 
 use super::{
@@ -16,12 +17,13 @@ use super::{
     edition::{self, Server},
     error::{CliError, CliResult},
     given::{expand_lesson_lists, find_lesson, load},
+    homework,
     output::{failure, flush, print},
 };
 use crate::{
     classroom::{bookmark::Bookmark, parts::Part},
     link::RunLink,
-    presets::lesson_names,
+    presets::{lesson_names, problems_of},
     system::run_to_end,
     terminal::{
         backdrop::BackgroundQuery,
@@ -30,7 +32,7 @@ use crate::{
     },
     tui::{
         app,
-        ui::{Toggle, Ui, UiOptions},
+        ui::{Assignment, Effect, Toggle, Ui, UiOptions},
     },
 };
 
@@ -50,7 +52,8 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
         preset,
         seed: args.seed.map(Seed),
         course,
-        menu: None,
+        practice_seed: 0,
+        opening: None,
     };
     open_screen(options, &args.presentation)
 }
@@ -64,18 +67,20 @@ pub(super) fn run_preset_list(error: &CliError) -> CliResult {
         preset: DEFAULT_PRESET,
         seed: None,
         course: lesson_names().collect(),
-        menu: Some(OpeningMenu::Presets(reason.trim_start_matches("error: "))),
+        practice_seed: 0,
+        opening: Some(Opening::Presets(reason.trim_start_matches("error: "))),
     };
     let args = Args::try_parse_from(["laggard"])?;
     open_screen(options, &args.screen.presentation)
 }
 
-/// A list that covers the first screen.
-enum OpeningMenu<'a> {
+/// What covers or replaces the first screen.
+enum Opening<'a> {
     /// The lessons, and the place where the user left the course.
     Course(Bookmark),
     /// All presets, and the reason why they are offered.
     Presets(&'a str),
+    Homework(Assignment),
 }
 
 /// The preset that a screen opens first, and the course that the preset belongs to.
@@ -84,11 +89,16 @@ struct LaunchOptions<'a> {
     seed: Option<Seed>,
     /// The lessons in their order.
     course: Vec<String>,
-    menu: Option<OpeningMenu<'a>>,
+    practice_seed: u64,
+    opening: Option<Opening<'a>>,
 }
 
 /// Opens the `wanted` lessons. If there are none, continues where the user left the course.
-pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) -> CliResult {
+pub(super) fn run_lessons(
+    wanted: &[String],
+    practice_seed: u64,
+    presentation: &PresentationArgs,
+) -> CliResult {
     if wanted.is_empty()
         && let Some(bookmark) = Bookmark::read().and_then(Bookmark::resume_point)
     {
@@ -96,7 +106,8 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
             preset: DEFAULT_PRESET,
             seed: None,
             course: bookmark.course.clone(),
-            menu: Some(OpeningMenu::Course(bookmark)),
+            practice_seed,
+            opening: Some(Opening::Course(bookmark)),
         };
         return open_screen(options, presentation);
     }
@@ -106,7 +117,7 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
         let name = find_lesson(&lesson)?;
         // Load every lesson now, so that an error does not first appear in front of the class.
         if name != "-" {
-            load(&name)?;
+            problems_of(&*load(&name)?)?;
         }
         course.push(name);
     }
@@ -130,10 +141,28 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
             preset: &first,
             seed: None,
             course,
-            menu: None,
+            practice_seed,
+            opening: None,
         },
         presentation,
     )
+}
+
+/// Opens a student's homework for the `lessons`.
+pub(super) fn run_homework(
+    lessons: &[String],
+    student: &StudentName,
+    seed: Seed,
+    presentation: &PresentationArgs,
+) -> CliResult {
+    let options = LaunchOptions {
+        preset: DEFAULT_PRESET,
+        seed: None,
+        course: lesson_names().collect(),
+        practice_seed: 0,
+        opening: Some(Opening::Homework(homework::open(lessons, student, seed)?)),
+    };
+    open_screen(options, presentation)
 }
 
 fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult {
@@ -141,7 +170,8 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         preset,
         seed,
         course,
-        menu,
+        opening,
+        practice_seed,
     } = options;
     let appearance = resolve_appearance(&args.appearance)?;
     // The preset may come from standard input, so it is read before the screen takes the terminal.
@@ -172,15 +202,18 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         cast: args.cast.unwrap_or(appearance.options.cast),
         server: server_info.clone(),
         course: course.into(),
+        practice_seed,
         page: args.page.local_address(),
         ..appearance.options
     };
     let mut ui = Ui::new(appearance.theme, appearance.glyphs)
         .with_options(modes)
         .with_preset(preset);
-    match &menu {
-        Some(OpeningMenu::Course(bookmark)) => ui = ui.with_lesson_menu(bookmark),
-        Some(OpeningMenu::Presets(reason)) => ui = ui.with_preset_list(reason),
+    let mut first_effects = Vec::new();
+    match opening {
+        Some(Opening::Homework(assignment)) => first_effects = ui.start_homework(assignment),
+        Some(Opening::Course(bookmark)) => ui = ui.with_lesson_menu(&bookmark),
+        Some(Opening::Presets(reason)) => ui = ui.with_preset_list(reason),
         None => {}
     }
     if watcher.is_some() {
@@ -194,7 +227,11 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     }
 
     let opens_at_end = RunLink::is_link(preset) && scenario.is_saved_session();
-    let is_challenge = scenario.allowed_actions.is_some();
+    if opens_at_end {
+        first_effects.push(Effect::Request(LaboratoryRequest::ToEnd));
+    } else if scenario.allowed_actions.is_some() {
+        first_effects.push(Effect::Request(LaboratoryRequest::Try));
+    }
     // Pausing at the first stale read helps a person who starts a run. HTTP clients would only
     // find the clock stopped.
     let first_stale_read = if server.is_some() || opens_at_end {
@@ -214,10 +251,10 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
             Some(server) => server.spawn(scenario, start, folder, class)?,
             None => spawn_with_journal(scenario, start, JournalWriter::new(folder, class)).0,
         };
-        if opens_at_end {
-            drop(handle.requests.send(LaboratoryRequest::ToEnd));
-        } else if is_challenge {
-            drop(handle.requests.send(LaboratoryRequest::Try));
+        for effect in first_effects {
+            if let Effect::Request(request) = effect {
+                drop(handle.requests.send(request));
+            }
         }
         app::run(&mut guard, ui, handle, appearance.backdrop, watcher).await
     };

@@ -447,7 +447,9 @@ fn a_wrong_challenge_or_argument_ends_with_2_and_no_results() {
     );
     for (arguments, printed) in [
         ("level.yaml ann.yaml", "laggard play"),
-        ("lesson-quorum ann.yaml", "not a challenge"),
+        ("split-brain ann.yaml", "not a challenge"),
+        ("gossip ann.yaml", "no problems"),
+        ("part9 ann.yaml", "part1, part2"),
         ("ann.yaml challenge.yaml", "title"),
         ("challenge.yaml ann.yaml ben.yaml", "ben.yaml"),
         ("challenge.yaml none", "no submission"),

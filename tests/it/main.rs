@@ -7,6 +7,7 @@ mod command_line;
 mod find;
 mod grade;
 mod handout;
+mod homework;
 mod http;
 mod judge;
 mod linear;

@@ -7,28 +7,29 @@ use clap::ValueEnum;
 use crate::cli::threads::threads_parser;
 
 const HELP: &str = "\
-A submission is a YAML file with steps, or a session saved with :save. Only its
-steps are played, in the challenge's cluster. Each student's seed is computed
-from the challenge's seed and the student's name, such as ann for ann.yaml.
+For homework, a submission is the file that `laggard lesson part1 --student NAME
+--seed N` writes. For a challenge, it is a YAML file with steps.
 
-  laggard grade challenge.yaml --seeds ann ben     the seeds to hand out
-  laggard challenge.yaml --seed N                  a student tries it on the screen
-  laggard grade challenge.yaml answers/ --format csv > grades.csv
+Examples:
+  laggard grade part1 answers/ --seed 2027 --format csv    a table for the folder
+  laggard grade challenge.yaml --seeds ann ben             the seeds of a challenge
+  laggard grade challenge.yaml answers/                    the answers to it
 
 Exit status: 0 all pass, 1 some fail or are refused, 2 the challenge or the arguments are wrong.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP)]
 pub(crate) struct GradeArgs {
-    /// A preset with `play.actions`
+    /// A part of the course (part1), a lesson, a .txt list of lessons, or a challenge
+    #[arg(value_name = "HOMEWORK")]
     pub(crate) challenge: String,
     /// Files, or folders with .yaml and .yml files at any depth
     #[arg(required_unless_present = "seeds")]
     pub(crate) submissions: Vec<PathBuf>,
-    /// Only print the seed of each of these students. Exits with 1 if the solution fails with one of them
+    /// For a challenge, only print the seed of each of these students. Exits with 1 if the solution fails with one of them
     #[arg(long, value_name = "NAME", num_args = 1.., conflicts_with_all = ["submissions", "seed", "names"])]
     pub(crate) seeds: Vec<String>,
-    /// Use this seed for all students
+    /// The seed that you gave the students [default: 0, or for a challenge each student's own]
     #[arg(long, value_name = "N")]
     pub(crate) seed: Option<u64>,
     /// Where the name of a student comes from

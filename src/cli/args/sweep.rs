@@ -18,9 +18,11 @@ docs/many-runs.md explains the columns, and docs/fixes.md lists all fixes.
 Exit status: 0 the answer is printed, 2 input refused.";
 
 pub(crate) const SWEEP_HELP: &str = "\
-laggard sweep quorum --over levels=one,quorum,all --over network.loss=0%,5%
-laggard sweep my.yaml --over system=postgres,redis,cassandra
-laggard sweep quorum --seeds 1..100000 --shard 3/100 --out results; laggard merge results
+Examples:
+  laggard sweep quorum --over levels=one,quorum,all --over network.loss=0%,5%
+  laggard sweep my.yaml --over system=postgres,redis,cassandra
+  laggard sweep quorum --seeds 1..100000 --shard 3/100 --out results
+  laggard merge results
 
 The output does not depend on the number of threads. docs/sweeps.md explains the
 columns, and has job files for Slurm, Kubernetes, GNU parallel, Dask and Ray.

@@ -65,6 +65,7 @@ impl SubmissionFiles {
                 && path.canonicalize().is_ok_and(|path| path == real)
         };
         self.paths.retain(|path| !is_challenge(path));
+        self.skipped.retain(|path| !is_challenge(path));
     }
 }
 

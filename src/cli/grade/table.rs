@@ -1,6 +1,6 @@
 //! Writes the rows of `laggard grade` as a table or as CSV. Students choose file names and texts, so no cell is trusted.
 
-use laggard_explain::text::{clip, csv_row};
+use laggard_explain::text::{clip, csv_row, without_formulas};
 use unicode_width::UnicodeWidthChar as _;
 
 use crate::cli::{args::GradeFormat, figure_tables::align_left};
@@ -40,20 +40,4 @@ pub(super) fn printable(text: &str) -> String {
         MAX_CELL_WIDTH,
         "...",
     )
-}
-
-/// Puts `'` before text that a spreadsheet would evaluate as a formula. Text after a `;` counts
-/// too, because spreadsheets in many countries split lines there.
-fn without_formulas(cell: &str) -> String {
-    let defuse = |part: &str| {
-        let is_formula = part
-            .trim_start_matches([' ', '"'])
-            .starts_with(['=', '+', '-', '@']);
-        if is_formula {
-            format!("'{part}")
-        } else {
-            part.to_owned()
-        }
-    };
-    cell.split(';').map(defuse).collect::<Vec<_>>().join(";")
 }

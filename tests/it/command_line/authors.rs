@@ -90,6 +90,19 @@ fn a_claim_that_is_true_at_every_moment_of_a_lesson_is_refused() {
 }
 
 #[test]
+fn any_wrong_value_in_place_of_a_word_gets_the_choices() {
+    for value in ["xyzzy", "true", "3", "[a]", "{a: b}"] {
+        let preset = format!("title: T\nphones: {value}\n");
+        let problems = laggard_preset::parse("wrong", preset.as_bytes()).expect_err("a mistake");
+        let message = problems.render(laggard_preset::problem::RenderStyle::Plain);
+        assert!(
+            message.contains("the choices here are `own_key`, `shared`"),
+            "{message}"
+        );
+    }
+}
+
+#[test]
 fn a_question_needs_exactly_one_right_choice() {
     let folder = folder("right-choices");
     let preset = |choices: &str, steps: &str| {

@@ -12,7 +12,7 @@ fn list_names_every_preset_with_its_title() {
     let printed = succeeds(&["list"]);
     let lines: Vec<_> = printed
         .lines()
-        .filter_map(|line| line.split_once("  "))
+        .filter_map(|line| line.strip_prefix("  ")?.split_once("  "))
         .collect();
     let listed: Vec<_> = lines
         .iter()

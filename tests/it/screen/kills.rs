@@ -175,12 +175,7 @@ fn names_votes_own_keys_and_the_script_survive_a_kill() {
     pty.send("n");
     pty.wait_text("What does a read return?");
     pty.send("b7");
-    pty.wait("seven hands", |terminal| {
-        terminal
-            .text()
-            .lines()
-            .any(|line| line.contains("b ▄") && line.contains("▄ 7"))
-    });
+    pty.wait_text("7 hands for b");
     vote(&address, &ada, 0);
     ask(&address, &ada, r#"{"write": "mauve"}"#);
     kill(&pty);

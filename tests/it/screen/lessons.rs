@@ -14,7 +14,7 @@ fn wait_text_without(pty: &Pty, text: &str, other: &str) {
 #[test]
 fn a_course_goes_on_next_week_at_the_same_question() {
     let home = Home::new();
-    let mut pty = home.start(&["lesson", "timeouts", "9"]);
+    let mut pty = home.start(&["lesson", "timeouts", "7"]);
     pty.send("n");
     pty.wait_text("A partition cuts New York off");
     let mut notes = home.start(&["notes"]);
@@ -93,7 +93,7 @@ fn a_lesson_that_has_changed_since_says_so_and_begins_anew() {
 #[test]
 fn a_file_may_list_a_course() {
     let home = Home::new();
-    home.write("monday.txt", "# for the second year\n3\ncap  # CAP\n");
+    home.write("monday.txt", "# for the second year\n4\ncap  # CAP\n");
     let mut pty = home.start(&["lesson", "monday.txt"]);
     pty.wait_text("How many copies?");
     quit(&mut pty);
@@ -104,8 +104,52 @@ fn a_part_begins_at_its_first_lesson_and_the_menu_lists_the_parts() {
     let home = Home::new();
     let mut pty = home.start(&["lesson", "part2"]);
     pty.send("n");
-    pty.wait_text("That is the P of CAP.");
+    pty.wait_text("One server, the primary db1");
     quit(&mut pty);
     let pty = home.start(&["lesson"]);
     pty.wait_text("Part 1: The basics");
+}
+
+#[test]
+fn a_homework_is_saved_with_each_answer_and_goes_on_the_next_day() {
+    let home = Home::new();
+    let command = ["lesson", "conflicts", "--student", "Ann Lee", "--seed", "7"];
+    let mut pty = home.start(&command);
+    pty.wait_text("Which value remains?");
+    pty.send("c\r");
+    pty.wait_text("question 2 of 4");
+    quit(&mut pty);
+    let saved = home.read("ann-lee.conflicts.yaml");
+    assert!(saved.contains("answer: c\n"), "{saved}");
+
+    let mut pty = home.start(&command);
+    pty.wait_text("question 2 of 4");
+    quit(&mut pty);
+
+    let other_seed = home.command(&[&command[..5], &["8"]].concat());
+    let other_seed = Pty::start(other_seed, 80, 24);
+    assert_eq!(other_seed.wait_exit(), 2);
+    assert_eq!(home.read("ann-lee.conflicts.yaml"), saved);
+}
+
+#[test]
+fn a_second_window_erases_no_answer_of_a_homework() {
+    let home = Home::new();
+    let command = ["lesson", "conflicts", "--student", "ann", "--seed", "7"];
+    let mut forgotten = home.start(&command);
+    forgotten.wait_text("Which value remains?");
+    let mut pty = home.start(&command);
+    pty.wait_text("Which value remains?");
+    pty.send("c\rc\rc\rc\r");
+    pty.wait_text("answered 4 of 4");
+    quit(&mut pty);
+
+    forgotten.send("b");
+    forgotten.wait_text("► b");
+    quit(&mut forgotten);
+    let saved = home.read("ann.conflicts.yaml");
+    let answers = saved
+        .lines()
+        .filter_map(|line| line.strip_prefix("    answer: "));
+    assert_eq!(answers.collect::<String>(), "bccc");
 }

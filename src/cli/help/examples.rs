@@ -1,0 +1,152 @@
+//! The examples in the help. A subcommand whose examples need more words has them in its own
+//! `after_help` instead.
+
+/// The arguments of a command line, and what it does.
+type Example = (&'static str, &'static str);
+
+const PROGRAM: &[Example] = &[
+    ("", "watch a first example"),
+    ("lesson", "take the course"),
+    ("split-brain --seed 7", "open a preset with another seed"),
+    ("quorum --theme light", "use colours for a light terminal"),
+    ("quorum --linear", "use plain lines, as for a screen reader"),
+    (
+        "run split-brain --why",
+        "explain what went wrong, and list the fixes",
+    ),
+    ("--version", "print the version"),
+];
+
+const SUBCOMMANDS: &[Example] = &[
+    ("list", "list all presets, in groups"),
+    ("list partition", "list those that have a partition"),
+    ("run split-brain", "print every event and the verdict"),
+    ("run split-brain --why", "explain the worst problem"),
+    ("run quorum --seeds 1..100", "count the runs that go wrong"),
+    ("play", "choose a level from the list"),
+    ("play github-2018", "begin at this level"),
+    (
+        "serve user-profile 8080",
+        "answer this machine on port 8080",
+    ),
+    (
+        "serve user-profile lan",
+        "let other machines join with a code",
+    ),
+    ("systems", "compare all systems"),
+    ("systems cassandra", "print its defaults with their sources"),
+    ("lesson", "begin the course, or continue it"),
+    ("lesson part2", "begin at this part"),
+    ("lesson quorum cap", "take only these lessons"),
+    ("lesson part1 --student ann --seed 2027", "do the homework"),
+    ("lesson --serve=lan", "let a class vote by phone"),
+    (
+        "notes",
+        "follow the lesson that is open in another terminal",
+    ),
+    ("handout quorum -o quorum.md", "one lesson as Markdown"),
+    ("handout part1 -o part1.html", "a whole part, to print"),
+    (
+        "handout part1 --answers -o answers.html",
+        "the answers to that part",
+    ),
+    ("new photo", "create photo.yaml"),
+    ("check photo.yaml", "check a file of your own"),
+    (
+        "cures postgres-saved-profile --seeds 1..100",
+        "try each fix 100 times",
+    ),
+    (
+        "merge results --format csv",
+        "join the shards in the folder results",
+    ),
+    (
+        "judge run.edn --model register",
+        "check that a history is linearizable",
+    ),
+    (
+        "export quorum --format svg --at 2s -o run.svg",
+        "draw one moment",
+    ),
+    (
+        "export quorum --format csv -o run.csv",
+        "list the operations",
+    ),
+    (
+        "link split-brain --seed 7",
+        "link to the run with this seed",
+    ),
+    (
+        "schema > preset.schema.json",
+        "save the schema for your editor",
+    ),
+    (
+        "completions bash > laggard.bash",
+        "save a script for bash to source",
+    ),
+    (
+        "man > laggard.1",
+        "save the page, which `man ./laggard.1` shows",
+    ),
+];
+
+/// Returns the paragraph of examples for `laggard --help`.
+pub(super) fn of_program() -> String {
+    paragraph(PROGRAM)
+}
+
+/// Returns the paragraph of examples for a subcommand, if this module has any.
+pub(super) fn of_subcommand(name: &str) -> Option<String> {
+    let mut examples = SUBCOMMANDS.to_vec();
+    examples.retain(|(arguments, _)| arguments.split(' ').next() == Some(name));
+    (!examples.is_empty()).then(|| paragraph(&examples))
+}
+
+fn paragraph(examples: &[Example]) -> String {
+    let widths = examples.iter().map(|(arguments, _)| arguments.len());
+    let width = widths.max().unwrap_or(0);
+    let mut lines = vec!["Examples:".to_owned()];
+    for (arguments, purpose) in examples {
+        lines.push(format!("  laggard {arguments:width$}  {purpose}"));
+    }
+    lines.join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::cli::help::parser;
+
+    /// Splits an example as a shell would, without its redirection and its description.
+    fn words(example: &str) -> Vec<&str> {
+        let command = example.trim().split("  ").next().unwrap_or_default();
+        let command = command.split(" > ").next().unwrap_or_default();
+        let mut words = Vec::new();
+        for (piece, is_quoted) in command.split('\'').zip([false, true].into_iter().cycle()) {
+            if is_quoted {
+                words.push(piece);
+            } else {
+                words.extend(piece.split_whitespace());
+            }
+        }
+        words
+    }
+
+    #[test]
+    fn every_command_has_examples_and_all_of_them_parse() {
+        let program = parser();
+        for command in program.get_subcommands().chain([&program]) {
+            let help = command.clone().render_long_help().to_string();
+            let examples: Vec<&str> = help
+                .lines()
+                .filter(|line| line.starts_with("  laggard "))
+                .collect();
+            assert!(!examples.is_empty(), "{} has none", command.get_name());
+            for example in examples {
+                // clap reports `--version` as an error that goes to standard output.
+                if let Err(error) = parser().try_get_matches_from(words(example)) {
+                    assert!(!error.use_stderr(), "{example}\n{error}");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,168 @@
+//! The warnings of `laggard check`: parts of a script that are valid, but probably not what their
+//! author meant. They do not change the exit status.
+
+use laggard_run::{RunReport, script::step_command};
+use laggard_sim::{
+    action::{Command, HealTarget, KeyOperation, NodeFault},
+    cache::CacheCommand,
+    scenario::{Scenario, ScriptStep, StepAction},
+};
+
+/// At most one in this many sentences of a lesson should lack a claim.
+const SENTENCES_PER_ASIDE: usize = 5;
+
+/// Returns the warnings about the script of a finished run.
+pub(super) fn script_warnings(scenario: &Scenario, report: &RunReport) -> Vec<String> {
+    let mut warnings = instant_faults(&scenario.script, report);
+    if scenario.lesson.is_some() {
+        warnings.extend(missing_claims(&scenario.script));
+    }
+    warnings
+}
+
+fn missing_claims(script: &[ScriptStep]) -> Option<String> {
+    let mut sentences = 0;
+    let mut asides = Vec::new();
+    for entry in script.chunk_by(|step, next| step.entry == next.entry) {
+        if entry
+            .iter()
+            .any(|step| matches!(step.action, StepAction::Say(_)))
+        {
+            sentences += 1;
+            if entry.iter().all(|step| step.claim.is_none()) {
+                asides.push(entry[0].line);
+            }
+        }
+    }
+    let line = asides.first()?;
+    let count = asides.len();
+    (count * SENTENCES_PER_ASIDE > sentences).then(|| {
+        format!(
+            "the sentence (line {line}): it has no claim, so the run cannot test it ({count} of \
+             {sentences} have none); add one, such as `claim: {{read: last, stale: true}}`"
+        )
+    })
+}
+
+/// Returns a warning for each fault that ends at the time at which it began, and stops nothing.
+fn instant_faults(script: &[ScriptStep], report: &RunReport) -> Vec<String> {
+    let positions = &report.step_positions;
+    let played = positions.len().min(script.len());
+    let mut failures = None;
+    let mut warnings = Vec::new();
+    for (start, step) in script[..played].iter().enumerate() {
+        let Some(fault @ (Command::Partition { .. } | Command::Fault(..) | Command::Cache(_))) =
+            step_command(step)
+        else {
+            continue;
+        };
+        let time = positions[start].at;
+        let end = (start + 1..played)
+            .take_while(|later| positions[*later].at == time)
+            .find(|later| step_command(&script[*later]).is_some_and(|it| is_ended_by(fault, it)));
+        let Some(end) = end else { continue };
+        if needs_no_time(fault, &script[start..end]) {
+            continue;
+        }
+
+        let failures = failures.get_or_insert_with(|| failures_by_step(report));
+        if failures[start] == failures[end] {
+            warnings.push(format!(
+                "the {} (line {}): it begins and ends at {time}, so it stops no message; let time \
+                 pass before line {}, as with `- pause: 1s`",
+                fault.name(),
+                step.line,
+                script[end].line,
+            ));
+        }
+    }
+    warnings
+}
+
+fn is_ended_by(fault: &Command, later: &Command) -> bool {
+    use NodeFault::{Crash, Destroy, Freeze, Restart, Stop, Thaw};
+
+    match (fault, later) {
+        (Command::Partition { .. }, Command::Heal(HealTarget::All))
+        | (Command::Cache(CacheCommand::Stop), Command::Cache(CacheCommand::Restart)) => true,
+        (Command::Partition { name, .. }, Command::Heal(HealTarget::Named(healed))) => {
+            name.as_ref() == Some(healed)
+        }
+        (Command::Fault(Crash | Stop | Destroy, node), Command::Fault(Restart, other))
+        | (Command::Fault(Freeze, node), Command::Fault(Thaw, other)) => node == other,
+        _ => false,
+    }
+}
+
+/// Returns true if the fault ends a process, and nothing is written `meanwhile`. Its purpose is
+/// then to lose the memory or the disk, or to send a reader to another replica.
+fn needs_no_time(fault: &Command, meanwhile: &[ScriptStep]) -> bool {
+    let keeps_process = matches!(
+        fault,
+        Command::Partition { .. } | Command::Fault(NodeFault::Freeze, _)
+    );
+    let mut commands = meanwhile.iter().filter_map(step_command);
+    !keeps_process && !commands.any(|command| matches!(command, Command::Submit(operation) if operation.action != KeyOperation::Read))
+}
+
+/// Returns how many requests had been refused and messages stopped by the end of each step.
+fn failures_by_step(report: &RunReport) -> Vec<u64> {
+    let mut run = report.timeline.restarted();
+    let mut failures = Vec::new();
+    for position in &report.step_positions {
+        run.replay_to(&report.timeline, *position);
+        let tally = run.ledger().tally;
+        failures.push(tally.refused + tally.partition + tally.down);
+    }
+    failures
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use super::*;
+    use crate::presets::{builtin_text, lesson_names};
+
+    fn warnings(preset: &str) -> String {
+        let scenario = Arc::new(laggard_preset::parse("test", preset.as_bytes()).expect(preset));
+        let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
+        script_warnings(&scenario, &report).join("\n")
+    }
+
+    #[test]
+    fn a_fault_that_lasts_no_time_gets_a_warning_unless_it_has_an_effect() {
+        for (steps, warns) in [
+            ("{isolate: c}, WRITE, {heal: all}", true),
+            ("{isolate: c}, WRITE, {pause: 1s}, {heal: all}", false),
+            ("{freeze: c}, {thaw: c}", true),
+            ("{crash: c}, WRITE, {restart: c}", true),
+            ("{crash: a}, WRITE, {restart: a}", false),
+            ("{crash: c}, {read: {key: x}}, {restart: c}", false),
+            ("WRITE, {crash: c}, {restart: c}", false),
+        ] {
+            let steps = steps.replace("WRITE", "{write: {key: x, value: 1}}");
+            let found = warnings(&format!("title: T\nscript: [{steps}]\n"));
+            assert_eq!(found.contains("begins and ends"), warns, "{steps}: {found}");
+        }
+    }
+
+    #[test]
+    fn a_lesson_without_claims_loads_and_gets_a_warning() {
+        let preset = "title: T\nscript: [{say: Hello.}]\n";
+        assert_eq!(warnings(preset), "");
+        let lesson = format!("{preset}lesson: {{minutes: 1, predict: P, rule: R}}\n");
+        assert!(warnings(&lesson).contains("(line 2): it has no claim"));
+    }
+
+    #[test]
+    fn no_built_in_lesson_gets_a_warning() {
+        for name in lesson_names() {
+            assert_eq!(
+                warnings(builtin_text(&name).expect("built in")),
+                "",
+                "{name}"
+            );
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! The homework of the course, graded by the real program.
+
+use std::{fs, path::Path, process::Command};
+
+use laggard::{
+    classroom::parts::Part,
+    presets::{find, problems_of},
+};
+use laggard_practice::Homework;
+use laggard_sim::Seed;
+
+/// Returns a student's homework for these presets, with all answers right.
+fn solved(lessons: &[String], student: &str) -> Homework {
+    let problems = |lesson: &String| problems_of(&find(lesson).expect("built in")).expect("valid");
+    let problems: Vec<_> = lessons.iter().flat_map(problems).collect();
+    let student = student.parse().expect("a name");
+    let mut homework = Homework::new(&problems, student, Seed(2027)).expect("valid");
+    homework.answers = homework
+        .questions
+        .iter()
+        .map(|it| Some(it.answer))
+        .collect();
+    homework
+}
+
+fn grade(homework: &str, folder: &Path) -> String {
+    let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
+        .args(["grade", homework, ".", "--seed", "2027", "--format", "csv"])
+        .current_dir(folder)
+        .output()
+        .expect("it runs");
+    let table = String::from_utf8(output.stdout).expect("UTF-8");
+    table.replace("\r\n", "\n").replace(".\\", "./")
+}
+
+#[test]
+#[ignore = "makes 3,000 questions"]
+fn thirty_right_homeworks_pass_and_no_copy_does() {
+    for part in &Part::all()[..2] {
+        let folder = tempfile::tempdir().expect("a folder");
+        let original = solved(&part.lessons, "Ann Lee");
+        for number in 1..=30 {
+            let mut homework = solved(&part.lessons, &format!("student {number}"));
+            let file = folder.path().join(format!("{}.yaml", homework.student));
+            fs::write(file, homework.to_yaml()).expect("written");
+
+            homework.answers.clone_from(&original.answers);
+            assert!(!homework.score().passes(), "{number} copies the letters");
+            for (index, theirs) in original.questions.iter().enumerate() {
+                let mut choices = homework.questions[index].choices.iter();
+                let same = choices.position(|it| it.text == theirs.choices[theirs.answer].text);
+                homework.answers[index] = same.or(Some(theirs.answer));
+            }
+            assert!(!homework.score().passes(), "{number} copies the words");
+        }
+        let table = grade(&part.name(), folder.path());
+        assert_eq!(table.matches(",pass,24,24,\n").count(), 30, "{table}");
+    }
+}
+
+#[test]
+fn every_file_of_a_folder_gets_a_row() {
+    let solved = |student| solved(&["lesson-conflicts".to_owned()], student);
+    let ann = solved("Ann Lee").to_yaml();
+    let mut ben = solved("Ben");
+    ben.answers[1] = None;
+    let mut cleo = solved("Cleo");
+    cleo.answers[0] = cleo.answers[0].map(|right| (right + 1) % 2);
+    cleo.answers[3] = None;
+
+    let folder = tempfile::tempdir().expect("a folder");
+    for (file, text) in [
+        ("Ann Lee_17_upload.yaml", ann.clone()),
+        ("ann-lee.yaml.txt", ann.replace('\n', "\r\n")),
+        ("ben.yaml", ben.to_yaml()),
+        ("cleo.yaml", cleo.to_yaml()),
+        ("copied.yaml", ann.clone()),
+        ("renamed.yaml", ann.replace("ann-lee", "renamed")),
+        ("seed.yaml", solved("seed").to_yaml().replace("2027", "7")),
+        (
+            "letter.yaml",
+            solved("letter").to_yaml().replace("answer: ", "answer: ="),
+        ),
+        ("cut.yaml", ann[..100].to_owned()),
+        ("empty.yaml", String::new()),
+        ("scan.pdf", "%PDF\0".to_owned()),
+    ] {
+        fs::write(folder.path().join(file), text).expect("written");
+    }
+    insta::assert_snapshot!(grade("conflicts", folder.path()));
+}
+
+#[test]
+fn a_list_finds_the_lessons_beside_it() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let answers = folder.path().join("answers");
+    fs::create_dir(&answers).expect("a folder");
+    let lesson = "{title: T, lesson: {minutes: 1, predict: P, rule: R, problems: [retries]}}";
+    let homework = solved(&["lesson-retries".to_owned()], "ann").to_yaml();
+    for (file, text) in [
+        ("list.txt", "mine.yaml"),
+        ("mine.yaml", lesson),
+        ("answers/ann.yaml", &homework),
+    ] {
+        fs::write(folder.path().join(file), text).expect("written");
+    }
+    assert!(grade("../list.txt", &answers).contains("ann,pass,2,2"));
+}
