@@ -10,7 +10,6 @@ mod examples;
 mod fixes;
 mod http;
 mod markdown;
-mod mistakes;
 mod presets;
 mod shell;
 mod staleness;
@@ -26,6 +25,16 @@ use crate::repository::{GeneratedFile, read, root};
 
 /// The folders whose Markdown files are pages of the book.
 const BOOK_FOLDERS: [&str; 2] = ["docs", "docs/tutorials"];
+
+/// The name of each picture that `laggard export` draws, and its arguments. Pictures that need key
+/// presses are drawn by the tests of the screen.
+const PICTURES: [(&str, &str); 5] = [
+    ("cache", "cache-old-price --at 4s"),
+    ("new-replica", "cassandra-new-node --at 7s"),
+    ("read-replica", "profile.yaml --at 130ms"),
+    ("retry", "like.yaml --at 3s"),
+    ("timeline", "favorite-color --at 4s --view timeline"),
+];
 
 /// Returns every page as it should be, and the pictures that `laggard export` draws.
 pub(crate) fn generate() -> Result<Vec<GeneratedFile>> {
@@ -43,8 +52,7 @@ pub(crate) fn generate() -> Result<Vec<GeneratedFile>> {
         part.insert_into(&mut page.text)?;
     }
 
-    files.push(timeline_picture()?);
-    files.push(read_replica_picture()?);
+    files.extend(pictures()?);
     Ok(files)
 }
 
@@ -68,27 +76,26 @@ fn parts() -> Result<Vec<Part>> {
     parts.extend(systems::parts());
     parts.extend(fixes::parts());
     parts.extend(http::parts()?);
-    parts.extend(staleness::parts()?);
-    parts.push(mistakes::part()?);
+    parts.push(staleness::part());
     Ok(parts)
 }
 
-/// Draws the timeline view. Pictures that need key presses are drawn by the tests of the screen.
-fn timeline_picture() -> Result<GeneratedFile> {
-    let command = "laggard export favorite-color --format svg --at 4s --size 80x24 --view timeline";
-    Ok(GeneratedFile {
-        path: "docs/pictures/timeline.svg".to_owned(),
-        text: Shell::new()?.run(command)?,
-    })
-}
-
-/// Draws the stale read of the preset in the tutorial "Reproduce your stale read".
-fn read_replica_picture() -> Result<GeneratedFile> {
-    let page = read("docs/tutorials/stale-read.md")?;
+fn pictures() -> Result<Vec<GeneratedFile>> {
     let shell = Shell::new()?;
-    shell.add_file("profile.yaml", examples::file(&page, "profile.yaml")?)?;
-    Ok(GeneratedFile {
-        path: "docs/pictures/read-replica.svg".to_owned(),
-        text: shell.run("laggard export profile.yaml --format svg --at 130ms --size 80x24")?,
-    })
+    for (page, name) in [
+        ("docs/retries.md", "like.yaml"),
+        ("docs/tutorials/stale-read.md", "profile.yaml"),
+    ] {
+        shell.add_file(name, examples::file(&read(page)?, name)?)?;
+    }
+
+    let mut files = Vec::new();
+    for (name, arguments) in PICTURES {
+        let command = format!("laggard export {arguments} --format svg --size 80x24");
+        files.push(GeneratedFile {
+            path: format!("docs/pictures/{name}.svg"),
+            text: shell.run(&command)?,
+        });
+    }
+    Ok(files)
 }

@@ -1,13 +1,6 @@
 //! The tables of `docs/fixes.md`, from the table of fixes.
 
-use std::fmt::Write as _;
-
-use laggard_explain::{
-    cause::CauseKind,
-    fixes::{FIX_TABLE, Practice},
-    sentences::capitalize,
-    text::join,
-};
+use laggard_explain::{cause::CauseKind, fixes::FIX_TABLE, sentences::capitalize, text::join};
 use strum::IntoEnumIterator as _;
 
 use super::markdown::{Part, Table};
@@ -29,39 +22,31 @@ fn general(text: &str) -> String {
         .replace("{replica}", "*R*")
 }
 
-/// Returns a table with the numbers and names of the fixes for each cause.
+/// Returns a table with the numbers of the fixes for each cause.
 fn causes() -> String {
     let mut table = Table::new(&["cause", "fixes, the safest first"]);
     for cause in CauseKind::iter() {
         let numbered = (1..).zip(&FIX_TABLE.practices);
         let fixes = numbered
             .filter(|(_, practice)| practice.causes.contains(&cause))
-            .map(|(number, practice)| format!("[{}](#fix-{number})", general(&practice.name)));
-        table.add_row(&[cause.title().to_owned(), join(fixes, "; ")]);
+            .map(|(number, _)| number);
+        table.add_row(&[cause.title().to_owned(), join(fixes, ", ")]);
     }
     table.finish()
 }
 
 fn practices() -> String {
-    let numbered = (1..).zip(&FIX_TABLE.practices);
-    join(numbered.map(|(number, it)| section(number, it)), "\n")
-}
-
-fn section(number: usize, practice: &Practice) -> String {
-    let mut table = Table::new(&["system", "in its words", "source"]);
-    for (platform, wording) in &practice.systems {
-        let words = general(&wording.words);
-        table.add_row(&[platform.title(), &words, &wording.source]);
+    let mut table = Table::new(&["fix", "price", "leaves open", "systems"]);
+    for (number, practice) in (1..).zip(&FIX_TABLE.practices) {
+        let systems = practice.systems.keys().map(|platform| platform.title());
+        table.add_row(&[
+            format!("{number}. **{}**", general(&capitalize(&practice.name))),
+            general(&practice.price),
+            general(&practice.leaves_open),
+            join(systems, ", "),
+        ]);
     }
-    let mut text = format!("### Fix {number}\n\n");
-    let _ = writeln!(
-        text,
-        "**{}.** Price: {} Leaves open: {}\n",
-        general(&capitalize(&practice.name)),
-        general(&practice.price),
-        general(&practice.leaves_open)
-    );
-    text + &table.finish()
+    table.finish()
 }
 
 fn not_simulated() -> String {

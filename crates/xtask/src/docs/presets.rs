@@ -1,14 +1,12 @@
-//! The reference of the preset format, from its JSON Schema and the limits of the simulation.
+//! The reference of the preset format, from its JSON Schema.
+
+use std::collections::BTreeMap;
 
 use anyhow::{Context as _, Result, ensure};
-use laggard_sim::scenario::limits;
 use serde_json::Value;
 
 use super::markdown::{Part, Table, code, one_line};
 use crate::{repository::read, schema::PRESET_SCHEMA};
-
-const NANOS_PER_SECOND: u64 = 1_000_000_000;
-const NANOS_PER_DAY: u64 = 24 * 60 * 60 * NANOS_PER_SECOND;
 
 /// The name of each map in the schema with its heading, in the order of the reference.
 const SECTIONS: &[(&str, &str)] = &[
@@ -18,36 +16,19 @@ const SECTIONS: &[(&str, &str)] = &[
     ("MoveFields", "Move"),
     ("CureConfig", "Cure"),
     ("ClusterConfig", "Cluster"),
-    ("BoundedClockConfig", "Clocks with a bound"),
-    ("HybridClockConfig", "Hybrid logical clocks"),
-    ("VersionVectorConfig", "Versions of a key"),
     ("ReplicaConfig", "Replica"),
-    ("ClockSkew", "Clock skew"),
     ("ReplicationConfig", "Replication"),
     ("LeaderlessConfig", "Leaderless"),
     ("PrimaryConfig", "Primary"),
-    ("MonitorConfig", "Monitors"),
-    ("ElectionTimeout", "Election timeout"),
-    ("SnapshotInterval", "Snapshot interval"),
     ("MultiRegionConfig", "Multi-region"),
-    ("StalenessBound", "Bound on staleness"),
     ("Chain", "Chain"),
     ("PostgresConfig", "PostgreSQL"),
     ("PatroniConfig", "Patroni"),
     ("MariadbConfig", "MariaDB"),
     ("MysqlConfig", "MySQL"),
-    ("GossipConfig", "Anti-entropy"),
-    ("HintRules", "Hints"),
-    ("Heartbeats", "Failure detector"),
-    ("TombstoneRules", "Tombstones"),
     ("NetworkConfig", "Network"),
     ("LinkConfig", "Link"),
     ("DistributionConfig", "Distribution"),
-    ("Uniform", "Uniform"),
-    ("Exponential", "Exponential"),
-    ("Normal", "Normal"),
-    ("Lognormal", "Lognormal"),
-    ("Pareto", "Pareto"),
     ("MixtureComponent", "Part of a mixture"),
     ("EmpiricalDistribution", "Empirical"),
     ("Quantile", "Quantile"),
@@ -55,35 +36,69 @@ const SECTIONS: &[(&str, &str)] = &[
     ("CacheSettings", "Cache"),
     ("TypedInitialValue", "Typed data"),
     ("ClientConfig", "Client"),
-    ("RetryConfig", "Retry after a miss"),
-    ("WriteRetryConfig", "Retry after a timeout"),
     ("WorkloadConfig", "Workload"),
     ("StepConfig", "Step"),
     ("WriteStep", "Write"),
-    ("ReplicaWaitConfig", "Wait"),
     ("ReadStep", "Read"),
     ("DeleteStep", "Delete"),
     ("CounterStep", "Increment and decrement"),
     ("SetElementStep", "Add and remove"),
     ("PartitionConfig", "Partition"),
-    ("SkewStep", "Skew"),
-    ("PromotionConfig", "Promote"),
-    ("NewReplicaConfig", "Add a replica"),
-    ("RemovalConfig", "Remove a replica"),
-    ("AdminStep", "Admin"),
-    ("MessageStep", "Message"),
     ("CacheStep", "Step at the cache"),
-    ("CompareStep", "Compare"),
     ("SettingsStep", "Set"),
-    ("LinkEndpoints", "Ends of a link"),
     ("ConditionFields", "Condition"),
-    ("ConvergenceDeadline", "Converged"),
-    ("VersionLag", "Versions"),
     ("TimeToConsistency", "Time to consistency"),
     ("BoundsOfuint64", "Bounds on a number"),
     ("BoundsOfDuration", "Bounds on a duration"),
     ("BoundsOfShare", "Bounds on a share"),
 ];
+
+/// The small maps that have no section. Each entry names a map, one of its settings, and the map
+/// that this setting takes, whose rows then follow that of the setting.
+const NESTED: &[(&str, &str, &str)] = &[
+    ("ClusterConfig", "versions", "VersionVectorConfig"),
+    ("ReplicaConfig", "clock", "ClockSkew"),
+    ("PrimaryConfig", "failover", "MonitorConfig"),
+    ("MultiRegionConfig", "bound", "StalenessBound"),
+    ("LeaderlessConfig", "anti_entropy", "GossipConfig"),
+    ("LeaderlessConfig", "hints", "HintRules"),
+    ("LeaderlessConfig", "failure_detector", "Heartbeats"),
+    ("LeaderlessConfig", "tombstones", "TombstoneRules"),
+    ("ClusterConfig", "clocks", "BoundedClockConfig"),
+    ("BoundedClockConfig", "hlc", "HybridClockConfig"),
+    ("PrimaryConfig", "election", "ElectionTimeout"),
+    ("MultiRegionConfig", "election", "ElectionTimeout"),
+    ("LeaderlessConfig", "durability", "SnapshotInterval"),
+    ("PrimaryConfig", "durability", "SnapshotInterval"),
+    ("DistributionConfig", "uniform", "Uniform"),
+    ("DistributionConfig", "exponential", "Exponential"),
+    ("DistributionConfig", "normal", "Normal"),
+    ("DistributionConfig", "lognormal", "Lognormal"),
+    ("DistributionConfig", "pareto", "Pareto"),
+    ("ClientConfig", "on_miss", "RetryConfig"),
+    ("ClientConfig", "on_timeout", "WriteRetryConfig"),
+    ("WriteStep", "wait", "ReplicaWaitConfig"),
+    ("StepConfig", "skew", "SkewStep"),
+    ("StepConfig", "promote", "PromotionConfig"),
+    ("StepConfig", "add_replica", "NewReplicaConfig"),
+    ("StepConfig", "remove_replica", "RemovalConfig"),
+    ("StepConfig", "admin", "AdminStep"),
+    ("StepConfig", "message", "MessageStep"),
+    ("StepConfig", "compare", "CompareStep"),
+    ("SettingsStep", "link", "LinkEndpoints"),
+    ("ConditionFields", "converged", "ConvergenceDeadline"),
+    ("ConditionFields", "stale", "VersionLag"),
+];
+
+/// A meaning of at most this many words is repeated, because a link to it would be no shorter.
+const SHORT_MEANING: usize = 6;
+
+/// A setting in the reference.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Row {
+    name: String,
+    meaning: String,
+}
 
 pub(super) fn parts() -> Result<Vec<Part>> {
     let schema: Value = serde_json::from_str(&read(PRESET_SCHEMA)?)?;
@@ -92,7 +107,6 @@ pub(super) fn parts() -> Result<Vec<Part>> {
     let turns = choice_table(&schema, "TurnKind", "turn");
     Ok(vec![
         Part::new("docs/preset-settings.md", "reference", reference(&schema)?),
-        Part::new("docs/presets.md", "limits", limit_table()),
         Part::new("docs/read-replicas.md", "tasks", tasks),
         Part::new("docs/writing-levels.md", "moves", moves),
         Part::new("docs/writing-levels.md", "turns", turns),
@@ -104,23 +118,64 @@ fn reference(schema: &Value) -> Result<String> {
     for (name, definition) in definitions {
         let is_map = definition.get("properties").is_some();
         let has_section = SECTIONS.iter().any(|(listed, _)| listed == name);
-        ensure!(!is_map || has_section, "add {name} to `SECTIONS`");
+        let is_nested = NESTED.iter().any(|(_, _, inner)| inner == name);
+        ensure!(
+            !is_map || has_section || is_nested,
+            "add {name} to `SECTIONS`"
+        );
     }
 
-    let mut sections = vec![section(schema, "The preset", schema)?];
-    for (name, heading) in SECTIONS {
-        sections.push(section(schema, heading, &schema["$defs"][name])?);
+    let mut described = BTreeMap::new();
+    let top_rows = rows(schema, "the preset", schema)?;
+    let mut sections = vec![section("The preset", schema, top_rows, &mut described)];
+    for &(name, heading) in SECTIONS {
+        let map = &schema["$defs"][name];
+        sections.push(section(
+            heading,
+            map,
+            rows(schema, name, map)?,
+            &mut described,
+        ));
     }
     Ok(sections.join("\n\n"))
 }
 
-/// Returns the section that describes one `map` of the `schema`.
-fn section(schema: &Value, heading: &str, map: &Value) -> Result<String> {
+/// Returns the section for one `map`. `described` has the rows of earlier sections with their
+/// headings, and the section links to those instead of repeating them.
+fn section(
+    heading: &'static str,
+    map: &Value,
+    rows: Vec<Row>,
+    described: &mut BTreeMap<Row, &'static str>,
+) -> String {
+    let mut table = Table::new(&["setting", "meaning"]);
+    let mut shared: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for row in rows {
+        if let Some(&earlier) = described.get(&row) {
+            shared.entry(earlier).or_default().push(code(&row.name));
+            continue;
+        }
+        table.add_row(&[&code(&row.name), &row.meaning]);
+        if row.meaning.split_whitespace().count() > SHORT_MEANING {
+            described.insert(row, heading);
+        }
+    }
+    for (earlier, names) in shared {
+        let anchor = earlier.to_lowercase().replace(' ', "-");
+        table.add_row(&[names.join(", "), format!("See [{earlier}](#{anchor}).")]);
+    }
+
+    let introduction = one_line(description(map));
+    format!("## {heading}\n\n{introduction}\n\n{}", table.finish())
+}
+
+/// Returns the settings of `map`, and those of the maps that are nested in it.
+fn rows(schema: &Value, map_name: &str, map: &Value) -> Result<Vec<Row>> {
     let settings = map["properties"]
         .as_object()
-        .with_context(|| format!("the schema has no settings for {heading}"))?;
+        .with_context(|| format!("the schema has no settings for {map_name}"))?;
 
-    let mut table = Table::new(&["setting", "meaning"]);
+    let mut found = Vec::new();
     for (name, setting) in settings {
         let mut sentences = vec![description(setting).to_owned()];
         if items(&map["required"]).iter().any(|key| key == name) {
@@ -130,14 +185,21 @@ fn section(schema: &Value, heading: &str, map: &Value) -> Result<String> {
         if !words.is_empty() {
             sentences.push(format!("One of `{}`.", words.join("`, `")));
         }
-        table.add_row(&[code(name), sentences.join(" ")]);
-    }
+        found.push(Row {
+            name: name.clone(),
+            meaning: sentences.join(" "),
+        });
 
-    let introduction = one_line(description(map));
-    Ok(format!(
-        "## {heading}\n\n{introduction}\n\n{}",
-        table.finish()
-    ))
+        for &(outer, key, inner) in NESTED {
+            if outer == map_name && key == name {
+                for mut row in rows(schema, inner, &schema["$defs"][inner])? {
+                    row.name = format!("{name}.{}", row.name);
+                    found.push(row);
+                }
+            }
+        }
+    }
+    Ok(found)
 }
 
 /// Returns the words that a `setting` accepts, or nothing if it is not a choice among words.
@@ -167,43 +229,4 @@ fn items(array: &Value) -> &[Value] {
 
 fn description(definition: &Value) -> &str {
     definition["description"].as_str().unwrap_or_default()
-}
-
-fn limit_table() -> String {
-    let mut table = Table::new(&["what", "limit"]);
-    for (what, limit) in [
-        ("replicas", limits::MAX_REPLICAS),
-        ("clients", limits::MAX_CLIENTS),
-        ("keys", limits::MAX_KEYS),
-        ("steps of a script", limits::MAX_STEPS),
-        ("expectations", limits::MAX_EXPECTATIONS),
-        ("entries of `network.links`", limits::MAX_LINKS),
-        ("links that one `set` changes", limits::MAX_SET_LINKS),
-        ("points or parts of a distribution", limits::MAX_POINTS),
-        ("characters of a name", limits::MAX_NAME_LENGTH),
-        ("characters of a key", limits::MAX_KEY_LENGTH),
-        ("characters of a value", limits::MAX_VALUE_LENGTH),
-        ("initial elements of a set", limits::MAX_ELEMENTS),
-    ] {
-        table.add_row(&[what, &limit.to_string()]);
-    }
-
-    let days = limits::MAX_SPAN.0 / NANOS_PER_DAY;
-    let rate = NANOS_PER_SECOND / limits::MIN_INTERVAL.0;
-    let period = limits::MIN_PERIOD;
-    let skew = limits::MAX_ZIPF_EXPONENT;
-    let sigma = limits::MAX_SIGMA;
-    let (min_shape, max_shape) = limits::PARETO_SHAPES.into_inner();
-    for (what, limit) in [
-        ("one change of a counter", limits::MAX_AMOUNT.to_string()),
-        ("any duration", format!("{days}d")),
-        ("the period of anti-entropy", format!("at least {period}")),
-        ("the rate of a workload", format!("{rate}/s")),
-        ("the `skew` of a workload", format!("0 to {skew}")),
-        ("a lognormal `sigma`", format!("0 to {sigma}")),
-        ("a Pareto `shape`", format!("{min_shape} to {max_shape}")),
-    ] {
-        table.add_row(&[what, &limit]);
-    }
-    table.finish()
 }

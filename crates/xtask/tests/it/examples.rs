@@ -20,7 +20,6 @@ fn the_complete_presets_in_the_docs_meet_their_expectations() {
         "docs/first-preset.md",
         "docs/members.md",
         "docs/other-systems.md",
-        "docs/presets.md",
         "docs/tutorials/stale-read.md",
     ] {
         let page = read(path);

@@ -101,6 +101,43 @@ fn the_table_of_contents_lists_every_page() {
     }
 }
 
+/// The guides that are about files and commands, and not about the screen.
+const GUIDES_WITHOUT_A_SCREEN: [&str; 12] = [
+    "find.md",
+    "first-preset.md",
+    "histories.md",
+    "homework.md",
+    "http.md",
+    "install.md",
+    "many-runs.md",
+    "other-systems.md",
+    "problems.md",
+    "staleness.md",
+    "sweeps.md",
+    "with-postgres.md",
+];
+
+#[test]
+fn each_guide_about_the_screen_opens_with_a_picture() {
+    let summary = read("docs/SUMMARY.md");
+    let (guides, _) = summary
+        .split_once("# Reference")
+        .expect("the reference follows the guides");
+    for rest in guides.split("](").skip(1) {
+        let (file, _) = rest.split_once(')').expect("the link ends");
+        if file.starts_with("tutorials/") || GUIDES_WITHOUT_A_SCREEN.contains(&file) {
+            continue;
+        }
+        let page = read(format!("docs/{file}"));
+        let mut opening = page.lines().take_while(|line| !line.starts_with("## "));
+        let has_picture = opening.any(|line| line.starts_with("![") && line.ends_with(".svg)"));
+        assert!(
+            has_picture,
+            "{file} has no picture before its first section"
+        );
+    }
+}
+
 /// Returns the citations in the comments of `source`, such as `docs/rules.md#laws`.
 fn citations(source: &str) -> impl Iterator<Item = &str> {
     source

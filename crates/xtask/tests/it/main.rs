@@ -3,6 +3,5 @@
 mod examples;
 mod generated;
 mod links;
-mod questions;
 mod support;
 mod systems;

@@ -19,10 +19,10 @@ fn every_preset_that_a_profile_names_is_built_in() {
 fn every_system_has_a_paragraph_about_what_is_simplified() {
     let page = read("docs/systems.md");
     for profile in PROFILES.iter() {
-        let (before_table, _) = page
+        let (before_sources, _) = page
             .split_once(&format!("<!-- {} -->", profile.name))
-            .expect("the system has a table");
-        let (_, section) = before_table
+            .expect("the system has sources");
+        let (_, section) = before_sources
             .rsplit_once("\n## ")
             .expect("the system has a section");
         assert!(section.contains("**Simplified.**"), "{section}");
