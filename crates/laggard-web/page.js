@@ -18,6 +18,8 @@ const TOUCH_KEYS = [
 const GAME_KEYS = [["↑", "\x1b[A"], ["↓", "\x1b[B"], ["←", "\x1b[D"], ["→", "\x1b[C"], ["Enter", "\r"], ["undo", "u"], ["hint", "h"], ["levels", "\x1b"]];
 // `src/tui/game/progress_in_page.rs` sends the solved levels in this escape sequence.
 const PROGRESS = { sequence: 7000, item: "laggard-progress" };
+// The program keeps the answers of each homework in a hidden file. The latest ones are stored.
+const HIDDEN_FILES = { item: "laggard-files", limit: 20 };
 
 const $ = (id) => document.getElementById(id);
 const element = (name, properties) => Object.assign(document.createElement(name), properties);
@@ -117,7 +119,7 @@ function keepUnchangedRows() {
   }
 }
 
-// Calls `use` with the local storage. If the browser refuses that, the game forgets its progress.
+// Calls `use` with the local storage. If the browser refuses that, a reload forgets all progress.
 function withStorage(use) {
   try {
     return use(localStorage);
@@ -170,6 +172,33 @@ async function copy(text) {
 
 function download(name, bytes) {
   element("a", { download: name, href: URL.createObjectURL(new Blob([bytes])) }).click();
+}
+
+// Returns the texts of the stored files by their names, the oldest first.
+function storedFiles() {
+  return withStorage((storage) => new Map(JSON.parse(storage.getItem(HIDDEN_FILES.item)))) ?? new Map();
+}
+
+// The files whose latest text the browser has refused to store. Their stored text is out of date.
+const unstored = new Set();
+
+function storedFile(name) {
+  const text = storedFiles().get(name);
+  return text && !unstored.has(name) ? encode(text) : null;
+}
+
+// Stores a hidden file, and downloads any other.
+function onFile(name, bytes) {
+  if (!name.startsWith(".")) return download(name, bytes);
+  const files = storedFiles();
+  files.delete(name);
+  files.set(name, new TextDecoder().decode(bytes));
+  try {
+    localStorage.setItem(HIDDEN_FILES.item, JSON.stringify([...files].slice(-HIDDEN_FILES.limit)));
+  } catch {
+    if (!unstored.has(name)) showNotice("This browser does not store your answers. Finish before you close or reload the page.");
+    unstored.add(name);
+  }
 }
 
 function showNotice(...parts) {
@@ -238,7 +267,7 @@ async function main() {
     LAGGARD_PAGE: location.href.split("#")[0],
   };
   const env = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
-  send = await startProgram(wasm, { args: [link], env, onOutput: show, onFile: download, onExit });
+  send = await startProgram(wasm, { args: [link], env, onOutput: show, onFile, storedFile, onExit });
 }
 
 main().catch((error) => showNotice(`laggard could not start: ${error.message}. It needs a browser from 2023 or later.`));

@@ -1,7 +1,7 @@
 // Runs laggard under WASI. The program gets a terminal, a folder and a clock. It cannot block, so
 // the page calls it for a short turn whenever it may have work.
 
-import { Fd, PreopenDirectory, WASI, WASIProcExit, wasi } from "@bjorn3/browser_wasi_shim";
+import { Fd, File, PreopenDirectory, WASI, WASIProcExit, wasi } from "@bjorn3/browser_wasi_shim";
 
 // The program's clock stops while the page is hidden or the laptop sleeps. It advances by at most
 // this much between two turns.
@@ -42,8 +42,9 @@ class Stream extends Fd {
 }
 
 // `wasm` are the module's bytes. `onFile` gets each file that the program has written, once it is closed.
+// `storedFile` returns the bytes that the page has stored under a file's name, if there are any.
 // Returns the function that sends bytes to standard input.
-export async function startProgram(wasm, { args, env, onOutput, onFile, onExit }) {
+export async function startProgram(wasm, { args, env, onOutput, onFile, storedFile, onExit }) {
   // The program's clock showed `passed` milliseconds at the browser's time `turnAt`.
   let passed = 0;
   let turnAt = performance.now();
@@ -67,6 +68,13 @@ export async function startProgram(wasm, { args, env, onOutput, onFile, onExit }
       const nanoseconds = BigInt(Math.round((passed + performance.now() - turnAt) * 1e6));
       new DataView(instance.exports.memory.buffer).setBigUint64(address, nanoseconds, true);
       return 0;
+    },
+    // The program asks whether a file exists before it reads it. Another tab may have changed it.
+    path_filestat_get(fd, flags, address, length, result) {
+      const name = new TextDecoder().decode(new Uint8Array(instance.exports.memory.buffer, address, length));
+      const bytes = storedFile(name);
+      if (bytes) folder.dir.contents.set(name, new File(bytes));
+      return host.wasiImport.path_filestat_get(fd, flags, address, length, result);
     },
     fd_close(fd) {
       const file = host.fds[fd]?.file;

@@ -198,7 +198,7 @@ test("#play opens the game; taps win a level, and the page remembers it", async 
   await page.getByRole("log").getByText(/Which level/).waitFor();
 });
 
-test("a lesson has its problems, and the native program grades the page's homework", async (t) => {
+test("a lesson has its problems, and the native program grades a homework that outlasts a reload", async (t) => {
   const lesson = await open(t, `${site}#lesson conflicts`);
   await lesson.shows(/Two writes at once/);
   await lesson.command("practice");
@@ -210,6 +210,10 @@ test("a lesson has its problems, and the native program grades the page's homewo
   const download = page.waitForEvent("download", { timeout: 120_000 });
   for (let number = 1; number <= 6; number++) {
     await shows(new RegExp(`question ${number} of 6`));
+    if (number === 4) {
+      await page.reload();
+      await shows(/question 4 of 6/);
+    }
     for (const key of ["a", "Enter"]) await press(key);
   }
   const saved = await download;

@@ -257,8 +257,14 @@ impl App {
             Effect::SaveSession => self.report(save::session(snapshot)),
             Effect::SaveVotes => self.report(save::votes(&self.ui.vote_log)),
             Effect::SaveHomework => {
+                if let Exercise::Homework(assignment) = &mut self.ui.exercise {
+                    let result = save::homework(assignment);
+                    self.report(result);
+                }
+            }
+            Effect::KeepAnswers => {
                 if let Exercise::Homework(assignment) = &mut self.ui.exercise
-                    && let Err(error) = save::homework(assignment)
+                    && let Err(error) = save::answers(assignment)
                 {
                     self.report(Err(error));
                 }

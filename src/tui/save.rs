@@ -4,6 +4,7 @@
 use std::{
     fs::{self, File},
     io::{self, ErrorKind, Write},
+    path::Path,
 };
 
 use laggard_lab::{JOURNAL_ENDING, Snapshot, encode_journal, encode_session};
@@ -92,22 +93,35 @@ pub(super) fn votes(log: &VoteLog) -> Result<String, SaveError> {
     Ok(format!("saved {name}"))
 }
 
-/// Writes the answers so far to the file that the student hands in.
-pub(super) fn homework(assignment: &mut Assignment) -> Result<(), SaveError> {
+/// Writes the answers so far to the homework's working file.
+pub(super) fn answers(assignment: &mut Assignment) -> Result<(), SaveError> {
     let name = assignment.file.clone();
     if let Err(source) = assignment.read_file() {
         return Err(SaveError::OtherHomework { name, source });
     }
+    let path = assignment.working_file();
     let text = assignment.homework.to_yaml();
     let written = if cfg!(feature = "native") {
-        write_whole_file(name.as_ref(), &text, WriteMode::Replace)
+        write_whole_file(&path, &text, WriteMode::Replace)
     } else {
-        // The web page downloads a file under the name that it has when it is closed.
-        fs::write(&name, text)
+        // The web page takes a file under the name that it has when it is closed.
+        fs::write(path, text)
     };
     written.map_err(|source| SaveError::NotWritten { name, source })?;
     assignment.saved = Some(assignment.homework.answers.clone());
     Ok(())
+}
+
+/// Writes the file that the student hands in. Returns the confirmation for the user.
+pub(super) fn homework(assignment: &mut Assignment) -> Result<String, SaveError> {
+    answers(assignment)?;
+    let name = assignment.file.clone();
+    if assignment.working_file() != Path::new(&name)
+        && let Err(source) = fs::write(&name, assignment.homework.to_yaml())
+    {
+        return Err(SaveError::NotWritten { name, source });
+    }
+    Ok(format!("saved {name}"))
 }
 
 /// An asciicast file that is being recorded. Each frame is written to it immediately.

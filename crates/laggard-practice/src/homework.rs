@@ -253,6 +253,13 @@ impl Homework {
         Ok(())
     }
 
+    /// Returns a number that tells this homework from those with another seed or other questions.
+    pub fn fingerprint(&self) -> u64 {
+        let questions = self.questions.iter();
+        let seed = questions.fold(self.seed, |seed, it| mix(seed, &it.scenario.text));
+        seed.0
+    }
+
     /// Compares the answers with those of the simulation.
     pub fn score(&self) -> Score {
         let mut score = Score::default();

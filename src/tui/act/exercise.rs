@@ -237,12 +237,7 @@ impl Ui {
             return Vec::new();
         };
         assignment.homework.answers[assignment.current] = self.question.marked.map(usize::from);
-        // The web page would download the file after every answer.
-        if cfg!(feature = "native") {
-            vec![Effect::SaveHomework]
-        } else {
-            Vec::new()
-        }
+        vec![Effect::KeepAnswers]
     }
 
     /// Opens another run within the same lesson or homework, and sends `request` to it.

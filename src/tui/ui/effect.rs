@@ -33,7 +33,9 @@ pub enum Effect {
     SaveSession,
     /// Saves the votes of the class as CSV.
     SaveVotes,
-    /// Writes the answers of the homework to its file.
+    /// Keeps the answers of the homework for a later sitting.
+    KeepAnswers,
+    /// Writes the file of the homework that the student hands in.
     SaveHomework,
     /// Resumes the last session.
     Resume,
