@@ -420,7 +420,7 @@ pub(super) struct ExportArgs {
 
 #[derive(Debug, clap::Args)]
 pub(super) struct HandoutArgs {
-    /// A lesson of the course by its name or number, a part (part1), a built-in preset, a YAML file, or - for standard input
+    /// A lesson of the course by its name or number, a part (part1), a list (.txt), a built-in preset, a YAML file, or - for standard input
     pub(super) lesson: String,
 
     /// Write the answer sheet instead, with each answer and its reason

@@ -152,6 +152,12 @@ pub(super) fn expand_lesson_lists(lessons: &[String]) -> Vec<String> {
     expanded.into_iter().flat_map(lessons_of).collect()
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "this file lists no lesson\nhelp: write one lesson per line, such as `quorum` or `my-lesson.yaml`"
+)]
+pub(super) struct EmptyLessonList;
+
 /// Returns the path of `lesson` if such a file lies beside `list`, and otherwise `lesson` itself.
 fn beside(list: &str, lesson: String) -> String {
     let path = Path::new(list).with_file_name(&lesson);

@@ -3,6 +3,7 @@
 use std::{
     fs, io,
     path::{Path, PathBuf},
+    slice,
 };
 
 use laggard_preset::problem::quoted;
@@ -10,12 +11,13 @@ use laggard_preset::problem::quoted;
 use super::{
     args::{HandoutArgs, HandoutFormatArg, PageArgs},
     error::CliResult,
-    given::{find_lesson, load_with_seed},
+    given::{EmptyLessonList, expand_lesson_lists, find_lesson, load_with_seed},
     long_run::with_progress_message,
     output::write_output,
 };
 use crate::{
     classroom::{
+        course::lesson_name,
         handout,
         handout::{HandoutContent, Markup, PresetReference},
         parts::Part,
@@ -37,35 +39,37 @@ enum PageError {
 
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "a playable page opens one lesson, and {} is a part of the course\n\
+    "a playable page opens one lesson, and {} has several\n\
      help: name one of its lessons, or leave out `--playable`",
     quoted(.0)
 )]
-struct PartAsPage(String);
+struct SeveralAsPage(String);
 
 pub(super) fn handout(args: &HandoutArgs) -> CliResult {
-    let part = Part::named(&args.lesson);
-    let names = match &part {
-        Some(part) if args.playable.is_some() => return Err(PartAsPage(part.name()).into()),
-        Some(part) => part.lessons.clone(),
-        None => vec![find_lesson(&args.lesson)?],
-    };
+    let names = expand_lesson_lists(slice::from_ref(&args.lesson));
+    if names.len() > 1 && args.playable.is_some() {
+        return Err(SeveralAsPage(args.lesson.clone()).into());
+    }
     let mut lessons = Vec::new();
     for name in &names {
-        lessons.push(load_content(name, args.seed, &args.page)?);
+        lessons.push(load_content(&find_lesson(name)?, args.seed, &args.page)?);
     }
 
-    let first = &lessons[0];
-    let title = part
-        .as_ref()
-        .map_or_else(|| first.scenario().title.clone(), Part::heading);
+    let first = lessons.first().ok_or(EmptyLessonList)?;
+    let is_list = names[0] != args.lesson;
+    let part = Part::named(&args.lesson);
+    let title = match &part {
+        Some(part) => part.heading(),
+        None if is_list => lesson_name(&args.lesson).to_owned(),
+        None => first.scenario().title.clone(),
+    };
     let markup = choose_markup(args.format, args.output.as_deref());
     let text = if let Some(page) = &args.playable {
         playable(page, &first.reference.link)?
     } else if args.answers {
         let ends_course = part.as_ref().is_some_and(Part::is_final);
         handout::answers(&title, &lessons, ends_course, markup)
-    } else if markup == Markup::Html && part.is_none() {
+    } else if markup == Markup::Html && !is_list {
         handout::page(first)
     } else {
         handout::handout(&title, &lessons, markup)

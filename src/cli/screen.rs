@@ -16,7 +16,7 @@ use super::{
     config,
     edition::{self, Server},
     error::{CliError, CliResult},
-    given::{expand_lesson_lists, find_lesson, load},
+    given::{EmptyLessonList, expand_lesson_lists, find_lesson, load},
     homework,
     output::{failure, flush, print},
 };
@@ -38,12 +38,6 @@ use crate::{
 
 /// The preset that opens if the command names none.
 pub(super) const DEFAULT_PRESET: &str = "favorite-color";
-
-#[derive(Debug, thiserror::Error)]
-#[error(
-    "this file lists no lesson\nhelp: write one lesson per line, such as `quorum` or `my-lesson.yaml`"
-)]
-struct EmptyLessonList;
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);

@@ -325,3 +325,20 @@ fn an_unknown_lesson_or_a_wrong_option_is_refused() {
     assert!(refused(&["lesson", &empty.display().to_string()]).contains("lists no lesson"));
     std::fs::remove_file(&empty).expect("it is there");
 }
+
+#[test]
+fn a_list_on_paper_has_its_lessons_in_its_order() {
+    let folder = tempfile::tempdir().expect("a folder");
+    std::fs::write(folder.path().join("week.txt"), "redis\nsessions\n").expect("written");
+    let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
+        .args(["handout", "week.txt"])
+        .current_dir(&folder)
+        .output()
+        .expect("a program");
+    let sheet = String::from_utf8_lossy(&output.stdout);
+    let titles: Vec<_> = sheet.lines().filter(|it| it.starts_with("# ")).collect();
+    assert!(
+        matches!(titles[..], [first, second] if first.ends_with("Redis") && second.ends_with("own writes")),
+        "{titles:?}"
+    );
+}
