@@ -44,6 +44,7 @@ mod transfer;
 
 use cache::CacheAndStore;
 use chips::MessageNote;
+pub(super) use clients::waiting_time;
 use grid::draw_grid;
 use laggard_lab::Snapshot;
 use laggard_sim::{KeyId, MessageId, NodeId};

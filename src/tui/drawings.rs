@@ -13,7 +13,7 @@ use laggard_sim::{
     data::{Value, Version},
     scenario::Drawing,
 };
-pub(super) use operations::latest_operations;
+pub(super) use operations::{latest_operations, operation_sentences};
 use ratatui::{
     buffer::Buffer,
     layout::{

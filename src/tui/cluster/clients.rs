@@ -115,6 +115,7 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
     let snapshot = &views[0].snapshot;
     let mut lines: Vec<ClientLine> = Vec::new();
     let mut seen = Vec::new();
+    let mut active = Vec::new();
     let mut shared = Vec::new();
     for (view, operation) in recent_operations(views) {
         let kind = (operation.client, operation.act.is_read());
@@ -124,7 +125,11 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
         seen.push(kind);
         // A question would seem to be about an old failure. It matters only if it has left a write.
         let is_over = is_old_failure(snapshot, operation) && operation.accepted.is_none();
-        if is_left_behind(snapshot, operation) || (is_over && snapshot.has_question()) {
+        if is_over && snapshot.has_question() {
+            continue;
+        }
+        active.push(operation.client);
+        if is_left_behind(snapshot, operation) {
             continue;
         }
         let Some(line) = operation_line(view, operation, styles) else {
@@ -141,8 +146,7 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
     }
 
     for (client, view) in snapshot.view.active_clients() {
-        let is_idle = seen.iter().all(|(other, _)| *other != client);
-        if is_idle
+        if !active.contains(&client)
             && !is_balanced(view)
             && let Some(node) = snapshot.place_of(client)
             && lines.iter().all(|line| line.node != node)
@@ -207,7 +211,7 @@ pub(super) fn operation_line(
 }
 
 /// Returns how long a client waited for an answer that did not come at once: `· took 280 ms`.
-fn waiting_time(operation: &RunOperation) -> Option<String> {
+pub(in crate::tui) fn waiting_time(operation: &RunOperation) -> Option<String> {
     let waited = operation.returned?.at.at.since(operation.invoked.at.at);
     (waited.0 > 0).then(|| format!("· took {}", short_duration(waited)))
 }
@@ -548,7 +552,11 @@ impl OperationWords<'_> {
         if is_old_failure(snapshot, self.operation) && !self.is_lost() {
             return true;
         }
-        if snapshot.hidden_replica() == Some(self.node) || self.is_lost() || self.has_just_read() {
+        // Above a hidden card, an earlier read must not look like the answer to the question.
+        if snapshot.hidden_replica() == Some(self.node) {
+            return self.operation.act.is_read() && self.has_succeeded();
+        }
+        if self.is_lost() || self.has_just_read() {
             return false;
         }
         if let (Some(_), Some(OperationOutcome::Found(found))) =

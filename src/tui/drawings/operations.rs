@@ -22,8 +22,12 @@ use laggard_explain::{
     text::{clip, join},
 };
 use laggard_lab::Snapshot;
-use laggard_run::check::run_history::RunOperation;
-use laggard_sim::{SharedSort, SimDuration, SimTime};
+use laggard_run::{check::run_history::RunOperation, script::submitted};
+use laggard_sim::{
+    KeyId, SharedSort, SimDuration, SimTime,
+    action::Condition,
+    scenario::{Drawing, ScriptStep, StepAction},
+};
 use ratatui::{
     layout::Rect,
     text::{Line, Span},
@@ -37,6 +41,7 @@ const MAX_BARS: usize = 16;
 /// The number of recent requests among which the latest answers are looked for.
 const SEARCHED_OPERATIONS: usize = 64;
 const MAX_NAME_WIDTH: usize = 10;
+const WIDE_BRACKET: usize = 9;
 const AXIS_NAME: &str = "time";
 /// The line of the axis, and its times.
 const AXIS_ROWS: usize = 2;
@@ -50,7 +55,62 @@ pub(in crate::tui) fn latest_operations(snapshot: &Snapshot) -> Vec<&RunOperatio
     let newest_first = snapshot.operations.operations.iter().rev();
     let mut latest: Vec<_> = newest_first.take(SEARCHED_OPERATIONS).collect();
     latest.shared_sort_by_key(|it| (it.returned.is_none(), it.returned, it.invoked));
-    latest.split_off(latest.len().saturating_sub(MAX_BARS))
+    let mut first = latest.len().saturating_sub(MAX_BARS);
+    if !is_one_history(&snapshot.scenario.script) {
+        first = first.max(start_of_story(&latest, snapshot.focus));
+    }
+    latest.split_off(first)
+}
+
+/// Returns true if all keys matter together, because the script judges a consistency model or draws
+/// bars from its first operation on.
+fn is_one_history(script: &[ScriptStep]) -> bool {
+    let is_model = |(_, condition): &(_, Condition)| matches!(condition, Condition::History(_));
+    let judges_model = script.iter().any(|step| match &step.action {
+        StepAction::Judge { choices, .. } => choices.iter().any(is_model),
+        _ => false,
+    });
+    let has_bars = |step: &ScriptStep| step.show == Some(Drawing::Operations);
+    let first = script
+        .iter()
+        .find(|step| has_bars(step) || submitted(step).is_some());
+    judges_model || first.is_some_and(has_bars)
+}
+
+/// Returns the number of operations at the start whose keys were all done with before `key` was
+/// first used.
+fn start_of_story(operations: &[&RunOperation], key: KeyId) -> usize {
+    let first_use = operations.iter().position(|it| it.key == key).unwrap_or(0);
+    let separates = |start: &usize| {
+        let (earlier, later) = operations.split_at(*start);
+        earlier
+            .iter()
+            .all(|one| later.iter().all(|other| one.key != other.key))
+    };
+    (0..=first_use).rfind(separates).unwrap_or(0)
+}
+
+/// Returns a sentence for each bar, in the order of the requests. Like the bars at a question, they
+/// contain no verdict.
+pub(in crate::tui) fn operation_sentences(snapshot: &Snapshot) -> Vec<String> {
+    let mut operations = latest_operations(snapshot);
+    operations.shared_sort_by_key(|operation| operation.invoked);
+    let sentence = |operation| bar::sentence(snapshot, operation);
+    let is_whole = operations.len() == snapshot.operations.operations.len();
+    let initial = initial_values(snapshot, &operations).filter(|_| is_whole);
+    initial
+        .into_iter()
+        .chain(operations.into_iter().map(sentence))
+        .collect()
+}
+
+/// Returns `At first, x = 0.`, or `None` if no key of the operations had a value.
+fn initial_values(snapshot: &Snapshot, operations: &[&RunOperation]) -> Option<String> {
+    let initial = snapshot.scenario.initial.iter();
+    let shown = initial.filter(|(key, _)| operations.iter().any(|it| it.key == *key));
+    let values = shown.map(|(key, value)| format!("{} = {value}", snapshot.key_name(*key)));
+    let values = join(values, ", ");
+    (!values.is_empty()).then(|| format!("At first, {values}."))
 }
 
 /// Returns the picture of as many of the latest operations as fit `area`.
@@ -158,7 +218,10 @@ impl<'a> Chart<'a> {
     /// Returns as many of the sentences above the bars as fit.
     fn note(&self) -> String {
         let beginning = match self.left_out() {
-            0 => self.initial_values(),
+            0 => {
+                let operations: Vec<_> = self.bars.iter().map(|bar| bar.operation).collect();
+                initial_values(self.snapshot, &operations)
+            }
             1 => Some("1 earlier operation is not shown.".to_owned()),
             count => Some(format!("{count} earlier operations are not shown.")),
         };
@@ -176,16 +239,6 @@ impl<'a> Chart<'a> {
             }
         }
         note
-    }
-
-    /// Returns `At first, x = 0.`, or `None` if no key of the bars had a value.
-    fn initial_values(&self) -> Option<String> {
-        let initial = self.snapshot.scenario.initial.iter();
-        let shown = initial.filter(|(key, _)| self.bars.iter().any(|it| it.operation.key == *key));
-        let values =
-            shown.map(|(key, value)| format!("{} = {value}", self.snapshot.key_name(*key)));
-        let values = join(values, ", ");
-        (!values.is_empty()).then(|| format!("At first, {values}."))
     }
 
     fn captions(&self, lane: &Lane) -> Line<'static> {
@@ -240,6 +293,8 @@ impl<'a> Chart<'a> {
                 Some(previous) if rounded(previous) == rounded(*time) => {
                     format!("+{}", short_duration(time.since(previous)))
                 }
+                // Under a wide bracket, a bare time would be read as a duration.
+                _ if columns.len() >= WIDE_BRACKET => format!("at {}", rounded(*time)),
                 _ => rounded(*time),
             };
             let centred = (columns.start + columns.end).saturating_sub(text.width()) / 2;

@@ -167,3 +167,16 @@ fn a_stale_read_is_named_only_after_the_question_and_no_bar_moves() {
     );
     assert_eq!(bars_of("Ben", &asked), bars_of("Ben", &answered));
 }
+
+#[test]
+fn a_key_that_the_script_is_done_with_gives_way_to_the_details() {
+    let steps = "  - write: {by: ann, key: z, value: 1}\n  - {read: {by: ben, key: x, level: all}, show: operations}";
+    let mut snapshot = question_after(steps);
+    assert_eq!(bars_of("Ann", &picture(&snapshot)).len(), 1);
+
+    // Without the step that judges the whole history, the first key no longer matters.
+    Arc::make_mut(&mut snapshot.scenario).script.pop();
+    let text = picture(&snapshot);
+    assert!(bars_of("Ann", &text).is_empty(), "{text}");
+    assert!(text.contains("read via b+a+c · took 200 ms"), "{text}");
+}

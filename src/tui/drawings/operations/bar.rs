@@ -7,7 +7,10 @@ use laggard_sim::{OperationOutcome, action::KeyOperation, data::CrdtUpdate};
 use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr;
 
-use crate::terminal::theme::{ColourRole, Styles};
+use crate::{
+    terminal::theme::{ColourRole, Styles},
+    tui::cluster::waiting_time,
+};
 
 /// A longer value is clipped before an older operation gives way.
 const LONG_VALUE_WIDTH: usize = 20;
@@ -18,6 +21,8 @@ const STALE: &str = "STALE";
 /// How much room the bars take.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
+    /// The caption also says who answered and how long that took.
+    Detailed,
     /// The value is on the bar, and a caption above it has the rest.
     Full,
     /// Long values are clipped, and a successful operation has no consistency level.
@@ -27,7 +32,7 @@ pub(super) enum Form {
 }
 
 impl Form {
-    pub(super) const ALL: [Self; 3] = [Self::Full, Self::Brief, Self::Flat];
+    pub(super) const ALL: [Self; 4] = [Self::Detailed, Self::Full, Self::Brief, Self::Flat];
 }
 
 pub(super) struct Bar<'a> {
@@ -46,6 +51,8 @@ struct Caption {
     verb: &'static str,
     /// The key and the level, each after a space, if they tell the operations apart.
     details: String,
+    /// The replicas that answered and the client's wait, in [`Form::Detailed`].
+    remark: Option<String>,
     /// Why the client has no OK and no value.
     failure: Option<&'static str>,
     verdict: Option<&'static str>,
@@ -63,7 +70,7 @@ impl<'a> Bar<'a> {
         let has_other_keys = shown.iter().any(|other| other.key != snapshot.focus);
         let key = has_other_keys.then(|| snapshot.key_name(operation.key));
         let mut text = match form {
-            Form::Full => value.clone(),
+            Form::Detailed | Form::Full => value.clone(),
             Form::Brief | Form::Flat => clip(&value, LONG_VALUE_WIDTH, "…"),
         };
         let mut caption = None;
@@ -77,13 +84,23 @@ impl<'a> Bar<'a> {
             text = join([verb, &subject].into_iter().chain(failure(operation)), " ");
         } else {
             let mut details = key.map_or_else(String::new, |key| format!(" {key}"));
-            let may_have_level = form == Form::Full || failure(operation).is_some();
-            if may_have_level && does_level_matter(operation, shown) {
+            let has_level = does_level_matter(operation, shown, form);
+            if has_level {
                 details = format!("{details} at {}", operation.level);
             }
+            let is_acknowledged = !operation.act.is_read() && failure(operation).is_none();
+            if has_level && is_acknowledged && shown.iter().any(|it| failure(it).is_some()) {
+                details += " OK";
+            }
+            let remark = (form == Form::Detailed).then(|| {
+                let responders = responders(snapshot, operation).filter(|_| !has_level);
+                let parts = responders.into_iter().chain(waiting_time(operation));
+                join(parts.map(|part| format!(" {part}")), "")
+            });
             caption = Some(Caption {
                 verb,
                 details,
+                remark,
                 failure: failure(operation),
                 verdict: verdict(snapshot, operation),
             });
@@ -130,7 +147,11 @@ impl<'a> Bar<'a> {
     pub(super) fn caption_width(&self) -> usize {
         self.caption.as_ref().map_or(0, |caption| {
             let failure = caption.failure.map_or(0, |word| word.len() + 1);
-            caption.verb.len().max(STALE.len()) + caption.details.width() + failure
+            let words = match &caption.remark {
+                Some(remark) => caption.verb.len() + failure.max(STALE.len() + 1) + remark.width(),
+                None => caption.verb.len().max(STALE.len()) + failure,
+            };
+            words + caption.details.width()
         })
     }
 
@@ -139,6 +160,7 @@ impl<'a> Bar<'a> {
         let Some(Caption {
             verb,
             details,
+            remark,
             failure,
             verdict,
         }) = &self.caption
@@ -154,8 +176,39 @@ impl<'a> Bar<'a> {
                     .into();
             }
         }
+        if let Some(remark) = remark {
+            line += styles.span(remark, ColourRole::Dim);
+        }
         line
     }
+}
+
+/// Returns the replicas that answered a read, if there were several.
+fn responders(snapshot: &Snapshot, operation: &RunOperation) -> Option<String> {
+    let has_quorum =
+        snapshot.view.settings.protocol.has_no_leader() && operation.answered.len() > 1;
+    let names = operation
+        .answered
+        .iter()
+        .map(|node| snapshot.replica_name(*node));
+    (has_quorum && operation.act.is_read()).then(|| format!("via {}", join(names, "+")))
+}
+
+/// Returns what a bar shows as a sentence: `Ann: write x, 7. Requested at 0s, answered at 2s.`
+pub(super) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String {
+    let (verb, value) = verb_and_value(operation);
+    let began = operation.invoked.at.at;
+    let end = match operation.returned.map(|point| point.at.at) {
+        None => String::new(),
+        Some(ended) if ended == began => " at once".to_owned(),
+        Some(ended) => format!(" at {ended}"),
+    };
+    format!(
+        "{}: {verb} {}, {value}. Requested at {began}, {}{end}.",
+        snapshot.client_name(operation.client),
+        snapshot.key_name(operation.key),
+        failure(operation).unwrap_or("answered"),
+    )
 }
 
 /// Returns what a client asked for, and the value that it sent or received.
@@ -210,11 +263,17 @@ fn verdict(snapshot: &Snapshot, operation: &RunOperation) -> Option<&'static str
         .then_some("LOST")
 }
 
-/// Returns true if operations of this kind and key differ in their level, and one has failed.
-fn does_level_matter(operation: &RunOperation, shown: &[&RunOperation]) -> bool {
+/// Returns true if operations of this kind and key differ in their level. A shorter form names it
+/// only where it explains a failure.
+fn does_level_matter(operation: &RunOperation, shown: &[&RunOperation], form: Form) -> bool {
     let mut alike = shown
         .iter()
         .filter(|it| it.key == operation.key && it.act.kind() == operation.act.kind());
-    alike.clone().any(|it| it.level != operation.level)
-        && alike.any(|it| it.answer.as_ref().is_some_and(|answer| !answer.is_ok()))
+    let differs = alike.clone().any(|it| it.level != operation.level);
+    let has_failure = alike.any(|it| it.answer.as_ref().is_some_and(|answer| !answer.is_ok()));
+    match form {
+        Form::Detailed => differs,
+        Form::Full => differs && has_failure,
+        Form::Brief | Form::Flat => differs && has_failure && failure(operation).is_some(),
+    }
 }
