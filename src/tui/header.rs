@@ -255,7 +255,7 @@ impl StatefulWidget for Header<'_> {
         let mut rest = second;
         match &self.snapshot.comparison {
             Some(comparison) => {
-                rules.keep_common(&Rules::of(&comparison.other, &self.ui.selection));
+                rules.keep_common(self.snapshot, &comparison.other, &self.ui.selection);
             }
             None => rest = self.render_latency(second, buffer, frame),
         }

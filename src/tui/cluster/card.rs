@@ -27,6 +27,8 @@ use crate::terminal::{
 const MAX_BANDS: usize = 3;
 /// A card shows at most this many badges.
 const MAX_BADGES: usize = 2;
+/// A name that is clipped to fewer columns is hard to recognise.
+const MIN_NAME_WIDTH: usize = 4;
 const MAX_KEY_WIDTH: usize = 9;
 /// From this width on, the footer spells out `version`.
 const WIDE_CARD: u16 = 20;
@@ -224,8 +226,13 @@ pub(super) struct CardName<'a> {
 
 impl CardName<'_> {
     pub(super) fn line(&self, width: u16, styles: Styles<'_>) -> Line<'static> {
+        // The digit gives way if it would leave too little of a name that fits without it.
+        let free = usize::from(width).saturating_sub(self.is_selected.into());
+        let is_tight = free < MIN_NAME_WIDTH + 2
+            && (free.saturating_sub(1)..=free).contains(&self.name.width());
         let mut lead = self
             .digit
+            .filter(|_| !is_tight)
             .map_or_else(String::new, |digit| format!("{digit} "));
         if self.is_selected {
             lead.insert_str(0, if width >= 14 { " ► " } else { "►" });

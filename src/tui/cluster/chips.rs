@@ -295,7 +295,11 @@ impl Chip {
             _ => None,
         };
         if self.cargo() == Cargo::Gossip {
-            forms = vec![format!("gossip {}", forms[1]), "gossip".to_owned()];
+            let word = match snapshot.view.settings.anti_entropy {
+                Some(_) => "gossip",
+                None => "repair",
+            };
+            forms = vec![format!("{word} {}", forms[1]), word.to_owned()];
         } else if let Some(purpose) = purpose {
             forms.insert(0, format!("{purpose}: {}", forms[0]));
         }

@@ -1,6 +1,6 @@
 //! Builds the cards for one key of a snapshot.
 
-use laggard_explain::{sentences::short_duration, text::clip};
+use laggard_explain::sentences::short_duration;
 use laggard_lab::{ReplicaFreshness, Snapshot, TraceSide};
 use laggard_sim::{
     KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
@@ -360,7 +360,7 @@ impl KeyView {
             let target = snapshot.replica_name(hint.target);
             let leads = [
                 format!("hint for {target} "),
-                format!("hint→{} ", clip(target, 3, "…")),
+                format!("hint→{target} "),
                 "hint ".to_owned(),
             ];
             badges.extend(self.write_badge(hint.write, &leads, styles));

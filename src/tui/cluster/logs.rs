@@ -190,7 +190,9 @@ impl<'a> ReplicaLogs<'a> {
         let mut below = Vec::new();
         if let Some(branch) = recent_branch(notes.log, notes.node, self.snapshot) {
             let anchor = entries.anchor(branch.after).unwrap_or(1);
-            let drawn = self.chips().branch(branch, anchor, usize::from(room.reach));
+            let drawn = self
+                .chips()
+                .branch(notes.node, branch, anchor, usize::from(room.reach));
             rows.push(drawn.line);
             let trouble = |text| Line::from(self.styles.span(text, ColourRole::Trouble));
             below.push(drawn.note_below.into_iter().map(trouble).collect());

@@ -403,7 +403,7 @@ impl<'a> CardRow<'a> {
         }
     }
 
-    /// Draws the load balancer, with a line to each replica that it has just chosen.
+    /// Draws the load balancer, with a line to the replica that it chose last.
     fn draw_balancer(
         &self,
         lines: &[ClientLine],
@@ -415,24 +415,22 @@ impl<'a> CardRow<'a> {
         let mut canvas = Canvas::new(row, buffer);
         let centre = middle(row);
         let balanced = lines.iter().filter(|line| line.is_balanced);
-        let columns: Vec<u16> = balanced
-            .clone()
-            .filter_map(|line| anchor_of(anchors, line.node))
-            .collect();
-        let text = match balanced.max_by_key(|line| line.operation) {
-            Some(last) => {
-                let name = self.scene.snapshot.replica_name(last.node);
-                format!(" load balancer → {name} ")
+        let mut text = " load balancer ".to_owned();
+        if let Some(last) = balanced.max_by_key(|line| line.operation) {
+            let anchor = anchor_of(anchors, last.node);
+            if let Some(x) = anchor {
+                let corners = [(centre, row.y), (x, row.y), (x, row.y + 1)].map(Position::from);
+                canvas.path(&corners, styles.style(ColourRole::Text));
             }
-            None => " load balancer ".to_owned(),
-        };
-
+            let name = self.scene.snapshot.replica_name(last.node);
+            // The label hides the line to a card right below it.
+            let reach = cells(text.width() + name.width()) / 2;
+            let is_below = anchor.is_some_and(|x| x.abs_diff(centre) <= reach);
+            let arrow = if is_below { '▼' } else { '→' };
+            text = format!("{text}{arrow} {name} ");
+        }
         let label = styles.span(text, ColourRole::Raised);
         let start = canvas.centred_on(centre, label.width());
-        for x in columns {
-            let corners = [(centre, row.y), (x, row.y), (x, row.y + 1)].map(Position::from);
-            canvas.path(&corners, styles.style(ColourRole::Text));
-        }
         canvas.put(start, row.y, label);
     }
 }

@@ -84,8 +84,12 @@ impl Rules {
     }
 
     /// Keeps only the rules that also hold in the other run of a comparison.
-    pub(super) fn keep_common(&mut self, other: &Self) {
-        self.0.retain(|rule| other.0.contains(rule));
+    pub(super) fn keep_common(&mut self, own: &Snapshot, other: &Snapshot, selection: &Selection) {
+        // With other regions, words such as "a majority" mean other replicas.
+        let regions = |run: &Snapshot| run.view.settings.regions().map(|it| it.names.len());
+        let theirs = Self::of(other, selection);
+        self.0
+            .retain(|rule| regions(own) == regions(other) && theirs.0.contains(rule));
         self.0.insert(
             0,
             Rule {
@@ -251,7 +255,7 @@ impl Rules {
             .unwrap_or(by_level);
         let awaited = match count {
             0 | 1 => "the primary only".to_owned(),
-            count => count.to_string(),
+            count => format!("the primary + {}", count - 1),
         };
         self.add(
             format!("{} waits for {awaited}", write.subject),

@@ -115,9 +115,11 @@ fn traced_state(simulation: &Simulation, trace: &MissingWriteTrace) -> CopyState
         });
     };
     let left = arrives.since(simulation.position().at);
-    let is_gossip = simulation.messages().any(|it| {
-        it.id == *message && matches!(it.kind, MessageKind::Sync | MessageKind::SyncReply)
-    });
+    // A repair by hand sends the same messages as gossip.
+    let is_gossip = simulation.settings().anti_entropy.is_some()
+        && simulation.messages().any(|it| {
+            it.id == *message && matches!(it.kind, MessageKind::Sync | MessageKind::SyncReply)
+        });
     match obstacle {
         None if is_gossip => CopyState::Gossiped(left),
         None => CopyState::InFlight(left),

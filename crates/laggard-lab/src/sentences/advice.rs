@@ -415,7 +415,7 @@ pub fn actions_left_text(left: usize) -> String {
 
 /// The message for a user who has no action left, if the run will reach the goal by itself.
 pub const GOAL_NEEDS_TIME: &str =
-    "No action is left. The run will reach the goal by itself, while its clock runs (Space).";
+    "That works. The run will reach the goal by itself, while its clock runs (Space).";
 
 /// The message for a user who has no action left, if the run will not reach the goal.
 pub const GOAL_MISSED: &str = "No action is left, and a minute of waiting does not reach the goal.";

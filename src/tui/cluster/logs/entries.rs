@@ -86,13 +86,19 @@ impl EntryChips<'_> {
 
     /// Lays out a discarded branch in `width` columns. The branch forks from its log at the column
     /// `anchor`.
-    pub(super) fn branch(self, branch: &DiscardedBranch, anchor: usize, width: usize) -> BranchRow {
+    pub(super) fn branch(
+        self,
+        replica: NodeId,
+        branch: &DiscardedBranch,
+        anchor: usize,
+        width: usize,
+    ) -> BranchRow {
         let key_names = if width >= NAMED_BRANCH_WIDTH {
             KeyNames::Shown
         } else {
             KeyNames::Omitted
         };
-        let notes = branch_notes(branch, self.snapshot);
+        let notes = branch_notes(replica, branch, self.snapshot);
         let mut line = Line::from(vec![
             Span::raw(" ".repeat(anchor)),
             self.styles.span("╰─", ColourRole::Trouble),
@@ -139,7 +145,7 @@ impl EntryChips<'_> {
 
 /// Returns the forms of a note that says which writes were lost with a discarded branch, the
 /// longest first.
-fn branch_notes(branch: &DiscardedBranch, snapshot: &Snapshot) -> Vec<String> {
+fn branch_notes(node: NodeId, branch: &DiscardedBranch, snapshot: &Snapshot) -> Vec<String> {
     let is_lost = |entry: &&LogEntryView| {
         let mut losses = snapshot.losses.iter();
         losses.any(|loss| loss.write == entry.version.id)
@@ -147,7 +153,12 @@ fn branch_notes(branch: &DiscardedBranch, snapshot: &Snapshot) -> Vec<String> {
     let lost = branch.entries.iter().filter(is_lost).count() as u64;
     let writes = pluralize(branch.count, "write");
     if lost == 0 {
-        return vec![format!("× discarded {writes}"), "× discarded".to_owned()];
+        // The note may extend under a replica that still has these writes.
+        let name = snapshot.replica_name(node);
+        return vec![
+            format!("× {name} discarded {writes}"),
+            "× discarded".to_owned(),
+        ];
     }
     let mut notes = Vec::new();
     // Only the first entries of a long branch are known, so its lost writes cannot be counted.
