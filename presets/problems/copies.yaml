@@ -81,14 +81,15 @@
   search:
     up: {percent: $uptime, of: $all}
     down: {all: $all, except: $up}
+    tried: {all: [$up, $down]}
   preset:
     cluster: {replicas: $all, replication: {leaderless: {n: $level.n, write: $level.value}}}
     network: {latency: 200ms}
-    clients: [{name: ann, route: sticky}]
+    clients: [{name: ann}]
     data: {price: 10}
   then:
     - {for: replica, in: $down, do: {crash: $replica}}
-    - write: {key: price, value: 12}
+    - write: {at: $tried.1, key: price, value: 12}
     - pause: 500ms
   test:
     that: {write: last, outcome: ok}

@@ -34,7 +34,7 @@
     that: {read: last, returns: $new}
     holds: The write is at $Have. With R = $r, Ben hears from $Asked, and gets $new.
     fails: The write is only at $Have. With R = $r, Ben hears from $Asked, and gets the old $old.
-    cases: choices of replicas
+    cases: choices
   rule: A read is sure to meet an acknowledged write only if R + W > N. Here R + W is $(r + w), and N is $n.
 
 - title: The least R that is safe

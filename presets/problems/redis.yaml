@@ -21,7 +21,7 @@
     - {for: event, in: $events, do: [$event.step, pause: 400ms]}
     - crash: redis1
     - until: {any: [{primary: redis2}, {primary: redis3}]}
-    - pause: 500ms
+    - pause: 2s
   outcome:
     - for: value
       in: [none, $items]

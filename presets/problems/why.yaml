@@ -15,16 +15,19 @@
   search:
     all: {first: $setting, of: [oslo, lima, rome, bern, cork]}
     down: {at_most: $(serviced.machines + failing), of: $all}
+    up: {all: $all, except: $down}
+    # Ann asks a replica that is up, if there is one.
+    tried: {all: [$up, $down]}
   preset:
     cluster: {replicas: $all, replication: {leaderless: {n: $setting}}}
-    clients: [{name: ann, route: sticky}]
+    clients: [{name: ann}]
     data: {price: $price}
   then:
     - {for: replica, in: $down, do: [crash: $replica, pause: 300ms]}
-    - read: {key: price}
+    - read: {at: $tried.1, key: price}
   test:
     that: {read: last, outcome: ok}
     holds: With $down.count of $setting down, one replica is left, and Ann reads $price.
     fails: With $down.count of $setting down, no replica is left, and Ann gets an error.
     cases: sets of failures
-  rule: A store needs one more replica than the number of machines that may be down at the same time.
+  rule: A store needs one more replica than the number of machines that may be down at the same time. Here that is $serviced.machines + $failing + 1 = $(serviced.machines + failing + 1).

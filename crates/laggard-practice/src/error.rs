@@ -49,7 +49,7 @@ pub(crate) enum Mistake {
         "none of {0} cases makes a question\nhelp: a case needs a value for each variable, 2 to 5 different choices, and a right one among them"
     )]
     NoCase(usize),
-    #[error("{} is the answer in {count} of {cases} cases, so students can guess it\nhelp: vary something that changes the answer", quoted(.choice))]
+    #[error("{} is the answer in {count} of {cases} cases, so students can guess it\nhelp: vary something that changes the answer, and check the conditions of the other choices, because a case without a right choice is skipped", quoted(.choice))]
     Guessable {
         choice: String,
         count: usize,

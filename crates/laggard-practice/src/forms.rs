@@ -2,6 +2,8 @@
 //!
 //! "Always", "never" and "enough" are said only after every run of the search has been played.
 
+use std::cmp::Ordering;
+
 use serde_yaml::Value;
 
 use crate::{
@@ -236,9 +238,18 @@ impl Search<'_> {
                 offers.push(self.of_all(example, found.runs).offer(text));
             }
         }
+        let settings = offers.len();
         if let (Some(none), Some(highest)) = (&form.none, offers.last()) {
             answer.get_or_insert(offers.len());
             offers.push(highest.evidence.offer(scope.text(none)?));
+        }
+        for (index, Offer { evidence, .. }) in offers[..settings].iter_mut().enumerate() {
+            let verdict = match Some(index).cmp(&answer) {
+                Ordering::Less => "Not enough",
+                Ordering::Equal => continue,
+                Ordering::Greater => "Less is enough",
+            };
+            evidence.sentence = format!("{verdict}. {}", evidence.sentence);
         }
         Ok(answer.zip(opening).map(|(answer, opening)| Decision {
             candidates: offers.len(),

@@ -151,7 +151,7 @@ impl<'a> QuestionWidget<'a> {
         if is_vote_over && !fits {
             all = QuestionLines::default();
             if let Some(correct) = self.correct {
-                all.lines = self.choice(correct, width);
+                all.lines = self.verdict_lines(correct, width);
             }
         }
 
@@ -164,6 +164,22 @@ impl<'a> QuestionWidget<'a> {
             lines,
             choices: all.choices,
         }
+    }
+
+    /// Returns the correct choice, after the student's own wrong one if both fit a row.
+    fn verdict_lines(&self, correct: usize, width: u16) -> Vec<Line<'static>> {
+        let right = self.choice(correct, width);
+        let is_mistake = |own: &usize| *own != correct && *own < self.choices.len();
+        if let Some(own) = self.marked.filter(is_mistake)
+            && !self.has_votes()
+        {
+            let lines = self.choice(own, width).into_iter().chain(right.clone());
+            let both: Line<'_> = lines.flatten().collect();
+            if cells(both.width()) <= width {
+                return vec![both];
+            }
+        }
+        right
     }
 
     fn has_votes(&self) -> bool {

@@ -67,6 +67,9 @@ fn each_answer_leads_to_its_own_run_and_the_card_counts_the_right_ones() {
                 stage.keys(&format!("{}⏎", letter(chosen)));
                 let right = &question.choices[question.answer].text;
                 assert_shows(&mut stage, &format!("{right} (correct)"));
+                if chosen != question.answer {
+                    assert_shows(&mut stage, &format!("× {} ", letter(chosen)));
+                }
 
                 let run = &question.choices[chosen].evidence;
                 assert_eq!(stage.snapshot().scenario.text, run.text);
