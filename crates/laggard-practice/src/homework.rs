@@ -25,7 +25,11 @@ pub const PASS_PERCENT: usize = 75;
 /// Problems are asked a second time until there are this many questions. If a guess is right one
 /// time in three, 4 of 100,000 copied homeworks of this length pass.
 const ENOUGH_QUESTIONS: usize = 24;
+/// How often a question is drawn again if the homework has it already.
+const MAX_REDRAWS: usize = 8;
 const MAX_NAME_BYTES: usize = 120;
+/// The name in the command that the guide tells teachers to send.
+const PLACEHOLDER: &str = "your-name";
 
 /// A student's name in lower case, with a hyphen between its words. `Ann Lee` and `ann_lee` are
 /// thus the same student.
@@ -33,10 +37,14 @@ const MAX_NAME_BYTES: usize = 120;
 pub struct StudentName(String);
 
 impl StudentName {
-    /// Returns true if `text`, the name of a file, has all words of this name in any order.
+    /// Returns true if `text`, the name of a file, has all words of this name in any order. Accents
+    /// do not count, because course platforms remove them.
     pub fn is_in(&self, text: &str) -> bool {
-        let text = normalized(text);
-        let mut words = self.0.split('-');
+        let bare =
+            |text: &str| -> String { text.nfd().filter(|c| !is_combining_mark(*c)).collect() };
+        let text = bare(&normalized(text));
+        let name = bare(&self.0);
+        let mut words = name.split('-');
         words.all(|word| text.split('-').any(|other| other == word))
     }
 }
@@ -55,6 +63,9 @@ impl FromStr for StudentName {
         let name = normalized(text);
         if name.is_empty() || name.len() > MAX_NAME_BYTES {
             return Err(SheetError::InvalidName);
+        }
+        if name == PLACEHOLDER {
+            return Err(SheetError::Placeholder);
         }
         Ok(Self(name))
     }
@@ -75,6 +86,9 @@ pub enum SheetError {
     /// The student's name is empty or too long.
     #[error("a student's name needs a letter or a digit, and at most {MAX_NAME_BYTES} bytes")]
     InvalidName,
+    /// The student has copied the teacher's command without filling in a name.
+    #[error("write your own name there, as it is on the class list")]
+    Placeholder,
     /// The student has used another seed.
     #[error("it was made with --seed {found}, but the seed here is {expected}")]
     OtherSeed {
@@ -132,7 +146,7 @@ impl AnswerSheet {
         if bytes.trim_ascii().is_empty() {
             return Err(empty());
         }
-        let document = DocumentTree::new("the answers", bytes).map_err(|errors| {
+        let document = DocumentTree::new("the file", bytes).map_err(|errors| {
             let error = &errors.list()[0];
             SheetError::Damaged(match error.range {
                 Some(range) => format!("line {}: {}", range.line, error.message),
@@ -204,9 +218,20 @@ impl Homework {
         seed: Seed,
     ) -> Result<Self, ProblemError> {
         let count = ENOUGH_QUESTIONS.clamp(problems.len(), 2 * problems.len());
-        let mut questions = Vec::new();
+        let mut questions: Vec<Question> = Vec::new();
         for (index, problem) in problems.iter().cycle().take(count).enumerate() {
-            questions.push(problem.question(mix(seed, &format!("{student} {index}")))?);
+            let mut case = mix(seed, &format!("{student} {index}"));
+            let mut question = problem.question(case)?;
+            for _ in 0..MAX_REDRAWS {
+                if questions
+                    .iter()
+                    .any(|earlier| earlier.text == question.text)
+                {
+                    case = mix(case, "again");
+                    question = problem.question(case)?;
+                }
+            }
+            questions.push(question);
         }
         Ok(Self {
             student,

@@ -123,6 +123,8 @@ fn the_spelling_of_a_name_does_not_matter() {
     let name: StudentName = " Zo\u{eb}  Lee".parse().expect("a name");
     assert_eq!("ZOE\u{308}_lee".parse().ok().as_ref(), Some(&name));
     assert!(name.is_in("17_Zoe\u{308} Lee.part1 (2)"));
+    assert!(name.is_in("zoe-lee.part1"));
+    assert!("YOUR NAME".parse::<StudentName>().is_err());
     assert!(!name.is_in("zo\u{eb}-leek"));
     assert!("../".parse::<StudentName>().is_err());
 }
@@ -140,5 +142,14 @@ fn a_file_that_is_cut_anywhere_is_refused_or_lacks_an_answer() {
             AnswerSheet::parse(&text.as_bytes()[..end]).and_then(|sheet| read.fill_in(&sheet));
         let is_whole = result.is_ok() && read.answers == homework.answers;
         assert_eq!(is_whole, end >= text.trim_end().len(), "{end}: {result:?}");
+    }
+}
+
+#[test]
+fn no_homework_asks_a_question_twice() {
+    for seed in 0..30 {
+        let student = "ann".parse().expect("a name");
+        let homework = Homework::new(&problems(), student, Seed(seed)).expect("valid");
+        assert_ne!(homework.questions[0].text, homework.questions[1].text);
     }
 }
