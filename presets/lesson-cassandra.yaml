@@ -27,11 +27,11 @@ script:
     claim: {all: [{replica: lima, key: order, holds: tea}, {replica: rome, key: order, holds: none}]}
   - say: Oslo keeps the write as a hint, to hand it to Rome later. This is hinted handoff. It covers only the first 3 hours of an outage.
     claim: {replica: rome, key: order, lacks: tea}
-  - restart: rome
-  - pause: 1s
-  - predict: Rome is back, and Ben asks it a second later. One answer is enough for him. What does he get?
+  - predict: Rome will come back, which the others notice only after some seconds. One second after its start, Ben reads there at ONE. What does he get?
     choices: {a: none, b: tea}
     note: Most say b, because a node surely catches up before it serves. Ask who would answer until then.
+  - restart: rome
+  - pause: 1s
   - read: {by: ben, key: order, level: one}
     answer: a
   - say: The old answer. Rome answers before it has caught up. Oslo thinks that Rome is still down, so it has not sent the hint.

@@ -67,7 +67,7 @@ script:
     claim: {replica: oslo, key: color, siblings: [red, lilac]}
   - write: {by: ann, key: color, value: plum}
   - write: {by: cleo, key: color, value: ice}
-  - predict: In Oslo, plum has replaced both siblings. In Tokyo, ice has replaced only red. Compare the vectors of plum and ice. Which is before the other?
+  - predict: A write replaces what its writer has read. Ann's plum replaces both siblings, and Cleo's ice only red. Is ice or plum before the other?
     choices: {a: ice, b: plum, c: neither}
     note: Many say a, because the sum of its counts is smaller. Ask about the last column.
   - until: converged

@@ -54,7 +54,7 @@ script:
     claim: {replica: shop, key: list, holds: tea}
   - read: {by: ben, key: list}
   - write: {by: ben, key: list, value: jam}
-  - predict: Ben has seen the tea, changes it to jam and gets an OK. What does he read?
+  - predict: Only 0.2 s after Ann's write, Ben sees the tea, changes it to jam and gets an OK. What does he read?
     choices: {a: tea, b: jam}
     note: Nearly everybody says b, as it was written last. Ask by whose clock.
   - read: {by: ben, key: list}

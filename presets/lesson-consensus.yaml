@@ -31,6 +31,7 @@ script:
     claim: {read: last, returns: free}
   - say: An elected primary, the leader, orders all writes in one log. It commits each once a majority has it. Such agreement is called consensus.
     claim: {primary: oslo}
+  - pause: 10ms
   - isolate: oslo
   - predict: A partition cuts off Oslo, the leader. Ann will book the seat there, and it is still free. What does she get?
     choices: {a: an OK, b: an error}
@@ -57,14 +58,14 @@ script:
   - read: {by: ann, key: seat, level: eventual}
     answer: a
   - show: operations
-    say: Free, because Ann's booking is not committed. But Ben has his OK. A leader that is cut off must not answer from its own copy.
+    say: Free, because Ann's booking is not committed. But Ben has his OK. A leader that is cut off must not answer by itself.
     claim: {all: [{read: last, returns: free}, {read: last, stale: true}]}
   - read: {by: ann, key: seat}
   - say: So a leader first asks a majority whether it still leads. Ann tries such a strong read. Oslo has no majority, so she gets an error.
+    show: replicas
     claim: {read: last, by: ann, outcome: error}
     note: A leader gives up after some time without a majority, but the others may elect a new one before that.
   - heal: all
-    show: replicas
   - until: converged
   - predict: The partition is over. Ann last saw the seat free, and will send her conditional write again. What does she get?
     choices: {a: an error, b: an OK}

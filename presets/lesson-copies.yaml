@@ -49,7 +49,7 @@ script:
     claim: {read: last, returns: 150}
   - set: {write: all}
   - write: {by: ann, key: balance, value: 160}
-  - say: ALL needs all four. If each is up 90 % of the time, independently, ALL works 0.9^4 = 66 % of the time, and ONE 1 - 0.1^4 = 99.99 %.
+  - say: At ALL, Ann is refused. If each machine is up 90 % of the time, independently, ALL works 0.9^4 = 66 % of it, and ONE 1 - 0.1^4 = 99.99 %.
     claim: {refused: 2}
   - restart: lima
   - restart: rome

@@ -43,7 +43,7 @@ script:
     note: Many say b, because Ben read after Ann began. Ask at which moment her write took effect.
   - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
     answer: a
-  - say: Linearizable. A write takes effect at some moment between its request and its OK. Here that was after Ben's read.
+  - say: Linearizable. A write takes effect at some moment between its request and its OK. Any moment in Ann's bar after Ben's read fits.
     claim: {history: linearizable}
   - set: {write: one}
   - pause: 400ms

@@ -40,16 +40,16 @@ script:
   - pause: 150ms
   - say: Ann writes 13. After 150 ms only Perth lacks it. How far a replica is behind is its lag.
     claim: {all: [{replica: cork, key: price, holds: 13}, {replica: perth, key: price, holds: 12}]}
-  - say: A read at a random replica gets the 13 with a chance of 3/4. So the chance that not all of ten such reads do is 1 - (3/4)^10 = 94 %.
+  - say: Suppose that one of four replicas lags, and ten reads each pick one at random. The chance that some read is stale is 1 - (3/4)^10 = 94 %.
     claim: {all: [{replica: rome, key: price, holds: 13}, {replica: bern, key: price, holds: 13}, {replica: perth, key: price, holds: 12}]}
     note: Each read picks one of the four at random. All ten miss Perth with a chance of 0.75 to the power of 10, which is 6 %.
   - until: converged
+  - predict: Writes "usually arrive within a second". Perth will be cut off, and Ann will change 13 to 15. What does Dora read in Perth 2 s later?
+    choices: {a: 13, b: 15, c: an error}
+    note: Many take "usually within a second" for a promise and say b. Ask how a manual could limit a partition.
   - isolate: perth
   - write: {by: ann, key: price, value: 15}
   - pause: 2s
-  - predict: All had 13. Then Perth was cut off, and Ann wrote 15 two seconds ago. Writes "usually arrive within a second". What does Dora read in Perth?
-    choices: {a: 13, b: 15, c: an error}
-    note: Many take "usually within a second" for a promise and say b. Ask how a manual could limit a partition.
   - read: {by: dora, key: price}
     answer: a
   - say: Still 13. "Usually" says what is common and sets no limit. A partition stretches the lag for as long as it lasts.

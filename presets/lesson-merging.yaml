@@ -61,7 +61,7 @@ script:
   - say: The cart is a set. In Oslo, its book and its pen have been removed. Lima is cut off and still has both. There Ben adds the pen once more.
     claim: {all: [{replica: oslo, key: cart, lacks: pen}, {replica: lima, key: cart, holds: [book, pen]}]}
   - predict: The replicas will merge their carts. What will Lima hold?
-    choices: {a: [book, pen], b: pen, c: book}
+    choices: {a: [book, pen], b: pen, c: nothing}
     claim: {replica: lima, key: cart, holds: [book, pen]}
     note: Some say a, the union of both sets. Ask how anything could then ever be removed.
   - heal: all
@@ -71,7 +71,7 @@ script:
   - judge:
       a: {replica: lima, key: cart, holds: [book, pen]}
       b: {replica: lima, key: cart, holds: pen}
-      c: {replica: lima, key: cart, holds: book}
+      c: {replica: lima, key: cart, lacks: pen}
     answer: b
   - say: The pen. A remove cancels only the adds that it has seen. Oslo had not seen Ben's new pen from Lima, so that one stays.
     claim: {replica: lima, key: cart, holds: pen}

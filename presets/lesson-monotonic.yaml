@@ -19,35 +19,35 @@ network:
   latency: 100ms
   links: [{between: [stadium, far], latency: 3s}]
 clients: [{name: ann, at: stadium}, {name: ben, at: near, guarantees: [read_your_writes], by: token, when_unable: wait}]
-data: {goals: 0}
+data: {points: 0}
 
 script:
   - say: Ann reports a match from the stadium. Ben only reads, and the store promises him read-your-writes.
-    claim: {replica: stadium, key: goals, holds: 0}
-  - write: {by: ann, key: goals, value: 1}
+    claim: {replica: stadium, key: points, holds: 0}
+  - write: {by: ann, key: points, value: 10}
   - pause: 200ms
-  - read: {by: ben, key: goals}
-  - predict: Ann reports a goal, and Ben reads 1. He reloads, and a replica far away answers. What does he see?
-    choices: {a: 0, b: 1}
+  - read: {by: ben, key: points}
+  - predict: Ann reports 10 points, and Ben reads 10. He reloads, and a replica far away answers. What does he see?
+    choices: {a: 0, b: 10}
     note: Many say b, because of the promise. Ask what Ben has written.
-  - read: {by: ben, at: far, key: goals}
+  - read: {by: ben, at: far, key: points}
     answer: a
-  - say: 0, after he saw 1. Read-your-writes does not help, because Ben wrote nothing. The promise never to go back is called monotonic reads.
+  - say: 0, after he saw 10. Read-your-writes does not help, because Ben wrote nothing. The promise never to go back is called monotonic reads.
     show: operations
     claim: {all: [{read: last, returns: 0}, {violated: monotonic_reads, by: ben}]}
   - until: converged
     show: replicas
   - set: {client: ben, guarantees: [monotonic_reads], by: token, when_unable: wait}
-  - write: {by: ann, key: goals, value: 2}
-  - read: {by: ben, key: goals}
-  - say: Now his token says what he has seen. Ann reports a second goal, and Ben still reads 1. That is stale, but no step back.
-    claim: {all: [{read: last, returns: 1}, {read: last, stale: true}]}
+  - write: {by: ann, key: points, value: 20}
+  - read: {by: ben, key: points}
+  - say: Now his token says what he has seen. Ann reports 20 points, and Ben still reads 10. That is stale, but no step back.
+    claim: {all: [{read: last, returns: 10}, {read: last, stale: true}]}
   - pause: 200ms
-  - read: {by: ben, key: goals}
-  - say: A moment later he reads 2. The far replica still holds 1.
-    claim: {all: [{read: last, returns: 2}, {replica: far, key: goals, holds: 1}]}
-  - read: {by: ben, at: far, key: goals}
-  - say: He asks the far replica again. It waits until it has the second goal, and answers 2.
-    claim: {all: [{read: last, returns: 2}, {read: last, took: 2s}]}
+  - read: {by: ben, key: points}
+  - say: A moment later he reads 20. The far replica still holds 10.
+    claim: {all: [{read: last, returns: 20}, {replica: far, key: points, holds: 10}]}
+  - read: {by: ben, at: far, key: points}
+  - say: He asks the far replica again. It waits until it has the 20, and then answers.
+    claim: {all: [{read: last, returns: 20}, {read: last, took: 2s}]}
 
 expect: [converged]

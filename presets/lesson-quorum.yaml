@@ -39,10 +39,10 @@ script:
     claim: {all: [{read: last, by: carol, outcome: stale}, {read: last, returns: 150}]}
   - say: Two replicas acknowledged the write, and two answered Bob. The groups overlap in London. If R + W > N (2 + 2 > 3), they always overlap.
     claim: {all: [{read: last, returns: 150}, {replica: lon, key: balance, holds: 150}, {replica: nyc, key: balance, holds: 100}]}
+  - read: {by: carol, key: balance}
+  - say: Carol now reads at QUORUM too. New York still answers 100, but London's 150 is newer, so she gets 150.
+    claim: {all: [{read: last, returns: 150}, {replica: nyc, key: balance, holds: 100}]}
   - pause: 2s
-  - compare: {set: [levels=quorum], words: QUORUM for both}
-  - say: On the left, Carol has read at ONE. In a second run at QUORUM she got 150, because every such read overlaps with the write.
-    claim: {stale_reads: 1}
   - isolate: nyc
   - read: {by: carol, key: balance}
   - say: "The price: a partition cuts New York off. Carol's read needs two replicas and reaches one, so she gets no answer."

@@ -24,7 +24,7 @@ script:
   - say: One server, the primary db1, takes all writes and lists them in order, in its log. Two read replicas (standbys) copy that log.
     claim: {all: [{primary: db1}, {replica: db1, key: photo, holds: cat}]}
   - write: {by: ann, key: photo, value: dog}
-  - predict: Ann changes a cat to a dog. That reaches both standbys in 1 ms, but they are busy with other work. What does she read there 50 ms later?
+  - predict: Ann changes a cat to a dog. That reaches both standbys in 1 ms, but they are busy for 400 ms. What does she read there 50 ms later?
     choices: {a: dog, b: cat}
     note: Most say a, because the write has arrived. Ask what a server must still do with a write that has arrived.
   - pause: 50ms
@@ -37,7 +37,7 @@ script:
   - set: {synchronous_standby_names: "ANY 2 (db2, db3)"}
   - say: To commit a write is to make it final and say OK. The primary did that alone, but from now on a commit waits for both standbys.
     claim: {replica: db2, key: photo, holds: dog}
-  - predict: The primary says OK only when both replicas have the write on disk. Ann will save a fox. What does she read 50 ms later?
+  - predict: The primary says OK only when both replicas have the write on disk. Ann will save a fox. What does she read at a standby 50 ms later?
     choices: {a: fox, b: dog}
     note: Most say a, since this is called synchronous replication. It is `synchronous_commit = on`, with both standbys named.
   - write: {by: ann, key: photo, value: fox}

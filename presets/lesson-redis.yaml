@@ -23,7 +23,7 @@ data: {order: none}
 script:
   - say: Redis has one primary, which takes all writes and sends them on. Monitors (Redis Sentinel) watch it and replace it if it fails.
     claim: {all: [{primary: redis1}, {replica: redis1, key: order, holds: none}]}
-  - say: Such a replacement is a failover. Each failover begins a new term, and the number of the term tells a new primary from an old one.
+  - say: Such a replacement is a failover. Each failover begins a new term, so the cards will show term 2 after the first one.
     claim: {primary: redis1}
   - isolate: redis1
   - write: {by: ann, key: order, value: tea}
@@ -38,7 +38,8 @@ script:
     answer: b
   - say: Nothing. Only redis1 had Ann's tea, in memory, and lost it in the crash. By default, OK means only that the primary has the write.
     claim: {all: [{read: last, returns: none}, {replica: redis1, key: order, lacks: tea}]}
-  - say: redis1 was silent for 3 s (the default is 30 s), so the monitors made redis2 the primary for term 2. redis2 never got the tea.
+  - pause: 2s
+  - say: redis1 was silent for 3 s (the default is 30 s), so the monitors made redis2 the primary for term 2. Now redis3 follows it too.
     claim: {all: [{primary: redis2}, {replica: redis2, key: order, holds: none}]}
 
 expect: [{lost_writes: 1}]

@@ -45,7 +45,7 @@ script:
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ber, key: cart, holds: tea}, {replica: ams, key: cart, lacks: tea}]}
   - say: On the ring, the key "price" lies between ber and par. Next come par and ams. So these two have Ann's 12, and ber has no copy.
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ams, key: price, holds: 12}, {replica: ber, key: price, lacks: 12}]}
-  - predict: A new replica, rom, will join the ring after par. Which keys will it own?
+  - predict: The keys "cart" and "name" lie between ams and ber. A new replica, rom, will join the ring after par. Which keys will it own?
     choices: {a: all three, b: none, c: only the price}
     note: Many expect that everything is dealt out again, as with a hash modulo the number of replicas.
   - add_replica: {name: rom, zone: eu}

@@ -48,20 +48,20 @@ script:
   - restart: web1
   - until: converged
   - set: {client: ann, route: round_robin, guarantees: [read_your_writes], by: token, when_unable: wait}
-  - say: "Second remedy, with web1 back: from now on Ann's requests carry a token that names her last write. No server may answer without that write."
-    claim: {replica: web2, key: photo, holds: owl}
-  - predict: She will save a bee and reload at once, at a server 400 ms away. What does the token cost her?
-    choices: {a: nothing, b: a slower write, c: a slower read}
-    note: Many say b. The write is acknowledged by one server as before; ask what the next server can do without it.
   - write: {by: ann, key: photo, value: bee}
+  - say: "Second remedy: a token instead of a sticky session. Ann saves a bee at web3. Her token names this write, and her reads must include it."
+    claim: {all: [{replica: web3, key: photo, holds: bee}, {replica: web1, key: photo, holds: owl}]}
+  - predict: She will reload at once, and the load balancer will send her to web1. What does she get?
+    choices: {a: the owl, b: the bee at once, c: the bee later}
+    note: Many say b. The token names the write, but does not contain it. Ask what web1 can do without the write.
   - read: {by: ann, key: photo}
   - judge:
-      a: {all: [{write: last, took: {at_most: 1ms}}, {read: last, took: {at_most: 1ms}}]}
-      b: {write: last, took: 1ms}
+      a: {read: last, returns: owl}
+      b: {read: last, took: {at_most: 1ms}}
       c: {read: last, took: 1ms}
     answer: c
   - pause: 1ms
-  - say: A slower read. She wrote at web3 and reads at web1. web1 waits 400 ms for her write, and then answers with the bee.
+  - say: The bee, but later. web1 waits 400 ms for her write before it answers. The price of the token is a slower read.
     claim: {all: [{read: last, returns: bee}, {read: last, took: {at_least: 400ms, at_most: 400ms}}]}
     note: Ask about her phone. It has a session of its own, so it gets no guarantee. Many think that the guarantee is for the person.
 

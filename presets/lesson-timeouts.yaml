@@ -38,7 +38,7 @@ script:
     claim: {read: last, returns: 200}
   - set: {anti_entropy: off}
   - pause: 500ms
-  - predict: Alice will change this price to 12. Before her OK, Carol will read 12 at QUORUM. Can Bob then read 10 at QUORUM?
+  - predict: Alice will change this price to 12. Before her OK, Carol will read 12 in Amsterdam, at QUORUM. Can Bob then read 10 at QUORUM?
     choices: {a: "yes", b: "no"}
     note: Most say b, because two quorums always share a replica. Ask whether that replica must have the write.
   - set: {latency_percent: 400}
@@ -50,7 +50,7 @@ script:
   - read: {by: bob, key: price}
   - judge: {a: {read: last, returns: 10}, b: {read: last, returns: 12}}
     answer: a
-  - say: Yes. Alice's messages are delayed, so only Amsterdam has 12. Carol's read asked Amsterdam. Bob's answers came from London and New York.
+  - say: Yes. Alice's messages are delayed, so only Amsterdam has 12. Carol's read went to Amsterdam and London, and Bob's to London and New York.
     show: operations
     claim: {all: [{read: last, returns: 10}, {replica: ams, key: price, holds: 12}, {replica: lon, key: price, holds: 10}, {replica: nyc, key: price, holds: 10}]}
   - until: {write: last, by: alice, outcome: ok}

@@ -27,11 +27,11 @@ script:
   - read: {by: zoe, key: price}
   - say: A message from Perth to Oslo takes 140 ms. That delay is the latency. Zoe has a replica nearby, so she reads 10 without that wait.
     claim: {all: [{read: last, returns: 10}, {read: last, took: {at_most: 1ms}}]}
-  - write: {by: ann, key: price, value: 12}
-  - until: converged
-  - predict: Ann has written 12 in Oslo, and it has reached Perth. Now Oslo's machine will fail. What can Ann read in Perth?
+  - predict: Ann will write 12 in Oslo, and it will reach Perth. Then Oslo's machine will fail. What can Ann read in Perth?
     choices: {a: 10, b: nothing, c: 12}
     note: This vote is easy, so that the class learns how to vote. Ask what would happen with Oslo alone.
+  - write: {by: ann, key: price, value: 12}
+  - until: converged
   - crash: oslo
   - read: {by: ann, at: perth, key: price}
     answer: c

@@ -142,7 +142,12 @@ mod tests {
         assert_eq!(names("siblings")[0], "siblings");
         assert_eq!(
             names("one Far"),
-            ["cosmos-levels", "lesson-why", "sibling-explosion"]
+            [
+                "cosmos-levels",
+                "lesson-why",
+                "lesson-lag",
+                "sibling-explosion"
+            ]
         );
         for (word, preset) in [
             ("save", "sessions"),

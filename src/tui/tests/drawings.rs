@@ -55,7 +55,7 @@ fn the_lesson_on_clocks_draws_every_number_that_it_names() {
                     "2 siblings",
                 ],
             ),
-            ("Compare the vectors", &["plum v5 2 1 1 ice v6 0 0 2"]),
+            ("Is ice or plum", &["plum v5 2 1 1 ice v6 0 0 2"]),
             ("Neither", &["2 higher 1 higher 1 lower concurrent"]),
         ],
     );
