@@ -191,11 +191,16 @@ fn dispatch(args: &Args) -> CliResult {
             lessons,
             student,
             seed,
+            linear,
             presentation,
         }) => match student {
+            Some(student) if *linear => {
+                linear::run_homework(homework::open(lessons, student, Seed(seed.unwrap_or(0)))?)
+            }
             Some(student) => {
                 screen::run_homework(lessons, student, Seed(seed.unwrap_or(0)), presentation)
             }
+            None if *linear => linear::run_lessons(lessons, seed.unwrap_or(0)),
             None => screen::run_lessons(lessons, seed.unwrap_or(0), presentation),
         },
         Some(CliCommand::Play(args)) => play::play(args),

@@ -229,15 +229,9 @@ async function onDrop(event) {
 
 // Returns the link that opens the same run as text, with `--linear`.
 function linearLink(link) {
-  if (isGame) return link.replace("play", "play%20--linear");
-
-  // `--linear` takes a preset, so the command `lesson` becomes the name of the lesson's preset.
-  const words = link
-    .slice(1)
-    .replace(/^lesson%20(?=[a-z])/, "lesson-")
-    .replace(/^lesson$/, "lesson-why")
-    .replace(/^(?=\w+=)/, "&");
-  return `--linear%20${words}`;
+  const command = /^#(play|lesson)(?=%20|&|$)/;
+  if (command.test(link)) return link.replace(command, "#$1%20--linear");
+  return `--linear%20${link.slice(1).replace(/^(?=\w+=)/, "&")}`;
 }
 
 async function main() {

@@ -57,6 +57,11 @@ pub(super) const STATUS_HELP: &str = "\
 Exit status: 0 all expectations hold, 1 some do not, 2 the input was refused,
 3 the answer is unknown.";
 
+/// The options that make no sense with `--linear`.
+const SCREEN_OPTIONS: [&str; 10] = [
+    "theme", "color", "glyphs", "no_mouse", "mouse", "motion", "remote", "cast", "serve", "watch",
+];
+
 /// A laboratory for eventual consistency: watch replicas disagree and converge.
 #[derive(Debug, Parser)]
 #[command(name = "laggard", version, args_conflicts_with_subcommands = true)]
@@ -109,7 +114,7 @@ pub(super) struct ScreenArgs {
     pub(super) presentation: PresentationArgs,
 
     /// Read commands and print plain lines instead of a screen, for screen readers and pipes
-    #[arg(long, conflicts_with_all = ["theme", "color", "glyphs", "no_mouse", "mouse", "motion", "remote", "cast", "serve", "watch"])]
+    #[arg(long, conflicts_with_all = SCREEN_OPTIONS)]
     pub(super) linear: bool,
 }
 
@@ -225,6 +230,9 @@ pub(super) enum CliCommand {
         /// The seed of the practice problems, or the teacher's seed for homework
         #[arg(long, value_name = "N")]
         seed: Option<u64>,
+        /// Read commands and print plain lines instead of a screen, for screen readers
+        #[arg(long, conflicts_with_all = SCREEN_OPTIONS)]
+        linear: bool,
         #[command(flatten)]
         presentation: PresentationArgs,
     },

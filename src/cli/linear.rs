@@ -3,14 +3,17 @@
 
 use std::ops::ControlFlow;
 
-use crate::{system::for_each_line, tui::linear::Repl};
+use crate::{
+    system::for_each_line,
+    tui::{linear::Repl, ui::Assignment},
+};
 
 use super::{
     args::ScreenArgs,
     error::CliResult,
     given::load_with_seed,
     output::{flush, print},
-    screen::DEFAULT_PRESET,
+    screen::{DEFAULT_PRESET, choose_course},
 };
 
 #[derive(Debug, thiserror::Error)]
@@ -25,16 +28,37 @@ enum InputError {
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
-    if preset == "-" {
-        return Err(InputError::PresetOnStandardInput.into());
-    }
-    let (scenario, seed) = load_with_seed(preset, args.seed)?;
-    let mut linear = Repl::new(scenario, seed);
+    let mut linear = open(preset, args.seed)?;
     if let Some(warning) = args.presentation.version_warning() {
         print(&format!("{warning}\n"));
     }
     print(&linear.greeting());
-    answer_lines(move |line| linear.execute(line, &mut |sentence| print(&format!("{sentence}\n"))))
+    answer_lines(move |line| linear.execute(line, &mut print_line))
+}
+
+pub(super) fn run_lessons(wanted: &[String], practice_seed: u64) -> CliResult {
+    let (first, course) = choose_course(wanted)?;
+    let mut linear = open(&first, None)?;
+    linear.join_course(first, course, practice_seed);
+    print(&linear.greeting());
+    answer_lines(move |line| linear.execute(line, &mut print_line))
+}
+
+pub(super) fn run_homework(assignment: Assignment) -> CliResult {
+    let mut linear = Repl::with_homework(assignment, &mut print_line);
+    answer_lines(move |line| linear.execute(line, &mut print_line))
+}
+
+fn open(preset: &str, seed: Option<u64>) -> CliResult<Repl> {
+    if preset == "-" {
+        return Err(InputError::PresetOnStandardInput.into());
+    }
+    let (scenario, seed) = load_with_seed(preset, seed)?;
+    Ok(Repl::new(scenario, seed))
+}
+
+fn print_line(sentence: &str) {
+    print(&format!("{sentence}\n"));
 }
 
 /// Passes each line of standard input to `answer`. The output is flushed before each line is read.

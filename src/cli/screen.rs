@@ -106,6 +106,21 @@ pub(super) fn run_lessons(
         return open_screen(options, presentation);
     }
 
+    let (first, course) = choose_course(wanted)?;
+    open_screen(
+        LaunchOptions {
+            preset: &first,
+            seed: None,
+            course,
+            practice_seed,
+            opening: None,
+        },
+        presentation,
+    )
+}
+
+/// Returns the first of the `wanted` lessons, and the course that goes on from it.
+pub(super) fn choose_course(wanted: &[String]) -> CliResult<(String, Vec<String>)> {
     let mut course = Vec::new();
     for lesson in expand_lesson_lists(wanted) {
         let name = find_lesson(&lesson)?;
@@ -130,16 +145,7 @@ pub(super) fn run_lessons(
     } else {
         all
     };
-    open_screen(
-        LaunchOptions {
-            preset: &first,
-            seed: None,
-            course,
-            practice_seed,
-            opening: None,
-        },
-        presentation,
-    )
+    Ok((first, course))
 }
 
 /// Opens a student's homework for the `lessons`.

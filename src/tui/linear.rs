@@ -13,6 +13,7 @@
 
 mod ask;
 mod cache;
+mod course;
 mod state;
 mod words;
 
@@ -86,7 +87,13 @@ impl Repl {
         match ReplCommand::parse(line, self.ui.layer(), &snapshot) {
             ReplCommand::Quit | ReplCommand::Act(Action::Quit, _) => return ControlFlow::Break(()),
             ReplCommand::Status => {
-                print_status(&snapshot, &self.ui, say);
+                // A problem states all that it needs, and the state could give its answer away.
+                if !self.is_asking() || !self.ui.exercise.is_active() {
+                    print_status(&snapshot, &self.ui, say);
+                }
+                if self.is_asking() {
+                    self.print_prompt(&snapshot, say);
+                }
             }
             ReplCommand::Help => words::print_help(say),
             ReplCommand::Settings => state::print_settings(&snapshot, say),
@@ -157,7 +164,7 @@ impl Repl {
             effects
         };
         // Close any overlay once the typed line has been handled. Only a question stays open.
-        if !matches!(self.ui.overlay, Overlay::Question) {
+        if !self.is_asking() {
             self.ui.overlay = Overlay::None;
         }
 
@@ -166,6 +173,7 @@ impl Repl {
             say(&format!("the key is {}", snapshot.key_name(key)));
         }
         self.run_effects(effects, say);
+        self.print_summary(say);
         if self.ui.side_panel == SidePanel::Explanation {
             self.explain(say);
         }
@@ -187,7 +195,7 @@ impl Repl {
             let Headline { lead, rest } =
                 self.snapshot().news_of_link(link.from, link.to).headline();
             say(format!("{lead} {rest}").trim_end());
-        } else if selects || replica != replica_before {
+        } else if selects || (replica != replica_before && !self.is_asking()) {
             say(&format!(
                 "{} is selected",
                 self.snapshot().replica_name(replica)
@@ -256,13 +264,16 @@ impl Repl {
         let Some(marked) = question.marked else {
             return;
         };
+        let letter = char::from(b'a' + marked.min(4));
+        if question.hands.iter().all(|count| *count == 0) {
+            return say(&format!("Your answer is {letter}."));
+        }
         let count = question
             .hands
             .get(usize::from(marked))
             .copied()
             .unwrap_or(0);
         let hands = pluralize(count.into(), "hand");
-        let letter = char::from(b'a' + marked.min(4));
         say(&format!("{letter} is marked: {hands}"));
     }
 }

@@ -1,12 +1,17 @@
 //! The homework of the course, graded by the real program.
 
-use std::{fs, path::Path, process::Command};
+use std::{
+    fs,
+    io::Write as _,
+    path::Path,
+    process::{Command, Stdio},
+};
 
 use laggard::{
     classroom::parts::Part,
     presets::{find, problems_of},
 };
-use laggard_practice::Homework;
+use laggard_practice::{Homework, letter};
 use laggard_sim::Seed;
 
 /// Returns a student's homework for these presets, with all answers right.
@@ -105,4 +110,29 @@ fn a_list_finds_the_lessons_beside_it() {
         fs::write(folder.path().join(file), text).expect("written");
     }
     assert!(grade("../list.txt", &answers).contains("ann,pass,2,2"));
+}
+
+#[test]
+fn a_homework_in_lines_is_continued_and_graded() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let homework = solved(&["lesson-histories".to_owned()], "ann");
+    let mut transcript = String::new();
+    for sitting in homework.questions.chunks(2) {
+        let mut child = Command::new(env!("CARGO_BIN_EXE_laggard"))
+            .args("lesson histories --student ann --seed 2027 --linear".split(' '))
+            .current_dir(&folder)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("it runs");
+        let input = child.stdin.as_mut().expect("a pipe");
+        for question in sitting {
+            writeln!(input, "{}\nn", letter(question.answer)).expect("written");
+        }
+        writeln!(input, "N").expect("written");
+        let output = child.wait_with_output().expect("it ends");
+        transcript += &String::from_utf8_lossy(&output.stdout);
+    }
+    insta::assert_snapshot!(transcript);
+    assert!(grade("histories", folder.path()).contains("ann,pass,4,4"));
 }

@@ -11,7 +11,7 @@
 use std::{cell::Cell, mem, sync::Arc};
 
 use laggard_lab::{Laboratory, LaboratoryRequest, RequestResult, Snapshot, TimePrecision};
-use laggard_run::{CommandSource, check::Verdict, script::LessonPrompt};
+use laggard_run::{CommandSource, check::Verdict};
 
 use super::{
     state::{LineOutput, Repl},
@@ -24,7 +24,7 @@ use crate::{
         save,
         ui::{
             Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, SidePanel,
-            stop_entries, stop_request,
+            SummaryPage, stop_entries, stop_request,
         },
     },
 };
@@ -43,9 +43,10 @@ impl Repl {
                 Effect::OpenPreset(preset) => match find_preset(&preset) {
                     Ok(scenario) => {
                         let seed = scenario.seed;
-                        let vote_log = self.ui.vote_log.clone();
-                        *self = Self::new(Arc::new(scenario), seed);
-                        self.ui.vote_log = vote_log;
+                        let old = mem::replace(self, Self::new(Arc::new(scenario), seed));
+                        self.ui.vote_log = old.ui.vote_log;
+                        self.ui.options = old.ui.options;
+                        self.ui.preset = Some(preset);
                         say(self.greeting().trim_end());
                     }
                     Err(problems) => say(&problems.to_string()),
@@ -56,6 +57,8 @@ impl Repl {
                 Effect::SaveVotes => {
                     say(&save::votes(&self.ui.vote_log).unwrap_or_else(|error| error.to_string()));
                 }
+                Effect::KeepAnswers => self.keep_answers(say),
+                Effect::SaveHomework => self.save_homework(say),
                 Effect::Copy { text, .. } => say(&text),
                 // The other effects need a screen.
                 _ => {}
@@ -67,12 +70,17 @@ impl Repl {
         let Some(request) = without_clock(request) else {
             return;
         };
+        // After its problems, a lesson is played again only to put its end behind the rule.
+        let is_behind_rule = self.ui.summary_page == SummaryPage::Shown
+            && matches!(request, LaboratoryRequest::RunScriptTo(_));
         let changes_time = changes_time(&request);
         let before = self.laboratory.timeline().position();
         let is_silent = Cell::new(true);
         let say = &mut |text: &str| {
             is_silent.set(false);
-            say(text);
+            if !is_behind_rule {
+                say(text);
+            }
         };
         match request {
             LaboratoryRequest::Comparison(_) => say("side by side is for the screen"),
@@ -81,7 +89,8 @@ impl Repl {
         }
         self.print_script(say);
         let after = self.laboratory.timeline().position();
-        if changes_time && (after != before || is_silent.get()) {
+        let is_problem = self.ui.exercise.is_active() && self.is_asking();
+        if changes_time && !is_problem && (after != before || is_silent.get()) {
             say(&format!("It is {}.", after.at));
         }
     }
@@ -133,14 +142,14 @@ impl Repl {
             request,
             LaboratoryRequest::Execute(..) | LaboratoryRequest::NextStep
         );
-        // The steps of a problem are played together, and its question may be about their events.
-        let is_problem = self.ui.exercise.is_active()
-            && matches!(
-                request,
-                LaboratoryRequest::SkipScriptTo(_) | LaboratoryRequest::NextSentence
-            );
+        let plays_script = match request {
+            LaboratoryRequest::NextSentence => true,
+            LaboratoryRequest::SkipScriptTo(_) => self.ui.exercise.is_active(),
+            _ => false,
+        };
+        let is_told = !self.leads_to_verdict(&request);
         let result = self.laboratory.handle(request);
-        if has_events || is_problem {
+        if is_told && (has_events || plays_script) {
             print_events(&self.laboratory, &mut self.reported_step, say);
         }
         // The events that a jump in time has passed over are not printed.
@@ -149,15 +158,24 @@ impl Repl {
         let result = self
             .laboratory
             .run_to_completion(1, MAX_STEPS, |laboratory| {
-                print_events(laboratory, &mut self.reported_step, say);
+                if is_told {
+                    print_events(laboratory, &mut self.reported_step, say);
+                }
             });
+        if is_told && plays_script {
+            print_events(&self.laboratory, &mut self.reported_step, say);
+        }
+        self.reported_step = self.laboratory.timeline().position().step;
         print_result(result, say);
 
         let Some(step) = self.laboratory.take_step_result() else {
             return;
         };
+        let is_lesson = self.snapshot().scenario.lesson.is_some();
         for (what, verdict) in step.verdicts {
             say(&match verdict {
+                // The claims of a lesson are its author's tests.
+                Verdict::Holds if is_lesson => continue,
                 Verdict::Holds => format!("{what}: holds"),
                 Verdict::Violated(evidence) => {
                     let why = evidence.first().map_or("", |evidence| &*evidence.text);
@@ -176,19 +194,7 @@ impl Repl {
             return;
         }
         self.reported_script_step = snapshot.script.next;
-        match snapshot.script.said {
-            None => {}
-            Some(LessonPrompt::Text(text)) => say(&text),
-            Some(LessonPrompt::Question { question, choices }) => {
-                say(&format!("Question: {question}"));
-                for choice in choices {
-                    say(&format!("  {}: {}", choice.letter, choice.text));
-                }
-                say(
-                    "A letter marks an answer, reveal shows what happens, close leaves the question.",
-                );
-            }
-        }
+        self.print_prompt(&snapshot, say);
     }
 
     /// Chooses an entry from the open list, and then from any further lists that the choice opens.

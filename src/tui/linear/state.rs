@@ -82,7 +82,7 @@ pub(super) fn describe_attempt(snapshot: &Snapshot) -> Option<String> {
     Some(match attempt.progress() {
         GoalProgress::ActionsLeft(left) => format!("{} left.", pluralize(left as u64, "action")),
         GoalProgress::NeedsTime => {
-            "No action is left. Wait, and the run reaches the goal by itself.".into()
+            "That works. Wait, and the run reaches the goal by itself.".into()
         }
         GoalProgress::Missed => GOAL_MISSED.into(),
         GoalProgress::Reached(needed) => goal_reached_text(needed, attempt.goal.actions),
@@ -208,12 +208,15 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     }
     let owns = replica.owns[snapshot.focus.index()];
     let is_future_owner = is_future_owner(snapshot, NodeId::at(index));
+    let held = &replica.held[snapshot.focus.index()];
     let contents = if snapshot.hidden_replica() == Some(NodeId::at(index)) {
         "covered until the answer".into()
     } else if owns || is_future_owner {
-        describe_contents(&replica.held[snapshot.focus.index()], &snapshot.view.names)
-    } else {
+        describe_contents(held, &snapshot.view.names)
+    } else if held.is_empty() {
         "keeps no copy".into()
+    } else {
+        describe_contents(held, &snapshot.view.names) + ", but does not own the key"
     };
     let mut line = format!("{} {}: {contents}", index + 1, replica.name);
     match snapshot.freshness(NodeId::at(index)) {

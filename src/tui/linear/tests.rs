@@ -3,7 +3,9 @@
 use std::{ops::ControlFlow, sync::Arc};
 
 use laggard_sim::{Seed, scenario::Scenario};
+use laggard_testkit::sample;
 
+use crate::presets::{find, lesson_names};
 use crate::tui::{
     linear::Repl,
     registry::{KeyChord, KeymapLayer, TABLE},
@@ -199,4 +201,39 @@ fn a_wait_passes_over_quiet_time() {
     let scenario = laggard_preset::parse("idle", text.as_bytes()).expect("a preset");
     let text = transcript(scenario, "wait 100h");
     assert!(text.contains("It is 100:00:00.00"), "{text}");
+}
+
+#[test]
+fn no_problem_is_read_out_with_a_verdict_and_each_can_be_heard_again() {
+    for name in sample(lesson_names().filter(|name| name != "lesson-gossip"), 5) {
+        let mut linear = Repl::new(Arc::new(find(&name).expect("built in")), Seed(42));
+        let [mut first, mut again] = [String::new(), String::new()];
+        assert!(execute(&mut linear, "practice", &mut first).is_continue());
+        assert!(execute(&mut linear, "status", &mut again).is_continue());
+        assert!(
+            again.contains("Question: ") && first.contains(&again),
+            "{first}{again}"
+        );
+        for verdict in ["STALE", "LOST", "BROKEN"] {
+            assert!(!first.contains(verdict), "{first}");
+        }
+    }
+}
+
+#[test]
+fn a_lesson_ends_with_its_rule_and_leads_to_the_next() {
+    let scenario = Arc::new(find("lesson-histories").expect("built in"));
+    let mut linear = Repl::new(scenario, Seed(42));
+    linear.join_course("lesson-histories".into(), lesson_names().collect(), 0);
+    let mut text = String::new();
+    for _ in 0..13 {
+        assert!(execute(&mut linear, "n", &mut text).is_continue());
+    }
+    insta::assert_snapshot!(text);
+}
+
+#[test]
+fn a_round_of_practice_ends_with_its_score_and_does_not_tell_the_lesson() {
+    let scenario = find("lesson-why").expect("built in");
+    insta::assert_snapshot!(transcript(scenario, "practice\na\nn\nn\nn"));
 }

@@ -37,7 +37,7 @@ pub(super) enum LineError {
     #[error(transparent)]
     Value(#[from] ValueError),
     #[error(
-        "a question waits: a letter marks an answer, reveal shows what happens, close leaves it"
+        "a question waits: a small letter marks an answer, n goes on, status repeats it, close leaves it"
     )]
     QuestionPending,
     #[error("no question waits")]
@@ -253,7 +253,9 @@ pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<Line
         if action == Action::ShowVotes {
             return Some(needs_screen);
         }
-        if action == Action::Close || entry.group == ActionGroup::Question {
+        if matches!(action, Action::Close | Action::TellBack)
+            || entry.group == ActionGroup::Question
+        {
             return None;
         }
         return Some(LineError::QuestionPending);

@@ -1,0 +1,147 @@
+//! Lessons and homework in lines of text. The questions and the file are the same as on the screen.
+
+use std::sync::Arc;
+
+use laggard_explain::text::join;
+use laggard_lab::{LaboratoryRequest, Snapshot, StepFocus};
+use laggard_run::script::{LessonPrompt, is_prompt};
+use laggard_sim::scenario::{Drawing, StepAction};
+
+use super::state::{LineOutput, Repl, to_plain_text};
+use crate::tui::{
+    drawings::operation_sentences,
+    save,
+    ui::{Assignment, Exercise, Overlay, SummaryPage},
+};
+
+impl Repl {
+    /// Makes the open preset, which is called `lesson`, a part of `course`.
+    pub(crate) fn join_course(&mut self, lesson: String, course: Vec<String>, practice_seed: u64) {
+        self.ui.preset = Some(lesson);
+        self.ui.options.course = course.into();
+        self.ui.options.practice_seed = practice_seed;
+    }
+
+    pub(super) fn is_asking(&self) -> bool {
+        matches!(self.ui.overlay, Overlay::Question)
+    }
+
+    /// Returns true if `request` plays the steps before a problem, or before a question about
+    /// operations. Their events would give the answer away, because they name the anomalies.
+    pub(super) fn leads_to_verdict(&mut self, request: &LaboratoryRequest) -> bool {
+        use LaboratoryRequest::{NextSentence, SkipScriptTo};
+        if !matches!(request, NextSentence | SkipScriptTo(_)) {
+            return false;
+        }
+        let snapshot = self.snapshot();
+        let scenario = &snapshot.scenario;
+        let mut coming = scenario
+            .script
+            .iter()
+            .enumerate()
+            .skip(snapshot.script.next);
+        let Some((index, prompt)) = coming.find(|(_, step)| is_prompt(step)) else {
+            return false;
+        };
+        let has_bars = StepFocus::of(scenario, index).drawing == Drawing::Operations;
+        matches!(prompt.action, StepAction::Predict { .. })
+            && (has_bars || self.ui.exercise.is_active())
+    }
+
+    /// Prints the script's present sentence or question.
+    pub(super) fn print_prompt(&self, snapshot: &Snapshot, say: LineOutput<'_>) {
+        let (question, choices) = match &snapshot.script.said {
+            None => return,
+            Some(LessonPrompt::Text(text)) => return say(text),
+            Some(LessonPrompt::Question { question, choices }) => (question, choices),
+        };
+        if snapshot.drawing() == Drawing::Operations {
+            say("The bars show these operations:");
+            for sentence in operation_sentences(snapshot) {
+                say(&format!("  {sentence}"));
+            }
+        }
+        say(&format!("Question: {question}"));
+        for choice in choices {
+            say(&format!("  {}: {}", choice.letter, choice.text));
+        }
+
+        let exercise = &self.ui.exercise;
+        if let (Exercise::Homework(_), Some(position)) = (exercise, exercise.position()) {
+            say(&format!(
+                "This is {position}. A letter answers it, n goes on, N goes back."
+            ));
+            self.print_marked_answer(say);
+        } else {
+            say("A letter marks an answer, reveal shows what happens, close leaves the question.");
+        }
+    }
+
+    /// Prints the page that ends a lesson, a part or the course, if one is open.
+    pub(super) fn print_summary(&mut self, say: LineOutput<'_>) {
+        match self.ui.summary_page.clone() {
+            SummaryPage::Shown => {
+                let results = &self.ui.practice_record.results;
+                if !results.is_empty() {
+                    let right = results.iter().filter(|is_right| **is_right).count();
+                    say(&format!("You solved {right} of {}.", results.len()));
+                }
+                if let Some(lesson) = &self.snapshot().scenario.lesson {
+                    say(&format!("The rule: {}", lesson.rule));
+                    if let Some(beyond) = &lesson.beyond {
+                        say(beyond);
+                    }
+                }
+                if self.ui.practice_record.problems > 0 {
+                    say("Type practice for problems with other numbers and events.");
+                }
+            }
+            SummaryPage::Course(rules) => {
+                for (lesson, rule) in &*rules {
+                    say(&format!("{lesson}: {rule}"));
+                }
+            }
+            SummaryPage::Closing => say("This is the end of the course."),
+            SummaryPage::Hidden | SummaryPage::Homework => {}
+        }
+    }
+
+    /// Opens a homework, and prints its first question without an answer.
+    pub(crate) fn with_homework(assignment: Assignment, say: LineOutput<'_>) -> Self {
+        let say = &mut |text: &str| say(&to_plain_text(text));
+        say(&format!(
+            "The homework of {}. Each answer is saved for {}, the file to hand in.",
+            assignment.homework.student, assignment.file
+        ));
+        let first = &assignment.homework.questions[0].scenario;
+        let mut repl = Self::new(Arc::new(first.clone()), first.seed);
+        let effects = repl.ui.start_homework(assignment);
+        repl.run_effects(effects, say);
+        repl
+    }
+
+    pub(super) fn keep_answers(&mut self, say: LineOutput<'_>) {
+        if let Exercise::Homework(assignment) = &mut self.ui.exercise
+            && let Err(error) = save::answers(assignment)
+        {
+            say(&error.to_string());
+        }
+    }
+
+    /// Writes the file to hand in, and says which questions are still open.
+    pub(super) fn save_homework(&mut self, say: LineOutput<'_>) {
+        let Exercise::Homework(assignment) = &mut self.ui.exercise else {
+            return;
+        };
+        say(&save::homework(assignment).unwrap_or_else(|error| error.to_string()));
+        let open = assignment.homework.score().open;
+        if open.is_empty() {
+            say("All questions have an answer. Type quit to end.");
+        } else {
+            say(&format!(
+                "Questions without an answer: {}.",
+                join(open, ", ")
+            ));
+        }
+    }
+}
