@@ -11,7 +11,7 @@ use std::{
     },
     path::{Path, PathBuf},
     process::{self, Child, Command, Stdio},
-    sync::OnceLock,
+    sync::{Arc, OnceLock, atomic::AtomicBool},
     thread,
     time::Duration,
 };
@@ -78,6 +78,9 @@ fn become_server(mut args: impl Iterator<Item = OsString>, gives_up_root: bool) 
     };
     let mut server = Command::new(&program);
     server.args(args);
+    if let Err(error) = stop_ignoring(signal) {
+        return error;
+    }
     if let Err(error) = prepare(&mut server, gives_up_root, signal) {
         return error;
     }
@@ -89,6 +92,18 @@ fn become_server(mut args: impl Iterator<Item = OsString>, gives_up_root: bool) 
     let error = server.exec();
     drop(write!(io::stderr(), "{}: ", program.display()));
     error
+}
+
+/// Makes `signal` end this process, and the server until it has set up its own handlers.
+///
+/// A shell script starts a background job with SIGQUIT ignored (POSIX, "Signals and Error
+/// Handling"). `exec` passes that on, but resets a handled signal to its default action.
+fn stop_ignoring(signal: Signal) -> io::Result<()> {
+    if signal != Signal::KILL {
+        let always = Arc::new(AtomicBool::new(true));
+        signal_hook::flag::register_conditional_shutdown(signal.as_raw(), 1, always)?;
+    }
+    Ok(())
 }
 
 /// Switches to `nobody` if asked to, and has the kernel send `signal` when the parent ends.

@@ -1,6 +1,12 @@
 //! Nothing outlives the program.
 
-use std::{fs, io::Read as _, process::Stdio, thread, time::Duration};
+use std::{
+    fs,
+    io::Read as _,
+    process::{Command, Stdio},
+    thread,
+    time::Duration,
+};
 
 use rand::{RngExt as _, SeedableRng as _, rngs::Xoshiro256PlusPlus};
 use rustix::process::{Pid, Signal, kill_process};
@@ -77,6 +83,17 @@ fn a_request_to_end_reaches_the_command_and_the_report_still_comes() {
     assert_eq!(status.code(), Some(128 + 15));
     assert!(run.finish(&folder).text.contains("NO READ"));
     assert!(folder.run_folders().is_empty());
+}
+
+#[test]
+fn a_server_does_not_inherit_that_its_last_signal_is_ignored() {
+    let script =
+        r#"ulimit -c 0; trap '' QUIT; "$0" --serve-for $$ 3 sh -c 'kill -QUIT $$'; echo $?"#;
+    let output = Command::new("sh")
+        .args(["-c", script, env!("CARGO_BIN_EXE_laggard")])
+        .output()
+        .expect("a shell");
+    assert_eq!(String::from_utf8_lossy(&output.stdout), "131\n");
 }
 
 /// `KILLS=200` gives a longer series.
