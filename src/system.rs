@@ -1,5 +1,5 @@
-//! Everything that differs between Unix, Windows and the web page: terminal I/O, threads, signals,
-//! other processes and files.
+//! Everything that differs between Unix, Windows and the web page: terminal I/O, threads, signals
+//! and other processes.
 //!
 //! All three offer the same functions, so no other module needs to know the platform. `native` has
 //! what Unix and Windows share, and `not_unix` has what Windows and the web page share.
@@ -13,7 +13,6 @@ mod notice;
 mod unix;
 #[cfg(target_family = "wasm")]
 mod web;
-mod whole_file;
 #[cfg(windows)]
 mod windows;
 #[cfg(any(windows, test))]
@@ -21,13 +20,11 @@ pub(crate) mod xterm_events;
 
 #[cfg(feature = "native")]
 pub(crate) use family::exit_on_termination;
-pub(crate) use family::{
-    can_suspend, is_writable, survive_file_size_limit, suspend, watch_signals, write_to_terminal,
-};
+pub(crate) use family::{can_suspend, is_writable, suspend, watch_signals, write_to_terminal};
 pub(crate) use here::{TerminalReader, has_exited, plain_output_reason, set_mouse};
 pub(crate) use host::{
     CLIPBOARD_OWNER, disable_raw_mode, enable_raw_mode, events, for_each_line, forward_input,
-    process_id, run_to_end, terminal_size,
+    run_to_end, terminal_size,
 };
 #[cfg(not(target_family = "wasm"))]
 use native as host;
@@ -41,6 +38,5 @@ use unix::{self as here, self as family};
 pub use web::run_turn;
 #[cfg(target_family = "wasm")]
 use web::{self as here, self as host};
-pub(crate) use whole_file::{WriteMode, write_whole_file};
 #[cfg(windows)]
 use windows as here;

@@ -14,14 +14,18 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use laggard_lab::{Snapshot, files::state_folder};
+use laggard_lab::Snapshot;
 use laggard_preset::io::describe_io_error;
 use laggard_sim::scenario::{Scenario, ScriptStep};
+use laggard_support::{
+    files::{WriteMode, state_folder, write_whole_file},
+    process_id,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::{
     presets::{builtin_text, find_preset},
-    system::{WriteMode, has_exited, process_id, write_whole_file},
+    system::has_exited,
     tui::ui::Ui,
 };
 

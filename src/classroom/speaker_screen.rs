@@ -3,9 +3,9 @@
 
 use std::{io, ops::ControlFlow, time::Duration};
 
-use laggard_explain::text::clip;
 use laggard_lab::class::speaker_notes::{NotesRow, speaker_notes};
 use laggard_sim::scenario::Scenario;
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -25,8 +25,7 @@ use crate::{
     system::events::{KeyCode, KeyModifiers},
     terminal::{
         backdrop::BackgroundQuery,
-        event_loop,
-        event_loop::{Application, UserInput},
+        event_loop::{self, Application, UserInput},
         guard::{TerminalGone, TerminalGuard},
         paint::wrap,
         screen::Screen,

@@ -6,10 +6,9 @@ use std::{
     path::PathBuf,
 };
 
-use laggard_lab::{ServerInfo, files::state_folder};
+use laggard_lab::ServerInfo;
 use laggard_preset::io::describe_io_error;
-
-use crate::system::{WriteMode, write_whole_file};
+use laggard_support::files::{WriteMode, state_folder, write_whole_file};
 
 /// The reason why the admin code was not written to a file.
 #[derive(Debug, thiserror::Error)]

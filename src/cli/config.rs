@@ -10,11 +10,11 @@ use std::{
     path::{Path as FilePath, PathBuf},
 };
 
-use laggard_lab::files::{FolderLocation, user_folder};
 use laggard_preset::{
     document::{DocumentPath, DocumentTree, read_bytes},
     problem::{DocumentError, DocumentErrors, ErrorCollector, SourceFile, nearest, quoted},
 };
+use laggard_support::files::{FolderLocation, user_folder};
 
 use super::{
     error::{CliError, CliResult},

@@ -6,9 +6,9 @@ use std::{
 };
 
 use laggard_explain::statistics::{FigureEstimates, FigureTable};
-use laggard_run::check::pluralize;
 use laggard_search::sweep::SeedRange;
 use laggard_sim::{scenario::Scenario, units::group_digits};
+use laggard_support::text::pluralize;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::{

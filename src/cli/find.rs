@@ -10,11 +10,14 @@ use laggard_preset::{
     document::is_forbidden,
     problem::{nearest, quoted},
 };
-use laggard_run::check::pluralize;
 use laggard_search::find::{
     FaultKind, FoundPreset, ScriptSearch, SearchError, SearchOptions, SearchOutcome, without_script,
 };
 use laggard_sim::Seed;
+use laggard_support::{
+    files::{WriteMode, write_whole_file},
+    text::pluralize,
+};
 use strum::VariantArray;
 
 use super::{
@@ -24,10 +27,7 @@ use super::{
     output::{FileError, print, print_error, write_output},
     threads::thread_count,
 };
-use crate::{
-    system::{WriteMode, write_whole_file},
-    terminal::shell::{set_options, shell_quote},
-};
+use crate::terminal::shell::{set_options, shell_quote};
 
 const EXIT_NOT_FOUND: u8 = 1;
 /// The greatest number of characters that the preset and the goal each add to a file name.

@@ -11,10 +11,10 @@ use std::{
     slice::from_ref,
 };
 
-use laggard_history::threads;
 use laggard_lab::grading::{Challenge, GradeResult, SubmissionGrade};
 use laggard_run::check::Verdict;
 use laggard_sim::Seed;
+use laggard_support::threads;
 use strum::VariantArray;
 
 use self::{

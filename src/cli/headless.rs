@@ -12,11 +12,12 @@ use laggard_lab::TimePrecision;
 use laggard_practice::ProblemError;
 use laggard_run::{
     ExpectationResult, REST_LIMIT, RunReport,
-    check::{AnomalyKind, Verdict, convergence_blocker, pluralize},
+    check::{AnomalyKind, Verdict, convergence_blocker},
     is_cut_off,
     script::LessonPrompt,
 };
 use laggard_sim::{RunPosition, Seed, SharedSort, scenario::Scenario};
+use laggard_support::text::pluralize;
 
 use super::{
     error::{CliError, EXIT_REFUSED},

@@ -2,15 +2,13 @@
 
 use std::{io::ErrorKind, path::Path};
 
-use crate::{
-    system::{WriteMode, write_whole_file},
-    terminal::shell::shell_quote,
-};
+use laggard_support::files::{WriteMode, write_whole_file};
 
 use super::{
     error::CliResult,
     output::{FileError, print, write_output},
 };
+use crate::terminal::shell::shell_quote;
 
 /// A short but complete lesson. Its comments say where to change it.
 const LESSON: &str = include_str!("../../assets/first-lesson.yaml");

@@ -11,9 +11,9 @@ use std::{
 };
 
 use laggard_preset::{io::describe_io_error, problem::quoted};
+use laggard_support::files::{WriteMode, write_whole_file};
 
 use super::error::{CliError, CliResult, EXIT_REFUSED};
-use crate::system::{WriteMode, write_whole_file};
 
 /// The reason why a file was not written.
 #[derive(Debug, thiserror::Error)]

@@ -56,7 +56,7 @@ struct ResumedSession {
 }
 
 pub(super) fn serve(args: &ServeArgs) -> CliResult {
-    crate::system::survive_file_size_limit();
+    laggard_support::survive_file_size_limit();
     let folder = JournalFolder::of_user();
     let (scenario, resumed) = find_run(args, folder.as_ref())?;
     let earlier = resumed

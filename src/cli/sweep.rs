@@ -16,6 +16,7 @@ use laggard_search::sweep::{
     SweepPlan, SweepRow, SweepVariant, VariantSettings, save_notes,
 };
 use laggard_sim::{scenario::Scenario, units::group_digits};
+use laggard_support::survive_file_size_limit;
 use serde_yaml::{Mapping, Value as Yaml};
 
 use self::progress::ProgressLine;
@@ -28,7 +29,7 @@ use super::{
     output::{FileError, flush, print, print_error, set_failed_write_status},
     threads::thread_count,
 };
-use crate::system::{exit_on_termination, survive_file_size_limit};
+use crate::system::exit_on_termination;
 
 /// The exit status if results are missing, so that running the command again may help.
 const EXIT_INCOMPLETE: u8 = 1;

@@ -1,7 +1,6 @@
 //! What Unix and Windows share and the web page lacks: threads that may block, and crossterm.
 
 use std::{
-    fs::File,
     io::{self, BufRead as _},
     ops::ControlFlow,
     thread,
@@ -9,16 +8,10 @@ use std::{
 
 pub(crate) use crossterm::event as events;
 pub(crate) use crossterm::terminal::{disable_raw_mode, enable_raw_mode, size as terminal_size};
-pub(crate) use std::process::id as process_id;
 use tokio::sync::mpsc::Sender;
 
 /// The program that decides whether we may write to the clipboard.
 pub(crate) const CLIPBOARD_OWNER: &str = "terminal";
-
-/// Waits until the file is on the disk.
-pub(super) fn sync_file(file: &File) -> io::Result<()> {
-    file.sync_all()
-}
 
 /// Starts a thread that sends the results of `read` to `sender`, until the terminal or the program
 /// ends.

@@ -7,10 +7,6 @@ use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::notice::{SignalEvent, TerminalHooks};
 
-/// Does nothing, because on these platforms a write beyond the file size limit fails without
-/// raising a signal.
-pub(crate) fn survive_file_size_limit() {}
-
 /// Does nothing, because Ctrl-C already ends the program on Windows.
 #[cfg(feature = "native")]
 pub(crate) fn exit_on_termination() {}

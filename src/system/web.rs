@@ -6,7 +6,7 @@ mod machine;
 mod terminal;
 mod turns;
 
-pub(crate) use machine::{CLIPBOARD_OWNER, has_exited, process_id, sync_file};
+pub(crate) use machine::{CLIPBOARD_OWNER, has_exited};
 pub(crate) use terminal::{
     TerminalReader, disable_raw_mode, enable_raw_mode, plain_output_reason, set_mouse,
     terminal_size,

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use laggard_explain::text::join;
+use laggard_support::text::join;
 use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
 
 /// Converts a count to a number of cells. No screen is wider than `u16::MAX`.

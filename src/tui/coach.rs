@@ -12,7 +12,7 @@ mod partition;
 mod replication;
 mod sql;
 
-use laggard_explain::{EventCategory, diagnosis::RepairPlan, text::clip};
+use laggard_explain::{EventCategory, diagnosis::RepairPlan};
 use laggard_lab::{
     Snapshot,
     sentences::{
@@ -26,7 +26,7 @@ use laggard_lab::{
 };
 use laggard_run::check::Loss;
 use laggard_sim::{NodeId, action::KeyOperation, data::CrdtUpdate};
-use replication::{about_repair, advise, advise_at, clip_name, name};
+use laggard_support::text::clip;
 
 use super::{
     members::{present_replicas, waits_for_copy},
@@ -34,6 +34,7 @@ use super::{
     sql_status::SqlStatus,
     ui::{SidePanel, Ui, next_write},
 };
+use replication::{about_repair, advise, advise_at, clip_name, name};
 
 /// Returns advice about one topic, or `None` if the topic does not apply at this moment.
 type Topic = fn(&Ui, &Snapshot) -> Option<Advice>;

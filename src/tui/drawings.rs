@@ -7,12 +7,12 @@ mod operations;
 mod rounds;
 mod vectors;
 
-use laggard_explain::text::clip;
 use laggard_lab::Snapshot;
 use laggard_sim::{
     data::{Value, Version},
     scenario::Drawing,
 };
+use laggard_support::text::clip;
 pub(super) use operations::{latest_operations, operation_sentences};
 use ratatui::{
     buffer::Buffer,

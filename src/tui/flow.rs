@@ -1,7 +1,7 @@
 //! Breaks styled text into lines. Unlike `Paragraph`, it gives the number of lines before
 //! they are drawn, and it never breaks a chip.
 
-use laggard_explain::text::clip;
+use laggard_support::text::clip;
 use ratatui::text::{Line, Span, Text};
 use textwrap::{
     core::{Fragment, Word, break_words},

@@ -7,16 +7,16 @@
 
 mod rules;
 
-use laggard_explain::{sentences::short_duration, text::clip};
+use laggard_explain::sentences::short_duration;
 use laggard_lab::{PauseKind, PlayheadCount, Snapshot, Speed};
 use laggard_sim::SimDuration;
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
     text::{Line, Span},
     widgets::{StatefulWidget, Widget},
 };
-use rules::Rules;
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
@@ -25,12 +25,12 @@ use crate::{
         theme::{ColourRole, Styles},
     },
     tui::{
-        registry,
-        registry::Action,
+        registry::{self, Action},
         settings::LatencyRange,
         ui::{LastFrame, Overlay, Toggle, Ui},
     },
 };
+use rules::Rules;
 
 /// The columns between the left and the right part of a row.
 const GAP: u16 = 2;

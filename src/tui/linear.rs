@@ -21,8 +21,8 @@ use std::ops::ControlFlow;
 
 use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Headline};
 use laggard_preset::problem::quoted;
-use laggard_run::check::pluralize;
 use laggard_sim::NodeId;
+use laggard_support::text::pluralize;
 pub use state::Repl;
 pub(super) use state::print_status;
 use state::{LineOutput, to_plain_text};

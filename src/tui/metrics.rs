@@ -12,11 +12,10 @@
 
 mod chart;
 
-use chart::ConsistencyChart;
 use laggard_explain::sentences::short_duration;
 use laggard_lab::Snapshot;
-use laggard_run::check::pluralize;
 use laggard_sim::{SimDuration, percentile};
+use laggard_support::text::pluralize;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -36,6 +35,7 @@ use crate::terminal::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
+use chart::ConsistencyChart;
 
 /// With fewer writes than this, the 99th percentile is only the slowest write.
 const MIN_WRITES_FOR_P99: usize = 100;

@@ -3,12 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use laggard_explain::{
-    sentences::{guarantee_text, short_duration, values_text},
-    text::join,
-};
+use laggard_explain::sentences::{guarantee_text, short_duration, values_text};
 use laggard_lab::{ReplicaFreshness, Snapshot};
-use laggard_run::check::pluralize;
 use laggard_sim::{
     ConnectedReplicas, KeyId, NodeId, NodeStatus, RegionView, ReplicaView, SimDuration,
     UpstreamView, WriteId,
@@ -17,6 +13,7 @@ use laggard_sim::{
     describe_skew,
     protocol::primary::{ConnectionState, MemberRole, MemberState},
 };
+use laggard_support::text::{join, pluralize};
 
 use super::{
     outage_label::{OutageLabel, describe_messages},

@@ -23,16 +23,13 @@ mod wires;
 
 use std::ops::Range;
 
-use axis::TimeAxis;
-use clocks::ClockLabels;
-use grid::{Content, Grid};
-use lag::LagBars;
-use laggard_explain::{sentences::short_duration, text::clip};
+use laggard_explain::sentences::short_duration;
 use laggard_lab::{
     Snapshot,
     chart::{CausalPast, Holding, KeyChart},
 };
 use laggard_sim::{NodeId, RunPosition, SharedSort, SimDuration, SimTime, net::PartitionShape};
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -42,6 +39,11 @@ use ratatui::{
     text::Line,
     widgets::{Paragraph, StatefulWidget, Widget, Wrap},
 };
+
+use axis::TimeAxis;
+use clocks::ClockLabels;
+use grid::{Content, Grid};
+use lag::LagBars;
 use rows::{Lane, Rows};
 pub(super) use ruler::Bookmark;
 pub(super) use scene::RibbonsLayout;

@@ -10,6 +10,7 @@ use std::{
 use laggard_lab::{JOURNAL_ENDING, Snapshot, encode_journal, encode_session};
 use laggard_practice::SheetError;
 use laggard_preset::io::describe_io_error;
+use laggard_support::files::{WriteMode, write_whole_file};
 use ratatui::layout::Size;
 use tokio::time::Instant;
 
@@ -17,13 +18,10 @@ use super::{
     picture::render_for_export,
     ui::{Assignment, Ui, VoteLog},
 };
-use crate::{
-    system::{WriteMode, write_whole_file},
-    terminal::{
-        cast::{AsciicastVersion, AsciicastWriter},
-        input::now,
-        svg,
-    },
+use crate::terminal::{
+    cast::{AsciicastVersion, AsciicastWriter},
+    input::now,
+    svg,
 };
 
 /// The reason why a file was not saved, or why a recording ended.

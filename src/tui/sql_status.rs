@@ -2,9 +2,8 @@
 //!
 //! Monitoring figures are shown as an operator would see them, even where they are misleading.
 
-use laggard_explain::{sentences::fault_text, text::join};
+use laggard_explain::sentences::fault_text;
 use laggard_lab::Snapshot;
-use laggard_run::check::pluralize;
 use laggard_sim::{
     MonitoredLag, NodeId, NodeStatus, PatroniStatus, SimDuration, SqlServerView,
     protocol::sql::{
@@ -12,6 +11,7 @@ use laggard_sim::{
         policy::{SqlDialect, SqlPolicy},
     },
 };
+use laggard_support::text::{join, pluralize};
 
 /// The details panel names at most this many writes that wait to be applied.
 const MAX_NAMED_WRITES: usize = 4;

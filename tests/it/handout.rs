@@ -7,8 +7,8 @@ use laggard::{
     classroom::parts::{CLOSING_TITLE, Part},
     presets::lesson_names,
 };
-use laggard_explain::text::escape_xml;
 use laggard_sim::scenario::StepAction;
+use laggard_support::text::escape_xml;
 use laggard_testkit::sample;
 use regex_lite::Regex;
 

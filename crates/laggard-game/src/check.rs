@@ -4,11 +4,9 @@
 use std::{fmt::Write as _, sync::Arc};
 
 use laggard_preset::problem::quoted;
-use laggard_run::{
-    ExpectationResult,
-    check::{Verdict, pluralize},
-};
+use laggard_run::{ExpectationResult, check::Verdict};
 use laggard_sim::{RunPosition, scenario::Scenario};
+use laggard_support::text::pluralize;
 
 use crate::{
     breach::breach_text,

@@ -3,15 +3,12 @@
 use std::sync::Arc;
 
 use laggard_preset::WithChanges as _;
-use laggard_run::check::pluralize;
 use laggard_sim::{
     OperationOutcome, SimDuration,
-    action::{
-        OperationKind,
-        OperationKind::{Read, Write},
-    },
+    action::OperationKind::{self, Read, Write},
     scenario::{CureConfig, Scenario},
 };
+use laggard_support::text::pluralize;
 
 use crate::{
     position::GamePosition,

@@ -1,7 +1,8 @@
 //! Each stage of a session as a page: some text, perhaps a run, a question and its choices.
 
-use laggard_run::{Timeline, check::pluralize};
+use laggard_run::Timeline;
 use laggard_sim::{MessageId, RunPosition, scenario::CureConfig};
+use laggard_support::text::pluralize;
 
 use crate::{
     breach::breach_text,

@@ -6,8 +6,9 @@
 //!                          └─────► lost ─► "it cannot be done" ─► Debrief, if the search agrees
 //! ```
 
-use laggard_run::{Timeline, check::pluralize};
+use laggard_run::Timeline;
 use laggard_sim::SimTime;
+use laggard_support::text::pluralize;
 
 use crate::{
     defence::{calm_prices, prices, repeat_attack, with_cure},

@@ -1,5 +1,6 @@
 //! Describes messages, turns and moves in words for beginners.
 
+use laggard_explain::sentences::{cache_message_noun, commands_text, short_duration};
 use laggard_run::{Timeline, check::Verdict, script::step_command};
 use laggard_sim::{
     ClientId, NodeId, SimDuration, SimTime, WriteId,
@@ -12,13 +13,13 @@ use laggard_sim::{
     protocol::MessageKind,
     scenario::{MoveKind, MoveRule},
 };
+use laggard_support::text::capitalize;
 
 use crate::{
     moves::GameMove,
     run::{GameRun, PlayedMove},
     turn::{CacheMessageName, TurnSubject},
 };
-use laggard_explain::sentences::{cache_message_noun, capitalize, commands_text, short_duration};
 
 /// Formats a time of the run as the screen shows it, such as `2.2 s`.
 pub fn time_text(time: SimTime) -> String {

@@ -42,7 +42,6 @@ pub mod formats;
 mod history;
 pub mod linear;
 pub mod models;
-pub mod threads;
 
 pub use fnv::fnv1a_32;
 pub use history::{

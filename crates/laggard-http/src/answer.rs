@@ -5,10 +5,14 @@ use std::time::Duration;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use laggard_explain::sentences::{OutcomeText, outcome_text, unknown_outcome_advice};
 use laggard_lab::{Snapshot, class::participants::NAME_PREFIX, sentences::CallError};
-use laggard_run::check::{pluralize, run_history::RunOperation};
+use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{CommandError, OperationOutcome, action::OperationKind};
+use laggard_support::text::pluralize;
 
-use crate::{context, context::CONTEXT, problem::HttpError};
+use crate::{
+    context::{self, CONTEXT},
+    problem::HttpError,
+};
 
 const REPLICA: HeaderName = HeaderName::from_static("laggard-replica");
 const CLIENT: HeaderName = HeaderName::from_static("laggard-client");

@@ -4,7 +4,7 @@ use axum::{
     http::{HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
 };
-use laggard_run::check::pluralize;
+use laggard_support::text::pluralize;
 use serde::Serialize;
 
 pub(crate) type HttpResult<T = Response> = Result<T, HttpError>;

@@ -73,7 +73,6 @@ mod comparison;
 pub mod drawings;
 mod explain;
 pub mod export;
-pub mod files;
 pub mod grading;
 mod journal;
 mod laboratory;

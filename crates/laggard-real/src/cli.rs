@@ -10,9 +10,9 @@ use std::{
 };
 
 use clap::Parser;
-use laggard_history::threads;
 use laggard_preset::{DocumentErrors, RenderStyle};
 use laggard_sim::scenario::Scenario;
+use laggard_support::threads;
 use thiserror::Error;
 
 use crate::{

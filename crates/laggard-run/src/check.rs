@@ -48,6 +48,6 @@ pub use staleness_cause::{
 };
 pub use summary::{GuaranteeTally, PropertyVerdict, VerdictSubject, convergence_blocker};
 pub use time_precision::TimePrecision;
-pub use verdict::{Evidence, EvidenceList, LossReason, Staleness, Verdict, pluralize};
+pub use verdict::{Evidence, EvidenceList, LossReason, Staleness, Verdict};
 pub use wars::{DelayTable, QuorumHistograms, QuorumSizes, WARS_BATCH, WarsModel, WarsSampler};
 pub use write_outcomes::{WriteOutcome, WriteOutcomeCounts};

@@ -1,8 +1,9 @@
 //! The elements of a sheet, in Markdown and in HTML.
 
-use laggard_explain::{EventLine, text::escape_xml};
+use laggard_explain::EventLine;
 use laggard_lab::Snapshot;
 use laggard_sim::scenario::PredictionChoice;
+use laggard_support::text::escape_xml;
 use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr as _;
 

@@ -4,9 +4,9 @@
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
-use laggard_explain::text::escape_xml;
 use laggard_lab::Snapshot;
 use laggard_sim::{RunPosition, SimDuration};
+use laggard_support::text::escape_xml;
 
 use super::{
     content::{AnsweredQuestion, HandoutContent, NarrationLine},

@@ -2,13 +2,12 @@
 
 use std::{path::Path, slice::from_ref};
 
-use laggard_explain::text::join;
-use laggard_history::threads;
 use laggard_lab::grading::GradeResult;
 use laggard_practice::{
     AnswerSheet, Homework, Problem, ProblemError, Score, SheetError, StudentName,
 };
 use laggard_sim::Seed;
+use laggard_support::{text::join, threads};
 
 use super::{
     GradeError,

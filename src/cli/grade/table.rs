@@ -1,6 +1,6 @@
 //! Writes the rows of `laggard grade` as a table or as CSV. Students choose file names and texts, so no cell is trusted.
 
-use laggard_explain::text::{clip, csv_row, without_formulas};
+use laggard_support::text::{clip, csv_row, without_formulas};
 use unicode_width::UnicodeWidthChar as _;
 
 use crate::cli::{args::GradeFormat, figure_tables::align_left};

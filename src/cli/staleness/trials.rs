@@ -3,12 +3,12 @@
 
 use std::num::NonZeroUsize;
 
-use laggard_history::threads;
 use laggard_run::check::{
     CoordinatorModel, ForecastError, ProbeOutcome, QuorumHistograms, QuorumSizes, ReadProbe,
     WARS_BATCH, WarsModel, WarsSampler,
 };
 use laggard_sim::{Seed, SimDuration};
+use laggard_support::threads;
 
 /// The number of pilot runs, which are played first to find out which waits are too long to
 /// simulate.

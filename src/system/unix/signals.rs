@@ -4,14 +4,7 @@
 //! blocked on a slow terminal. The watcher first asks the loop to finish, and ends the process
 //! itself if that takes more than a second.
 
-use std::{
-    ffi::c_int,
-    io,
-    os::unix::net::UnixStream,
-    process,
-    sync::{Arc, Once},
-    thread,
-};
+use std::{ffi::c_int, io, os::unix::net::UnixStream, process, sync::Arc, thread};
 
 use rustix::{
     event::{PollFd, PollFlags, Timespec, poll},
@@ -61,13 +54,6 @@ enum TerminalStatus {
     Gone,
     /// This system cannot poll terminals.
     Unwatched,
-}
-
-/// Makes a write beyond the file size limit fail with an error. By default, SIGXFSZ would end the
-/// program.
-pub(crate) fn survive_file_size_limit() {
-    static HANDLER: Once = Once::new();
-    HANDLER.call_once(|| drop(signal_hook::flag::register(SIGXFSZ, Arc::default())));
 }
 
 /// Makes SIGINT and SIGTERM end the program at once, with status 130 and 143. Without a handler,

@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeMap, fmt::Write};
 
-use laggard_explain::text::escape_xml;
+use laggard_support::text::escape_xml;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Rect, Size},

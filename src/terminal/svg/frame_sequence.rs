@@ -7,7 +7,7 @@ use std::{
     fmt::{Display, Write},
 };
 
-use laggard_explain::text::escape_xml;
+use laggard_support::text::escape_xml;
 use ratatui::{buffer::Buffer, layout::Size, style::Color};
 
 use super::{

@@ -1,6 +1,6 @@
 //! The fills of values. A colour means a value, so no two values have the same fill at one time.
 
-use laggard_explain::text::compact_value;
+use laggard_support::text::compact_value;
 use ratatui::style::{Color, Modifier, Style};
 
 use super::{ThemeKind, colour::Rgb};

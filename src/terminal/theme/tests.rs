@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use laggard_explain::text::compact_value;
+use laggard_support::text::compact_value;
 use proptest::prelude::*;
 use ratatui::style::{Color, Modifier, Style};
 

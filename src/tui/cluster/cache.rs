@@ -17,10 +17,10 @@
 mod rails;
 mod step_label;
 
-use laggard_explain::{sentences::short_duration, text::clip};
+use laggard_explain::sentences::short_duration;
 use laggard_lab::{TraceSide, TraceStep};
 use laggard_sim::{NodeId, cache::CacheEventKind};
-use rails::Rails;
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -30,7 +30,6 @@ use ratatui::{
     text::Line,
     widgets::Widget,
 };
-use step_label::StepLabel;
 
 use super::{
     MAX_OWNER_CARDS,
@@ -47,6 +46,8 @@ use crate::{
     terminal::{paint::cells, theme::ColourRole},
     tui::spacing::{RowBudget, row_if},
 };
+use rails::Rails;
+use step_label::StepLabel;
 
 /// In a lower area the cache stands beside the store, without any steps.
 const MIN_STACKED_HEIGHT: u16 = 8;

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use laggard_explain::text::clip;
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Margin, Rect, Size},

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use laggard_explain::text::clip;
 use laggard_sim::{NodeId, NodeStatus, WriteId, data::KeyState};
+use laggard_support::text::clip;
 use ratatui::style::Style;
 
 use super::{

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use laggard_explain::text::clip;
 use laggard_lab::{DroppedMessage, Snapshot};
 use laggard_sim::{
     DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId, data::Value,
     protocol::MessageKind,
 };
+use laggard_support::text::clip;
 use ratatui::text::{Line, Span};
 
 use super::{

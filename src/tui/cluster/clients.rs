@@ -1,6 +1,6 @@
 //! The clients above the cards, each with its last operation and the answer.
 
-use laggard_explain::{sentences::short_duration, text::clip};
+use laggard_explain::sentences::short_duration;
 use laggard_lab::{AnswerCount, Snapshot, sentences::countdown_text};
 use laggard_run::check::{Loss, run_history::RunOperation};
 use laggard_sim::{
@@ -8,6 +8,7 @@ use laggard_sim::{
     action::{Command, KeyOperation, RoutingPolicy},
     data::{CrdtUpdate, KeyState, Value, Version},
 };
+use laggard_support::text::clip;
 use ratatui::{
     layout::Position,
     text::{Line, Span},

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use laggard_run::check::pluralize;
 use laggard_sim::{NodeId, net::PartitionShape};
+use laggard_support::text::pluralize;
 use ratatui::text::Line;
 
 use super::scene::Scene;

@@ -14,10 +14,10 @@ mod within;
 use std::collections::BTreeSet;
 
 use laggard_explain::cause::Conflict;
-use laggard_explain::text::clip;
 use laggard_lab::Snapshot;
 use laggard_run::check::WriteRecord;
 use laggard_sim::{NodeId, data::Version, scenario::Drawing};
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,

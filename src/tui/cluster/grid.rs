@@ -19,10 +19,8 @@ mod flights;
 mod square;
 mod walls;
 
-use cell::Cells;
-use laggard_explain::text::clip;
+use laggard_support::text::clip;
 use ratatui::{buffer::Buffer, layout::Rect};
-use square::{MAX_ZONE_WIDTH, Square};
 
 use super::{
     canvas::Canvas,
@@ -37,6 +35,8 @@ use crate::{
     terminal::{paint::cells, theme::ColourRole},
     tui::spacing::row_if,
 };
+use cell::Cells;
+use square::{MAX_ZONE_WIDTH, Square};
 
 /// From this width on, the legend is beside the square. Otherwise it is below.
 const MIN_WIDTH_FOR_SIDE_LEGEND: u16 = 56;

@@ -1,12 +1,12 @@
 //! Short labels for the values of a key. A long value is reduced to the part in which the values
 //! differ.
 
-use laggard_explain::text::{clip, compact_value};
 use laggard_lab::{Snapshot, offers};
 use laggard_sim::{
     KeyId,
     data::{CrdtUpdate, Value},
 };
+use laggard_support::text::{clip, compact_value};
 use serde_json::{Map, Value as Json};
 use unicode_width::UnicodeWidthStr;
 

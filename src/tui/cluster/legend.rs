@@ -5,12 +5,9 @@
 
 mod curve;
 
-use curve::SpreadCurve;
-use laggard_explain::{
-    sentences::short_duration,
-    text::{clip, join},
-};
+use laggard_explain::sentences::short_duration;
 use laggard_sim::{NodeId, NodeStatus, SharedSort};
+use laggard_support::text::{clip, join};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -36,6 +33,7 @@ use crate::{
     terminal::{paint::cells, theme::ColourRole},
     tui::role_label::RoleLabel,
 };
+use curve::SpreadCurve;
 
 /// From this height on, each entry has a row of its own, and the counts are bars.
 const MIN_COLUMN_HEIGHT: u16 = 9;

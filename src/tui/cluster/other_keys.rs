@@ -1,6 +1,6 @@
 //! Gives each key that is not shown a grey band at the foot of a large card.
 
-use laggard_explain::text::clip;
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Rect},

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use laggard_explain::{sentences::short_duration, text::clip};
+use laggard_explain::sentences::short_duration;
 use laggard_postgres::{CommitStatus, DemoState, Status};
-use laggard_run::check::pluralize;
 use laggard_sim::SimDuration;
+use laggard_support::text::{clip, pluralize};
 use ratatui::{
     buffer::Buffer,
     layout::{

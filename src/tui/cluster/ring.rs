@@ -10,8 +10,8 @@
 //! A key falls on the ring at `▲`. From there its line leads to its owners `●`, and to a replica
 //! that is about to own it, `○`.
 
-use laggard_explain::text::{clip, join};
 use laggard_sim::{KeyId, NodeId, RingView, TransferKind, scenario::MoveKind};
+use laggard_support::text::{clip, join};
 use ratatui::{buffer::Buffer, layout::Rect, text::Line};
 use unicode_width::UnicodeWidthStr;
 

@@ -14,8 +14,9 @@
 //! The rows of each part depend only on the area and on the kind of cluster, and never on what is
 //! happening in it, so that the cards hold still.
 
-use laggard_explain::{sentences::short_duration, text::clip};
+use laggard_explain::sentences::short_duration;
 use laggard_sim::{NodeId, SimDuration, SimTime};
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Position, Rect},

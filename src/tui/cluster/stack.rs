@@ -1,8 +1,8 @@
 //! Arranges the cards of a narrow screen one below the other, with wires on their right and a
 //! [`Legend`] below.
 
-use laggard_explain::text::clip;
 use laggard_sim::{NodeId, SharedSort};
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},

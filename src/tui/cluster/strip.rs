@@ -1,7 +1,7 @@
 //! A strip of all replicas in ring order, for a key that only a few of them own.
 
-use laggard_explain::text::clip;
 use laggard_sim::{NodeId, SharedSort};
+use laggard_support::text::clip;
 use ratatui::{buffer::Buffer, layout::Rect, style::Style, text::Line, widgets::Widget};
 
 use super::{

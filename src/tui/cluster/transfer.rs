@@ -4,9 +4,9 @@
 //! par → rom   copied ━━━━──────  2 of 5 keys
 //! ```
 
-use laggard_explain::{sentences::short_duration, text::join};
-use laggard_run::check::pluralize;
+use laggard_explain::sentences::short_duration;
 use laggard_sim::{NodeId, StreamView, TransferView};
+use laggard_support::text::{join, pluralize};
 use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 
 use super::{canvas::first_fitting, scene::Scene};

@@ -1,7 +1,7 @@
 //! Advice for a primary with its replicas, and for a table that is replicated across regions. It
 //! says which replica can take writes now, and what a region guarantees to its readers.
 
-use laggard_explain::{EventCategory, diagnosis::RepairPlan, text::clip};
+use laggard_explain::{EventCategory, diagnosis::RepairPlan};
 use laggard_lab::{
     Snapshot,
     sentences::{Advice, AfterRecovery, Tip},
@@ -15,6 +15,7 @@ use laggard_sim::{
     data::KeyState,
     protocol::primary::MemberRole,
 };
+use laggard_support::text::clip;
 
 use crate::tui::ui::Ui;
 

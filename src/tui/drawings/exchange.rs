@@ -9,8 +9,8 @@
 //! ```
 
 use laggard_lab::{Snapshot, drawings::Exchange};
-use laggard_run::check::pluralize;
 use laggard_sim::{KeyId, protocol::leaderless::TreeNodes};
+use laggard_support::text::pluralize;
 use ratatui::text::{Line, Span};
 
 use super::{table, version_chip};

@@ -10,12 +10,13 @@
 
 use std::collections::BTreeSet;
 
-use laggard_explain::{sentences::short_duration, text::clip};
+use laggard_explain::sentences::short_duration;
 use laggard_lab::{Snapshot, drawings::Merge};
 use laggard_sim::{
     SimTime,
     data::{ConflictResolution, CrdtState, KeyState, ValueKind},
 };
+use laggard_support::text::clip;
 use ratatui::text::Line;
 
 use super::{MAX_VALUE_WIDTH, table, version_chip};

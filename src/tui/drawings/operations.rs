@@ -15,12 +15,7 @@
 mod bar;
 mod columns;
 
-use bar::{Bar, Form};
-use columns::Columns;
-use laggard_explain::{
-    sentences::short_duration,
-    text::{clip, join},
-};
+use laggard_explain::sentences::short_duration;
 use laggard_lab::Snapshot;
 use laggard_run::{check::run_history::RunOperation, script::submitted};
 use laggard_sim::{
@@ -28,6 +23,7 @@ use laggard_sim::{
     action::Condition,
     scenario::{Drawing, ScriptStep, StepAction},
 };
+use laggard_support::text::{clip, join};
 use ratatui::{
     layout::Rect,
     text::{Line, Span},
@@ -36,6 +32,8 @@ use unicode_width::UnicodeWidthStr;
 
 use super::GAP;
 use crate::terminal::theme::{ColourRole, Styles};
+use bar::{Bar, Form};
+use columns::Columns;
 
 const MAX_BARS: usize = 16;
 /// The number of recent requests among which the latest answers are looked for.

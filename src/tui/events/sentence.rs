@@ -1,9 +1,10 @@
 //! Turns the sentence of an event into words and chips. The chips are faded, so that those of
 //! the operations stand out.
 
-use laggard_explain::{EventCategory, EventLine, text::clip};
+use laggard_explain::{EventCategory, EventLine};
 use laggard_lab::Snapshot;
 use laggard_sim::{ClientId, action::NodeStatus};
+use laggard_support::text::clip;
 use ratatui::text::Span;
 
 use crate::terminal::theme::{ColourRole, Styles};

@@ -9,9 +9,9 @@
 //!          ├───────────►  no end
 //! ```
 
-use laggard_explain::text::clip;
 use laggard_lab::{MAX_EVENTS, Snapshot};
 use laggard_sim::SimTime;
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -1,8 +1,8 @@
 //! One frame of the game. From the top: title, goal, picture, last events, question, choices, keys.
 
-use laggard_explain::text::clip;
 use laggard_game::{GamePage, TextTone, time_text};
 use laggard_lab::Snapshot;
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{

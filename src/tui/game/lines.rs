@@ -2,10 +2,11 @@
 
 use std::ops::ControlFlow;
 
-use laggard_explain::{sentences::values_text, text::join};
+use laggard_explain::sentences::values_text;
 use laggard_game::{GameChoice, GamePage, GameSession, with_full_stop};
 use laggard_run::Timeline;
 use laggard_sim::ReplicaView;
+use laggard_support::text::join;
 
 use super::ProgressFile;
 use crate::tui::role_label::RoleLabel;

@@ -1,8 +1,7 @@
 //! The choices of a page: a row of buttons if they fit, or else a numbered list.
 
-use laggard_explain::text::clip;
 use laggard_game::GameChoice;
-use laggard_run::check::pluralize;
+use laggard_support::text::{clip, pluralize};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},

@@ -7,11 +7,9 @@
 use std::{fs, io, path::PathBuf};
 
 use laggard_game::GameProgress;
-use laggard_lab::files::state_folder;
 use laggard_preset::io::describe_io_error;
+use laggard_support::files::{WriteMode, state_folder, write_whole_file};
 use thiserror::Error;
-
-use crate::system::{WriteMode, write_whole_file};
 
 /// The reason why the player's progress was not saved.
 #[derive(Debug, Error)]

@@ -1,11 +1,7 @@
 //! The rules of a cluster in one row: its copies, what a write waits for, and who answers a read.
 
-use laggard_explain::{
-    sentences::{mid_sentence, possessive, short_duration},
-    text::{clip, join},
-};
+use laggard_explain::sentences::{mid_sentence, possessive, short_duration};
 use laggard_lab::Snapshot;
-use laggard_run::check::pluralize;
 use laggard_sim::{
     NodeId, ZoneId,
     action::{
@@ -21,6 +17,7 @@ use laggard_sim::{
     },
     scenario::DatabaseSystem,
 };
+use laggard_support::text::{clip, join, pluralize};
 use unicode_width::UnicodeWidthStr;
 
 use crate::tui::{members::is_future_owner, ui::Selection};

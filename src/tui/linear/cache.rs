@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use laggard_explain::sentences::values_text;
 use laggard_lab::{Snapshot, TraceProgress, TraceStep, TraceTarget};
-use laggard_run::check::pluralize;
+use laggard_support::text::pluralize;
 
 use super::state::{LineOutput, describe_contents};
 

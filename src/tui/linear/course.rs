@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use laggard_explain::text::join;
 use laggard_lab::{LaboratoryRequest, Snapshot, StepFocus};
 use laggard_run::script::{LessonPrompt, is_prompt};
 use laggard_sim::scenario::{Drawing, StepAction};
+use laggard_support::text::join;
 
 use super::state::{LineOutput, Repl, to_plain_text};
 use crate::tui::{

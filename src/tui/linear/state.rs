@@ -2,18 +2,18 @@
 
 use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
 
-use laggard_explain::{sentences::list_text, text::join};
+use laggard_explain::sentences::list_text;
 use laggard_lab::{
     ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest, Notification,
     ReplicaFreshness, Snapshot, StaleReadAction,
     sentences::{GOAL_MISSED, challenge_text, goal_reached_text},
 };
-use laggard_run::check::pluralize;
 use laggard_sim::{
     DisplayNames, NodeId, Seed,
     data::{KeyState, Version},
     scenario::Scenario,
 };
+use laggard_support::text::{join, pluralize};
 
 use super::cache::print_cache;
 use crate::{

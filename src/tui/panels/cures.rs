@@ -4,10 +4,10 @@
 use laggard_explain::{
     fixes::{FixFigures, TestedFix},
     statistics::FigureTable,
-    text::clip,
 };
 use laggard_lab::{CompareWith, Snapshot};
 use laggard_sim::units::group_digits;
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -1,8 +1,8 @@
 //! The details panel, which Enter opens. It shows everything about the selected replica that its
 //! card leaves out.
 
-use laggard_explain::text::clip;
 use laggard_lab::Snapshot;
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{

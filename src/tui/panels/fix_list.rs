@@ -1,11 +1,9 @@
 //! The fixes in the explanation panel: a row for each with its price in this run, and below them the
 //! details of the chosen one.
 
-use laggard_explain::{
-    fixes::{FixReport, SearchState, TestedFix},
-    text::clip,
-};
+use laggard_explain::fixes::{FixReport, SearchState, TestedFix};
 use laggard_lab::Snapshot;
+use laggard_support::text::clip;
 use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr as _;
 

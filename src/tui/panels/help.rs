@@ -1,8 +1,8 @@
 //! The first page of help: what eventual consistency is, the most used keys, and how to read the
 //! screen. The next page has the full list of actions and terms.
 
-use laggard_explain::text::join;
 use laggard_preset::terms::TERMS;
+use laggard_support::text::join;
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -1,7 +1,7 @@
 //! A list to choose from: a title, the typed filter, and the entries that match it.
 
-use laggard_explain::text::clip;
 use laggard_lab::{PlayheadCount, Snapshot};
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -48,15 +48,6 @@ pub(super) fn wrapped(
         .collect()
 }
 
-/// Returns `text` with a capital first letter.
-pub(super) fn capitalised(text: &str) -> String {
-    let mut letters = text.chars();
-    match letters.next() {
-        Some(first) => first.to_uppercase().chain(letters).collect(),
-        None => String::new(),
-    }
-}
-
 /// Joins paragraphs with blank lines. If `height` is too small, the last blank lines are left out.
 pub(super) fn spaced(paragraphs: Vec<Vec<Line<'static>>>, height: u16) -> Vec<Line<'static>> {
     let needed: usize = paragraphs.iter().map(Vec::len).sum();

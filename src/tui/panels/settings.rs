@@ -10,6 +10,7 @@ mod meaning;
 
 use laggard_lab::Snapshot;
 use laggard_sim::{NodeId, SimDuration, action::ConsistencyLevel};
+use laggard_support::text::capitalize;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -21,7 +22,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::parts::{MARK, capitalised, titled_rule, wrapped};
+use super::parts::{MARK, titled_rule, wrapped};
 use crate::{
     terminal::{
         paint::cells,
@@ -376,6 +377,6 @@ fn live_name(setting: SettingId) -> String {
     match setting {
         SettingId::WriteLevel => "Write level (W)".to_owned(),
         SettingId::ReadLevel => "Read level (R)".to_owned(),
-        _ => capitalised(setting.name()),
+        _ => capitalize(setting.name()),
     }
 }

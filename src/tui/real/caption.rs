@@ -1,8 +1,7 @@
 //! The caption: who did what, then what follows from it or what to try next.
 
-use laggard_explain::text::clip;
 use laggard_postgres::{Answer, CommitStatus, MissedCommit, Port};
-use laggard_run::check::pluralize;
+use laggard_support::text::{clip, pluralize};
 
 use super::{
     state::{News, Read, State, Statement},

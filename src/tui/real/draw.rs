@@ -1,8 +1,7 @@
 //! Divides one frame of the real servers among the widgets.
 
-use laggard_explain::text::clip;
 use laggard_postgres::{Answer, Port};
-use laggard_run::check::pluralize;
+use laggard_support::text::{clip, pluralize};
 use ratatui::{
     buffer::Buffer,
     layout::{

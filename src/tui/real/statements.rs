@@ -1,7 +1,7 @@
 //! The statements of all clients: the last one above each card, and a list with their SQL.
 
-use laggard_explain::text::clip;
 use laggard_postgres::{Answer, Port};
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -3,12 +3,12 @@
 
 use std::{ops::Range, sync::Arc};
 
-use laggard_explain::text::{clip, compact_value};
 use laggard_lab::chart::Holding;
 use laggard_sim::{
     action::NodeStatus,
     data::{KeyState, Value, Version},
 };
+use laggard_support::text::{clip, compact_value};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},

@@ -8,12 +8,12 @@
 //! lima   ░░░░░░░░░░░░░░░░░░░░░░░░▓▓▓▓▓▓▓▓▓▓▓▓▒▒▒▒▒▒▒▒▒▒
 //! ```
 
-use laggard_explain::text::join;
 use laggard_lab::{
     chart::Wire,
     drawings::{ClockedEvent, EventAction, clocked_events},
 };
 use laggard_sim::{data::CausalOrder, scenario::Drawing};
+use laggard_support::text::join;
 use ratatui::text::{Line, Span};
 
 use super::{

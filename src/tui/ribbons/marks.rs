@@ -2,7 +2,6 @@
 
 use std::cmp::Reverse;
 
-use laggard_explain::text::clip;
 use laggard_lab::chart::{MarkKind, OperationMark};
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{
@@ -10,6 +9,7 @@ use laggard_sim::{
     action::{NodeStatus, OperationKind},
     data::{CrdtUpdate, Value},
 };
+use laggard_support::text::clip;
 use ratatui::text::{Line, Span};
 
 use super::{

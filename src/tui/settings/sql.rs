@@ -1,6 +1,5 @@
 //! The settings of PostgreSQL, MariaDB and MySQL that can change during a run.
 
-use laggard_explain::distinct;
 use laggard_lab::{Snapshot, sentences::Setting};
 use laggard_sim::{
     NodeId, SimDuration,
@@ -8,6 +7,7 @@ use laggard_sim::{
     net::LatencyDistribution,
     protocol::sql::policy::StandbySelection,
 };
+use laggard_support::distinct;
 
 use super::{
     MissingSetting, SettingParser, SettingResult, SettingState, ValueError,

@@ -2,8 +2,9 @@
 
 use laggard_lab::Snapshot;
 use laggard_preset::terms::TERMS;
-use laggard_run::{Branch, check::pluralize};
+use laggard_run::Branch;
 use laggard_sim::{SharedSort, scenario::Scenario};
+use laggard_support::text::pluralize;
 use strum::VariantArray;
 
 use super::{ListChoice, ListEntry, Motion, UiOptions};
@@ -12,8 +13,7 @@ use crate::{
     presets::{builtin_presets, find_preset},
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
-        registry,
-        registry::{ActionEntry, ActionGroup},
+        registry::{self, ActionEntry, ActionGroup},
         views::View,
     },
 };

@@ -8,14 +8,11 @@ use laggard_lab::{
     class::participants::{AnswerState, ClassQuestion, ClassState},
     sentences::Refusal,
 };
-use laggard_run::check::pluralize;
 use laggard_sim::{SharedSort, scenario::PredictionChoice};
+use laggard_support::text::pluralize;
 use serde::{Deserialize, Serialize};
 
-use crate::tui::{
-    registry,
-    registry::{Action, ActionGroup},
-};
+use crate::tui::registry::{self, Action, ActionGroup};
 
 /// The number of votes for each of up to five answers.
 pub(crate) type Votes = [u32; 5];

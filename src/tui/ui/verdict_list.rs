@@ -1,9 +1,9 @@
 //! The list that shows the verdicts, the anomalies so far, and the kinds of anomaly at which the
 //! clock can stop.
 
-use laggard_explain::text::join;
 use laggard_lab::{Snapshot, sentences::Refusal};
 use laggard_run::check::{PropertyVerdict, Verdict};
+use laggard_support::text::join;
 
 use super::{ListChoice, ListEntry, anomaly_stop_entries};
 use crate::terminal::theme::Glyphs;

@@ -2,9 +2,9 @@
 
 use std::{array, sync::Arc};
 
-use laggard_explain::text::{csv_row, without_formulas};
 use laggard_lab::class::participants::{ClassQuestion, ClassState};
 use laggard_sim::scenario::PredictionChoice;
+use laggard_support::text::{csv_row, without_formulas};
 use serde::{Deserialize, Serialize};
 
 use super::{Votes, correct_choice};

@@ -1,7 +1,7 @@
 //! The keys and the state of the Events tab.
 
-use laggard_explain::text::join;
 use laggard_lab::{LaboratoryRequest, Snapshot};
+use laggard_support::text::join;
 use ratatui::layout::Position;
 
 use super::states::EventsViewState;

@@ -10,8 +10,8 @@ use laggard_lab::{
     },
     sentences::Refusal,
 };
-use laggard_run::check::pluralize;
 use laggard_sim::{action::Command, scenario::limits::MAX_CLIENTS};
+use laggard_support::text::pluralize;
 use ratatui::{
     buffer::Buffer,
     layout::{

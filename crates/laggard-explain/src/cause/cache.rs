@@ -9,6 +9,7 @@ use laggard_sim::{
     cache::{CacheCommand, CacheEvent, CacheEventKind, CacheMessageKind},
     data::{KeyState, Version},
 };
+use laggard_support::text::capitalize;
 
 use super::{
     CauseKind, RunWords,
@@ -23,7 +24,7 @@ use super::{
 };
 use crate::{
     cached_read::{latest_event, load_sources},
-    sentences::{capitalize, mid_sentence, possessive},
+    sentences::{mid_sentence, possessive},
 };
 
 /// An entry of the cache that lacked a write at the position `at`.

@@ -8,9 +8,10 @@ use laggard_sim::{
     action::{Command, NodeFault},
     net::PartitionShape,
 };
+use laggard_support::text::capitalize;
 
 use super::{RunWords, short_name};
-use crate::sentences::{capitalize, count_word, name_list, short_duration};
+use crate::sentences::{count_word, name_list, short_duration};
 
 /// A partition or an outage, from its beginning to its end.
 #[derive(Debug, Clone)]

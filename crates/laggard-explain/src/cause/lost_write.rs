@@ -9,6 +9,7 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind, Discard, DiscardKind, GapKind, LossReason},
 };
 use laggard_sim::{NodeId, RunPosition, WriteId, action::NodeFault};
+use laggard_support::text::capitalize;
 
 use super::{
     CauseKind, RunWords,
@@ -21,7 +22,7 @@ use super::{
     tiebreak, tombstone,
     words::Write,
 };
-use crate::sentences::{WriteKind, capitalize, mid_sentence, possessive};
+use crate::sentences::{WriteKind, mid_sentence, possessive};
 
 /// A write that was found to be lost at the position `at`.
 #[derive(Debug, Clone, Copy)]

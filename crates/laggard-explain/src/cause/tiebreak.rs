@@ -6,6 +6,7 @@ use laggard_sim::{
     action::Command,
     data::{CausalOrder, ClockKind, Timestamp},
 };
+use laggard_support::text::capitalize;
 
 use super::{
     CauseKind, CauseStep, RunWords, StepKind,
@@ -18,7 +19,7 @@ use super::{
     words::Write,
 };
 use crate::sentences::{
-    ConflictRule, WriteKind, capitalize, mid_sentence, possessive, short_duration, write_order_text,
+    ConflictRule, WriteKind, mid_sentence, possessive, short_duration, write_order_text,
 };
 
 /// A timestamp that is at most this far ahead of the true time needs no wrong clock. A replica adds

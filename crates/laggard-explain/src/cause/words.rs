@@ -9,12 +9,10 @@ use laggard_sim::{
     action::KeyOperation,
     data::{KeyState, Value, Version},
 };
+use laggard_support::text::{capitalize, clip};
 
 use super::StepPart;
-use crate::{
-    sentences::{ConflictRule, WriteKind, WriteWords, capitalize, name_list, values_text},
-    text::clip,
-};
+use crate::sentences::{ConflictRule, WriteKind, WriteWords, name_list, values_text};
 
 /// The maximum width of a value in a sentence, in columns.
 const VALUE_WIDTH: usize = 16;

@@ -10,15 +10,13 @@ use laggard_sim::{
     cache::{CacheCommand, CacheFault},
     net::{LinkChange, LinkSelector},
 };
+use laggard_support::distinct;
 
 use super::{
     admin_options::admin_candidates,
     repair_attempt::{RepairGoal, SimulationFork},
 };
-use crate::{
-    distinct::distinct,
-    sentences::{DeliveryEffect, values_text},
-};
+use crate::sentences::{DeliveryEffect, values_text};
 
 /// At most this many deliveries and this many recoveries are tried one at a time.
 const MAX_SINGLE_REPAIRS: usize = 8;

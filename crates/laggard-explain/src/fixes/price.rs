@@ -1,7 +1,8 @@
 //! What a fix costs in the run that confirmed it, and what still goes wrong there.
 
-use laggard_run::check::{AnomalyKind, pluralize, run_history::RunOperation};
+use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::SimDuration;
+use laggard_support::text::pluralize;
 
 use super::{judge::has_succeeded, playback::PlayedRun};
 use crate::{

@@ -7,13 +7,14 @@ use laggard_sim::{
     scenario::{PresetChange, Scenario},
     units::write_duration,
 };
+use laggard_support::text::capitalize;
 use strum::{EnumIter, IntoEnumIterator as _};
 
 use super::{
     FIX_TABLE, FixFigures, Platform, Practice, Price, UnsimulatedPractice,
     circumstances::Circumstances,
 };
-use crate::{cause::CauseKind, sentences::capitalize};
+use crate::cause::CauseKind;
 
 /// A practice of the table, made to measure for one run.
 #[derive(Debug, Clone, PartialEq)]

@@ -1,6 +1,6 @@
 //! A fact of a run as one line of the event list: who did what, and why.
 
-use laggard_run::check::{FinishedOperation, pluralize};
+use laggard_run::check::FinishedOperation;
 use laggard_sim::{
     ClientId, DisplayNames, DropReason,
     EventKind::{
@@ -30,6 +30,7 @@ use laggard_sim::{
     },
     scenario::DatabaseSystem,
 };
+use laggard_support::text::pluralize;
 
 use super::{
     cache_events::cache_event_text,

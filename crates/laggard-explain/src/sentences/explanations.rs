@@ -2,13 +2,14 @@
 //!
 //! No sentence here names a key of the keyboard, because the command line and HTTP print them too.
 
-use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, TimePrecision, pluralize};
+use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, TimePrecision};
 use laggard_sim::{
     DisplayNames, DropReason, KeyId, NodeId, SimDuration, SimTime,
     action::{Command, MemberChange, MessageFault, NodeStatus},
     cache::CacheCommand,
     data::Version,
 };
+use laggard_support::text::pluralize;
 
 use super::{
     absence::{absence_clause, absence_time},

@@ -1,10 +1,11 @@
 //! One operation of a run: who asked for what, who answered, and whether the answer was stale.
 
 use laggard_run::check::{
-    Anomaly, pluralize,
+    Anomaly,
     run_history::{RunOperation, Standing},
 };
 use laggard_sim::{DisplayNames, WriteId, action::KeyOperation};
+use laggard_support::text::pluralize;
 
 use super::{
     outcomes::outcome_text,

@@ -1,21 +1,23 @@
 //! How an operation ended, and what became of an acknowledged write. The event list, the table of operations, HTTP errors and
 //! exports take their words from here.
 
-use laggard_run::check::{WriteOutcome, pluralize};
+use laggard_run::check::WriteOutcome;
 use laggard_sim::{
-    DisplayNames, OperationOutcome,
+    DisplayNames,
     OperationOutcome::{
-        ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected, Found,
-        Loading, NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable,
-        ReadOnly, RevisionConflict, Throttled, TimedOut, Unavailable, Waited, Written,
+        self, ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected,
+        Found, Loading, NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary,
+        PrimaryUnreachable, ReadOnly, RevisionConflict, Throttled, TimedOut, Unavailable, Waited,
+        Written,
     },
     action::{
-        DialectTraits, OperationKind,
-        OperationKind::{Read, Write},
+        DialectTraits,
+        OperationKind::{self, Read, Write},
         SqlDialect,
     },
     protocol::{primary::MongoError, sql::SqlError},
 };
+use laggard_support::text::pluralize;
 
 use super::{
     mongodb::{add_error_code, mongo_error_text},

@@ -1,6 +1,5 @@
 //! The events and faults of PostgreSQL, Patroni, MariaDB and MySQL.
 
-use laggard_run::check::pluralize;
 use laggard_sim::{
     DisplayNames, MonitoredLag, NodeId, SqlServerView, WriteId,
     protocol::sql::{
@@ -9,6 +8,7 @@ use laggard_sim::{
         policy::{AdminOrder, AdminTask as Task, SqlDialect},
     },
 };
+use laggard_support::text::pluralize;
 
 /// Returns the database that this run simulates, or `None` if it is not a SQL database.
 pub(crate) fn sql_dialect(names: &DisplayNames) -> Option<SqlDialect> {

@@ -7,8 +7,7 @@ use laggard_sim::{
     action::SessionGuarantee,
     data::{KeyState, Version},
 };
-
-use crate::text::{clip, join};
+use laggard_support::text::{clip, join};
 
 /// Returns the name of a guarantee in words, such as `read your writes`.
 pub fn guarantee_text(guarantee: SessionGuarantee) -> String {
@@ -85,13 +84,6 @@ pub(super) fn join_or_nothing(
     } else {
         things.join(between)
     }
-}
-
-/// Returns a text with a capital first letter.
-pub fn capitalize(text: &str) -> String {
-    let mut letters = text.chars();
-    let first = letters.next().into_iter().flat_map(char::to_uppercase);
-    first.chain(letters).collect()
 }
 
 /// Returns a duration as the screen shows it, rounded to the last figure: `2.2 s`, `350 ms`.

@@ -3,11 +3,9 @@
 
 use laggard_run::check::AbsenceCause;
 use laggard_sim::{DropReason, SimDuration, SimTime};
+use laggard_support::text::capitalize;
 
-use super::{
-    absence::absence_clause,
-    text::{capitalize, short_duration},
-};
+use super::{absence::absence_clause, text::short_duration};
 
 /// What a write does to its key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use laggard_run::check::{TimePrecision, pluralize};
+use laggard_run::check::TimePrecision;
 use laggard_sim::{
     ClientId, DisplayNames, NodeId, OperationOutcome, SimTime, action::OperationKind,
     data::Version, protocol::primary::DiscardReason,
 };
+use laggard_support::text::pluralize;
 
 use super::{
     outcomes::outcome_text,

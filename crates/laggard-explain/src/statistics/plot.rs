@@ -2,13 +2,13 @@
 
 use std::fmt::Write as _;
 
+use laggard_support::text::escape_xml;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::{
     figure::{Figure, IntervalEstimate},
     pooled_figures::FigureEstimates,
 };
-use crate::text::escape_xml;
 
 /// A bar chart of one figure, with a bar for each row.
 #[derive(Debug)]

@@ -10,6 +10,7 @@ use std::{
     sync::atomic::{AtomicUsize, Ordering},
 };
 
+use laggard_support::threads;
 use strum::IntoStaticStr;
 
 use super::{
@@ -19,10 +20,7 @@ use super::{
     search::LinearizationResult,
     witness::{self, Witness, shrink},
 };
-use crate::{
-    history::{History, ObjectHistory},
-    threads,
-};
+use crate::history::{History, ObjectHistory};
 
 /// The step budget of the first round, to which `STEPS_PER_OPERATION` is added for each operation.
 /// `GROWTH` is the factor from one round to the next.

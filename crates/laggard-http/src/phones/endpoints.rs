@@ -10,9 +10,9 @@ use axum::{
         sse::{Event, KeepAlive, Sse},
     },
 };
-use laggard_explain::text::escape_xml;
 use laggard_lab::{class::speaker_notes::speaker_notes, format_typed};
 use laggard_sim::{action::KeyOperation, data::ValueKind, scenario::PhoneAccess};
+use laggard_support::text::escape_xml;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Map, Value as Json};
 use tokio_stream::{Stream, StreamExt as _, wrappers::WatchStream};

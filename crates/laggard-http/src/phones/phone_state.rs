@@ -3,7 +3,6 @@
 
 use std::{borrow::Cow, cmp::Reverse};
 
-use laggard_explain::text::compact_value;
 use laggard_lab::{
     Snapshot,
     class::participants::{
@@ -17,6 +16,7 @@ use laggard_sim::{
     data::{Value, ValueKind},
     scenario::PhoneAccess,
 };
+use laggard_support::text::compact_value;
 use serde::Serialize;
 
 use super::copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS};

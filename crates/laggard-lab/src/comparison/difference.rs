@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
+use laggard_explain::sentences::possessive;
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{OperationOutcome, RunPosition};
-
-use laggard_explain::sentences::{capitalize, possessive};
+use laggard_support::text::capitalize;
 
 /// Follows the answers of two runs. Operations are paired in the order of their invocation.
 #[derive(Debug, Default)]

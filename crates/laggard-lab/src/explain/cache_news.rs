@@ -1,16 +1,17 @@
 //! Decides whether the caption is about the cache, and collects the facts for it.
 
+use laggard_explain::sentences::cache_message_noun;
 use laggard_run::check::{Anomaly, CacheStep, run_history::RunOperation};
 use laggard_sim::{
     ClientId, KeyId, OperationOutcome, SimTime,
     cache::{CacheEventKind, CacheMessage, WriteRule},
 };
+use laggard_support::text::clip;
 
 use crate::{
     Snapshot,
     sentences::{CacheNews, CacheOutlook, CacheTopic, News, OldUntil},
 };
-use laggard_explain::{sentences::cache_message_noun, text::clip};
 
 /// The most columns of a client's name.
 const NAME_WIDTH: usize = 12;

@@ -1,7 +1,7 @@
 //! Finds what to say about the network after it has changed. The news describes the network as it
 //! is now, because one key may end a partition and begin another.
 
-use laggard_explain::cause::copy_state;
+use laggard_explain::{cause::copy_state, sentences::CopyState};
 use laggard_run::check::run_history::{Fault, FaultKind, RunOperation};
 use laggard_sim::{
     DropReason, NodeId, PartitionId,
@@ -9,6 +9,7 @@ use laggard_sim::{
     data::Version,
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
 };
+use laggard_support::distinct;
 
 use super::write_facts::is_acknowledged_write;
 use crate::{
@@ -16,7 +17,6 @@ use crate::{
     sentences::{LinkNews, LinkTopic, News, SidesNews, UnheardReplica, Writers},
     snapshot::sides::single_link,
 };
-use laggard_explain::{distinct, sentences::CopyState};
 
 /// With more sides than this, the caption does not say which of them can write.
 const MAX_JUDGED_SIDES: usize = 4;

@@ -3,9 +3,9 @@
 
 use laggard_run::check::run_history::{RunHistory, RunOperation};
 use laggard_sim::{DisplayNames, KeyId, OperationOutcome};
+use laggard_support::text::csv_row;
 
 use super::words;
-use laggard_explain::text::csv_row;
 
 /// The name of a column, and the function that fills it.
 type CsvColumn = (&'static str, fn(&RunOperation, &DisplayNames) -> String);

@@ -2,15 +2,12 @@
 
 use std::sync::Arc;
 
-use laggard_run::{
-    Timeline,
-    check::{Verdict, pluralize},
-    script::step_command,
-};
+use laggard_run::{Timeline, check::Verdict, script::step_command};
 use laggard_sim::{
     RandomPurpose, Seed, SimDuration,
     scenario::{Goal, Scenario, ScriptStep, StepAction},
 };
+use laggard_support::text::pluralize;
 use strum::{IntoStaticStr, VariantArray};
 use unicode_normalization::UnicodeNormalization as _;
 

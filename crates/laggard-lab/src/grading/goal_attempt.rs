@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
+use laggard_explain::describe_failure;
 use laggard_run::{
     Timeline,
-    check::{Verdict, pluralize},
+    check::Verdict,
     script::{CHECK_INTERVAL, DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptRunner, step_command},
 };
 use laggard_sim::{
@@ -13,12 +14,12 @@ use laggard_sim::{
     action::{Command, Condition},
     scenario::{Goal, Scenario},
 };
+use laggard_support::text::pluralize;
 
 use crate::{
     laboratory::challenge_rules::check_command,
     sentences::{ForbiddenCommand, StatusMessage},
 };
-use laggard_explain::describe_failure;
 
 /// A user's attempt to reach the goal of a lesson or a challenge.
 #[derive(Debug, Clone)]

@@ -9,8 +9,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use laggard_support::files::{create_private, state_folder};
+
 use super::record::{JournalReadError, SavedRun, read_header};
-use crate::files::{create_private, state_folder};
 
 /// The file name extension of journals, without the dot.
 pub const JOURNAL_ENDING: &str = "journal";

@@ -11,11 +11,11 @@ use Tip::{
     WriteAtPrimary, WriteBeforeHeal, WriteForwarded, WriteInPartition, WriteInPast,
     WriteOnThisSide, WriteThenRead, WriteToBound, WriteWithMajority,
 };
-use laggard_run::check::pluralize;
 use laggard_sim::{
     SimDuration,
     action::{NodeFault, ReadConsistency},
 };
+use laggard_support::text::pluralize;
 
 /// The next thing to try.
 #[derive(Debug, Clone, PartialEq, Eq)]

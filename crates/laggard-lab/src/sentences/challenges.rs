@@ -1,6 +1,6 @@
 //! Why a challenge forbids a command, and what the user may do in it.
 
-use laggard_run::check::pluralize;
+use laggard_support::text::pluralize;
 use thiserror::Error;
 
 /// The reason why a challenge forbids a command. The screen and `laggard grade` both print it.

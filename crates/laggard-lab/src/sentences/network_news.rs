@@ -1,11 +1,12 @@
 //! The captions for a partition, for a single link, and for a client that waits.
 
+use laggard_explain::sentences::{count_word, name_list, possessive, short_duration};
 use laggard_sim::SimDuration;
+use laggard_support::text::capitalize;
 use unicode_width::UnicodeWidthStr;
 
 use super::Headline;
 use crate::{AnswerCount, LinkCut, Wait};
-use laggard_explain::sentences::{capitalize, count_word, name_list, possessive, short_duration};
 
 /// The columns of a caption on a screen of 80.
 const ROW_WIDTH: usize = 78;

@@ -1,12 +1,16 @@
 //! The latest notable event of a run, as the two sentences of a caption: who did what, and what
 //! follows from it. With ordinary names, each of the two fits a row of 78 columns.
 
-use laggard_run::check::pluralize;
+use laggard_explain::sentences::{
+    ConflictRule, CopyState, WriteKind, WriteWords, count_word, guarantee_text, member_consequence,
+    member_headline, mid_sentence, name_list, possessive, short_duration,
+};
 use laggard_sim::{
     SimDuration, SimTime,
     action::{NodeFault, SessionGuarantee},
     protocol::{MemberNews, primary::PromotionCause},
 };
+use laggard_support::text::{capitalize, pluralize};
 
 use super::{
     LinkNews, RetryNews, RetryStage, SidesNews, Writers,
@@ -14,10 +18,6 @@ use super::{
     network_news::{UnheardReplica, first_fitting, wait_headline, with_unheard},
 };
 use crate::Wait;
-use laggard_explain::sentences::{
-    ConflictRule, CopyState, WriteKind, WriteWords, capitalize, count_word, guarantee_text,
-    member_consequence, member_headline, mid_sentence, name_list, possessive, short_duration,
-};
 
 /// The text of a caption.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -5,6 +5,7 @@ use Setting::{
     FanOut, Freshness, Gossip, Hints, HintsAt, Latency, Level, Loss, MaxLag, MinReplicas, Order,
     OtherWrites, ReadsAsk, Retransmission, Rule, SloppyQuorum, StandbyNames, Timeout, Tombstones,
 };
+use laggard_explain::sentences::ratio;
 use laggard_sim::{
     Probability, SimDuration, ZoneId,
     action::{
@@ -14,9 +15,7 @@ use laggard_sim::{
     },
     net::DeliveryOrder,
 };
-
-use laggard_explain::sentences::ratio;
-use laggard_explain::text::join;
+use laggard_support::text::join;
 
 /// Why a cluster with a leader lacks the settings of a leaderless one.
 pub const HAS_LEADER: &str = "one replica leads, and the others follow its log";

@@ -5,10 +5,10 @@ use laggard_sim::{
     ClientId, KeyId, NodeId, NodeStatus, OperationOutcome, ReplicaView, WriteId,
     action::{SessionGuarantee, SessionMechanism},
 };
+use laggard_support::text::capitalize;
 
 use super::related_keys::related_key;
 use crate::Snapshot;
-use laggard_explain::sentences::capitalize;
 
 impl Snapshot {
     /// Returns the keys that get a row of cards each.

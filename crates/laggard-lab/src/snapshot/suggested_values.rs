@@ -9,10 +9,10 @@ use laggard_sim::{
     data::{CrdtUpdate, KeyState, Value},
     scenario::Scenario,
 };
+use laggard_support::{distinct, text::compact_value};
 use serde_json::{Map, Value as Json};
 
 use crate::Snapshot;
-use laggard_explain::{distinct, text::compact_value};
 
 /// The names of colours in the palette. Yellow and orange would look like faults.
 const COLOURS: [&str; 5] = ["green", "red", "lilac", "plum", "blue"];

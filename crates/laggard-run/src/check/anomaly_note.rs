@@ -10,8 +10,9 @@ use laggard_sim::{
     data::{KeyState, Version},
     protocol::{primary::MongoError, sql::SqlError},
 };
+use laggard_support::text::pluralize;
 
-use super::{AnomalyKind, Evidence, Staleness, TimePrecision, verdict::pluralize};
+use super::{AnomalyKind, Evidence, Staleness, TimePrecision};
 use crate::check::sentence::sentence;
 
 /// An anomaly whose evidence has not been formatted yet. Its fields correspond to the fields of

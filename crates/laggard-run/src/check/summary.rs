@@ -8,12 +8,10 @@ use laggard_sim::{
     ClientId, ConvergenceBlocker, KeyId, NodeId, RunPosition, SharedSort, Simulation,
     action::SessionGuarantee,
 };
+use laggard_support::text::pluralize;
 use strum::VariantArray;
 
-use super::{
-    Anomaly, AnomalyCount, AnomalyKind, EvidenceList, Ledger, Verdict, WriteOutcome,
-    verdict::pluralize,
-};
+use super::{Anomaly, AnomalyCount, AnomalyKind, EvidenceList, Ledger, Verdict, WriteOutcome};
 use crate::check::sentence::sentence;
 
 /// The property that a verdict is about.

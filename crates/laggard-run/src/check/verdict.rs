@@ -131,8 +131,3 @@ pub enum LossReason {
     /// It was acknowledged while it was only a hint or held back, and no replica ever stored it.
     NeverStored,
 }
-
-/// Formats a count with a regular noun: `1 version`, `2 versions`.
-pub fn pluralize(number: u64, what: &str) -> String {
-    sentence!("{number} {what}{}", if number == 1 { "" } else { "s" })
-}

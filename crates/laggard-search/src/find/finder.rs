@@ -10,13 +10,13 @@ use std::{
     },
 };
 
-use laggard_history::threads;
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     NodeId, RandomPurpose, Seed,
     action::{Command, PromotionMethod},
     scenario::Scenario,
 };
+use laggard_support::threads;
 use strum::VariantArray;
 
 use super::{

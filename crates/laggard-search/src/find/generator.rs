@@ -14,6 +14,7 @@ use laggard_sim::{
     net::{LatencyDistribution, PartitionShape},
     scenario::Scenario,
 };
+use laggard_support::distinct;
 
 use super::{
     fault_kind::FaultKind,
@@ -23,7 +24,6 @@ use super::{
         stamped_key,
     },
 };
-use laggard_explain::distinct;
 
 /// The maximum number of commands in a schedule.
 pub(super) const MAX_COMMANDS: usize = 10;

@@ -3,8 +3,8 @@
 use std::{fmt, hash::Hasher, num::NonZeroUsize, str::FromStr, sync::Arc};
 
 use fnv::FnvHasher;
-use laggard_history::threads;
 use laggard_sim::{Seed, scenario::Scenario};
+use laggard_support::threads;
 
 use super::row::{SweepRow, VariantSettings};
 

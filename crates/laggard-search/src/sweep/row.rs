@@ -6,13 +6,10 @@
 
 use std::fmt::Write as _;
 
+use laggard_explain::statistics::{LatencyHistogram, RunCount, RunFigures};
 use laggard_sim::{Seed, SimDuration};
+use laggard_support::text::csv_row;
 use serde_json::Value;
-
-use laggard_explain::{
-    statistics::{LatencyHistogram, RunCount, RunFigures},
-    text::csv_row,
-};
 
 /// The result of one run of a sweep.
 #[derive(Debug, Clone, PartialEq, Eq)]

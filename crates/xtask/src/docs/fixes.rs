@@ -1,6 +1,7 @@
 //! The tables of `docs/fixes.md`, from the table of fixes.
 
-use laggard_explain::{cause::CauseKind, fixes::FIX_TABLE, sentences::capitalize, text::join};
+use laggard_explain::{cause::CauseKind, fixes::FIX_TABLE};
+use laggard_support::text::{capitalize, join};
 use strum::IntoEnumIterator as _;
 
 use super::markdown::{Part, Table};

@@ -1,8 +1,8 @@
 //! The text of one numbered step, such as `5 fill 10 v1 held`.
 
-use laggard_explain::text::clip;
 use laggard_lab::{Snapshot, TraceSide, TraceStep, TraceTarget};
 use laggard_sim::data::KeyState;
+use laggard_support::text::clip;
 use ratatui::text::{Line, Span};
 
 use crate::{

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use laggard_explain::text::clip;
 use laggard_sim::{NodeId, NodeStatus};
+use laggard_support::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Rect},

@@ -1,12 +1,12 @@
 //! The entries of a log as a row of chips, and the discarded entries that branch off it.
 
 use laggard_lab::Snapshot;
-use laggard_run::check::pluralize;
 use laggard_sim::{
     KeyId, NodeId, SimDuration,
     data::{ConflictResolution, Version},
     protocol::{DiscardedBranch, LogEntryView, LogView},
 };
+use laggard_support::text::pluralize;
 use ratatui::{
     style::Modifier,
     text::{Line, Span},

@@ -1,6 +1,6 @@
 //! Lays out the last entries of a log as a row of chips. It serves simulated and real logs alike.
 
-use laggard_explain::text::clip;
+use laggard_support::text::clip;
 use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr;
 

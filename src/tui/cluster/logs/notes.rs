@@ -3,7 +3,6 @@
 
 use laggard_explain::sentences::short_duration;
 use laggard_lab::Snapshot;
-use laggard_run::check::pluralize;
 use laggard_sim::{
     KeyId, MessageView, NodeId, NodeStatus, PatroniStatus, WriteId,
     action::{ConsistencyLevel, ReadConsistency, SessionGuarantee, SessionMechanism},
@@ -14,6 +13,7 @@ use laggard_sim::{
     },
     scenario::DatabaseSystem,
 };
+use laggard_support::text::pluralize;
 use ratatui::text::{Line, Span};
 
 use super::entries::ShownKeys;

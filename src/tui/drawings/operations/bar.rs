@@ -1,9 +1,9 @@
 //! The texts on and above the bar of one operation.
 
-use laggard_explain::text::{clip, join};
 use laggard_lab::Snapshot;
 use laggard_run::{check::run_history::RunOperation, script::LessonPrompt};
 use laggard_sim::{OperationOutcome, action::KeyOperation, data::CrdtUpdate};
+use laggard_support::text::{clip, join};
 use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr;
 

@@ -6,9 +6,9 @@ use laggard_sim::{
     action::{ClusterSettings, ConsistencyLevel, CountedReplicas, WritePropagation},
     data::ConflictResolution,
 };
+use laggard_support::text::capitalize;
 
 use crate::tui::{
-    panels::parts::capitalised,
     scale::format_per_mille,
     settings::{LatencyRange, Restart, SettingId, conflict_rule},
     ui::SettingRow,
@@ -137,6 +137,6 @@ fn sentence(clause: &str) -> String {
     if first_word.contains('_') {
         format!("{clause}.")
     } else {
-        format!("{}.", capitalised(clause))
+        format!("{}.", capitalize(clause))
     }
 }

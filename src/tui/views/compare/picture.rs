@@ -8,10 +8,10 @@
 //! stale reads                       1  │   stale reads                       0
 //! ```
 
-use laggard_explain::{sentences::short_duration, text::clip};
+use laggard_explain::sentences::short_duration;
 use laggard_lab::{Comparison, ComparisonKind, Snapshot};
-use laggard_run::check::pluralize;
 use laggard_sim::{OperationOutcome, SharedSort, SimDuration, action::OperationKind};
+use laggard_support::text::{clip, pluralize};
 use ratatui::{
     buffer::Buffer,
     layout::{

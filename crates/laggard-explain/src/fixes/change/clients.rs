@@ -116,7 +116,8 @@ fn increasing_timestamps(run: &Circumstances) -> Option<WrittenChange> {
         }
         _ => None,
     });
-    let has_one_writer = crate::distinct(writers).len() == 1 && run.scenario.workload.is_none();
+    let has_one_writer =
+        laggard_support::distinct(writers).len() == 1 && run.scenario.workload.is_none();
     let change = right_clocks(run).unwrap_or_default();
     has_one_writer.then(|| change.and_if(run.has_command(has_own_timestamp), "stamps=server"))
 }

@@ -178,7 +178,7 @@ fn repair_after(
     action_of: fn(&Command) -> Option<&'static str>,
 ) -> Option<WrittenChange> {
     let mut change = WrittenChange::default();
-    for action in crate::distinct(run.commands.iter().filter_map(action_of)) {
+    for action in laggard_support::distinct(run.commands.iter().filter_map(action_of)) {
         change = change.and(format!("after.{action}={steps}"));
     }
     (!change.set.is_empty()).then_some(change)

@@ -16,9 +16,10 @@ use laggard_sim::{
     action::{KeyOperation, SessionGuarantee},
     data::ValueKind,
 };
+use laggard_support::text::pluralize;
 
 use crate::check::{
-    Evidence, PropertyVerdict, Verdict, VerdictSubject, pluralize,
+    Evidence, PropertyVerdict, Verdict, VerdictSubject,
     run_history::{FirstReturns, RunHistory, RunOperation, writer_at},
     summary::skipped_text,
 };

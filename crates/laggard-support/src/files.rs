@@ -1,4 +1,6 @@
-//! The program's folders, and files that only their owner may read.
+//! The program's folders, files that only their owner may read, and atomic writes.
+
+mod whole_file;
 
 use std::{
     env,
@@ -7,6 +9,8 @@ use std::{
     io,
     path::{Path, PathBuf},
 };
+
+pub use whole_file::{WriteMode, write_whole_file};
 
 /// Returns the folder in which the program keeps state between runs, if the system has one.
 pub fn state_folder() -> Option<PathBuf> {

@@ -14,6 +14,19 @@ pub fn join(parts: impl IntoIterator<Item = impl ToString>, separator: &str) -> 
         .join(separator)
 }
 
+/// Returns a text with a capital first letter.
+pub fn capitalize(text: &str) -> String {
+    let mut letters = text.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).collect()
+}
+
+/// Formats a count with a regular noun, such as `1 version` or `2 versions`.
+pub fn pluralize(count: u64, noun: &str) -> String {
+    let ending = if count == 1 { "" } else { "s" };
+    format!("{count} {noun}{ending}")
+}
+
 /// Shortens text to `width` columns. A JSON object is first reduced to its values, and if that is
 /// not enough the text ends in `ellipsis`.
 pub fn clip(text: &str, width: usize, ellipsis: &str) -> String {

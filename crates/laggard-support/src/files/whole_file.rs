@@ -1,4 +1,4 @@
-//! Writes a file completely or not at all. After an error, such as a full disk, everything is as it was before.
+//! Writes a file completely or not at all.
 
 use std::{
     fs::{self, File, OpenOptions},
@@ -6,22 +6,29 @@ use std::{
     path::Path,
 };
 
-use laggard_lab::files::create_private;
+use super::create_private;
+use crate::platform::{process_id, survive_file_size_limit, sync_file};
 
-use super::host::{process_id, sync_file};
-
+/// What [`write_whole_file`] does if the file already exists.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum WriteMode {
+pub enum WriteMode {
     /// Fails with [`ErrorKind::AlreadyExists`] if there is such a file.
     New,
     /// An existing file keeps its permissions, and a link to it stays a link.
     Replace,
-    /// Replaces any existing file by one that only its owner may read. Creates the folder, and does not wait for the disk.
+    /// Replaces any existing file by one that only its owner may read. Creates the folder, and does
+    /// not wait for the disk.
     Private,
 }
 
-pub(crate) fn write_whole_file(path: &Path, text: &str, mode: WriteMode) -> io::Result<()> {
-    super::survive_file_size_limit();
+/// Writes `text` to the file at `path`, completely or not at all.
+///
+/// # Errors
+///
+/// Fails if the file cannot be written, for example because the disk is full. Any earlier contents
+/// are then unchanged.
+pub fn write_whole_file(path: &Path, text: &str, mode: WriteMode) -> io::Result<()> {
+    survive_file_size_limit();
     match mode {
         WriteMode::New => write_new(path, text),
         WriteMode::Replace => replace(path, text),

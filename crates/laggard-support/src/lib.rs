@@ -1,0 +1,21 @@
+//! Functions for [`text`], [`threads`] and [`files`] that several crates of laggard share. This
+//! crate imports none of the others.
+//!
+//! ```
+//! use laggard_support::{distinct, text};
+//!
+//! let names = distinct(["oslo", "lima", "oslo"]);
+//! assert_eq!(text::join(names, " and "), "oslo and lima");
+//! assert_eq!(text::pluralize(2, "replica"), "2 replicas");
+//! ```
+
+#![warn(missing_docs)]
+
+mod distinct;
+pub mod files;
+mod platform;
+pub mod text;
+pub mod threads;
+
+pub use distinct::distinct;
+pub use platform::{process_id, survive_file_size_limit};
