@@ -315,7 +315,7 @@ workload: {rate: 100/s, reads: 60%, keys: [x, y, z]}
         };
         let first = time(&mut ConsistencyChecker::default(), &timeline);
         time(&mut judge, &timeline);
-        let soon = timeline.position().at + laggard_sim::SimDuration::millis(50);
+        let soon = timeline.position().time + laggard_sim::SimDuration::millis(50);
         timeline.advance_to(soon);
         let again = time(&mut judge, &timeline);
         let unchanged = time(&mut judge, &timeline);

@@ -255,7 +255,7 @@ fn measure_seeks(seeks: usize) {
         while stage.snapshot().end.step < SEEK_STEPS {
             until = until + SimDuration::millis(100);
             stage.ask(LaboratoryRequest::SeekTime(until));
-            while stage.snapshot().view.position.at < until {
+            while stage.snapshot().view.position.time < until {
                 stage.wait(1);
             }
         }
@@ -264,7 +264,9 @@ fn measure_seeks(seeks: usize) {
         let mut stream = Seed(7).stream(RandomPurpose::Workload, [0, 0]);
         let mut random = Times::default();
         for _ in 0..seeks {
-            let to = stream.index(usize::try_from(head.at.0 / 1_000).unwrap_or(usize::MAX)) as u64
+            let to = stream
+                .index(usize::try_from(head.time.as_nanos() / 1_000).unwrap_or(usize::MAX))
+                as u64
                 * 1_000;
             random.take(|| {
                 stage.ask(LaboratoryRequest::SeekTime(SimTime(to)));

@@ -122,7 +122,7 @@ impl Cures<'_> {
         let mut timeline = laggard_explain::run(self.scenario, seed, |_, _| {}).timeline;
         let subject = DiagnosisSubject::worst(&timeline)?;
         if let DiagnosisSubject::Anomaly(anomaly) = &subject {
-            timeline.seek(anomaly.at);
+            timeline.seek(anomaly.position);
         }
         let cause = Cause::of(&timeline, &subject)?;
         let mut search = FixSearch::new(&timeline, &subject);

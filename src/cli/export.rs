@@ -109,7 +109,7 @@ fn export_history(args: &ExportArgs, format: ExportFormat) -> CliResult {
         ExportedRun::from_scenario(&scenario, seed, format)
     });
     if laggard_run::is_cut_off(&run.timeline) {
-        let end = run.timeline.position().at;
+        let end = run.timeline.position().time;
         print_error(&format!(
             "warning: the run is too long, so the export ends at {end}"
         ));

@@ -74,29 +74,33 @@ pub fn run_text(scenario: &Arc<Scenario>, seed: Seed) -> RunText {
         events.extend(line.map(|line| (background_pattern(&fact.kind, &line.text), line)));
     });
 
-    let precision = TimePrecision::of(events.iter().map(|(_, line)| line.at.at));
+    let precision = TimePrecision::of(events.iter().map(|(_, line)| line.position.time));
     let mut lines: Vec<RunLine> = Vec::new();
     for (pattern, line) in events {
         let cause = line
             .cause
             .map_or_else(String::new, |cause| format!("  [{cause}]"));
-        let text = format!("{:>9}  {}{cause}", precision.format(line.at.at), line.text);
+        let text = format!(
+            "{:>9}  {}{cause}",
+            precision.format(line.position.time),
+            line.text
+        );
         lines.push(RunLine {
-            at: line.at,
+            position: line.position,
             text,
             pattern,
         });
     }
     for (at, prompt) in &report.said {
         lines.push(RunLine {
-            at: *at,
+            position: *at,
             text: prompt_text(prompt),
             pattern: None,
         });
     }
 
     // The sort is stable, so a prompt stays after the events of its moment and before later events.
-    lines.shared_sort_by_key(|line| line.at);
+    lines.shared_sort_by_key(|line| line.position);
     RunText {
         heading,
         events: fold_repetitions(&lines),
@@ -125,7 +129,7 @@ fn summary_lines(report: &RunReport) -> Vec<String> {
     let tally = ledger.tally;
     let mut lines = Vec::new();
 
-    let end = simulation.position().at;
+    let end = simulation.position().time;
     let outdated = ledger.outdated_cache_entries(simulation);
     if simulation.converged() && !outdated.is_empty() {
         lines.push(format!(
@@ -271,7 +275,7 @@ pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
             };
             let why = evidence
                 .iter()
-                .map(|piece| format!("{}{}", piece.text, place_of(piece.at)));
+                .map(|piece| format!("{}{}", piece.text, place_of(piece.position)));
             format!(
                 "  FAILS    {}{place}: {}",
                 finding.what,

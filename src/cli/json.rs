@@ -154,7 +154,7 @@ impl<'a> VerdictLine<'a> {
     fn new(judged: &'a PropertyVerdict, simulation: &Simulation) -> Self {
         let (verdict, evidence) = judged.verdict.name_and_evidence();
         let evidence = evidence.iter().map(|evidence| EvidenceJson {
-            position: evidence.at.into(),
+            position: evidence.position.into(),
             text: &evidence.text,
         });
         Self {
@@ -305,7 +305,7 @@ impl<'a> TotalsLine<'a> {
         times.sort_unstable();
         let outdated = ledger.outdated_cache_entries(simulation);
         Self {
-            end_ns: simulation.position().at.0,
+            end_ns: simulation.position().time.as_nanos(),
             steps: simulation.position().step,
             converged: simulation.converged(),
             settled: simulation.settled(),

@@ -11,7 +11,7 @@ const MIN_REPETITIONS: usize = 3;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct RunLine {
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
     pub(super) text: String,
     /// A key that is equal for lines about the same background event, and `None` for any other
     /// line.
@@ -59,7 +59,7 @@ pub(super) fn fold_repetitions(lines: &[RunLine]) -> Vec<String> {
                 folded.push(summary_text(
                     &line.text,
                     repetitions,
-                    stretch[same[0]].at.at,
+                    stretch[same[0]].position.time,
                 ));
             }
         }

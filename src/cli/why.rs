@@ -125,7 +125,7 @@ pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunAr
     })
     .timeline;
     if let Some(at) = at {
-        let end = timeline.position().at;
+        let end = timeline.position().time;
         if at > end {
             return Err(WhyError::AfterEnd { at, end }.into());
         }
@@ -251,7 +251,7 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, Qu
         let Some(read) = timeline.ledger().last_read.clone() else {
             return Err(QuestionError::NothingRead);
         };
-        timeline.seek(read.at);
+        timeline.seek(read.position);
         let last_read = ToldRead {
             is_judged: false,
             op: read.op,
@@ -292,7 +292,7 @@ fn worst_question(timeline: &mut Timeline) -> WhyQuestion {
     let subject = DiagnosisSubject::worst(timeline);
     let mut sentences = Vec::new();
     match &subject {
-        Some(DiagnosisSubject::Anomaly(anomaly)) => timeline.seek(anomaly.at),
+        Some(DiagnosisSubject::Anomaly(anomaly)) => timeline.seek(anomaly.position),
         Some(DiagnosisSubject::Replica(..) | DiagnosisSubject::CacheEntry(_)) => {}
         None => {
             sentences.push(
@@ -384,7 +384,7 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
         .find(is_loss)
         .cloned();
     if let Some(loss) = loss {
-        timeline.seek(loss.at);
+        timeline.seek(loss.position);
         return Ok(WhyQuestion {
             subject: Some(DiagnosisSubject::Anomaly(loss)),
             ..WhyQuestion::default()
@@ -400,7 +400,7 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
     if history.subject.is_none()
         && let Some(anomaly) = broken_order.take()
     {
-        timeline.seek(anomaly.at);
+        timeline.seek(anomaly.position);
         history = WriteHistory::of(timeline, write).ok_or(QuestionError::UnknownWrite)?;
         history.subject = Some(DiagnosisSubject::Anomaly(anomaly));
     }

@@ -127,7 +127,7 @@ impl<'a> Header<'a> {
 
     /// Returns the right part of the first row. An exported frame has only the time.
     fn clock(&self, width: u16) -> Line<'static> {
-        let now = clock_text(SimDuration(self.snapshot.view.position.at.0));
+        let now = clock_text(SimDuration(self.snapshot.view.position.time.as_nanos()));
         if self.ui.is_export {
             return self.span(now, ColourRole::Title).into();
         }

@@ -54,7 +54,7 @@ impl Repl {
             snapshot.seed.0
         )];
         lines.extend(words::describe_name_conflicts(&snapshot));
-        if snapshot.end.at > snapshot.view.position.at {
+        if snapshot.end.time > snapshot.view.position.time {
             lines.push(
                 "A saved session: wait lets it happen again, to-latest goes to its end.".into(),
             );

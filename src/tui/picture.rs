@@ -129,7 +129,7 @@ impl<'a> Animation<'a> {
             let caption = said.map(LessonPrompt::text);
             let converged = playback.simulation().converged();
             on_frame(AnimationFrame {
-                at: run_time(moment.at) + pauses,
+                at: run_time(moment.time) + pauses,
                 buffer,
                 caption,
                 converged,
@@ -151,18 +151,18 @@ impl<'a> Animation<'a> {
             .report
             .said
             .iter()
-            .filter(|(at, _)| (from..=to).contains(&at.at));
+            .filter(|(at, _)| (from..=to).contains(&at.time));
         let mut texts = texts.map(|(at, said)| (*at, Some(said))).peekable();
         let mut moments = vec![
             texts
-                .next_if(|(at, _)| at.at == from)
+                .next_if(|(at, _)| at.time == from)
                 .unwrap_or(silent(from)),
         ];
         for (position, said) in texts.chain([silent(to)]) {
             while let Some((last, _)) = moments.last()
-                && last.at + self.frame_interval < position.at
+                && last.time + self.frame_interval < position.time
             {
-                moments.push(silent(last.at + self.frame_interval));
+                moments.push(silent(last.time + self.frame_interval));
             }
             moments.push((position, said));
         }
@@ -191,7 +191,7 @@ mod tests {
             let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
             let mut finished = report.timeline.restarted();
             finished.replay_to(&report.timeline, report.timeline.end());
-            let middle = SimTime(finished.end().at.0.min(20_000_000_000) / 2);
+            let middle = SimTime(finished.end().time.as_nanos().min(20_000_000_000) / 2);
             let mut then = finished.restarted();
             then.replay_to(&finished, RunPosition::end_of_instant(middle));
             finished.seek_time(middle);

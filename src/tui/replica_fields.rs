@@ -198,7 +198,7 @@ fn freshness_field(node: NodeId, snapshot: &Snapshot) -> Field {
         ),
         ReplicaFreshness::Stale(stale) => {
             let versions = stale.versions;
-            let age = short_duration(snapshot.view.position.at.since(stale.since));
+            let age = short_duration(snapshot.view.position.time.since(stale.since));
             let missing = version_list(&stale.missing, snapshot);
             let text = format!("STALE: {versions} behind for {age}; misses {missing}");
             Field::trouble(name, &text)
@@ -301,7 +301,8 @@ fn add_tombstone(fields: &mut Fields, node: NodeId, stamp: Timestamp, snapshot: 
         return;
     }
 
-    let now = i128::from(snapshot.view.position.at.0) + i128::from(snapshot.replica(node).skew);
+    let now = i128::from(snapshot.view.position.time.as_nanos())
+        + i128::from(snapshot.replica(node).skew);
     let left = i128::from(stamp.time) + i128::from(rules.gc_grace.0) - now;
     if let Ok(left @ 1..) = u64::try_from(left) {
         let text = format!(

@@ -157,11 +157,11 @@ impl<'a> Ribbons<'a> {
 
     fn axis(&self, chart: &KeyChart, width: u16) -> TimeAxis {
         let end = self.end();
-        let mut last = end.at;
+        let mut last = end.time;
         let mut busy: Vec<Range<SimTime>> = chart.busy.clone();
         let looks_ahead = self.snapshot.is_running() && !self.snapshot.is_in_past();
         // The messages of a workload come and go too quickly to fit the axis to them.
-        if looks_ahead && self.snapshot.scenario.workload.is_some() && end.at < WORKLOAD_SPAN {
+        if looks_ahead && self.snapshot.scenario.workload.is_some() && end.time < WORKLOAD_SPAN {
             let period = SimTime::ZERO..WORKLOAD_SPAN;
             return TimeAxis::new(width, period.clone(), &[period]);
         }
@@ -171,9 +171,9 @@ impl<'a> Ribbons<'a> {
             .filter(|wire| wire.sent.step <= end.step)
         {
             if looks_ahead && self.snapshot.scenario.workload.is_none() {
-                last = last.max(wire.due.min(end.at + LOOKAHEAD));
+                last = last.max(wire.due.min(end.time + LOOKAHEAD));
             }
-            busy.push(wire.sent.at..last);
+            busy.push(wire.sent.time..last);
         }
         busy.retain(|period| period.start <= last);
         busy.shared_sort_by_key(|period| period.start);
@@ -219,7 +219,7 @@ impl<'a> Ribbons<'a> {
         };
 
         let past = CausalPast::of(&self.snapshot.run, node, event);
-        let time = |at: RunPosition| short_duration(at.at.since(SimTime::ZERO));
+        let time = |at: RunPosition| short_duration(at.time.since(SimTime::ZERO));
         let limit = match past.known_since.step {
             0 => String::new(),
             _ => format!(", traced back to {}", time(past.known_since)),
@@ -358,10 +358,10 @@ fn note(scene: Scene<'_>) -> Option<String> {
     let now = scene.playhead();
     let mut periods = scene.chart.disagreements.iter().rev();
     let last = periods.find(|period| period.from.is_none_or(|from| from.step <= now.step))?;
-    let from = last.from?.at;
+    let from = last.from?.time;
     let (verb, to) = match last.to {
-        Some(to) if to.step <= now.step => ("last differed", to.at),
-        _ => ("have differed", now.at),
+        Some(to) if to.step <= now.step => ("last differed", to.time),
+        _ => ("have differed", now.time),
     };
     if to == from {
         return None;

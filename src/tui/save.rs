@@ -51,7 +51,7 @@ pub(super) fn screenshot(
     ui: &mut Ui,
     snapshot: &Snapshot,
 ) -> Result<String, SaveError> {
-    let at = snapshot.view.position.at;
+    let at = snapshot.view.position.time;
     let title = format!("laggard: {} at {at}", snapshot.scenario.title);
     let buffer = render_for_export(ui, &snapshot.clone().without_future(), size);
     let picture = svg::svg(&buffer, ui.theme.kind, &title);

@@ -24,7 +24,7 @@ const MAX_LOSSES: usize = 2;
 /// An argument of `--why`, and the moment at which it is asked.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Question {
-    at: RunPosition,
+    position: RunPosition,
     what: String,
 }
 
@@ -45,15 +45,15 @@ pub(crate) fn of(case: &Case, run: RunText) -> String {
     let mut timeline = run.report.timeline;
     let mut questions = questions(&timeline);
     questions.extend(case.notes("why").map(|what| Question {
-        at: timeline.position(),
+        position: timeline.position(),
         what: what.to_owned(),
     }));
     sections.extend(worst_problem(&timeline).map(|text| section("The worst problem", &text)));
     sections.push(section("Captions", &captions(&mut timeline)));
-    for Question { at, what } in questions {
+    for Question { position: at, what } in questions {
         timeline.seek(at);
         let answer = text_or_error(why_text(&mut timeline, &what));
-        sections.push(section(&format!("--why {what}, at {}", at.at), &answer));
+        sections.push(section(&format!("--why {what}, at {}", at.time), &answer));
     }
 
     for (label, scope, option) in [
@@ -114,11 +114,11 @@ fn captions(timeline: &mut Timeline) -> String {
     let end = caption(timeline, timeline.simulation().scenario().focus);
     let mut lines = Vec::new();
     for AnomalyCount { count, first } in anomaly_counts(timeline) {
-        timeline.seek(first.at);
+        timeline.seek(first.position);
         lines.push(format!(
             "{} at {}, 1 of {count}:",
             first.kind.name(),
-            first.at.at
+            first.position.time
         ));
         lines.push(caption(timeline, first.key));
     }
@@ -140,7 +140,7 @@ fn questions(timeline: &Timeline) -> BTreeSet<Question> {
 
     let simulation = timeline.simulation();
     let at_the_end = |what| Question {
-        at: timeline.position(),
+        position: timeline.position(),
         what,
     };
     let mut questions = BTreeSet::new();
@@ -148,7 +148,7 @@ fn questions(timeline: &Timeline) -> BTreeSet<Question> {
         match first.kind {
             AnomalyKind::StaleRead | AnomalyKind::Broken(ReadYourWrites | MonotonicReads) => {
                 questions.insert(Question {
-                    at: first.at,
+                    position: first.position,
                     what: "last-read".to_owned(),
                 });
             }

@@ -110,12 +110,12 @@ fn the_run_can_be_rewound_and_branched_and_nothing_is_lost() {
     let mut timeline = split_brain();
     timeline.advance_to(SimTime(3_000_000_000));
     let end = timeline.position();
-    let facts: Vec<_> = timeline.journal().facts().cloned().collect();
+    let facts: Vec<_> = timeline.fact_log().facts().cloned().collect();
     timeline.seek(RunPosition::default());
     assert_eq!(held(&timeline, 0), "tea");
     timeline.seek(end);
     assert_eq!(
-        timeline.journal().facts().cloned().collect::<Vec<_>>(),
+        timeline.fact_log().facts().cloned().collect::<Vec<_>>(),
         facts,
         "replay is exact"
     );
@@ -128,7 +128,7 @@ fn the_run_can_be_rewound_and_branched_and_nothing_is_lost() {
     timeline.switch(0).unwrap();
     assert_eq!(timeline.position(), end);
     assert_eq!(
-        timeline.journal().facts().cloned().collect::<Vec<_>>(),
+        timeline.fact_log().facts().cloned().collect::<Vec<_>>(),
         facts
     );
 }

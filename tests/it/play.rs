@@ -364,7 +364,7 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
             .history()
             .operations
             .iter()
-            .map(|it| (it.invoked.at.at, it.answer.clone()))
+            .map(|it| (it.invoked.time(), it.answer.clone()))
             .collect::<Vec<_>>()
     };
     let mut position = first_position(&scenario);
@@ -404,7 +404,7 @@ fn a_move_before_a_timer_that_a_cure_removes_keeps_its_time() {
         let log = session.page().run.expect("a run").timeline.log();
         log.iter()
             .find(|logged| matches!(logged.command, Command::Fault(..)))
-            .map(|logged| logged.at.at)
+            .map(|logged| logged.position.time)
     };
     let first = crashed_at(&session);
     session.choose(GameChoice::Cure(1));

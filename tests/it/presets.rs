@@ -36,7 +36,7 @@ fn unmet(name: &str, seed: Seed, report: &RunReport) -> Vec<String> {
                 Verdict::Holds => String::new(),
                 Verdict::Violated(evidence) => evidence
                     .iter()
-                    .map(|e| format!("{} at {}", e.text, e.at))
+                    .map(|e| format!("{} at {}", e.text, e.position))
                     .collect::<Vec<_>>()
                     .join("; "),
                 Verdict::Unknown(why) => why.clone(),

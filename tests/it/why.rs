@@ -248,7 +248,7 @@ fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64, u64) {
     let mut dropped = 0;
     laggard_explain::run(&support::scenario(preset), Seed(seed), |timeline, fact| {
         let line = Narrator { timeline }.line(fact);
-        if line.is_some_and(|line| line.category == EventCategory::Died) {
+        if line.is_some_and(|line| line.category == EventCategory::MessageDropped) {
             dropped += 1;
         }
     });

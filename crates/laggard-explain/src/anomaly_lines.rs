@@ -23,7 +23,7 @@ pub fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
             text = format!("{text} ({})", Cause::summary_of(timeline, anomaly));
         }
         EventLine {
-            at: anomaly.at,
+            position: anomaly.position,
             category: EventCategory::Anomaly,
             text,
             cause: None,

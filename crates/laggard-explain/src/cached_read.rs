@@ -26,12 +26,13 @@ pub(crate) fn latest_event(
     until: RunPosition,
     is_wanted: impl Fn(&CacheEvent) -> bool,
 ) -> Option<(RunPosition, &CacheEvent)> {
-    timeline.journal().facts().rev().find_map(|fact| {
+    timeline.fact_log().facts().rev().find_map(|fact| {
         let EventKind::Cache(event) = &fact.kind else {
             return None;
         };
-        let is_earlier = fact.at.step <= until.step;
-        (is_earlier && event.key == Some(key) && is_wanted(event)).then_some((fact.at, &**event))
+        let is_earlier = fact.position.step <= until.step;
+        (is_earlier && event.key == Some(key) && is_wanted(event))
+            .then_some((fact.position, &**event))
     })
 }
 
@@ -51,7 +52,9 @@ pub(crate) fn load_sources(timeline: &Timeline, op: OperationId) -> Vec<NodeId> 
 /// of `anomaly`.
 pub(crate) fn last_load_sources(timeline: &Timeline, anomaly: &Anomaly) -> Vec<NodeId> {
     let is_load = |event: &CacheEvent| matches!(event.kind, CacheEventKind::Loaded { .. });
-    match latest_event(timeline, anomaly.key, anomaly.at, is_load).and_then(|(_, load)| load.op) {
+    match latest_event(timeline, anomaly.key, anomaly.position, is_load)
+        .and_then(|(_, load)| load.op)
+    {
         Some(op) => load_sources(timeline, op),
         None => Vec::new(),
     }

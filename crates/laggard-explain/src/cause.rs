@@ -128,7 +128,7 @@ impl Cause {
 
     /// Works like [`Self::summary_of`] for a lost write, also if the log of anomalies lacks it.
     pub fn summary_of_loss(timeline: &Timeline, key: KeyId, write: WriteId) -> String {
-        let at = loss_of(timeline, write).map_or(timeline.position(), |loss| loss.at);
+        let at = loss_of(timeline, write).map_or(timeline.position(), |loss| loss.position);
         let draft = lost_write::of(RunWords::new(timeline, key), write, at);
         draft.map_or_else(|| FORGOTTEN.to_owned(), |draft| draft.summary)
     }
@@ -153,7 +153,7 @@ fn anomaly_draft(timeline: &Timeline, anomaly: &Anomaly) -> Draft {
     let draft = match anomaly.kind {
         AnomalyKind::LostWrite => anomaly
             .write
-            .and_then(|write| lost_write::of(run, write, anomaly.at)),
+            .and_then(|write| lost_write::of(run, write, anomaly.position)),
         AnomalyKind::LostUpdate => lost_update::of(run, anomaly),
         AnomalyKind::CountedTwice => retry::of_double_count(run, anomaly),
         AnomalyKind::SplitBrain => failover::of_split_brain(run, anomaly),
@@ -183,9 +183,13 @@ fn evidence_draft(anomaly: &Anomaly) -> Draft {
     let mut draft = Draft::new(likeliest_kind, FORGOTTEN);
     if let Some((last, earlier)) = anomaly.evidence.split_last() {
         for evidence in earlier {
-            draft.add(Role::Context, evidence.at, format!("{}.", evidence.text));
+            draft.add(
+                Role::Context,
+                evidence.position,
+                format!("{}.", evidence.text),
+            );
         }
-        draft.add(Role::Trouble, last.at, format!("{}.", last.text));
+        draft.add(Role::Trouble, last.position, format!("{}.", last.text));
     }
     draft
 }

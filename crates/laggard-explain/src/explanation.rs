@@ -194,8 +194,8 @@ impl Narrator<'_> {
         self.timeline.ledger().answered(read)?;
         let is_answer =
             |fact: &&Fact| matches!(fact.kind, EventKind::Answered { op, .. } if op == read);
-        let line = self.line(self.timeline.journal().facts().rev().find(is_answer)?)?;
-        let mut lines = vec![read_text(&line.text, line.at.at)];
+        let line = self.line(self.timeline.fact_log().facts().rev().find(is_answer)?)?;
+        let mut lines = vec![read_text(&line.text, line.position.time)];
         if line.category == EventCategory::Read {
             let operation = self.timeline.history().operation(read);
             let found_nothing = matches!(
@@ -244,7 +244,7 @@ impl Narrator<'_> {
         explained: Option<WriteId>,
     ) -> Vec<String> {
         let simulation = self.timeline.simulation();
-        let now = self.timeline.position().at;
+        let now = self.timeline.position().time;
         let node = report.node;
         let names = simulation.names();
         let owners: Vec<NodeId> = simulation.owners(report.key).collect();
@@ -284,7 +284,7 @@ impl Narrator<'_> {
         let versions = staleness.versions;
         let time = now.since(staleness.since);
         let gap = self.timeline.ledger().last_gap(node, report.key);
-        let finding = if gap.is_some_and(|gap| gap.at.at > staleness.since) {
+        let finding = if gap.is_some_and(|gap| gap.position.time > staleness.since) {
             ReplicaFinding::StaleSinceGap {
                 versions,
                 age: time,
@@ -347,7 +347,7 @@ impl Narrator<'_> {
         let simulation = self.timeline.simulation();
         let ledger = self.timeline.ledger();
         let names = simulation.names();
-        let now = self.timeline.position().at;
+        let now = self.timeline.position().time;
         let copies = simulation
             .key_ids()
             .flat_map(|key| simulation.owners(key).map(move |node| (node, key)));

@@ -28,7 +28,7 @@ use crate::{
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EventLine {
     /// The position of the event in the run.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// The kind of the event.
     pub category: EventCategory,
     /// The description of the event.
@@ -64,9 +64,11 @@ pub enum EventCategory {
     /// A coordinator did extra work, beyond sending requests and answering the client.
     Effort,
     /// A replica discarded a write, for example in favour of a concurrent one.
-    Dropped,
+    #[serde(rename = "dropped")]
+    WriteDiscarded,
     /// The network dropped a message.
-    Died,
+    #[serde(rename = "died")]
+    MessageDropped,
     /// An operation failed, or a replica is suspected to have failed.
     Failed,
     /// An anomaly, whose kind the text names.
@@ -76,7 +78,8 @@ pub enum EventCategory {
     /// A partition was healed.
     Healed,
     /// A setting, a role or a client's connection changed, or the user interfered with a message.
-    Knob,
+    #[serde(rename = "knob")]
+    SettingChanged,
     /// A replica's status changed, or another replica's belief about that status changed.
     #[serde(untagged)]
     Stands(NodeStatus),
@@ -103,7 +106,7 @@ impl Narrator<'_> {
         let cause = self.cause(fact, operation_of(&fact.kind));
         let value = self.shown_value(&fact.kind);
         Some(EventLine {
-            at: fact.at,
+            position: fact.position,
             category,
             text: String::new(),
             cause,
@@ -173,13 +176,13 @@ impl Narrator<'_> {
             | Rejected { .. }
             | HintExpired { .. }
             | Purged { .. }
-            | Discarded { .. } => EventCategory::Dropped,
+            | Discarded { .. } => EventCategory::WriteDiscarded,
             // The line of the write itself covers the coordinator's own copy.
             Stored { node, write, .. } => {
                 // Without a leader, a coordinator may get its copy much later, such as by a repair.
                 let is_leaderless = self.timeline.simulation().settings().leaderless().is_some();
                 let is_own = ledger.find(*write).is_some_and(|record| {
-                    let is_late = is_leaderless && record.accepted.at < fact.at.at;
+                    let is_late = is_leaderless && record.accepted.time < fact.position.time;
                     record.coordinator == *node && !is_late
                 });
                 if is_own {
@@ -200,13 +203,13 @@ impl Narrator<'_> {
                 // Hide dropped gossip that carried nothing new. If the ledger has forgotten a
                 // write, all replicas have it.
                 let record = carries.and_then(|write| ledger.find(write));
-                let had = |since| since <= fact.at.at;
+                let had = |since| since <= fact.position.time;
                 let is_redundant =
                     || record.is_none_or(|record| record.reflected(*to).is_some_and(had));
                 if kind.is_gossip() && is_redundant() {
                     return None;
                 }
-                EventCategory::Died
+                EventCategory::MessageDropped
             }
             PartitionStarted { .. } => EventCategory::Partition,
             PartitionHealed { .. } => EventCategory::Healed,
@@ -235,15 +238,15 @@ impl Narrator<'_> {
                 | ReplicationEvent::AgreedDown { .. }
                 | ReplicationEvent::TooStale { .. }
                 | ReplicationEvent::NoCandidate { .. } => EventCategory::Failed,
-                ReplicationEvent::Expired { .. } => EventCategory::Dropped,
+                ReplicationEvent::Expired { .. } => EventCategory::WriteDiscarded,
                 ReplicationEvent::Trusted { .. } => EventCategory::Stands(NodeStatus::Up),
-                _ => EventCategory::Knob,
+                _ => EventCategory::SettingChanged,
             },
             ConfigChanged(command) if matches!(**command, Command::AddKey(_)) => return None,
             SessionMoved { .. }
             | EventKind::MessageFault { .. }
             | EventKind::Membership { .. }
-            | ConfigChanged(_) => EventCategory::Knob,
+            | ConfigChanged(_) => EventCategory::SettingChanged,
             EventKind::Cache(event) => cache_category(&event.kind)?,
             Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => return None,
         })
@@ -349,7 +352,7 @@ impl Narrator<'_> {
     fn cause(self, fact: &Fact, op: Option<OperationId>) -> Option<Arc<str>> {
         let logged = match op {
             Some(op) => self.timeline.logged_op(op),
-            None => self.timeline.logged_at(fact.at.step),
+            None => self.timeline.logged_at(fact.position.step),
         };
         match &logged?.cause {
             CommandSource::Key(key) => Some(Arc::clone(key)),
@@ -373,11 +376,11 @@ fn cache_category(event: &CacheEventKind) -> Option<EventCategory> {
         Kind::AwaitsLease | Kind::JoinedLoad => EventCategory::HeldBack,
         Kind::Stored { .. } | Kind::Restored(_) => EventCategory::Stored,
         Kind::Refused { .. } | Kind::Deleted { .. } | Kind::Expired(_) | Kind::Evicted(_) => {
-            EventCategory::Dropped
+            EventCategory::WriteDiscarded
         }
-        Kind::Dropped { .. } | Kind::Unreachable { .. } => EventCategory::Died,
+        Kind::Dropped { .. } | Kind::Unreachable { .. } => EventCategory::MessageDropped,
         Kind::Faulted { .. } | Kind::FailedOver | Kind::WentDown | Kind::CameBack { .. } => {
-            EventCategory::Knob
+            EventCategory::SettingChanged
         }
     })
 }

@@ -107,7 +107,7 @@ impl ShownProblem {
 fn latest_anomaly(timeline: &Timeline) -> Option<&Arc<Anomaly>> {
     let anomalies = timeline.ledger().anomalies();
     let last = anomalies.iter().next_back()?;
-    let mut in_step = anomalies.in_step(last.at.step);
+    let mut in_step = anomalies.in_step(last.position.step);
     Some(
         in_step
             .find(|it| it.kind == AnomalyKind::LostWrite)
@@ -135,14 +135,17 @@ fn newer_operations<'a>(timeline: &'a Timeline, anomaly: &Anomaly) -> Vec<&'a Ru
         .rev()
         .take(MAX_LOOKBACK);
     recent
-        .filter(|it| it.returned.is_some_and(|returned| returned.at > anomaly.at))
+        .filter(|it| {
+            it.returned
+                .is_some_and(|returned| returned.position > anomaly.position)
+        })
         .filter(|it| is_commanded(it))
         .collect()
 }
 
 fn has_newer_conflict(timeline: &Timeline, anomaly: &Anomaly) -> bool {
     let mut writes = timeline.ledger().records(anomaly.key);
-    writes.any(|record| record.accepted > anomaly.at)
+    writes.any(|record| record.accepted > anomaly.position)
         && find_conflicts(timeline, anomaly.key)
             .iter()
             .any(Option::is_some)
@@ -159,7 +162,7 @@ fn repeated_failure(timeline: &Timeline, operation: &RunOperation) -> Option<Ano
     let first = anomalies
         .find(|it| it.kind == AnomalyKind::Unavailable && it.client == Some(operation.client))?;
     Some(Anomaly {
-        at: operation.returned?.at,
+        position: operation.returned?.position,
         key: operation.key,
         node: *operation.contacts.last()?,
         op: Some(operation.op),

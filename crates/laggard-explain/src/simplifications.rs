@@ -80,7 +80,7 @@ pub fn simplification_lines(run: &Timeline) -> Vec<String> {
 }
 
 fn commands_before(run: &Timeline, at: RunPosition) -> impl DoubleEndedIterator<Item = &Command> {
-    let count = run.log().partition_point(|logged| logged.at < at);
+    let count = run.log().partition_point(|logged| logged.position < at);
     run.log()[..count].iter().map(|logged| &logged.command)
 }
 
@@ -107,7 +107,7 @@ fn timed_out_after_freeze(run: &Timeline) -> bool {
         .is_some();
     !has_detector
         && timeouts_beside_spare_nodes(run).any(|operation| {
-            let fault = commands_before(run, operation.invoked.at)
+            let fault = commands_before(run, operation.invoked.position)
                 .rfind(|it| matches!(it, Command::Fault(..)));
             matches!(fault, Some(Command::Fault(NodeFault::Freeze, _)))
         })
@@ -130,8 +130,9 @@ fn crashed_just_after_write(run: &Timeline) -> bool {
         let Command::Fault(NodeFault::Crash, node) = logged.command else {
             return false;
         };
-        let is_just_before =
-            |at: RunPosition| at <= logged.at && logged.at.at.since(at.at) < UNSAVED_TIME;
+        let is_just_before = |at: RunPosition| {
+            at <= logged.position && logged.position.time.since(at.time) < UNSAVED_TIME
+        };
         run.history().operations.iter().any(|write| {
             matches!(write.answer, Some(OperationOutcome::Written(_)))
                 && write.required == 1
@@ -139,7 +140,7 @@ fn crashed_just_after_write(run: &Timeline) -> bool {
                 && write
                     .accepted
                     .as_ref()
-                    .is_some_and(|it| is_just_before(it.at))
+                    .is_some_and(|it| is_just_before(it.position))
         })
     });
     has_crashed && run.ledger().lost_writes(run.simulation()) == 0
@@ -175,7 +176,8 @@ fn restarted_without_disk(run: &Timeline) -> bool {
         let Command::Fault(NodeFault::Restart, node) = logged.command else {
             return false;
         };
-        commands_before(run, logged.at).any(|it| *it == Command::Fault(NodeFault::Destroy, node))
+        commands_before(run, logged.position)
+            .any(|it| *it == Command::Fault(NodeFault::Destroy, node))
     })
 }
 
@@ -201,13 +203,13 @@ fn promoted_again(run: &Timeline) -> bool {
         let Command::Promote(node, _) = logged.command else {
             return false;
         };
-        let was_replaced = commands_before(run, logged.at)
+        let was_replaced = commands_before(run, logged.position)
             .any(|it| matches!(it, Command::Promote(other, _) if *other != node));
         was_replaced
             && run.history().operations.iter().any(|write| {
                 matches!(write.answer, Some(OperationOutcome::Written(_)))
                     && write.source == Some(node)
-                    && write.invoked.at < logged.at
+                    && write.invoked.position < logged.position
             })
     })
 }

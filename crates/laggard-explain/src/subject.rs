@@ -54,7 +54,7 @@ fn first_of(timeline: &Timeline, kinds: &[AnomalyKind]) -> Option<Arc<Anomaly>> 
     let firsts = kinds.iter().filter_map(|kind| Some(&log.of(*kind)?.first));
     let first = firsts.min_by_key(|anomaly| anomaly.number)?;
     let is_wanted = |anomaly: &&Arc<Anomaly>| {
-        kinds.contains(&anomaly.kind) && timeline.check_reachable(anomaly.at).is_ok()
+        kinds.contains(&anomaly.kind) && timeline.check_reachable(anomaly.position).is_ok()
     };
     let reachable = [first].into_iter().chain(log.iter()).find(is_wanted);
     Some(Arc::clone(reachable.unwrap_or(first)))
@@ -65,13 +65,14 @@ fn first_of(timeline: &Timeline, kinds: &[AnomalyKind]) -> Option<Arc<Anomaly>> 
 fn stalest(timeline: &Timeline, first: Arc<Anomaly>) -> Arc<Anomaly> {
     let age = |anomaly: &Anomaly| {
         let read = timeline.history().operation(anomaly.op?)?;
-        Some(read.invoked.at.at.since(read.staleness.as_ref()?.since))
+        Some(read.invoked.time().since(read.staleness.as_ref()?.since))
     };
     if first.kind != AnomalyKind::StaleRead {
         return first;
     }
     let log = timeline.ledger().anomalies().iter();
-    let reads = log.filter(|it| it.kind == first.kind && timeline.check_reachable(it.at).is_ok());
+    let reads =
+        log.filter(|it| it.kind == first.kind && timeline.check_reachable(it.position).is_ok());
     let stalest = reads.max_by_key(|read| (age(read), Reverse(read.number)));
     Arc::clone(stalest.unwrap_or(&first))
 }

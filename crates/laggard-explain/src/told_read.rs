@@ -49,19 +49,19 @@ impl ToldRead {
         let logged = timeline.log()[..timeline.applied_commands()].last()?;
         timeline
             .logged_op(logged.op)
-            .filter(|submitted| submitted.at == logged.at)?;
+            .filter(|submitted| submitted.position == logged.position)?;
         let operation = timeline.history().operation(logged.op)?;
         let now = timeline.position();
         let is_kept =
             matches!(logged.cause, CommandSource::Script(_)) && operation.staleness.is_some();
-        let has_other_news = operation.returned?.at.step < now.step
+        let has_other_news = operation.returned?.position.step < now.step
             && timeline
                 .ledger()
                 .anomalies()
                 .in_step(now.step)
                 .next()
                 .is_some();
-        let is_current = operation.returned?.at.at == now.at || is_kept;
+        let is_current = operation.returned?.time() == now.time || is_kept;
         if !is_current || has_other_news {
             return None;
         }
@@ -87,7 +87,10 @@ impl ToldRead {
     /// Returns the first anomaly that the read has revealed, which is its staleness if it is stale.
     fn own_anomaly<'a>(&self, timeline: &'a Timeline) -> Option<&'a Arc<Anomaly>> {
         let returned = timeline.history().operation(self.op)?.returned?;
-        let mut in_step = timeline.ledger().anomalies().in_step(returned.at.step);
+        let mut in_step = timeline
+            .ledger()
+            .anomalies()
+            .in_step(returned.position.step);
         in_step.find(|anomaly| anomaly.op == Some(self.op))
     }
 
@@ -98,7 +101,7 @@ impl ToldRead {
         let Some(OperationOutcome::Found(found)) = &read.answer else {
             return None;
         };
-        let answered = read.returned?.at;
+        let answered = read.returned?.position;
         let is_shown = |anomaly: &&Arc<Anomaly>| match (anomaly.kind, anomaly.write) {
             (AnomalyKind::LostWrite, Some(lost)) => shows_loss(timeline, found, self.key, lost),
             (AnomalyKind::LostUpdate, _) => {
@@ -109,7 +112,7 @@ impl ToldRead {
         };
         let anomalies = timeline.ledger().anomalies().iter().rev();
         anomalies
-            .filter(|anomaly| anomaly.key == self.key && anomaly.at <= answered)
+            .filter(|anomaly| anomaly.key == self.key && anomaly.position <= answered)
             .find(is_shown)
             .cloned()
     }
@@ -161,7 +164,10 @@ pub(crate) fn root_cause(timeline: &Timeline, anomaly: &Arc<Anomaly>) -> Arc<Ano
     };
     let missed = anomaly.write.filter(|_| is_about_a_read);
     let loss = missed.and_then(|write| loss_of(timeline, write));
-    Arc::clone(loss.filter(|loss| loss.at <= anomaly.at).unwrap_or(anomaly))
+    Arc::clone(
+        loss.filter(|loss| loss.position <= anomaly.position)
+            .unwrap_or(anomaly),
+    )
 }
 
 /// Returns true if `found` has nothing that would have replaced the `lost` write in good order. It

@@ -64,7 +64,11 @@ fn collect_met_conditions<'a>(
 fn last_event(run: &GameRun) -> Option<String> {
     let mut log = run_log(run).into_iter().rev();
     let line = log.find(|line| matches!(line.kind, LogKind::Event(_)))?;
-    Some(format!("at {}, {}", time_text(line.at.at), line.text))
+    Some(format!(
+        "at {}, {}",
+        time_text(line.position.time),
+        line.text
+    ))
 }
 
 /// A run that has reached its goal.
@@ -88,13 +92,13 @@ impl Breach<'_> {
         let client = client_name(operation.client, self.timeline);
         let verb = operation.act.verb();
         let node = self.name(*operation.contacts.last()?);
-        let returned = operation.returned?.at.at;
+        let returned = operation.returned?.time();
         let time = time_text(returned);
         Some(match operation.answer.as_ref()? {
             OperationOutcome::TimedOut { received, required } => format!(
                 "{client}'s {verb} timed out after {}, because {node} had only {received} of the \
                  {required} answers that it needs",
-                short_duration(returned.since(operation.invoked.at.at))
+                short_duration(returned.since(operation.invoked.time()))
             ),
             OperationOutcome::PrimaryUnreachable => format!(
                 "{node} refused {client}'s {verb} at {time}, because it had received nothing from the primary for too long"
@@ -118,7 +122,7 @@ impl Breach<'_> {
             EventKind::Replication {
                 node: standby,
                 news: ReplicationEvent::Sql(SqlEvent::Failed(fault)),
-            } if standby == node => Some((fact.at.at, fault)),
+            } if standby == node => Some((fact.position.time, fault)),
             _ => None,
         })?;
         Some(format!(
@@ -143,20 +147,21 @@ impl Breach<'_> {
         if !self.goal.iter().any(|condition| is_about_reads(condition)) {
             return None;
         }
-        let is_wanted = |read: &&RunOperation| read.staleness.is_some() && read.invoked.at <= until;
+        let is_wanted =
+            |read: &&RunOperation| read.staleness.is_some() && read.invoked.position <= until;
         let read = self.operations().rfind(is_wanted)?;
         let mut anomalies = self
             .timeline
             .ledger()
             .anomalies()
-            .in_step(read.returned?.at.step);
+            .in_step(read.returned?.position.step);
         let anomaly =
             anomalies.find(|it| it.kind == AnomalyKind::StaleRead && it.op == Some(read.op))?;
         Some(format!(
             "{}, but {}'s read at {} missed it: {}",
             self.confirmation(*read.staleness.as_ref()?.missing.last()?)?,
             client_name(read.client, self.timeline),
-            time_text(read.invoked.at.at),
+            time_text(read.invoked.time()),
             Cause::summary_of(self.timeline, anomaly)
         ))
     }
@@ -167,15 +172,15 @@ impl Breach<'_> {
             EventKind::Replication {
                 node,
                 news: ReplicationEvent::BecamePrimary { .. },
-            } => Some((fact.at, node)),
+            } => Some((fact.position, node)),
             _ => None,
         })?;
         let is_acknowledged = |write: &&RunOperation| {
             write.accepted.is_some() && write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
         };
         let writes = || self.operations().filter(is_acknowledged);
-        let first = writes().find(|write| write.invoked.at < promoted)?;
-        let second = writes().rfind(|write| write.invoked.at > promoted)?;
+        let first = writes().find(|write| write.invoked.position < promoted)?;
+        let second = writes().rfind(|write| write.invoked.position > promoted)?;
         let missed = first.write()?;
         let accepted_there = self
             .facts()
@@ -186,7 +191,7 @@ impl Breach<'_> {
         Some(format!(
             "{} became a primary at {} without {}'s write, and then confirmed {}'s write",
             self.name(node),
-            time_text(promoted.at),
+            time_text(promoted.time),
             client_name(first.client, self.timeline),
             client_name(second.client, self.timeline)
         ))
@@ -213,7 +218,7 @@ impl Breach<'_> {
                 write,
                 over,
                 ..
-            } if holder == node && of == key => Some((fact.at, write, over)),
+            } if holder == node && of == key => Some((fact.position, write, over)),
             _ => None,
         })?;
         let (operation, version) = self.write(write)?;
@@ -223,18 +228,18 @@ impl Breach<'_> {
         let client = client_name(operation.client, self.timeline);
         let mut text = format!(
             "{client}'s \"{value}\", sent at {}, reached {} at {} and replaced \"{}\"",
-            time_text(operation.invoked.at.at),
+            time_text(operation.invoked.time()),
             self.name(node),
-            time_text(at.at),
+            time_text(at.time),
             write_value(over?.0, self.timeline)?
         );
         if let Some(returned) = operation.returned
-            && returned.at < at
+            && returned.position < at
             && matches!(operation.answer, Some(OperationOutcome::TimedOut { .. }))
         {
             text = format!(
                 "{text}, although {client} had given up at {}",
-                time_text(returned.at.at)
+                time_text(returned.time())
             );
         }
         Some(text)
@@ -243,7 +248,7 @@ impl Breach<'_> {
     /// Describes which replicas had `write` when it was acknowledged.
     fn confirmation(&self, write: WriteId) -> Option<String> {
         let (operation, version) = self.write(write)?;
-        let returned = operation.returned?.at;
+        let returned = operation.returned?.position;
         let subject = if version.value.is_tombstone() {
             "the delete".to_owned()
         } else {
@@ -251,7 +256,7 @@ impl Breach<'_> {
         };
         let had_it = |node: &NodeId| {
             self.facts()
-                .any(|fact| fact.at <= returned && is_storing(fact, *node, write))
+                .any(|fact| fact.position <= returned && is_storing(fact, *node, write))
         };
         let holders: Vec<NodeId> = self
             .timeline
@@ -262,7 +267,7 @@ impl Breach<'_> {
         let client = client_name(operation.client, self.timeline);
         match holders[..] {
             [] => Some(format!("{client} got an OK for {subject}")),
-            [node] if returned.at == operation.invoked.at.at => {
+            [node] if returned.time == operation.invoked.time() => {
                 Some(format!("{} confirmed {subject} at once", self.name(node)))
             }
             _ => Some(format!(
@@ -295,7 +300,7 @@ impl Breach<'_> {
     }
 
     fn facts(&self) -> impl DoubleEndedIterator<Item = &Fact> {
-        self.timeline.journal().facts()
+        self.timeline.fact_log().facts()
     }
 
     fn name(&self, node: NodeId) -> &str {

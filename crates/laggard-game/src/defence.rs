@@ -74,7 +74,9 @@ pub(super) fn repeat_attack(start: &GameRun, attack: &[PlayedMove]) -> GamePosit
             message: None,
             ..played.before
         };
-        if later.run_until(played.at.at) && later.commands(played.game_move, before).is_some() {
+        if later.run_until(played.position.time)
+            && later.commands(played.game_move, before).is_some()
+        {
             run = later;
             run.make(played.game_move, before);
         }
@@ -92,7 +94,7 @@ fn find_turn(from: &GameRun, played: &PlayedMove) -> Option<(GameRun, UpcomingEv
         let is_same = turn.upcoming.subject == subject
             && position.run.repetition(subject) == played.repetition
             && (subject != TurnSubject::Timer
-                || position.run.timeline.position().at == played.at.at);
+                || position.run.timeline.position().time == played.position.time);
         if is_same && turn.offers.contains(&played.game_move) {
             let upcoming = turn.upcoming;
             return Some((position.run, upcoming));
@@ -169,7 +171,7 @@ fn service(run: &GameRun, kind: OperationKind) -> Service {
         {
             service.failed += 1;
         } else if let Some(returned) = operation.returned {
-            let took = returned.at.at.since(operation.invoked.at.at);
+            let took = returned.time().since(operation.invoked.time());
             service.slowest = service.slowest.max(Some(took));
         }
     }

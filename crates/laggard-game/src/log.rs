@@ -25,7 +25,7 @@ use laggard_explain::{EventCategory, Narrator, anomaly_lines, sentences::split_v
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogLine {
     /// The position in the run.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// Where the line comes from.
     pub kind: LogKind,
     /// The text to show.
@@ -50,14 +50,15 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
     let mut lines: Vec<LogLine> = Vec::new();
     let mut steps: Vec<u64> = Vec::new();
     for fact in timeline
-        .journal()
+        .fact_log()
         .facts()
         .filter(|fact| !is_detail(fact, timeline))
     {
-        steps.push(fact.at.step);
+        steps.push(fact.position.step);
         // A sender retries a message that a partition drops, so list the drop only once.
         let is_repeated = |line: &LogLine| {
-            let is_drop = |line: &&LogLine| line.kind == LogKind::Event(EventCategory::Died);
+            let is_drop =
+                |line: &&LogLine| line.kind == LogKind::Event(EventCategory::MessageDropped);
             lines
                 .iter()
                 .rev()
@@ -82,7 +83,7 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
                 .unwrap_or_default(),
         );
         lines.push(LogLine {
-            at: anomaly.at,
+            position: anomaly.position,
             kind: LogKind::Event(anomaly.category),
             text,
         });
@@ -90,7 +91,7 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
 
     for (at, text) in &run.said {
         lines.push(LogLine {
-            at: *at,
+            position: *at,
             kind: LogKind::Story,
             text: text.to_string(),
         });
@@ -101,14 +102,14 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
             move_text(played.game_move, played.before.subject, run)
         );
         lines.push(LogLine {
-            at: played.at,
+            position: played.position,
             kind: LogKind::Move,
             text,
         });
     }
 
     // The sort is stable, so anomalies, sentences and moves stay after the events of their step.
-    lines.shared_sort_by_key(|line| line.at.step);
+    lines.shared_sort_by_key(|line| line.position.step);
     lines
 }
 
@@ -130,9 +131,9 @@ fn is_detail(fact: &Fact, timeline: &Timeline) -> bool {
         // If a replica discards several writes at once, only the newest was visible.
         EventKind::Discarded {
             node, key, write, ..
-        } => timeline.journal().facts().any(|other| {
+        } => timeline.fact_log().facts().any(|other| {
             matches!(&other.kind, EventKind::Discarded { node: at, key: of, write: newer, .. }
-                if other.at == fact.at && (at, of) == (node, key) && newer > write)
+                if other.position == fact.position && (at, of) == (node, key) && newer > write)
         }),
         EventKind::Replication { news, .. } => matches!(
             news,
@@ -146,7 +147,7 @@ fn is_detail(fact: &Fact, timeline: &Timeline) -> bool {
         EventKind::Cache(event) => {
             matches!(event.kind, CacheEventKind::Faulted { .. })
                 && timeline.log().iter().any(|logged| {
-                    logged.at.step + 1 == fact.at.step
+                    logged.position.step + 1 == fact.position.step
                         && logged.cause == CommandSource::Key(PLAYER.into())
                 })
         }
@@ -193,7 +194,7 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
     let names = timeline.simulation().names();
     let line = |category, text: String| {
         Some(LogLine {
-            at: fact.at,
+            position: fact.position,
             kind: LogKind::Event(category),
             text: as_caption(&text, timeline),
         })
@@ -300,11 +301,11 @@ pub(super) fn turn_text(turn: &OpenTurn) -> String {
     let after = &turn.after.timeline;
     let here = after.position();
     let subject = subject_text(turn.upcoming.subject, &turn.after);
-    let text = with_full_stop(&format!("Next, at {}: {subject}", time_text(here.at)));
+    let text = with_full_stop(&format!("Next, at {}: {subject}", time_text(here.time)));
     let mut facts = after
-        .journal()
+        .fact_log()
         .facts()
-        .filter(|fact| fact.at.step == here.step);
+        .filter(|fact| fact.position.step == here.step);
     let is_timer = turn.upcoming.subject == TurnSubject::Timer;
     match facts.find_map(|fact| event_line(fact, after)) {
         Some(effect) if is_timer => format!("{text} The log will say: \"{}\".", effect.text),

@@ -84,7 +84,7 @@ impl<'a> GamePage<'a> {
     /// Returns the log up to `now`, oldest line first.
     pub fn log_until(&self, now: RunPosition) -> Vec<LogLine> {
         let mut log = self.run.map_or_else(Vec::new, run_log);
-        log.retain(|line| line.at.step <= now.step && line.at.at <= now.at);
+        log.retain(|line| line.position.step <= now.step && line.position.time <= now.time);
         log
     }
 
@@ -95,7 +95,7 @@ impl<'a> GamePage<'a> {
         };
         let mut moves = Vec::new();
         for played in &run.moves {
-            if played.at.step >= moment.position().step {
+            if played.position.step >= moment.position().step {
                 break;
             }
             let mut in_flight = moment.simulation().messages().map(|message| message.id);
@@ -273,7 +273,7 @@ impl GameSession {
             .push(("Why did that work?".into(), GameChoice::Debrief));
         if page
             .held
-            .is_some_and(|held| held.position().at < run.timeline.position().at)
+            .is_some_and(|held| held.position().time < run.timeline.position().time)
         {
             page.choices
                 .push(("Let the story end".into(), GameChoice::FinishStory));

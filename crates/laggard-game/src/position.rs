@@ -49,7 +49,7 @@ impl GamePosition {
             while run.steps + 1 < ahead.steps {
                 run.step();
             }
-            run.timeline.rest_until(ahead.timeline.position().at);
+            run.timeline.rest_until(ahead.timeline.position().time);
             let mut offers = GameMove::all(&run.level);
             offers.retain(|offer| run.commands(*offer, upcoming).is_some());
             if !offers.is_empty() {
@@ -132,7 +132,7 @@ impl GamePosition {
             self.run
                 .moves
                 .last()
-                .map_or(timeline.beginning(), |last| last.at),
+                .map_or(timeline.beginning(), |last| last.position),
         );
         let mut reached = None;
         while timeline.position().step < end.step && timeline.step_within(SimTime(u64::MAX)) {

@@ -47,7 +47,7 @@ pub struct GameRun {
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct PlayedMove {
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
     pub(super) before: UpcomingEvent,
     /// The number of earlier turns with the same subject.
     pub(super) repetition: usize,
@@ -103,7 +103,7 @@ impl GameRun {
     /// ends earlier.
     pub(super) fn run_until(&mut self, time: SimTime) -> bool {
         let just_before = SimTime(time.0.saturating_sub(1));
-        while self.timeline.position().at < just_before {
+        while self.timeline.position().time < just_before {
             if matches!(self.step_within(just_before), StepOutcome::Over) {
                 return false;
             }
@@ -129,7 +129,7 @@ impl GameRun {
             return StepOutcome::Over;
         }
         self.steps += 1;
-        let now = self.timeline.position().at;
+        let now = self.timeline.position().time;
         if let Some(due) = self.endings.iter().position(|(at, _)| *at <= now) {
             // The script or another move may have ended the move already, so a refusal is ignored.
             drop(
@@ -191,7 +191,7 @@ impl GameRun {
     }
 
     fn advance(&mut self, target: &RunTarget, limit: SimTime) -> StepOutcome {
-        let later = limit.min(self.timeline.position().at + CHECK_INTERVAL);
+        let later = limit.min(self.timeline.position().time + CHECK_INTERVAL);
         let limit = self
             .endings
             .iter()
@@ -203,10 +203,10 @@ impl GameRun {
         let step = self.timeline.position().step;
         let facts = self
             .timeline
-            .journal()
+            .fact_log()
             .facts()
             .rev()
-            .take_while(|fact| fact.at.step == step);
+            .take_while(|fact| fact.position.step == step);
         UpcomingEvent::of_facts(facts, self.timeline.history())
             .map_or(StepOutcome::Background, StepOutcome::Happened)
     }
@@ -232,7 +232,7 @@ impl GameRun {
         let at = self.timeline.position();
         let repetition = self.repetition(before.subject);
         self.moves.push(PlayedMove {
-            at,
+            position: at,
             before,
             repetition,
             game_move,
@@ -255,7 +255,7 @@ impl GameRun {
             );
             if is_release {
                 // The released message arrives before the script continues.
-                self.timeline.advance_to(at.at);
+                self.timeline.advance_to(at.time);
             }
         }
         self.forget_overtaken_ending();
@@ -264,7 +264,7 @@ impl GameRun {
         if let Some(span) = rule.duration
             && let Some(ending) = game_move.ending(rule.kind, self.timeline.simulation())
         {
-            self.endings.push((at.at + span, ending));
+            self.endings.push((at.time + span, ending));
         }
     }
 }

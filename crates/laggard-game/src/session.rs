@@ -142,7 +142,7 @@ impl GameSession {
                     .positions
                     .last()
                     .filter(|here| !here.offers().is_empty())?;
-                let from = here.run.timeline.position().at;
+                let from = here.run.timeline.position().time;
                 let next = if let GameChoice::Move(game_move) = choice {
                     here.play(game_move)
                 } else {
@@ -160,7 +160,7 @@ impl GameSession {
             }
             GameChoice::ClaimImpossible if is_playing => self.judge_claim(),
             GameChoice::FinishStory if is_playing && is_won => {
-                return Some(self.winning_moment.take()?.position().at);
+                return Some(self.winning_moment.take()?.position().time);
             }
             GameChoice::Debrief if is_won => self.stage = GameStage::Debrief(None),
             GameChoice::CureMenu if is_won => self.stage = GameStage::CureMenu,

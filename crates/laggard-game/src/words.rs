@@ -370,7 +370,7 @@ pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<Str
 pub(super) fn attack_text(run: &GameRun) -> String {
     let sentence = |played: &PlayedMove| {
         let subject = played.before.subject;
-        let at = time_text(played.at.at);
+        let at = time_text(played.position.time);
         let game_move = move_text(played.game_move, subject, run);
         format!(
             "At {at}, before {}: {game_move}.",

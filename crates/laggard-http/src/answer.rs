@@ -61,13 +61,13 @@ pub(crate) fn headers(
         add_header(STALE, &pluralize(staleness.versions, "version"));
         add_header(
             STALE_FOR,
-            &operation.invoked.at.at.since(staleness.since).to_string(),
+            &operation.invoked.time().since(staleness.since).to_string(),
         );
     }
     if let Some(returned) = operation.returned {
         add_header(
             TOOK,
-            &returned.at.at.since(operation.invoked.at.at).to_string(),
+            &returned.time().since(operation.invoked.time()).to_string(),
         );
     }
     Ok(headers)

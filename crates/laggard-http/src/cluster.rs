@@ -97,7 +97,7 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
             .iter()
             .map(|side| side.iter().map(name).collect())
             .collect(),
-        time_s: SimDuration(view.position.at.0).as_secs_f64(),
+        time_s: SimDuration(view.position.time.as_nanos()).as_secs_f64(),
         verdicts: snapshot.verdicts.iter().map(verdict).collect(),
     }
 }

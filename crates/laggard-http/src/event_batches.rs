@@ -66,14 +66,18 @@ pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> (Bytes, 
     let new: Vec<&EventLine> = snapshot
         .events
         .iter()
-        .take_while(|line| line.at.step > since)
+        .take_while(|line| line.position.step > since)
         .collect();
     if new.len() == MAX_EVENTS {
         text += &format_event("missed", now, "more may have happened than is remembered");
     }
     for line in new.iter().rev() {
         let category = serde_json::to_value(line.category).unwrap_or_default();
-        text += &format_event(category.as_str().unwrap_or_default(), line.at, &line.text);
+        text += &format_event(
+            category.as_str().unwrap_or_default(),
+            line.position,
+            &line.text,
+        );
     }
 
     let until = EventCursor {
@@ -95,7 +99,7 @@ struct EventData<'a> {
 /// Returns one server-sent event, with the empty line that ends it.
 fn format_event(name: &str, at: RunPosition, text: &str) -> String {
     let data_line = json_line(&EventData {
-        at_s: SimDuration(at.at.0).as_secs_f64(),
+        at_s: SimDuration(at.time.as_nanos()).as_secs_f64(),
         text,
     });
     format!("event: {name}\nid: {}\ndata: {data_line}\n", at.step)

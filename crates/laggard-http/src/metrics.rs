@@ -22,7 +22,7 @@ pub(crate) async fn metrics(service: ServiceState) -> Response {
 
 fn metrics_text(snapshot: &Snapshot) -> String {
     let mut text = MetricsText::default();
-    let seconds = SimDuration(snapshot.view.position.at.0).as_secs_f64();
+    let seconds = SimDuration(snapshot.view.position.time.as_nanos()).as_secs_f64();
     text.single("simulated_seconds", "The clock of the simulation.", seconds);
     write_counters(&mut text, &snapshot.tally);
     text.single(

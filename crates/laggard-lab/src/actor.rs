@@ -148,12 +148,12 @@ impl ActorHandle {
     ///
     /// Returns [`CallError::Closed`] if the actor has stopped.
     pub async fn wait(&mut self, span: SimDuration) -> Result<(), CallError> {
-        let end = self.fresh_snapshot().await.view.position.at + span;
+        let end = self.fresh_snapshot().await.view.position.time + span;
         self.requests
             .send(LaboratoryRequest::Wait(span))
             .map_err(|_| CallError::Closed)?;
         let has_arrived = |snapshot: &Arc<Snapshot>| {
-            snapshot.view.position.at >= end && snapshot.clock == ClockState::Stopped
+            snapshot.view.position.time >= end && snapshot.clock == ClockState::Stopped
         };
         self.snapshots
             .wait_for(has_arrived)
@@ -617,7 +617,7 @@ impl Actor {
     fn measure_speed(&mut self) {
         let (since, from) = self.speed_measured_from;
         let now = wall();
-        let at = self.laboratory.timeline().position().at;
+        let at = self.laboratory.timeline().position().time;
         if !self.behind {
             if self.actual_speed.is_some() {
                 info!("the simulation has caught up with the wall clock");

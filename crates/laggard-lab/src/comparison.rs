@@ -100,7 +100,7 @@ fn refusal(repeated: &RepeatedCommand) -> Option<String> {
     Some(format!(
         "{} at {}: {why}",
         original.command.name(),
-        original.at.at
+        original.position.time
     ))
 }
 
@@ -235,8 +235,8 @@ impl ComparisonRun {
 
     /// Returns how far the other run has come towards the playhead, in percent.
     pub(crate) fn progress(&self, main_run: &Timeline) -> u64 {
-        let there = self.replay.run.position().at.0;
-        let here = main_run.position().at.0;
+        let there = self.replay.run.position().time.as_nanos();
+        let here = main_run.position().time.as_nanos();
         (u128::from(there) * 100 / u128::from(here.max(1)))
             .try_into()
             .unwrap_or(100)
@@ -291,7 +291,7 @@ impl ComparisonRun {
         if here <= self.fork_point(main_run) {
             self.replay.run.seek_within(here, steps)
         } else {
-            self.replay.run.seek_time_within(here.at, steps)
+            self.replay.run.seek_time_within(here.time, steps)
         }
     }
 
@@ -308,9 +308,9 @@ impl ComparisonRun {
             );
             timed.follow_as_written();
             let result = if self.with.is_undone_by(&logged.command) {
-                self.replay.repeat(&timed, None, now.at, steps)
+                self.replay.repeat(&timed, None, now.time, steps)
             } else {
-                self.replay.repeat_changed(&timed, now.at, steps)
+                self.replay.repeat_changed(&timed, now.time, steps)
             };
             match result {
                 Ok(()) => {}

@@ -105,13 +105,13 @@ impl Laboratory {
             let began = self.timeline.position();
             if left == 0 {
                 self.give_up(StatusMessage::GivenUp {
-                    at: began.at,
+                    at: began.time,
                     steps: max_steps,
                 });
                 break;
             }
             if self.timeline.simulation().is_flooded() {
-                self.give_up(StatusMessage::Flooded(began.at));
+                self.give_up(StatusMessage::Flooded(began.time));
                 break;
             }
             if self.is_search_futile() {
@@ -129,7 +129,7 @@ impl Laboratory {
             let until = if is_for_time {
                 limit
             } else {
-                limit.min(began.at + CHECK_INTERVAL)
+                limit.min(began.time + CHECK_INTERVAL)
             };
             if is_for_time && self.pass_quiet_time(until) {
                 on_slice(self);
@@ -340,7 +340,7 @@ impl Laboratory {
             return None;
         }
         self.clock_changed = false;
-        Some((self.timeline.position().at, self.speed))
+        Some((self.timeline.position().time, self.speed))
     }
 
     fn result_since(&self, number: u64) -> RequestResult {
@@ -378,7 +378,11 @@ impl Laboratory {
             Request::Wait(span) => {
                 self.stop();
                 self.fast_forward_to = Some(SimTime(
-                    self.timeline.position().at.0.saturating_add(span.0),
+                    self.timeline
+                        .position()
+                        .time
+                        .as_nanos()
+                        .saturating_add(span.0),
                 ));
             }
             Request::RunUntil(goal, key) => self.run_until(goal, key, ClockState::Stopped),

@@ -98,7 +98,7 @@ pub fn encode_session(
         let step = encoder
             .step(&logged.command)
             .ok_or_else(|| unsupported_command(logged))?;
-        steps += &step_line(logged.at, step);
+        steps += &step_line(logged.position, step);
     }
     steps += &last_line(end);
 
@@ -129,7 +129,7 @@ fn last_line(end: RunPosition) -> String {
 
 fn step_line(moment: RunPosition, step: StepConfig) -> String {
     let step = StepConfig {
-        at: Some(SimDuration(moment.at.0)),
+        at: Some(SimDuration(moment.time.as_nanos())),
         step: Some(moment.step),
         ..step
     };
@@ -177,14 +177,14 @@ fn check_replay(
         match step.and_then(|step| log.get(step)) {
             Some(logged) => EncodeSessionError::InvalidStep {
                 command: logged.command.name(),
-                at: logged.at.at,
+                at: logged.position.time,
                 problem,
             },
             None => EncodeSessionError::InvalidPreset { problem },
         }
     })?;
     for (step, logged) in read.script.iter().zip(log) {
-        let is_same = matches!(&step.timing, StepTiming::AtPosition(at) if *at == logged.at)
+        let is_same = matches!(&step.timing, StepTiming::AtPosition(at) if *at == logged.position)
             && matches!(&step.action, StepAction::Do(command) if *command == logged.command);
         if !is_same {
             return Err(unsupported_command(logged));
@@ -225,7 +225,7 @@ fn step_at_line(text: &str, line: usize) -> Option<usize> {
 fn unsupported_command(logged: &LoggedCommand) -> EncodeSessionError {
     EncodeSessionError::UnsupportedCommand {
         command: logged.command.name(),
-        at: logged.at.at,
+        at: logged.position.time,
     }
 }
 

@@ -517,7 +517,7 @@ impl Snapshot {
     pub fn fork_points(&self) -> Vec<SimTime> {
         let branches = self.run.branches().iter();
         let mut times: Vec<_> = branches
-            .map(|branch| self.run.fork_point(&branch.log, branch.end).at)
+            .map(|branch| self.run.fork_point(&branch.log, branch.end).time)
             .collect();
         times.sort();
         times
@@ -610,7 +610,7 @@ impl Snapshot {
 
     /// Returns the precision with which lists should show the times of events.
     pub fn time_precision(&self) -> TimePrecision {
-        TimePrecision::of(self.events.iter().map(|event| event.at.at))
+        TimePrecision::of(self.events.iter().map(|event| event.position.time))
     }
 
     /// Returns true if the clock is running.
@@ -715,9 +715,9 @@ fn write_outcomes(timeline: &Timeline) -> BTreeMap<OperationId, WriteOutcome> {
 }
 
 fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
-    let now = timeline.position().at;
-    let facts = timeline.journal().facts().rev();
-    let recent = facts.take_while(|fact| now.since(fact.at.at) <= DROP_VISIBLE_TIME);
+    let now = timeline.position().time;
+    let facts = timeline.fact_log().facts().rev();
+    let recent = facts.take_while(|fact| now.since(fact.position.time) <= DROP_VISIBLE_TIME);
     let dropped = |fact: &Fact| match fact.kind {
         EventKind::Dropped {
             from,
@@ -731,7 +731,7 @@ fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
             to,
             kind,
             carries,
-            at: fact.at.at,
+            at: fact.position.time,
             reason,
         }),
         _ => None,

@@ -91,7 +91,7 @@ fn play(scenario: &Arc<Scenario>) -> Result<Timeline, Mistake> {
         match runner.poll(&mut timeline) {
             RunnerPoll::Finished => return Ok(timeline),
             RunnerPoll::Pending(target) => {
-                let stop = timeline.position().at + CHECK_INTERVAL;
+                let stop = timeline.position().time + CHECK_INTERVAL;
                 target.advance(&mut timeline, stop);
             }
             RunnerPoll::StepDone(step) => {

@@ -46,7 +46,7 @@ pub(crate) fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
                     *op,
                     SentRequest {
                         step,
-                        at: fact.at.at,
+                        at: fact.position.time,
                     },
                 );
                 record.routes.insert(step, *node);
@@ -60,21 +60,21 @@ pub(crate) fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
             if let Some(request) = requests.get(op) {
                 let answer = Answer {
                     outcome: recorded_outcome(scenario, outcome),
-                    took: to_duration(fact.at.at.since(request.at)),
+                    took: to_duration(fact.position.time.since(request.at)),
                 };
                 record.answers.insert(request.step, answer);
             }
         }
-        EventKind::Replication { node, news } if fact.at.step > 0 => {
+        EventKind::Replication { node, news } if fact.position.step > 0 => {
             if let Some(kind) = event_kind(news) {
-                events.push((fact.at, *node, kind));
+                events.push((fact.position, *node, kind));
             }
         }
         _ => {}
     });
 
     let step_ends = &report.step_positions;
-    let since_start = |position: RunPosition| to_duration(position.at.since(SimTime::ZERO));
+    let since_start = |position: RunPosition| to_duration(position.time.since(SimTime::ZERO));
     record.step_ends = step_ends.iter().copied().map(since_start).collect();
     for (position, node, kind) in events {
         let after_step = last_action(scenario, |step| {

@@ -161,7 +161,9 @@ impl PresetPlayer<'_> {
         match &step.timing {
             StepTiming::Next => {}
             StepTiming::At(at) => self.sleep_until(Duration::from_nanos(at.0)),
-            StepTiming::AtPosition(moment) => self.sleep_until(Duration::from_nanos(moment.at.0)),
+            StepTiming::AtPosition(moment) => {
+                self.sleep_until(Duration::from_nanos(moment.time.as_nanos()))
+            }
             StepTiming::After(span) => self.sleep_until(before + to_duration(*span)),
             StepTiming::Since { step, span, .. } => {
                 self.sleep_until(self.record.step_ends[*step] + to_duration(*span));

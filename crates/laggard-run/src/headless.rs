@@ -100,7 +100,7 @@ const COUNTED_WORKLOAD_LIMIT: SimDuration = SimDuration::secs(600);
 pub const REST_LIMIT: SimDuration = SimDuration::secs(3_600);
 /// The default limit for steps. A long pause can hold any number of idle gossip rounds.
 const MAX_STEPS: u64 = 5_000_000;
-/// Facts are delivered after this many steps: before the journal drops them, and while the ledger remembers their
+/// Facts are delivered after this many steps: before the fact log drops them, and while the ledger remembers their
 /// writes.
 const DELIVERY_INTERVAL: usize = 64;
 
@@ -203,7 +203,7 @@ impl RunTarget {
             None if workload.max_operations.is_some() => {
                 Self::settled_within(COUNTED_WORKLOAD_LIMIT, timeline)
             }
-            None => Self::Time(simulation.position().at + WORKLOAD_LIMIT),
+            None => Self::Time(simulation.position().time + WORKLOAD_LIMIT),
         };
         simulation.workload_running().then_some(end)
     }
@@ -216,7 +216,7 @@ impl RunTarget {
     fn settled_within(limit: SimDuration, timeline: &Timeline) -> Self {
         Self::Condition {
             condition: Condition::Settled,
-            deadline: timeline.position().at + limit,
+            deadline: timeline.position().time + limit,
         }
     }
 }
@@ -239,7 +239,9 @@ pub fn workload_operations(scenario: &Scenario) -> u64 {
     let mut stopped_at = None;
     for step in &scenario.script {
         now = match step.timing {
-            StepTiming::At(at) | StepTiming::AtPosition(RunPosition { at, .. }) => now.max(at),
+            StepTiming::At(at) | StepTiming::AtPosition(RunPosition { time: at, .. }) => {
+                now.max(at)
+            }
             StepTiming::After(span) => later(now, span),
             StepTiming::Next | StepTiming::Since { .. } | StepTiming::When(..) => now,
         };
@@ -290,7 +292,7 @@ pub fn replay(
 }
 
 fn cut_off(timeline: &Timeline) -> Verdict {
-    let at = timeline.position().at;
+    let at = timeline.position().time;
     let simulation = timeline.simulation();
     if simulation.is_flooded() {
         let count = simulation.messages().count();
@@ -305,7 +307,7 @@ fn cut_off(timeline: &Timeline) -> Verdict {
     ))
 }
 
-/// Passes on new facts from the journal.
+/// Passes on new facts from the fact log.
 struct FactFeed<F> {
     /// The last step whose facts are delivered.
     delivered: u64,
@@ -315,7 +317,7 @@ struct FactFeed<F> {
 impl<F: FnMut(&Timeline, &Fact)> FactFeed<F> {
     fn deliver(&mut self, timeline: &Timeline) {
         timeline
-            .journal()
+            .fact_log()
             .visit_after(self.delivered, |fact| (self.on_fact)(timeline, fact));
         self.delivered = timeline.position().step;
     }
@@ -446,7 +448,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
             let until = if let RunTarget::Time(time) = target {
                 *time
             } else {
-                began.at + CHECK_INTERVAL
+                began.time + CHECK_INTERVAL
             };
             for _ in 0..DELIVERY_INTERVAL {
                 if let Some(end) = quiet_until

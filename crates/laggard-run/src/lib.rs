@@ -61,6 +61,6 @@ pub use headless::{
     replay, run, run_with, workload_operations,
 };
 pub use timeline::{
-    Branch, CannotTravel, CommandSource, FactJournal, KEYFRAME_LOOKBACK, LoggedCommand,
+    Branch, CannotTravel, CommandSource, FactLog, KEYFRAME_LOOKBACK, LoggedCommand,
     MAX_KEYFRAME_INTERVAL, QuietTime, RewriteKind, Timeline, TimelineRewrite,
 };

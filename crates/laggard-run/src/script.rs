@@ -202,23 +202,23 @@ impl RunTarget {
         let ledger = timeline.ledger();
         let simulation = timeline.simulation();
         let (is_reached, is_late) = match self {
-            Self::Time(time) => (now.at >= *time, false),
+            Self::Time(time) => (now.time >= *time, false),
             Self::Moment(moment) => {
-                let is_instant_over = || timeline.next_at().is_none_or(|next| next > moment.at);
+                let is_instant_over = || timeline.next_at().is_none_or(|next| next > moment.time);
                 let is_there =
-                    now.at == moment.at && (now.step >= moment.step || is_instant_over());
-                (is_there || now.at > moment.at, false)
+                    now.time == moment.time && (now.step >= moment.step || is_instant_over());
+                (is_there || now.time > moment.time, false)
             }
             Self::Answer { client, since } => {
                 let waits_forever = || !simulation.has_command_with_timeout();
                 let is_waiting = simulation.is_waiting(*client);
                 (
                     !is_waiting,
-                    is_waiting && now.at >= *since + DEFAULT_LIMIT && waits_forever(),
+                    is_waiting && now.time >= *since + DEFAULT_LIMIT && waits_forever(),
                 )
             }
             Self::Operation { op, deadline } => {
-                (!is_open(*op, timeline) || now.at >= *deadline, false)
+                (!is_open(*op, timeline) || now.time >= *deadline, false)
             }
             Self::Anomaly {
                 kind,
@@ -226,17 +226,17 @@ impl RunTarget {
                 deadline: end,
             } => (
                 ledger.anomalies().since(*count, *kind).is_some(),
-                now.at >= *end,
+                now.time >= *end,
             ),
             Self::Event {
                 goal,
                 count,
                 deadline: end,
-            } => (goal.is_reached(*count, timeline), now.at >= *end),
+            } => (goal.is_reached(*count, timeline), now.time >= *end),
             Self::Condition {
                 condition,
                 deadline: end,
-            } => (timeline.meets(condition), now.at >= *end),
+            } => (timeline.meets(condition), now.time >= *end),
         };
         if is_reached {
             Some(true)
@@ -249,7 +249,7 @@ impl RunTarget {
     pub fn limit(&self) -> SimTime {
         match self {
             Self::Time(time)
-            | Self::Moment(RunPosition { at: time, .. })
+            | Self::Moment(RunPosition { time, .. })
             | Self::Condition { deadline: time, .. }
             | Self::Event { deadline: time, .. }
             | Self::Operation { deadline: time, .. }
@@ -276,7 +276,7 @@ impl RunTarget {
         let mut fork = timeline.fork();
         for _ in 0..LOOKAHEAD_STEPS {
             if let Some(is_reached) = self.state(&fork) {
-                return is_reached.then(|| fork.position().at);
+                return is_reached.then(|| fork.position().time);
             }
             self.advance(&mut fork, self.limit());
         }
@@ -288,7 +288,7 @@ impl RunTarget {
     pub fn advance(&self, timeline: &mut Timeline, stop: SimTime) -> bool {
         let stop = stop.min(self.limit());
         let is_there = matches!(self, Self::Moment(moment) if timeline.position().step >= moment.step
-            && timeline.next_at().is_none_or(|next| next >= moment.at));
+            && timeline.next_at().is_none_or(|next| next >= moment.time));
         if !is_there && timeline.step_within(stop) {
             return true;
         }
@@ -356,16 +356,16 @@ impl ScriptRunner {
     /// Goes back to the step that gave an undone command, and returns its index.
     pub fn undo_step(&mut self, undone: &LoggedCommand) -> Option<usize> {
         let step = self.performed(undone)?;
-        self.go_to(step, undone.at.at);
+        self.go_to(step, undone.position.time);
         Some(step)
     }
 
     /// Goes beyond the next step if the redone command belongs to it.
     pub fn redo_step(&mut self, redone: &LoggedCommand) {
         let mut after = self.clone();
-        after.go_to(self.position.next + 1, redone.at.at);
+        after.go_to(self.position.next + 1, redone.position.time);
         if after.performed(redone) == Some(self.position.next) {
-            self.end_step(redone.at.at);
+            self.end_step(redone.position.time);
         }
     }
 
@@ -427,7 +427,7 @@ impl ScriptRunner {
             if let Err(why) = perform(step, timeline) {
                 return RunnerPoll::StepDone(self.finish(timeline, Some(why)));
             }
-            let now = timeline.position().at;
+            let now = timeline.position().time;
             self.position.acted_at = Some(now);
             now
         };
@@ -495,7 +495,7 @@ impl ScriptRunner {
     fn finish(&mut self, timeline: &Timeline, failed: Option<StepFailure>) -> StepResult {
         let index = self.position.next;
         let began = self.began.unwrap_or_default();
-        self.end_step(timeline.position().at);
+        self.end_step(timeline.position().time);
         let step = &self.scenario.script[index];
         let judged = judged_choice(step, timeline);
         let verdicts = if failed.is_none() {
@@ -562,7 +562,7 @@ fn answer_to_latest_step(client: ClientId, timeline: &Timeline) -> Option<RunTar
     )?;
     Some(RunTarget::Operation {
         op: latest.op,
-        deadline: latest.at.at + DEFAULT_LIMIT,
+        deadline: latest.position.time + DEFAULT_LIMIT,
     })
 }
 
@@ -679,7 +679,7 @@ fn failure_reason(target: &RunTarget, timeline: &Timeline) -> StepFailure {
     };
     StepFailure::ConditionNeverHeld {
         condition: Box::new(condition.clone()),
-        until: timeline.position().at,
+        until: timeline.position().time,
         evidence,
     }
 }

@@ -13,7 +13,7 @@
 
 mod command_log;
 mod copy;
-mod journal;
+mod fact_log;
 mod keyframes;
 mod quiet;
 mod replay;
@@ -22,7 +22,7 @@ mod run_state;
 mod travel;
 
 pub use command_log::{Branch, CannotTravel, CommandSource, LoggedCommand, Timeline};
-pub use journal::FactJournal;
+pub use fact_log::FactLog;
 pub use keyframes::{LOOKBACK as KEYFRAME_LOOKBACK, MAX_INTERVAL as MAX_KEYFRAME_INTERVAL};
 pub use quiet::QuietTime;
 pub use rewrite::{RewriteKind, TimelineRewrite};

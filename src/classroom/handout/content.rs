@@ -49,7 +49,7 @@ pub struct HandoutItem {
 #[derive(Debug, Clone)]
 pub struct NarrationLine {
     pub text: Arc<str>,
-    pub at: RunPosition,
+    pub position: RunPosition,
 }
 
 #[derive(Debug)]
@@ -104,7 +104,7 @@ impl HandoutContent {
             let text = "The preset has no narration, so this is the end of its run.".into();
             let at = content.report.timeline.end();
             content.items.push(HandoutItem {
-                line: NarrationLine { text, at },
+                line: NarrationLine { text, position: at },
                 question: None,
             });
         }
@@ -145,7 +145,7 @@ impl HandoutContent {
 
     /// Returns true if there is a sentence or a question at this position.
     pub(super) fn is_narrated(&self, at: RunPosition) -> bool {
-        self.narration().any(|line| line.at == at)
+        self.narration().any(|line| line.position == at)
     }
 
     /// Returns the shell commands that repeat the run, each with a comment.
@@ -210,12 +210,12 @@ impl HandoutContent {
     pub(super) fn comparison(&self, line: &NarrationLine) -> Option<Snapshot> {
         let step = self
             .steps()
-            .position(|(step, at)| step.prompt() == Some(&*line.text) && *at == line.at)?;
+            .position(|(step, at)| step.prompt() == Some(&*line.text) && *at == line.position)?;
         let change = StepFocus::of(self.scenario(), step).comparison?;
         let key = self.focus_by_step[step];
 
         let mut run = self.report.timeline.restarted();
-        run.replay_to(&self.report.timeline, line.at);
+        run.replay_to(&self.report.timeline, line.position);
         let mut snapshot = laggard_lab::paused_snapshot(&run, key, None);
         snapshot.comparison = Some(Arc::new(laggard_lab::paused_comparison(&run, change, key)?));
         Some(snapshot)
@@ -231,7 +231,7 @@ impl HandoutContent {
 
     /// Returns true if the script asks for a drawing other than the replicas during `line`.
     pub(super) fn has_drawing(&self, line: &NarrationLine) -> bool {
-        self.prompt_at(line.at)
+        self.prompt_at(line.position)
             .is_some_and(|step| StepFocus::of(self.scenario(), step).drawing != Drawing::Replicas)
     }
 
@@ -253,7 +253,7 @@ impl HandoutContent {
         for (step, at) in self.report.step_positions.iter().enumerate() {
             let line = |text: &Arc<str>| NarrationLine {
                 text: Arc::clone(text),
-                at: *at,
+                position: *at,
             };
             match &self.scenario().script[step].action {
                 StepAction::Say(text) => {
@@ -323,7 +323,11 @@ impl HandoutContent {
                 // Only a request has a single event that shows its answer. A `judge` step has no
                 // such event.
                 if matches!(step.action, StepAction::Request { .. }) {
-                    question.event = self.events.iter().rfind(|event| event.at <= *at).cloned();
+                    question.event = self
+                        .events
+                        .iter()
+                        .rfind(|event| event.position <= *at)
+                        .cloned();
                 }
             }
             break;

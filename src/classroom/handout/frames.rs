@@ -17,12 +17,12 @@ const QUIET_GAP_DIVISOR: u64 = 2;
 /// Returns the moments to show, in order. Moments without a sentence or a question are at least
 /// `min_gap` apart.
 pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> Vec<RunPosition> {
-    let mut marks: Vec<RunPosition> = content.narration().map(|line| line.at).collect();
-    let times: Vec<SimTime> = marks.iter().map(|mark| mark.at).collect();
+    let mut marks: Vec<RunPosition> = content.narration().map(|line| line.position).collect();
+    let times: Vec<SimTime> = marks.iter().map(|mark| mark.time).collect();
     let events = content
         .events
         .iter()
-        .map(|event| event.at.at)
+        .map(|event| event.position.time)
         .chain([SimTime::ZERO]);
     marks.extend(
         events
@@ -35,12 +35,12 @@ pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> 
     let end = marks.last().copied();
     let mut moments: Vec<RunPosition> = Vec::new();
     for mark in marks {
-        if let Some(last) = moments.last().map(|last| last.at) {
-            moments.extend(between(last, mark.at, min_gap).map(RunPosition::end_of_instant));
+        if let Some(last) = moments.last().map(|last| last.time) {
+            moments.extend(between(last, mark.time, min_gap).map(RunPosition::end_of_instant));
         }
         let is_near = moments
             .last()
-            .is_some_and(|last| mark.at < last.at + min_gap);
+            .is_some_and(|last| mark.time < last.time + min_gap);
         if content.is_narrated(mark) || !is_near || Some(mark) == end {
             moments.push(mark);
         }
@@ -67,7 +67,7 @@ fn between(from: SimTime, to: SimTime, min_gap: SimDuration) -> impl Iterator<It
 /// Returns the name of each moment for URLs, such as `6.2s`. If several moments have the same time,
 /// all but the last get a number: `6.2s/1`.
 pub(super) fn moment_names(moments: &[RunPosition]) -> Vec<String> {
-    let mut names: Vec<String> = moments.iter().map(|moment| name(moment.at)).collect();
+    let mut names: Vec<String> = moments.iter().map(|moment| name(moment.time)).collect();
     for group in names.chunk_by_mut(|name, next| name == next) {
         let last = group.len() - 1;
         for (number, name) in (1..).zip(&mut group[..last]) {

@@ -64,7 +64,7 @@ impl Markup {
 
     /// Returns a sentence of the script with its time.
     pub(super) fn sentence(self, line: &NarrationLine) -> String {
-        let time = self.inline("_", "small", &line.at.at.to_string());
+        let time = self.inline("_", "small", &line.position.time.to_string());
         self.block("", "p", &format!("{}  {time}", self.escape(&line.text)))
     }
 
@@ -74,7 +74,11 @@ impl Markup {
             Self::Html => escape_xml(&event.text),
         };
         let code = self.inline("`", "code", &text);
-        self.block("", "p", &format!("The run, at {}: {code}", event.at.at))
+        self.block(
+            "",
+            "p",
+            &format!("The run, at {}: {code}", event.position.time),
+        )
     }
 
     /// Returns the choices, each with a box to tick.

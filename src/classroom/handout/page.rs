@@ -118,7 +118,7 @@ impl<'a> HandoutPage<'a> {
         let times: Vec<String> = self
             .moments
             .iter()
-            .map(|moment| moment.at.to_string())
+            .map(|moment| moment.time.to_string())
             .collect();
         let parts = [
             ("title", escape_xml(title)),
@@ -183,7 +183,7 @@ impl<'a> HandoutPage<'a> {
         let mut number = 0;
         let mut last = None;
         for (index, item) in self.content.items.iter().enumerate() {
-            let at = item.line.at;
+            let at = item.line.position;
             let frame = self.frame_index(at);
 
             // If nothing has happened since the last picture, a new picture would look the same.
@@ -194,7 +194,7 @@ impl<'a> HandoutPage<'a> {
                 let name = &self.names[frame];
                 anchor = format!(
                     "<a class=\"when\" id=\"t={name}\" href=\"#t={name}\">{}</a>",
-                    at.at
+                    at.time
                 );
                 still = &self.stills[&at];
             }
@@ -246,8 +246,8 @@ impl<'a> HandoutPage<'a> {
         }
         text.extend(["</fieldset>", still]);
 
-        let reason_at = question.reason.as_ref().map(|reason| reason.at);
-        let Some(at) = reason_at.or(question.event.as_ref().map(|event| event.at)) else {
+        let reason_at = question.reason.as_ref().map(|reason| reason.position);
+        let Some(at) = reason_at.or(question.event.as_ref().map(|event| event.position)) else {
             return text;
         };
         let frame = self.frame_index(at);
@@ -259,7 +259,7 @@ impl<'a> HandoutPage<'a> {
             let _ = write!(text, "<p class=\"answer\">{}</p>", escape_xml(&answer));
         }
         if let Some(reason) = &question.reason {
-            let still = self.figure(reason, &self.stills[&reason.at]);
+            let still = self.figure(reason, &self.stills[&reason.position]);
             let _ = write!(text, "<p>{}</p>{still}", escape_xml(&reason.text));
         }
         text + "</details>"
@@ -276,7 +276,7 @@ impl<'a> HandoutPage<'a> {
             } else {
                 ("", "")
             };
-            let thousandths = self.frame_index(item.line.at) * 1_000 / last;
+            let thousandths = self.frame_index(item.line.position) * 1_000 / last;
             let mark = format!(
                 "<i{class} aria-hidden=\"true\" style=\"--at:{thousandths}e-3\">{sign}</i>"
             );
@@ -312,10 +312,10 @@ impl<'a> HandoutPage<'a> {
             "<details id=\"events\"><summary>Everything that happened</summary><table>",
         );
         for event in self.content.events.iter().take(MAX_EVENTS) {
-            let frame = self.frame_index(event.at);
+            let frame = self.frame_index(event.position);
             let link = format!(
                 "<a class=\"when\" href=\"#t={}\">{}</a>",
-                self.names[frame], event.at.at
+                self.names[frame], event.position.time
             );
             let words = escape_xml(&event.text);
             let _ = write!(

@@ -91,7 +91,7 @@ impl Sheet<'_> {
             if !content.is_before_answers(index) {
                 continue;
             }
-            let at = item.line.at;
+            let at = item.line.position;
             if let Some(question) = &item.question {
                 number += 1;
                 let asked = self.question(number, &item.line) + &markup.choices(&question.choices);
@@ -131,9 +131,9 @@ impl Sheet<'_> {
                 if !content.is_before_answers(index) {
                     text += &markup.paragraph(&item.line.text);
                     text.extend(self.comparison(&item.line));
-                    if content.has_drawing(&item.line) && drawn != Some(item.line.at) {
-                        drawn = Some(item.line.at);
-                        text += &pictures[&item.line.at];
+                    if content.has_drawing(&item.line) && drawn != Some(item.line.position) {
+                        drawn = Some(item.line.position);
+                        text += &pictures[&item.line.position];
                     }
                 }
                 continue;
@@ -152,8 +152,8 @@ impl Sheet<'_> {
             }
             if let Some(reason) = &question.reason {
                 let comparison = self.comparison(reason);
-                answered += comparison.as_ref().unwrap_or(&pictures[&reason.at]);
-                drawn = Some(reason.at);
+                answered += comparison.as_ref().unwrap_or(&pictures[&reason.position]);
+                drawn = Some(reason.position);
             }
             text += &markup.together(answered);
         }
@@ -214,7 +214,7 @@ impl Sheet<'_> {
         &self,
         lines: impl Iterator<Item = &'a NarrationLine>,
     ) -> BTreeMap<RunPosition, String> {
-        let moments: Vec<RunPosition> = lines.map(|line| line.at).collect();
+        let moments: Vec<RunPosition> = lines.map(|line| line.position).collect();
         let mut pictures = BTreeMap::new();
         let mut plates = self.markup.plates();
         self.content.replay(&moments, |moment, snapshot| {

@@ -99,7 +99,7 @@ impl PictureExport {
         };
 
         let from = from.unwrap_or_default();
-        let at = at.unwrap_or(report.timeline.end().at);
+        let at = at.unwrap_or(report.timeline.end().time);
         if from > at {
             return Err(PictureError::BeginsAfterEnd { from, end: at }.into());
         }
@@ -164,7 +164,7 @@ fn still_svg(export: &PictureExport) -> String {
         "laggard: {}, {} at {}",
         export.title(),
         options.view.name(),
-        here.at
+        here.time
     );
     svg(&buffer, options.theme.kind, &title)
 }

@@ -31,7 +31,7 @@ pub(super) struct FactLine<'a> {
 impl<'a> FactLine<'a> {
     pub(super) fn new(fact: &'a Fact, names: &'a DisplayNames) -> Self {
         Self {
-            position: fact.at.into(),
+            position: fact.position.into(),
             fact: FactJson::new(&fact.kind, names),
         }
     }

@@ -57,7 +57,7 @@ impl<'a> WhyJson<'a> {
         Self {
             schema: SCHEMA,
             about,
-            at_ns: timeline.position().at.0,
+            at_ns: timeline.position().time.as_nanos(),
             sentences,
             cause: None,
             remedy: findings.repair.as_ref().map(RemedyJson::new),

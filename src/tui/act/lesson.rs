@@ -296,7 +296,7 @@ impl Ui {
             Some(AnswerState::Open) if !is_asking => self.class.withdraw(),
             Some(AnswerState::Pending) => {
                 if let Some(answer) = self.question.step.and_then(|step| outcome(snapshot, step)) {
-                    self.reveal(answer, snapshot.view.position.at, snapshot);
+                    self.reveal(answer, snapshot.view.position.time, snapshot);
                 }
             }
             _ => {}

@@ -100,7 +100,7 @@ impl Ui {
         if let Some(index) = self
             .marks
             .iter()
-            .position(|mark| mark.generation == generation && mark.at == at)
+            .position(|mark| mark.generation == generation && mark.position == at)
         {
             let removed = self.marks.remove(index);
             return Ok(self.done(format!("mark {} is taken away", removed.number)));
@@ -111,12 +111,12 @@ impl Ui {
         self.marks.push(TimelineMark {
             number,
             generation,
-            at,
+            position: at,
         });
         self.marks.shared_sort_by_key(|mark| mark.number);
         Ok(self.done(format!(
             "{} is mark {number}; :branches goes back there",
-            at.at
+            at.time
         )))
     }
 
@@ -146,21 +146,25 @@ impl Ui {
 
     pub(super) fn go_to_mark(&mut self, number: u8, snapshot: &Snapshot) -> ActionResult {
         let mark = self.marks.iter().find(|mark| mark.number == number);
-        let TimelineMark { generation, at, .. } = *mark.ok_or(Refusal::NoMatch)?;
-        if at.at > snapshot.end.at {
+        let TimelineMark {
+            generation,
+            position: at,
+            ..
+        } = *mark.ok_or(Refusal::NoMatch)?;
+        if at.time > snapshot.end.time {
             return Err(Refusal::MarkBeyondEnd {
                 number,
-                end: snapshot.end.at.to_string(),
+                end: snapshot.end.time.to_string(),
             });
         }
-        self.status.show(format!("mark {number}, at {}", at.at));
+        self.status.show(format!("mark {number}, at {}", at.time));
         // On another branch the same step may happen at another time, so seek by time instead of by
         // step.
         let is_same_branch = generation == snapshot.run.generation();
         let request = if is_same_branch {
             LaboratoryRequest::Seek(at)
         } else {
-            LaboratoryRequest::SeekTime(at.at)
+            LaboratoryRequest::SeekTime(at.time)
         };
         Ok(vec![Effect::Request(request)])
     }

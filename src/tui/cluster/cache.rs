@@ -283,7 +283,7 @@ impl<'a> CacheAndStore<'a> {
         let expires = snapshot.cache_entry(key).and_then(|entry| entry.expires);
         match expires {
             Some(expires) if !snapshot.hides_cache() => {
-                let left = short_duration(expires.since(snapshot.view.position.at));
+                let left = short_duration(expires.since(snapshot.view.position.time));
                 vec![format!("expires in {left}"), format!("TTL {left}"), left]
             }
             _ if self.scene.views.len() > 1 => vec![snapshot.key_name(key).to_owned()],

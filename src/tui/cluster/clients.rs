@@ -169,7 +169,7 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
 fn is_old_failure(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     let last_change = snapshot.operations.faults.last();
     operation.answer.as_ref().is_some_and(|it| !it.is_ok())
-        && last_change.is_some_and(|change| operation.returned < Some(change.at))
+        && last_change.is_some_and(|change| operation.returned < Some(change.position))
 }
 
 /// Returns true if a wall now stands between an operation and its client. An operation that waits,
@@ -213,7 +213,7 @@ pub(super) fn operation_line(
 
 /// Returns how long a client waited for an answer that did not come at once: `· took 280 ms`.
 pub(in crate::tui) fn waiting_time(operation: &RunOperation) -> Option<String> {
-    let waited = operation.returned?.at.at.since(operation.invoked.at.at);
+    let waited = operation.returned?.time().since(operation.invoked.time());
     (waited.0 > 0).then(|| format!("· took {}", short_duration(waited)))
 }
 
@@ -232,14 +232,14 @@ fn went_through_balancer(snapshot: &Snapshot, operation: &RunOperation) -> bool 
     if !client.is_some_and(is_balanced) {
         return false;
     }
-    let invoked = operation.invoked.at.at;
+    let invoked = operation.invoked.time();
     let commands = snapshot.run.log()[..snapshot.run.applied_commands()]
         .iter()
         .rev();
-    let mut recent = commands.take_while(|logged| logged.at.at >= invoked);
+    let mut recent = commands.take_while(|logged| logged.position.time >= invoked);
     !recent.any(|logged| match &logged.command {
         Command::Submit(asked) => {
-            logged.at.at == invoked
+            logged.position.time == invoked
                 && asked.client == operation.client
                 && asked.node == operation.contacts.first().copied()
         }
@@ -541,10 +541,10 @@ impl OperationWords<'_> {
     fn has_just_read(&self) -> bool {
         let snapshot = &self.view.snapshot;
         let latest = snapshot.operations.operations.iter().next_back();
-        let answered_at = self.operation.returned.map(|returned| returned.at.at);
+        let answered_at = self.operation.returned.map(|returned| returned.time());
         matches!(self.operation.answer, Some(OperationOutcome::Found(_)))
             && latest.is_some_and(|latest| latest.op == self.operation.op)
-            && answered_at == Some(snapshot.view.position.at)
+            && answered_at == Some(snapshot.view.position.time)
     }
 
     /// Returns true if the replica has changed since it answered.
@@ -571,7 +571,7 @@ impl OperationWords<'_> {
         let came_later = |version: &Version| {
             let record = snapshot.run.ledger().record(version.key, version.id);
             let since = record.and_then(|record| record.reflected(self.node));
-            since.is_none_or(|since| since >= self.operation.invoked.at.at)
+            since.is_none_or(|since| since >= self.operation.invoked.time())
         };
         let is_ahead_of = |found: &KeyState| {
             let mut versions = held.versions().iter();

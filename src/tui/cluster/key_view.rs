@@ -343,8 +343,8 @@ impl KeyView {
         // A replica that had the winner already has never stored the loser.
         let winner_came = self.snapshot.run.ledger().find(winner)?.reflected(node)?;
         let was_held = record.coordinator == node
-            && record.reflected(node) == Some(record.accepted.at)
-            && winner_came > record.accepted.at;
+            && record.reflected(node) == Some(record.accepted.time)
+            && winner_came > record.accepted.time;
         let holds_winner = self.held(node).contains_id(winner);
         (was_held && holds_winner && record.version.id != winner).then_some(&record.version.value)
     }

@@ -235,9 +235,9 @@ impl<'a> CardRow<'a> {
         let mut quorums = Quorums::of(scene);
         // A read's bracket and a fork compete for the band. The bracket takes priority for a short
         // time after the read.
-        let now = scene.snapshot.view.position.at;
+        let now = scene.snapshot.view.position.time;
         let read_end = quorums.read.and_then(|read| read.returned);
-        let is_read_old = read_end.is_some_and(|end| now.since(end.at.at) > READ_BEFORE_FORK);
+        let is_read_old = read_end.is_some_and(|end| now.since(end.time()) > READ_BEFORE_FORK);
         if band.height < 3 || (scene.fork.is_some() && is_read_old) {
             quorums.read = None;
         }

@@ -29,7 +29,7 @@ impl<'a> Transfer<'a> {
     }
 
     fn has_begun(self) -> bool {
-        self.view.copy_begins <= self.scene.snapshot.view.position.at
+        self.view.copy_begins <= self.scene.snapshot.view.position.time
     }
 
     /// Returns the distinct replicas at one end of the streams.
@@ -48,7 +48,7 @@ impl<'a> Transfer<'a> {
         let total: u64 = streams.clone().map(|stream| u64::from(stream.total)).sum();
         let copied: u64 = streams.map(|stream| u64::from(stream.copied)).sum();
         if !self.has_begun() {
-            let now = self.scene.snapshot.view.position.at;
+            let now = self.scene.snapshot.view.position.time;
             let time = short_duration(self.view.copy_begins.since(now));
             let time = styles.span(time, ColourRole::Text);
             return vec![

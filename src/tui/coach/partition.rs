@@ -75,7 +75,7 @@ fn writes_in_partition(snapshot: &Snapshot) -> Vec<&RunOperation> {
     let mut faults = snapshot.operations.faults.iter().rev();
     let began = faults
         .find(|fault| matches!(fault.kind, FaultKind::Partition { id, .. } if Some(id) == newest))
-        .map(|fault| fault.at);
+        .map(|fault| fault.position);
     let operations = snapshot.operations.operations.iter().rev();
     operations
         .take(SEARCHED_OPERATIONS)

@@ -72,7 +72,7 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
     }
 
     let mut lines = table(rows);
-    let at = short_duration(merge.at.at.since(SimTime::ZERO));
+    let at = short_duration(merge.position.time.since(SimTime::ZERO));
     let mut bar = styles.span("── ", ColourRole::Border)
         + styles.span(format!("merged at {at}: {rule} "), ColourRole::Text);
     let width = lines.iter().map(Line::width).max().unwrap_or(0);

@@ -164,7 +164,7 @@ impl<'a> Chart<'a> {
         let names = lanes.iter().map(|lane| lane.name.width());
         let left = names.fold(AXIS_NAME.len(), usize::max) + GAP;
         let width = usize::from(area.width);
-        let now = snapshot.view.position.at;
+        let now = snapshot.view.position.time;
         let chart = Self {
             // The last column is for the arrow of the axis.
             columns: Columns::new(&bars, &lanes, now, left..width.checked_sub(1)?)?,

@@ -12,7 +12,7 @@ use laggard_history::HistoryOutcome;
 use laggard_lab::{Snapshot, TimePrecision};
 use laggard_run::check::{
     AnomalyKind, WriteOutcome,
-    run_history::{RunOperation, Standing, Wrongs},
+    run_history::{AnomaliesByOperation, OperationStatus, RunOperation},
 };
 use laggard_sim::{
     NodeId, OperationOutcome, RunPosition, SharedSort,
@@ -57,7 +57,7 @@ pub(crate) struct RunRows<'a> {
     snapshot: &'a Snapshot,
     /// The ID and the subject of each row.
     rows: Vec<(u64, Subject<'a>)>,
-    wrongs: Wrongs,
+    anomalies: AnomaliesByOperation,
     columns: Vec<TableColumn>,
     precision: TimePrecision,
 }
@@ -71,7 +71,10 @@ impl<'a> RunRows<'a> {
         Self {
             snapshot,
             rows,
-            wrongs: Wrongs::of(&snapshot.operations, snapshot.run.ledger().anomalies()),
+            anomalies: AnomaliesByOperation::of(
+                &snapshot.operations,
+                snapshot.run.ledger().anomalies(),
+            ),
             columns: columns(snapshot),
             precision: snapshot.time_precision(),
         }
@@ -106,10 +109,10 @@ impl<'a> RunRows<'a> {
     /// `None` while the operation has no answer.
     pub(crate) fn moment(&self, index: usize) -> Option<(RunPosition, Option<NodeId>)> {
         if let Some(event) = self.event(index) {
-            return Some((event.at, event.node));
+            return Some((event.position, event.node));
         }
         let operation = self.operation(index)?;
-        Some((operation.returned?.at, replica_of(operation)))
+        Some((operation.returned?.position, replica_of(operation)))
     }
 
     fn time_cell(&self, at: RunPosition) -> TableCell {
@@ -119,9 +122,12 @@ impl<'a> RunRows<'a> {
     }
 
     fn event_row(&self, event: &EventLine) -> TableRow {
-        let at = event.at.at.0;
+        let at = event.position.time.as_nanos();
         TableRow {
-            cells: vec![self.time_cell(event.at), plain(event.text.clone(), Text)],
+            cells: vec![
+                self.time_cell(event.position),
+                plain(event.text.clone(), Text),
+            ],
             kind: "event".to_owned(),
             interval: Interval {
                 from: at,
@@ -137,7 +143,7 @@ impl<'a> RunRows<'a> {
         if self.snapshot.has_question() && has_succeeded(operation) {
             return ("OK".into(), Dim);
         }
-        if self.wrongs.lost(operation.op) {
+        if self.anomalies.lost(operation.op) {
             let how = match self.snapshot.write_outcomes.get(&operation.op) {
                 Some(WriteOutcome::RolledBack) => "LOST: rolled back",
                 Some(WriteOutcome::Overwritten) => "LOST: overwritten",
@@ -147,7 +153,7 @@ impl<'a> RunRows<'a> {
         }
 
         let broken: Vec<String> = self
-            .wrongs
+            .anomalies
             .broken(operation.op)
             .map(guarantee_text)
             .collect();
@@ -163,8 +169,8 @@ impl<'a> RunRows<'a> {
             None => String::new(),
         };
 
-        match operation.standing() {
-            Standing::Stale(staleness) => {
+        match operation.status() {
+            OperationStatus::Stale(staleness) => {
                 let stale = format!("STALE, {} behind", staleness.versions);
                 if broken.is_empty() {
                     (stale, Trouble)
@@ -173,15 +179,17 @@ impl<'a> RunRows<'a> {
                 }
             }
             _ if !broken.is_empty() => (broken, Trouble),
-            Standing::Fresh => ("fresh".into(), Text),
-            Standing::Acknowledged => match self.snapshot.write_outcomes.get(&operation.op) {
-                Some(WriteOutcome::Overwritten) => ("overwritten".into(), Trouble),
-                Some(outcome) => (outcome.name().into(), write_outcome_role(*outcome)),
-                None => ("acknowledged".into(), Dim),
-            },
-            Standing::Waiting => ("waiting".into(), Text),
-            Standing::Refused => (format!("refused: {label}"), Trouble),
-            Standing::Unknown => (format!("unknown: {label}"), Trouble),
+            OperationStatus::Fresh => ("fresh".into(), Text),
+            OperationStatus::Acknowledged => {
+                match self.snapshot.write_outcomes.get(&operation.op) {
+                    Some(WriteOutcome::Overwritten) => ("overwritten".into(), Trouble),
+                    Some(outcome) => (outcome.name().into(), write_outcome_role(*outcome)),
+                    None => ("acknowledged".into(), Dim),
+                }
+            }
+            OperationStatus::Waiting => ("waiting".into(), Text),
+            OperationStatus::Refused => (format!("refused: {label}"), Trouble),
+            OperationStatus::Unknown => (format!("unknown: {label}"), Trouble),
         }
     }
 }
@@ -214,7 +222,7 @@ impl RowSource for RunRows<'_> {
 
         TableRow {
             cells: vec![
-                self.time_cell(operation.invoked.at),
+                self.time_cell(operation.invoked.position),
                 plain(truncated(&client_name), Title),
                 plain(truncated(&key), Text),
                 operation_cell(operation),
@@ -227,8 +235,10 @@ impl RowSource for RunRows<'_> {
             kind: operation.act.verb().to_owned(),
             outcome,
             interval: Interval {
-                from: operation.invoked.at.at.0,
-                to: operation.returned.map(|returned| returned.at.at.0),
+                from: operation.invoked.time().as_nanos(),
+                to: operation
+                    .returned
+                    .map(|returned| returned.time().as_nanos()),
             },
             is_anomaly: role == Trouble && has_succeeded(operation),
         }
@@ -243,11 +253,16 @@ impl RowSource for RunRows<'_> {
 fn subjects(snapshot: &Snapshot) -> Vec<(u64, Subject<'_>)> {
     let operations = snapshot.operations.operations.iter();
     let mut rows: Vec<_> = operations
-        .map(|operation| (operation.invoked.at.step, Subject::Operation(operation)))
+        .map(|operation| {
+            (
+                operation.invoked.position.step,
+                Subject::Operation(operation),
+            )
+        })
         .collect();
     let events = snapshot.events.iter().rev();
     let events = events.filter(|event| is_listed(event, snapshot));
-    rows.extend(events.map(|event| (event.at.step, Subject::Event(event))));
+    rows.extend(events.map(|event| (event.position.step, Subject::Event(event))));
     rows.shared_sort_by_key(|(step, _)| *step);
 
     let mut next_id = 0;
@@ -285,7 +300,7 @@ fn series_rows<'a>(series: &[(u64, &'a EventLine)]) -> Vec<(u64, Subject<'a>)> {
     }
     let (id, first) = series[0];
     let line = EventLine {
-        at: first.at,
+        position: first.position,
         category: EventCategory::Stored,
         text: format!("… {} events of single copies and messages", series.len()),
         cause: None,
@@ -303,7 +318,7 @@ fn is_listed(event: &EventLine, snapshot: &Snapshot) -> bool {
         return false;
     }
     match event.category {
-        EventCategory::Dropped | EventCategory::Anomaly => !snapshot.has_question(),
+        EventCategory::WriteDiscarded | EventCategory::Anomaly => !snapshot.has_question(),
         EventCategory::Stored => snapshot
             .hidden_replica()
             .is_none_or(|hidden| event.node != Some(hidden)),
@@ -317,7 +332,7 @@ fn replica_of(operation: &RunOperation) -> Option<NodeId> {
 }
 
 fn time_text(precision: TimePrecision, at: RunPosition) -> String {
-    let time = precision.format(at.at);
+    let time = precision.format(at.time);
     match time.strip_suffix('s') {
         Some(seconds) => format!("{seconds} s"),
         None => time,
@@ -431,7 +446,7 @@ impl RunRows<'_> {
     /// Describes the row at `index` in sentences, each with its colour.
     pub(crate) fn describe(&self, index: Option<usize>) -> Vec<(String, ColourRole)> {
         if let Some(event) = index.and_then(|index| self.event(index)) {
-            let time = time_text(self.precision, event.at);
+            let time = time_text(self.precision, event.position);
             let mut lines = vec![(format!("At {time}: {}", event.text), Text)];
             if let Some(cause) = &event.cause {
                 lines.push((format!("Caused by: {cause}"), Dim));
@@ -446,11 +461,12 @@ impl RunRows<'_> {
             (request_text(operation, names), Text),
             (answer_text(operation, names), Text),
         ];
-        let role = match operation.standing() {
-            Standing::Stale(_) | Standing::Unknown => Trouble,
-            Standing::Fresh | Standing::Refused | Standing::Acknowledged | Standing::Waiting => {
-                Text
-            }
+        let role = match operation.status() {
+            OperationStatus::Stale(_) | OperationStatus::Unknown => Trouble,
+            OperationStatus::Fresh
+            | OperationStatus::Refused
+            | OperationStatus::Acknowledged
+            | OperationStatus::Waiting => Text,
         };
         if let Some(text) = standing_text(operation, |write| self.snapshot.version_text(write)) {
             lines.push((text, role));
@@ -461,7 +477,7 @@ impl RunRows<'_> {
                 write_outcome_role(outcome),
             ));
         }
-        for anomaly in self.wrongs.by(operation.op) {
+        for anomaly in self.anomalies.by(operation.op) {
             lines.push((anomaly_text(anomaly), Trouble));
         }
         lines

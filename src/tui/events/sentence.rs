@@ -122,18 +122,21 @@ fn version_name(text: &str) -> Option<(&str, &str)> {
 
 /// Returns true for what happens to a single copy or message. A run has many such events.
 pub(super) fn is_routine(category: EventCategory) -> bool {
-    use EventCategory::{Died, Dropped, Effort, HeldBack, Hinted, Stored};
+    use EventCategory::{Effort, HeldBack, Hinted, MessageDropped, Stored, WriteDiscarded};
     matches!(
         category,
-        Stored | HeldBack | Hinted | Effort | Dropped | Died
+        Stored | HeldBack | Hinted | Effort | WriteDiscarded | MessageDropped
     )
 }
 
 pub(super) fn is_trouble(category: EventCategory) -> bool {
-    use EventCategory::{Anomaly, Died, Failed, Partition, StaleRead, Stands};
+    use EventCategory::{Anomaly, Failed, MessageDropped, Partition, StaleRead, Stands};
     match category {
         Stands(status) => status != NodeStatus::Up,
-        _ => matches!(category, StaleRead | Died | Failed | Anomaly | Partition),
+        _ => matches!(
+            category,
+            StaleRead | MessageDropped | Failed | Anomaly | Partition
+        ),
     }
 }
 

@@ -182,7 +182,7 @@ impl EventTable<'_> {
                     axis.draw_interval(place.y, &visible.row, self.styles, buffer);
                 }
                 (Some(axis), Some(event)) if is_trouble(event.category) => {
-                    axis.draw_fault(place.y, event.at.at, self.styles, buffer);
+                    axis.draw_fault(place.y, event.position.time, self.styles, buffer);
                 }
                 _ => {}
             }
@@ -246,7 +246,7 @@ impl EventTable<'_> {
 
     /// Returns the axis for `rows`. If the newest row is among them, it goes on to the present.
     fn axis(&self, area: Rect, rows: &[VisibleRow], source: &RunRows<'_>) -> Axis {
-        let now = self.snapshot.view.position.at.0;
+        let now = self.snapshot.view.position.time.as_nanos();
         let mut intervals: Vec<Interval> = rows.iter().map(|it| it.row.interval).collect();
         if rows.last().is_some_and(|it| it.index + 1 == source.count()) {
             intervals.push(Interval {

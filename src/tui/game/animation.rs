@@ -30,10 +30,10 @@ impl StoryAnimation {
         stops.extend(
             page.log()
                 .iter()
-                .map(|line| line.at.at)
+                .map(|line| line.position.time)
                 .filter(|at| *at > from),
         );
-        stops.push(end.at);
+        stops.push(end.time);
         stops.dedup();
 
         let frames_per_event = (MAX_FRAMES / stops.len() as u64).clamp(1, FRAMES_PER_EVENT);

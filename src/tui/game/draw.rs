@@ -131,7 +131,7 @@ impl PageWidget<'_> {
     fn render_header(&self, area: Rect, buffer: &mut Buffer) {
         let mut status = Line::from(self.styles.span(&self.page.status, ColourRole::Dim));
         if let Some(snapshot) = &self.game.snapshot {
-            let time = time_text(snapshot.run.position().at);
+            let time = time_text(snapshot.run.position().time);
             status.push_span(self.styles.span(format!("  {time}"), ColourRole::Title));
         }
         let [left, right] = Layout::horizontal([Fill(1), Length(cells(status.width()))])

@@ -27,7 +27,7 @@ pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
     lines.extend(page.text.iter().map(|(_, text)| text.clone()));
     if let Some(timeline) = page.timeline() {
         let log = page.log().into_iter().skip(known);
-        lines.extend(log.map(|line| format!("{} {}", line.at.at, line.text)));
+        lines.extend(log.map(|line| format!("{} {}", line.position.time, line.text)));
         lines.extend(replica_lines(timeline));
     }
     lines.extend(page.outcome.iter().map(|(_, text)| text.clone()));

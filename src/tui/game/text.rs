@@ -57,7 +57,7 @@ impl<'a> TextWrapper<'a> {
 
     /// Returns the lines of one entry of the log. The first line begins with the entry's time.
     pub(super) fn log_entry(self, entry: &LogLine) -> Vec<Line<'static>> {
-        let mut time = time_text(entry.at.at);
+        let mut time = time_text(entry.position.time);
         let mut lines = Vec::new();
         for text in wrap(&entry.text, self.width.saturating_sub(TIME_WIDTH)) {
             let column = format!("{time:<width$}", width = usize::from(TIME_WIDTH));
@@ -135,11 +135,11 @@ fn split_after_words(line: &str, words: usize) -> (&str, &str) {
 }
 
 fn log_role(entry: &LogLine) -> ColourRole {
-    use EventCategory::{Acknowledged, Anomaly, Dropped, Failed, Read, StaleRead, Write};
+    use EventCategory::{Acknowledged, Anomaly, Failed, Read, StaleRead, Write, WriteDiscarded};
     match entry.kind {
         LogKind::Move | LogKind::Event(StaleRead | Anomaly | Failed) => ColourRole::Trouble,
         LogKind::Story => ColourRole::Title,
-        LogKind::Event(Write | Acknowledged | Read | Dropped) => ColourRole::Text,
+        LogKind::Event(Write | Acknowledged | Read | WriteDiscarded) => ColourRole::Text,
         LogKind::Event(_) => ColourRole::Dim,
     }
 }

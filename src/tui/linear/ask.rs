@@ -91,7 +91,7 @@ impl Repl {
         let after = self.laboratory.timeline().position();
         let is_problem = self.ui.exercise.is_active() && self.is_asking();
         if changes_time && !is_problem && (after != before || is_silent.get()) {
-            say(&format!("It is {}.", after.at));
+            say(&format!("It is {}.", after.time));
         }
     }
 
@@ -262,9 +262,13 @@ impl Repl {
 fn print_events(laboratory: &Laboratory, reported_step: &mut u64, say: LineOutput<'_>) -> bool {
     let step = laboratory.timeline().position().step;
     let events = laboratory.events_after(mem::replace(reported_step, step));
-    let precision = TimePrecision::of(events.iter().map(|event| event.at.at));
+    let precision = TimePrecision::of(events.iter().map(|event| event.position.time));
     for event in events.iter().rev() {
-        say(&format!("{} {}", precision.format(event.at.at), event.text));
+        say(&format!(
+            "{} {}",
+            precision.format(event.position.time),
+            event.text
+        ));
     }
     !events.is_empty()
 }

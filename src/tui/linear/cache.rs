@@ -43,7 +43,7 @@ fn describe_entry(snapshot: &Snapshot) -> String {
         line.push_str(", OUTDATED");
     }
     if let Some(expires) = entry.and_then(|entry| entry.expires) {
-        let left = expires.since(snapshot.view.position.at);
+        let left = expires.since(snapshot.view.position.time);
         let _ = write!(line, ", expires in {left}");
     }
     if let Some(holder) = snapshot.lease_holder(key) {

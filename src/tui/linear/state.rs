@@ -185,13 +185,13 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
         let key = snapshot.key_name(snapshot.focus);
         return format!(
             "At {}{past}: a question on {key}.",
-            snapshot.view.position.at
+            snapshot.view.position.time
         );
     }
     let values = count_values(convergence.groups.iter().map(|(held, _)| held));
     format!(
         "At {}{past}: {} on {}: {} over {} replicas, {} in flight.",
-        snapshot.view.position.at,
+        snapshot.view.position.time,
         convergence.word(),
         snapshot.key_name(snapshot.focus),
         pluralize(values, "value"),
@@ -222,7 +222,7 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     match snapshot.freshness(NodeId::at(index)) {
         ReplicaFreshness::Stale(stale) => {
             let versions = pluralize(stale.versions, "version");
-            let age = snapshot.view.position.at.since(stale.since);
+            let age = snapshot.view.position.time.since(stale.since);
             // Writing to a String cannot fail.
             let _ = write!(line, ", STALE by {versions} for {age}");
         }

@@ -46,7 +46,7 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
             rows.end - rows.start,
         )
     };
-    let columns = 0..layout.axis.column(scene.end.at) + 1;
+    let columns = 0..layout.axis.column(scene.end.time) + 1;
     if scene.hidden.is_some_and(|node| lane.nodes.contains(&node)) {
         return draw_grey(scene.styles, "?", area_of(&columns), buffer);
     }
@@ -102,7 +102,7 @@ fn bright_end(scene: Scene<'_>, lane: &Lane) -> u16 {
             .max(),
         None => Some(scene.playhead()),
     };
-    last.map_or(0, |last| scene.layout.axis.column(last.at) + 1)
+    last.map_or(0, |last| scene.layout.axis.column(last.time) + 1)
 }
 
 /// Divides the first `width` columns into stretches. A group of replicas shows the oldest value
@@ -118,14 +118,14 @@ pub(super) fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<St
             let end = scene.layout.axis.period(column).end;
             while holdings
                 .get(index + 1)
-                .is_some_and(|next| next.from.at < end)
+                .is_some_and(|next| next.from.time < end)
             {
                 index += 1;
             }
             let Some(holding) = holdings.get(index) else {
                 break;
             };
-            let has_joined = !added.contains(&node.index()) || holding.from.at < end;
+            let has_joined = !added.contains(&node.index()) || holding.from.time < end;
             if has_joined
                 && oldest.is_none_or(|other| newest_number(holding) < newest_number(other))
             {

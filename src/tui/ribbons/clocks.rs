@@ -37,7 +37,7 @@ impl<'a> ClockLabels<'a> {
         let mut events = drawing
             .has_clocks()
             .then(|| clocked_events(scene.chart))??;
-        events.retain(|event| event.at.step <= scene.playhead().step);
+        events.retain(|event| event.position.step <= scene.playhead().step);
         if events.len() > scene.capacity() {
             return None;
         }
@@ -62,7 +62,7 @@ impl<'a> ClockLabels<'a> {
     /// only the room that the labels leave.
     pub(super) fn draw(&self, grid: &mut Grid<'_>) {
         let scene = self.scene;
-        let has_ended = |wire: &Wire| wire.end.is_some_and(|end| scene.has_happened(end.at));
+        let has_ended = |wire: &Wire| wire.end.is_some_and(|end| scene.has_happened(end.position));
         draw_some_wires(scene, grid, has_ended);
         for event in self.events.iter().rev() {
             self.place(event, grid);
@@ -138,7 +138,7 @@ impl<'a> ClockLabels<'a> {
             sides.reverse();
         }
 
-        let x = self.scene.layout.x(event.at.at);
+        let x = self.scene.layout.x(event.position.time);
         let forms = self.forms(event);
         let is_not_solid: fn(Content) -> bool = |content| content != Content::Solid;
         for has_room in [Content::is_crossable, is_not_solid] {

@@ -57,7 +57,7 @@ impl<'a> LagBars<'a> {
         if has_few_values || is_crdt || has_other_subject || lanes.len() < 2 {
             return None;
         }
-        let width = scene.layout.axis.column(scene.end.at) + 1;
+        let width = scene.layout.axis.column(scene.end.time) + 1;
         let all: Vec<_> = lanes
             .iter()
             .map(|lane| stretches(scene, lane, width))

@@ -19,7 +19,7 @@ use super::{
 use crate::terminal::{paint::cells, theme::ColourRole};
 
 struct Mark {
-    at: RunPosition,
+    position: RunPosition,
     node: NodeId,
     /// The name of the client. It is empty for a mark without a client.
     who: String,
@@ -37,7 +37,7 @@ pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
     for (index, mark) in operations.iter().enumerate() {
         // An attempt that is accepted at once has one mark, which gives its number.
         let is_repetition = |earlier: &OperationMark| {
-            earlier.at == mark.at && matches!(earlier.kind, MarkKind::Repeated(_))
+            earlier.position == mark.position && matches!(earlier.kind, MarkKind::Repeated(_))
         };
         if !matches!(mark.kind, MarkKind::Wrote(_))
             || !operations[..index].last().is_some_and(is_repetition)
@@ -47,7 +47,7 @@ pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
     }
     marks.extend(losses(scene));
     marks.extend(freezes(scene));
-    marks.retain(|mark| scene.has_happened(mark.at));
+    marks.retain(|mark| scene.has_happened(mark.position));
     let limit = scene.capacity();
     if marks.len() > limit {
         marks.retain(|mark| mark.trouble.is_some());
@@ -55,7 +55,7 @@ pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
     if marks.len() > limit {
         return;
     }
-    marks.shared_sort_by_key(|mark| (mark.trouble.is_none(), Reverse(mark.at.step)));
+    marks.shared_sort_by_key(|mark| (mark.trouble.is_none(), Reverse(mark.position.step)));
     for mark in &marks {
         place(scene, mark, grid);
     }
@@ -89,7 +89,7 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> Mark {
         };
     }
     Mark {
-        at: mark.at,
+        position: mark.position,
         node: mark.node,
         who,
         what,
@@ -114,7 +114,11 @@ fn write_verb(value: &Value) -> String {
 /// Returns true if a read was stale. Returns false during a question, so as not to give away the
 /// answer.
 fn is_stale(scene: Scene<'_>, read: &OperationMark) -> bool {
-    let mut anomalies = scene.snapshot.run.known_anomalies().in_step(read.at.step);
+    let mut anomalies = scene
+        .snapshot
+        .run
+        .known_anomalies()
+        .in_step(read.position.step);
     !scene.snapshot.has_question()
         && anomalies
             .any(|anomaly| anomaly.kind == AnomalyKind::StaleRead && anomaly.op == Some(read.op))
@@ -126,7 +130,7 @@ fn is_counted_twice(scene: Scene<'_>, attempt: &OperationMark) -> bool {
         .snapshot
         .run
         .known_anomalies()
-        .in_step(attempt.at.step);
+        .in_step(attempt.position.step);
     !scene.snapshot.has_question()
         && anomalies.any(|anomaly| anomaly.kind == AnomalyKind::CountedTwice)
 }
@@ -145,7 +149,7 @@ fn losses(scene: Scene<'_>) -> Vec<Mark> {
                 .write
                 .and_then(|write| snapshot.version_number(write));
             marks.push(Mark {
-                at: anomaly.at,
+                position: anomaly.position,
                 node: anomaly.node,
                 who: String::new(),
                 what: number.map_or_else(|| "a write".to_owned(), |number| format!("v{number}")),
@@ -163,7 +167,7 @@ fn freezes(scene: Scene<'_>) -> Vec<Mark> {
         for pair in scene.chart.holdings_of(node).windows(2) {
             if pair[1].status == NodeStatus::Frozen && pair[0].status != NodeStatus::Frozen {
                 marks.push(Mark {
-                    at: pair[1].from,
+                    position: pair[1].from,
                     node,
                     who: String::new(),
                     what: String::new(),
@@ -177,7 +181,7 @@ fn freezes(scene: Scene<'_>) -> Vec<Mark> {
 
 /// Returns the texts of a mark, the longest first.
 fn texts(scene: Scene<'_>, mark: &Mark) -> [Vec<Span<'static>>; 3] {
-    let is_faded = scene.is_faded(mark.node, mark.at);
+    let is_faded = scene.is_faded(mark.node, mark.position);
     let span = |text: &str, role| {
         let role = if is_faded { ColourRole::Dim } else { role };
         scene.styles.span(text, role)
@@ -213,10 +217,10 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
     if rows.gap > 1 || lane + 1 == rows.lanes.len() {
         sides.push((ribbon.end, "▲"));
     }
-    let x = scene.layout.x(mark.at.at);
+    let x = scene.layout.x(mark.position.time);
     let [full, short, none] = texts(scene, mark);
     let role = match mark.trouble {
-        _ if scene.is_faded(mark.node, mark.at) => ColourRole::Dim,
+        _ if scene.is_faded(mark.node, mark.position) => ColourRole::Dim,
         Some(_) => ColourRole::Trouble,
         None => ColourRole::Text,
     };

@@ -57,13 +57,13 @@ pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer
     }
 
     for fork in scene.snapshot.fork_points() {
-        if fork <= scene.end.at {
+        if fork <= scene.end.time {
             put(layout.x(fork), "╲", ColourRole::Title);
         }
     }
     for bookmark in bookmarks
         .iter()
-        .filter(|bookmark| bookmark.at <= scene.end.at)
+        .filter(|bookmark| bookmark.at <= scene.end.time)
     {
         let number = bookmark.number.to_string();
         put(layout.x(bookmark.at), &number, ColourRole::Accent);
@@ -85,7 +85,7 @@ pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer
 /// Draws the playhead. Returns the columns that its label covers.
 fn draw_playhead(scene: Scene<'_>, buffer: &mut Buffer) -> Range<u16> {
     let layout = scene.layout;
-    let now = scene.playhead().at;
+    let now = scene.playhead().time;
     let x = layout.x(now);
     let y = layout.rows.all.end;
     let is_in_past = scene.snapshot.is_in_past() && !scene.snapshot.has_question();

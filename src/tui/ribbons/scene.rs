@@ -58,7 +58,7 @@ impl Scene<'_> {
     pub(super) fn capacity(&self) -> usize {
         const COLUMNS_FOR_EACH: u16 = 3;
         const MIN_CAPACITY: u16 = 8;
-        let columns = self.layout.axis.column(self.end.at);
+        let columns = self.layout.axis.column(self.end.time);
         usize::from((columns / COLUMNS_FOR_EACH).max(MIN_CAPACITY))
     }
 

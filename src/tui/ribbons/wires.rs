@@ -25,7 +25,7 @@ pub(super) fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {
 
 pub(super) fn cut_columns(scene: Scene<'_>, cut: &Cut) -> RangeInclusive<u16> {
     let end = cut.to.filter(|to| scene.has_happened(*to));
-    scene.layout.x(cut.from.at)..=scene.layout.x(end.unwrap_or(scene.end).at)
+    scene.layout.x(cut.from.time)..=scene.layout.x(end.unwrap_or(scene.end).time)
 }
 
 /// Returns the indexes of the lanes below which the line of a partition is drawn.
@@ -179,7 +179,7 @@ impl Route {
             (receiver.end..sender.start).rev().collect()
         };
 
-        let end = wire.end.filter(|end| scene.has_happened(end.at));
+        let end = wire.end.filter(|end| scene.has_happened(end.position));
         let dropped = end.and_then(|end| end.dropped);
         if let Some(DropReason::Partition(id)) = dropped
             && let Some(cut) = cuts(scene).find(|cut| cut.id == id)
@@ -196,7 +196,7 @@ impl Route {
 
         let is_faded = match end {
             Some(end) if scene.causes.is_some() => {
-                dropped.is_some() || scene.is_faded(wire.to, end.at)
+                dropped.is_some() || scene.is_faded(wire.to, end.position)
             }
             None if scene.causes.is_some() => true,
             _ => scene.is_faded(wire.from, wire.sent),
@@ -235,8 +235,8 @@ impl Route {
             }
         }
         Some(Self {
-            first_column: layout.x(wire.sent.at),
-            last_column: layout.x(end.map_or(scene.end.at, |end| end.at.at)),
+            first_column: layout.x(wire.sent.time),
+            last_column: layout.x(end.map_or(scene.end.time, |end| end.position.time)),
             tracks,
             destinations,
             rows,

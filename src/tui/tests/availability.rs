@@ -85,7 +85,7 @@ fn perform(run: &mut Timeline, step: &Step) {
         Step::Fault(fault, index) => Command::Fault(*fault, node(*index)),
         Step::Set(change) => Command::Set(change.clone()),
         Step::Wait(millis) => {
-            return run.advance_to(run.position().at + SimDuration::millis(*millis));
+            return run.advance_to(run.position().time + SimDuration::millis(*millis));
         }
     };
     // Many random commands do not fit the preset, and the run refuses them.

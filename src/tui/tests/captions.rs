@@ -249,13 +249,13 @@ impl Judge<'_> {
         let view = &self.0.view;
         let mut messages = view.messages.iter().filter(|message| message.to == node);
         match laggard.copy {
-            CopyState::CaughtUp(at) => at <= Some(view.position.at),
+            CopyState::CaughtUp(at) => at <= Some(view.position.time),
             CopyState::Overridden => true,
             _ if self.holds(node, words) => false,
             CopyState::InFlight(left) | CopyState::Gossiped(left) => {
                 self.0.is_up(node)
                     && messages.any(|message| {
-                        message.blocked_by.is_none() && message.arrives == view.position.at + left
+                        message.blocked_by.is_none() && message.arrives == view.position.time + left
                     })
             }
             CopyState::BehindPartition | CopyState::BehindCutLink => {
@@ -303,7 +303,7 @@ impl Judge<'_> {
         let Some(left) = wait.time_left.filter(|_| policy.on_timeout.gives_up()) else {
             return true;
         };
-        let deadline = self.0.view.position.at + left;
+        let deadline = self.0.view.position.time + left;
         let mut facts = Vec::new();
         self.0
             .run
@@ -314,7 +314,7 @@ impl Judge<'_> {
         facts.iter().any(|fact| match &fact.kind {
             EventKind::Answered { op, outcome } if *op == operation.op => {
                 let has_timed_out = matches!(outcome, OperationOutcome::TimedOut { .. });
-                has_timed_out == (fact.at.at == deadline) && (has_timed_out || !is_hopeless)
+                has_timed_out == (fact.position.time == deadline) && (has_timed_out || !is_hopeless)
             }
             _ => false,
         })

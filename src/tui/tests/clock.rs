@@ -45,7 +45,7 @@ fn is_typed(logged: &LoggedCommand) -> bool {
 fn write_times(snapshot: &Snapshot) -> Vec<SimTime> {
     let log = snapshot.run.log().iter();
     log.filter(|logged| is_typed(logged) && is_write(&logged.command))
-        .map(|logged| logged.at.at)
+        .map(|logged| logged.position.time)
         .collect()
 }
 
@@ -222,7 +222,12 @@ fn undo_and_a_saved_session_keep_the_times_of_writes_during_a_pause() {
     let session = laggard_preset::parse("session", text.as_bytes()).expect("valid");
     stage.request(LaboratoryRequest::Load(Arc::new(session), typed.seed));
     let positions = |snapshot: &Snapshot| -> Vec<_> {
-        snapshot.run.log().iter().map(|logged| logged.at).collect()
+        snapshot
+            .run
+            .log()
+            .iter()
+            .map(|logged| logged.position)
+            .collect()
     };
     assert_eq!(positions(&stage.snapshot()), positions(&typed));
 }

@@ -60,7 +60,10 @@ fn the_other_side_goes_back_and_forth_with_the_playhead() {
     let distinct_values = |stage: &Stage| {
         let snapshot = stage.snapshot();
         let comparison = snapshot.comparison.as_ref().expect("beside");
-        assert_eq!(comparison.other.view.position.at, snapshot.view.position.at);
+        assert_eq!(
+            comparison.other.view.position.time,
+            snapshot.view.position.time
+        );
         comparison.other.convergence.groups.len()
     };
     assert_eq!(distinct_values(&stage), 1);
@@ -119,7 +122,7 @@ fn the_clock_stops_where_an_answer_first_differs_and_only_there() {
     }
     let snapshot = stage.snapshot();
     assert!(!snapshot.is_running());
-    assert!(snapshot.view.position.at <= SimTime(SimDuration::secs(38).0));
+    assert!(snapshot.view.position.time <= SimTime(SimDuration::secs(38).0));
     assert!(
         stage.status().contains("write succeeds in this run, and "),
         "{}",
@@ -189,7 +192,7 @@ fn running_until_convergence_waits_for_both_runs() {
     stage.keys("|||||");
     let snapshot = stage.snapshot();
     assert!(has_other_converged(&snapshot));
-    assert_eq!(snapshot.view.position.at, SimTime(SimDuration::secs(6).0));
+    assert_eq!(snapshot.view.position.time, SimTime(SimDuration::secs(6).0));
     stage.keys("g");
     assert_eq!(stage.status(), "nothing to wait for: all replicas agree");
 }

@@ -132,7 +132,7 @@ fn clocks_merge_at_each_arrival_and_a_lamport_clock_rises_along_every_path() {
     for one in &events {
         for other in &events {
             if one.relation(other) == CausalOrder::Before {
-                assert!(one.lamport < other.lamport && one.at < other.at);
+                assert!(one.lamport < other.lamport && one.position < other.position);
             }
         }
     }
@@ -145,7 +145,7 @@ fn a_merge_is_drawn_in_the_instant_in_which_it_happens() {
         picture_at(&mut stage, words);
         let snapshot = stage.snapshot();
         let merge = Merge::latest(&snapshot).expect("a merge");
-        assert_eq!(merge.at.at, snapshot.view.position.at, "{words}");
+        assert_eq!(merge.position.time, snapshot.view.position.time, "{words}");
     }
 }
 

@@ -347,7 +347,7 @@ fn press_and_check(stage: &mut Stage, key: char) -> Result<(), TestCaseError> {
         }
     }
     // Time passes between two writes, and an undo does not take that back.
-    if given.is_empty() || after.view.position.at != before.view.position.at {
+    if given.is_empty() || after.view.position.time != before.view.position.time {
         return Ok(());
     }
     stage.request(laggard_lab::LaboratoryRequest::Undo);

@@ -94,7 +94,7 @@ fn enter_explains_and_again_goes_to_the_moment_and_e_says_why_there() {
     assert!(stage.snapshot().is_in_past(), "{}", stage.status());
     assert_eq!(
         (
-            stage.snapshot().view.position.at.to_string(),
+            stage.snapshot().view.position.time.to_string(),
             stage.ui.selection.replica.index()
         ),
         ("1.00s".into(), 1)

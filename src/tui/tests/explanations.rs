@@ -268,7 +268,7 @@ fn a_compared_run_keeps_both_writes_inside_their_partition() {
     let other = &snapshot.comparison.as_ref().expect("a comparison").other;
     let [own, compared] = [&snapshot.operations, &other.operations].map(|history| {
         let operations = history.operations.iter();
-        operations.map(|it| it.invoked.at.at).collect::<Vec<_>>()
+        operations.map(|it| it.invoked.time()).collect::<Vec<_>>()
     });
     assert_eq!(own, compared);
 }

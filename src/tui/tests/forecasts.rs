@@ -87,7 +87,8 @@ fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
     let snapshot = stage.snapshot();
     assert!(!snapshot.is_running());
     assert_eq!(
-        snapshot.view.position.at.0, 2_000_000_000,
+        snapshot.view.position.time.as_nanos(),
+        2_000_000_000,
         "where the write comes to lon"
     );
     assert!(

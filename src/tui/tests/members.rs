@@ -223,7 +223,7 @@ fn the_ribbon_of_a_new_replica_begins_when_it_joins() {
         let y = layout.rows.lanes[lane].rows.start;
         buffer[(x, y)].bg != ratatui::style::Color::Reset
     };
-    let now = layout.x(stage.snapshot().view.position.at);
+    let now = layout.x(stage.snapshot().view.position.time);
     assert!(is_filled(2, layout.area.x) && is_filled(2, now));
     assert!(!is_filled(3, layout.area.x) && is_filled(3, now));
 }

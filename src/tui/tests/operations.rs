@@ -82,7 +82,7 @@ fn precedes(one: &RunOperation, other: &RunOperation) -> Option<bool> {
         return Some(false);
     };
     let is_certain =
-        end.at.at < other.invoked.at.at || other.act.is_read() || one.client == other.client;
+        end.time() < other.invoked.time() || other.act.is_read() || one.client == other.client;
     is_certain.then_some(true)
 }
 

@@ -229,9 +229,9 @@ fn for_each_moment(name: &str, mut check: impl FnMut(&Snapshot)) {
     let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
     let mut playback = report.timeline.restarted();
     for (position, said) in &report.said {
-        let now = playback.position().at;
-        let between = SimTime(now.0.midpoint(position.at.0));
-        if now < between && between < position.at {
+        let now = playback.position().time;
+        let between = SimTime(now.0.midpoint(position.time.as_nanos()));
+        if now < between && between < position.time {
             playback.replay_to(&report.timeline, RunPosition::end_of_instant(between));
             check(&paused_snapshot(&playback, scenario.focus, None));
         }

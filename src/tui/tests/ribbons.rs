@@ -45,12 +45,12 @@ fn assert_true_colours(name: &str, timeline: &Timeline) -> usize {
     let is_thinned = snapshot.chart().marks.is_none();
     let mut replay = timeline.restarted();
     let mut compared = 0;
-    for column in 0..=layout.axis.column(timeline.end().at) {
+    for column in 0..=layout.axis.column(timeline.end().time) {
         if layout.axis.period(column).is_empty() {
             continue;
         }
         let last = SimTime(layout.axis.period(column).end.0.saturating_sub(1));
-        let is_last_column = last >= timeline.end().at;
+        let is_last_column = last >= timeline.end().time;
         let until = if is_last_column {
             timeline.end()
         } else {
@@ -197,17 +197,17 @@ fn a_click_goes_to_an_anomaly_exactly_and_a_drag_never_beyond_the_end() {
     let ribbons = layout(&stage);
     let row = ribbons.rows.lanes[0].rows.start;
     let left = MouseButton::Left;
-    stage.mouse(MouseEventKind::Down(left), ribbons.x(anomaly.at), row);
+    stage.mouse(MouseEventKind::Down(left), ribbons.x(anomaly.time), row);
     assert_eq!(stage.snapshot().view.position, anomaly);
     assert_eq!(stage.ui.selection.replica, ribbons.rows.lanes[0].nodes[0]);
     stage.assert_shows(&["▲ 3 s", "partition"]);
     assert_eq!(layout(&stage), ribbons, "travel moves no column");
     stage.mouse(MouseEventKind::Drag(left), 0, 0);
-    assert_eq!(stage.snapshot().view.position.at, SimTime::ZERO);
+    assert_eq!(stage.snapshot().view.position.time, SimTime::ZERO);
     stage.mouse(MouseEventKind::Drag(left), 79, 0);
     assert_eq!(stage.snapshot().view.position, end);
 
-    stage.mouse(MouseEventKind::Down(left), ribbons.x(anomaly.at), row);
+    stage.mouse(MouseEventKind::Down(left), ribbons.x(anomaly.time), row);
     stage.keys("w");
     stage.assert_shows(&["╲"]);
     assert!(
@@ -224,7 +224,7 @@ fn arrows_go_from_event_to_event_and_enter_fades_what_is_no_cause() {
     for code in [KeyCode::Left, KeyCode::Left, KeyCode::Left, KeyCode::Right] {
         stage.code(code);
         visited.push((
-            stage.snapshot().view.position.at.0 / 1_000_000_000,
+            stage.snapshot().view.position.time.as_nanos() / 1_000_000_000,
             stage.ui.selection.replica.index(),
         ));
     }
@@ -321,7 +321,7 @@ fn the_events_tab_lists_the_oldest_first_and_enter_goes_to_the_chosen_one() {
     }
     stage.code(KeyCode::Down);
     stage.keys("⏎⏎");
-    assert_eq!(stage.snapshot().view.position.at, SimTime(2_000_000_000));
+    assert_eq!(stage.snapshot().view.position.time, SimTime(2_000_000_000));
     assert_eq!(stage.ui.selection.replica.index(), 1);
 }
 

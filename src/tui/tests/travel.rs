@@ -12,11 +12,16 @@ use crate::tui::registry::{Action, KeymapLayer};
 #[test]
 fn a_mark_on_another_branch_is_found_by_its_time_but_never_beyond_the_end() {
     let mut stage = Stage::after(3, "w||:mark⏎||||:mark⏎ ");
-    let marks: Vec<SimTime> = stage.ui.marks.iter().map(|mark| mark.at.at).collect();
+    let marks: Vec<SimTime> = stage
+        .ui
+        .marks
+        .iter()
+        .map(|mark| mark.position.time)
+        .collect();
     stage.keys(":branches⏎⏎|");
     stage.keys("p");
     stage.keys(":branches⏎a mark⏎");
-    assert_eq!(stage.snapshot().view.position.at, marks[0]);
+    assert_eq!(stage.snapshot().view.position.time, marks[0]);
     stage.keys(":branches⏎not come⏎");
     assert!(
         matches!(
@@ -30,7 +35,7 @@ fn a_mark_on_another_branch_is_found_by_its_time_but_never_beyond_the_end() {
 
 #[test]
 fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
-    let now = |stage: &Stage| stage.snapshot().view.position.at;
+    let now = |stage: &Stage| stage.snapshot().view.position.time;
     // The write reaches the second replica after 2 s.
     let mut stage = Stage::after(3, "w");
     stage.keys("2ggnewest ack⏎|||");

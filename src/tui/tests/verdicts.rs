@@ -158,7 +158,7 @@ fn g_pressed_again_offers_what_to_run_until() {
         .next_back()
         .expect("one");
     assert_eq!(
-        last.at, snapshot.view.position,
+        last.position, snapshot.view.position,
         "the clock stands right after it"
     );
 }

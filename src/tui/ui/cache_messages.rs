@@ -43,7 +43,7 @@ fn entry(message: &CacheMessage, snapshot: &Snapshot) -> ListEntry {
     let due = if message.is_held {
         "held by hand".to_owned()
     } else {
-        let now = snapshot.view.position.at;
+        let now = snapshot.view.position.time;
         format!("due in {}", message.arrives.since(now))
     };
 

@@ -42,20 +42,20 @@ impl CalmPicture {
 }
 
 fn is_busy(snapshot: &Snapshot) -> bool {
-    let now = snapshot.run.position().at;
+    let now = snapshot.run.position().time;
     let mut operations = snapshot.operations.operations.iter().rev();
     let earlier = operations.nth(MAX_CALM_OPERATIONS);
     snapshot.run.simulation().workload_running()
         && earlier.is_some_and(|operation| {
-            now.since(operation.invoked.at.at) < snapshot.speed.virtual_span(HOLD)
+            now.since(operation.invoked.time()) < snapshot.speed.virtual_span(HOLD)
         })
 }
 
 /// Returns true if `held` may still be shown in place of `newest`. After any command, and while the
 /// clock is paused, the picture shows the present.
 fn can_show_instead(held: &Snapshot, newest: &Snapshot) -> bool {
-    let then = held.run.position().at;
-    let now = newest.run.position().at;
+    let then = held.run.position().time;
+    let now = newest.run.position().time;
     newest.is_running()
         && newest.run.generation() == held.run.generation()
         && newest.commands == held.commands

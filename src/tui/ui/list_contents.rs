@@ -61,8 +61,8 @@ pub(crate) fn with_heading(heading: &str, mut entries: Vec<ListEntry>) -> Vec<Li
 pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let entry = |(index, branch): (usize, &Branch)| {
         let commands = pluralize(branch.log.len() as u64, "command");
-        let fork = branch.fork_point.at;
-        let end = branch.end.at;
+        let fork = branch.fork_point.time;
+        let end = branch.end.time;
         let last = branch
             .log
             .last()

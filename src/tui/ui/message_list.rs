@@ -35,7 +35,7 @@ fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {
         Some(_) => "held by hand".to_owned(),
         None => format!(
             "due in {}",
-            message.arrives.since(snapshot.view.position.at)
+            message.arrives.since(snapshot.view.position.time)
         ),
     };
     let obstacle = match message.blocked_by {

@@ -55,7 +55,7 @@ impl StatusArea {
         let Some(shown_at) = self.shown_at else {
             return false;
         };
-        snapshot.run.position().at.since(shown_at.at) > snapshot.speed.virtual_span(ANSWER_TIME)
+        snapshot.run.position().time.since(shown_at.time) > snapshot.speed.virtual_span(ANSWER_TIME)
     }
 
     /// Returns true if something notable has happened since the last key. A busy run does not

@@ -12,16 +12,16 @@ pub(crate) struct TimelineMark {
     /// The generation of the timeline when the mark was set. In another generation the same step
     /// may happen at another time.
     pub(crate) generation: u64,
-    pub(crate) at: RunPosition,
+    pub(crate) position: RunPosition,
 }
 
 impl TimelineMark {
     /// Returns a description such as `a mark at 3s: 2s ago`.
     pub(crate) fn describe(self, snapshot: &Snapshot) -> String {
-        let at = self.at.at;
-        let here = snapshot.view.position.at;
+        let at = self.position.time;
+        let here = snapshot.view.position.time;
         let relative = match at.cmp(&here) {
-            _ if at > snapshot.end.at => "this branch has not come that far".into(),
+            _ if at > snapshot.end.time => "this branch has not come that far".into(),
             Ordering::Less => format!("{} ago", here.since(at)),
             Ordering::Equal => "now".into(),
             Ordering::Greater => format!("{} ahead", at.since(here)),

@@ -25,7 +25,7 @@ pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListE
         ));
     }
     for anomaly in anomalies.iter().rev().take(MAX_ANOMALIES) {
-        let ahead = if anomaly.at.step > snapshot.view.position.step {
+        let ahead = if anomaly.position.step > snapshot.view.position.step {
             " (ahead)"
         } else {
             ""
@@ -35,10 +35,10 @@ pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListE
             "; ",
         );
         let text = format!("{}{ahead}", anomaly.kind.name());
-        let choice = ListChoice::Moment(anomaly.at, anomaly.node);
+        let choice = ListChoice::Moment(anomaly.position, anomaly.node);
         entries.push(ListEntry {
             preview: vec![evidence],
-            ..ListEntry::new(choice, anomaly.at.at.to_string(), text)
+            ..ListEntry::new(choice, anomaly.position.time.to_string(), text)
         });
     }
 
@@ -61,7 +61,7 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
         Verdict::Unknown(_) => ("?", "unknown"),
     };
     let choice = match (first_anomaly, *location) {
-        (Some(anomaly), _) => ListChoice::Moment(anomaly.at, anomaly.node),
+        (Some(anomaly), _) => ListChoice::Moment(anomaly.position, anomaly.node),
         (None, Some((at, node))) => ListChoice::Moment(at, node),
         (None, None) => ListChoice::Refused(Refusal::NothingBroken),
     };

@@ -36,7 +36,8 @@ impl Ui {
     fn go_to_previous_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let now = snapshot.run.position();
         let chart = snapshot.chart();
-        let is_before = |event: &&ChartEvent| event.at.step <= now.step && event.at != now;
+        let is_before =
+            |event: &&ChartEvent| event.position.step <= now.step && event.position != now;
         match chart.events.iter().rfind(is_before) {
             Some(event) => self.go_to_event(*event),
             // The chart of a busy run does not keep its older events.
@@ -51,7 +52,7 @@ impl Ui {
         match chart
             .events
             .iter()
-            .position(|event| event.at.step > now.step)
+            .position(|event| event.position.step > now.step)
         {
             Some(0) if chart.marks.is_none() => vec![Effect::Request(LaboratoryRequest::Step)],
             Some(index) => self.go_to_event(chart.events[index]),
@@ -64,7 +65,7 @@ impl Ui {
         if let Some(node) = event.node {
             self.select_replica(node.index());
         }
-        vec![seek(event.at)]
+        vec![seek(event.position)]
     }
 
     /// Selects the replica whose ribbon is `by` places further down.
@@ -110,17 +111,21 @@ impl Ui {
             return Vec::new();
         };
         let period = layout.axis.period(at.x.saturating_sub(layout.area.x));
-        let is_inside = |position: &RunPosition| period.contains(&position.at);
+        let is_inside = |position: &RunPosition| period.contains(&position.time);
         let anomaly = snapshot.run.known_anomalies().positions().find(is_inside);
         let chart = snapshot.chart();
-        let event = chart.events.iter().map(|event| event.at).rfind(is_inside);
-        let mut bookmarks = self.marks.iter().map(|mark| mark.at.at);
+        let event = chart
+            .events
+            .iter()
+            .map(|event| event.position)
+            .rfind(is_inside);
+        let mut bookmarks = self.marks.iter().map(|mark| mark.position.time);
         let time: SimTime = bookmarks
             .find(|at| period.contains(at))
             .unwrap_or(period.start);
         let request = match anomaly.or(event) {
             Some(position) => LaboratoryRequest::Seek(position),
-            None if period.end <= snapshot.end.at => LaboratoryRequest::SeekTime(time),
+            None if period.end <= snapshot.end.time => LaboratoryRequest::SeekTime(time),
             None => LaboratoryRequest::ToEnd,
         };
         vec![Effect::Request(request)]

@@ -48,7 +48,7 @@ fn reads_stay_between_two_arrivals_of_the_same_instant() {
     timeline.advance_to(SimTime::ZERO + SimDuration::millis(7));
     let write = KeyOperation::write(Value::Number(1));
     submit(&mut timeline, WRITER, A, write);
-    let arrival = timeline.position().at + SimDuration::millis(50);
+    let arrival = timeline.position().time + SimDuration::millis(50);
     while timeline.simulation().held(D, KeyId(0)) != timeline.simulation().held(A, KeyId(0)) {
         assert!(timeline.step_within(arrival));
     }

@@ -218,7 +218,7 @@ fn a_change_is_judged_although_the_run_has_many_quiet_hours() {
     let mut timeline = runs(&preset).next().expect("a run");
     // As on the screen, the hours are still to come, and the run itself performs every event.
     let loss = timeline.ledger().anomalies().of(AnomalyKind::LostWrite);
-    let at = loss.expect("a loss").first.at;
+    let at = loss.expect("a loss").first.position;
     timeline.seek(at);
     timeline.truncate_future();
     timeline.set_quiet_time(QuietTime::Perform);

@@ -47,8 +47,8 @@ fn played(scenario: &Arc<Scenario>, seed: Seed, change: &PresetChange) -> Labora
 fn operations(history: &RunHistory) -> Vec<String> {
     let times = history.operations.iter().map(|it| {
         (
-            it.invoked.at.at,
-            it.returned.map(|end| end.at.at),
+            it.invoked.time(),
+            it.returned.map(|end| end.time()),
             &it.answer,
         )
     });

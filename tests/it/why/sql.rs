@@ -65,7 +65,14 @@ fn each_cure_of_the_saved_profile_has_its_own_price() {
 #[test]
 fn a_received_write_waits_to_be_applied_and_is_not_in_flight() {
     let mut timeline = runs(&saved_profile("postgres")).next().expect("a run");
-    timeline.seek(timeline.ledger().last_read.as_ref().expect("a read").at);
+    timeline.seek(
+        timeline
+            .ledger()
+            .last_read
+            .as_ref()
+            .expect("a read")
+            .position,
+    );
     let trace = explain(
         NodeId(1),
         KeyId(0),

@@ -42,7 +42,7 @@ pub(crate) fn run_with(timeline: &Timeline, change: &PresetChange) -> Timeline {
 pub(crate) fn try_everything(kind: AnomalyKind, timeline: &mut Timeline) -> FixReport {
     let anomalies = timeline.ledger().anomalies().of(kind).expect("an anomaly");
     let anomaly = Arc::clone(&anomalies.first);
-    timeline.seek(anomaly.at);
+    timeline.seek(anomaly.position);
     let mut search = FixSearch::new(timeline, &DiagnosisSubject::Anomaly(anomaly));
     search.try_everything();
     search.finish()

@@ -168,7 +168,7 @@ fn violated(mut simulation: Simulation, schedule: &[ScheduleStep]) -> String {
         simulation
             .apply(command, &mut facts)
             .expect("a command that is accepted");
-        let until = simulation.position().at + SimDuration::millis(*wait);
+        let until = simulation.position().time + SimDuration::millis(*wait);
         loop {
             ledger.observe_all(&facts, &simulation);
             for fact in &facts {

@@ -99,17 +99,20 @@ fn a_very_long_log_forgets_its_beginning_and_nothing_else() {
             && long.logged_partition(PartitionId(2)).is_none()
     );
 
-    let early = RunPosition { step: 3, at: at(0) };
+    let early = RunPosition {
+        step: 3,
+        time: at(0),
+    };
     assert_eq!(
         long.check_reachable(early),
-        Err(CannotTravel::Pruned(beginning.at))
+        Err(CannotTravel::Pruned(beginning.time))
     );
     for timeline in [&mut long, &mut whole] {
         timeline.seek(beginning);
     }
     assert_eq!(state_text(&long), state_text(&whole));
-    assert_eq!(long.step_back(), Err(CannotTravel::Pruned(beginning.at)));
-    assert_eq!(long.undo(), Err(CannotTravel::Pruned(beginning.at)));
+    assert_eq!(long.step_back(), Err(CannotTravel::Pruned(beginning.time)));
+    assert_eq!(long.undo(), Err(CannotTravel::Pruned(beginning.time)));
     for timeline in [&mut long, &mut whole] {
         timeline.seek(timeline.end());
         timeline.undo().expect("a command");
@@ -156,7 +159,7 @@ fn a_jump_ahead_to_what_is_known_does_not_run_all_the_way() {
     timeline.seek(timeline.beginning());
     let mut steps = usize::try_from(head.step / 2).expect("few");
     assert!(
-        timeline.seek_time_within(head.at, &mut steps),
+        timeline.seek_time_within(head.time, &mut steps),
         "more than half of {} steps",
         head.step
     );

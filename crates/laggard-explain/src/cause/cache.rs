@@ -27,13 +27,13 @@ use crate::{
     sentences::{mid_sentence, possessive},
 };
 
-/// An entry of the cache that lacked a write at the position `at`.
+/// An entry of the cache that lacked a write at `position`.
 #[derive(Debug, Clone, Copy)]
 struct OldEntry<'a> {
     run: RunWords<'a>,
     write: &'a Write<'a>,
     value: &'a KeyState,
-    at: RunPosition,
+    position: RunPosition,
 }
 
 /// Explains the anomaly of a `read` that the cache answered without `write`.
@@ -47,12 +47,12 @@ pub(super) fn of_hit(
         run,
         write,
         value: found_by(read)?,
-        at: anomaly.at,
+        position: anomaly.position,
     };
     let mut draft = entry.explain(read.cached?.race);
     let opening = format!("{} asked the cache, and got", run.client(read.client));
     let sentence = Sentence::new(opening).parts(run.chips(read.key, entry.value));
-    draft.add(Role::Trouble, anomaly.at, sentence);
+    draft.add(Role::Trouble, anomaly.position, sentence);
     Some(draft)
 }
 
@@ -67,7 +67,7 @@ pub(super) fn of_entry(run: RunWords<'_>) -> Option<Draft> {
             run,
             write,
             value: &outdated.cached,
-            at: run.now(),
+            position: run.now(),
         }
         .explain(outdated.race),
         None => untold(run, &outdated.cached),
@@ -104,7 +104,7 @@ fn lost_in_store(run: RunWords<'_>, cached: &KeyState) -> Draft {
     let mut draft = Draft::new(CauseKind::MissingInvalidation, summary);
     let loss = cached.versions().iter().find_map(|version| {
         let loss = lost_write::loss_of(run.timeline, version.id)?;
-        lost_write::of(run, version.id, loss.at)
+        lost_write::of(run, version.id, loss.position)
     });
     if let Some(loss) = loss {
         draft.include(loss);
@@ -147,7 +147,7 @@ impl OldEntry<'_> {
         let Self { run, write, .. } = self;
         let (at, op) = if race == CacheRace::UnknownOutcome {
             let operation = write.operation?;
-            (operation.returned?.at, Some(operation.op))
+            (operation.returned?.position, Some(operation.op))
         } else {
             let writer = write.operation.map(|operation| operation.op);
             let (at, event) = self.latest_event(|event| decides(race, writer, event))?;
@@ -216,7 +216,7 @@ impl OldEntry<'_> {
         latest_event(
             self.run.timeline,
             self.write.version.key,
-            self.at,
+            self.position,
             is_wanted,
         )
     }

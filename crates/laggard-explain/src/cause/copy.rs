@@ -60,7 +60,7 @@ pub(super) fn copy_step(
         CopyState::InFlight(left) | CopyState::Gossiped(left) => {
             let sentence = format!("{subject} is in flight, and will reach {replica}.");
             CauseStep::plain(
-                Some(timeline.position().at + left),
+                Some(timeline.position().time + left),
                 StepKind::Future,
                 sentence,
             )
@@ -94,7 +94,7 @@ fn job_wait(simulation: &Simulation, version: &Version, node: NodeId) -> Option<
         .map(|holder| simulation.job_resumes_at(holder, node))
         // `None` is the least of all options.
         .min()??;
-    Some(resumes_at.since(simulation.position().at))
+    Some(resumes_at.since(simulation.position().time))
 }
 
 fn traced_state(simulation: &Simulation, trace: &MissingWriteTrace) -> CopyState {
@@ -114,7 +114,7 @@ fn traced_state(simulation: &Simulation, trace: &MissingWriteTrace) -> CopyState
             CopyState::Dropped(*reason, *at)
         });
     };
-    let left = arrives.since(simulation.position().at);
+    let left = arrives.since(simulation.position().time);
     // A repair by hand sends the same messages as gossip.
     let is_gossip = simulation.settings().anti_entropy.is_some()
         && simulation.messages().any(|it| {

@@ -79,7 +79,7 @@ impl Draft {
             StepKind::Past
         };
         let step = CauseStep {
-            at: Some(at.at),
+            at: Some(at.time),
             kind,
             parts: sentence.into().0,
         };

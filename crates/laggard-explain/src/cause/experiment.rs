@@ -39,7 +39,7 @@ pub(super) fn test_faults(timeline: &Timeline, anomaly: &Anomaly, draft: &mut Dr
     if !has_suspects || is_too_long {
         return;
     }
-    let mut commands = TimedCommand::all_before(timeline, anomaly.at.step);
+    let mut commands = TimedCommand::all_before(timeline, anomaly.position.step);
     commands
         .iter_mut()
         .for_each(TimedCommand::follow_as_written);
@@ -77,7 +77,7 @@ impl Experiment<'_> {
         // The episodes do not decide it alone. They are named only if another fault hides them.
         let suspected = std::mem::take(&mut draft.episodes);
         let mut all = episodes(self.timeline);
-        all.retain(|episode| episode.began <= self.anomaly.at);
+        all.retain(|episode| episode.began <= self.anomaly.position);
         let all_faults: Vec<RunPosition> = all.iter().filter_map(|it| it.command).collect();
         for candidates in [Vec::new(), suspected.clone(), all] {
             draft.episodes = candidates;
@@ -137,15 +137,16 @@ impl Experiment<'_> {
         let mut replay = CommandReplay::unwatched(Timeline::new(scenario, self.timeline.seed()));
         for timed in &self.commands {
             let original = &timed.original;
-            let command = (!omitted.contains(&original.at)).then(|| original.command.clone());
+            let command = (!omitted.contains(&original.position)).then(|| original.command.clone());
             replay
                 .repeat(timed, command, SimTime(u64::MAX), &mut steps)
                 .ok()?;
         }
 
         let last_command = self.commands.last();
-        let last_command = last_command.map_or(SimTime::ZERO, |timed| timed.original.at.at);
-        let same_moment = replay.run.position().at + self.anomaly.at.at.since(last_command);
+        let last_command = last_command.map_or(SimTime::ZERO, |timed| timed.original.position.time);
+        let same_moment =
+            replay.run.position().time + self.anomaly.position.time.since(last_command);
         replay
             .run
             .seek_time_within(same_moment, &mut steps)

@@ -31,7 +31,7 @@ const STORAGE_FAULTS: [DiscardKind; 2] = [DiscardKind::MemoryLost, DiscardKind::
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Promotion {
     /// When it happened.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// The new leader.
     pub node: NodeId,
     /// How it was chosen. A SQL server does not report that.
@@ -52,7 +52,7 @@ pub fn promotions(timeline: &Timeline) -> impl DoubleEndedIterator<Item = Promot
             _ => return None,
         };
         Some(Promotion {
-            at: point.at,
+            position: point.position,
             node: point.node,
             cause,
         })
@@ -70,11 +70,13 @@ impl Promotion {
         }
         let command = last_command(
             timeline,
-            self.at,
+            self.position,
             |command| matches!(command, Command::Promote(node, _) if *node == self.node),
         )?;
         let is_used_up = promotions(timeline).any(|earlier| {
-            earlier.node == self.node && command < earlier.at && earlier.at < self.at
+            earlier.node == self.node
+                && command < earlier.position
+                && earlier.position < self.position
         });
         (!is_used_up).then_some(command)
     }
@@ -111,7 +113,7 @@ pub(super) fn of_rollback(loss: Loss<'_>) -> Draft {
     } else {
         format!("{} followed the {role}'s log", run.replicas(&followers))
     };
-    draft.add(Role::Trouble, loss.at, loss.conclusion(&reason));
+    draft.add(Role::Trouble, loss.position, loss.conclusion(&reason));
     draft
 }
 
@@ -119,7 +121,8 @@ pub(super) fn of_rollback(loss: Loss<'_>) -> Draft {
 fn add_undone_promotion(loss: Loss<'_>, draft: &mut Draft) -> Option<()> {
     let Loss { run, write, .. } = loss;
     let promotion = latest_promotion(run, &[write.coordinator?], write.accepted)?;
-    let is_latest = promotions(run.timeline).rfind(|it| it.at <= loss.at) == Some(promotion);
+    let is_latest =
+        promotions(run.timeline).rfind(|it| it.position <= loss.position) == Some(promotion);
     let command = promotion.command(run.timeline).filter(|_| is_latest)?;
     let text = format!(
         "{} was promoted by hand, but the old {} kept its role.",
@@ -127,7 +130,7 @@ fn add_undone_promotion(loss: Loss<'_>, draft: &mut Draft) -> Option<()> {
         run.leader_role()
     );
     draft
-        .add(Role::Decisive, promotion.at, text)
+        .add(Role::Decisive, promotion.position, text)
         .blame([command]);
     draft.lead_with(CauseKind::TwoPrimaries);
     Some(())
@@ -140,7 +143,7 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
     let stranded = Loss {
         run,
         write,
-        at: run.now(),
+        position: run.now(),
     };
     let key = write.version.key;
     let conflicts = simulation.settings().conflict_resolution(key);
@@ -179,10 +182,12 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
 pub(super) fn of_split_brain(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let second = run.write(anomaly.key, anomaly.write?)?;
     // The evidence begins with the write of the other primary.
-    let first_at = anomaly.evidence.first()?.at;
+    let first_at = anomaly.evidence.first()?.position;
     let operations = run.timeline.history().operations.iter().rev();
     let mut attempts = operations.flat_map(RunOperation::all_accepted);
-    let first = &attempts.find(|attempt| attempt.at == first_at)?.version;
+    let first = &attempts
+        .find(|attempt| attempt.position == first_at)?
+        .version;
     let first = run.write(first.key, first.id)?;
 
     let role = run.leader_role();
@@ -201,7 +206,7 @@ pub(super) fn of_split_brain(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dra
     let sentence = accepted(&first, primaries[0], format!("as the {role}."));
     draft.add(Role::Context, first.accepted, sentence);
     let sentence = accepted(&second, primaries[1], format!("as the {role}, too."));
-    draft.add(Role::Trouble, anomaly.at, sentence);
+    draft.add(Role::Trouble, anomaly.position, sentence);
     draft.question = format!("Why did both {names} accept writes?");
     Some(draft)
 }
@@ -216,12 +221,12 @@ pub(super) fn add_second_primary(run: RunWords<'_>, writes: [&Write<'_>; 2], dra
         return;
     };
     let old = if promotion.node == one { other } else { one };
-    if promotion.at < earlier.accepted || later.coordinator == Some(old) {
+    if promotion.position < earlier.accepted || later.coordinator == Some(old) {
         add_rival(run, promotion, old, draft);
     } else {
         add_promotion(run, promotion, earlier, draft);
     }
-    let period = promotion.at.min(earlier.accepted)..=later.accepted;
+    let period = promotion.position.min(earlier.accepted)..=later.accepted;
     draft.episodes = obstacles(run, one, other, &period);
 }
 
@@ -238,7 +243,7 @@ pub(super) fn add_stopped_waiting(run: RunWords<'_>, write: &Write<'_>, draft: &
 
 fn stopped_waiting(run: RunWords<'_>, write: &Write<'_>) -> Option<(RunPosition, Sentence)> {
     let operation = write.operation?;
-    let answered = operation.returned?.at;
+    let answered = operation.returned?.position;
     let primary = run.replica(write.coordinator?);
     let opening = match operation.answer.as_ref()? {
         OperationOutcome::Waited {
@@ -251,7 +256,7 @@ fn stopped_waiting(run: RunWords<'_>, write: &Write<'_>) -> Option<(RunPosition,
             format!("{primary} no longer waited for replicas, and acknowledged")
         }
         OperationOutcome::Written(_) => {
-            let waited = short_duration(answered.at.since(write.accepted.at));
+            let waited = short_duration(answered.time.since(write.accepted.time));
             format!("{primary} stopped waiting for a replica after {waited}, and acknowledged")
         }
         _ => return None,
@@ -270,12 +275,12 @@ fn end_of_waiting(
             continue;
         };
         match event {
-            _ if Some(point.node) != write.coordinator || point.at > answered => {}
+            _ if Some(point.node) != write.coordinator || point.position > answered => {}
             SqlEvent::CommitCancelled { write: cancelled } if cancelled == write.version.id => {
-                return Some(point.at);
+                return Some(point.position);
             }
             SqlEvent::SemiSyncSuspended | SqlEvent::ChoseStandbys { count: 0, .. } => {
-                return Some(point.at);
+                return Some(point.position);
             }
             SqlEvent::SemiSyncResumed
             | SqlEvent::ChoseStandbys { .. }
@@ -295,18 +300,18 @@ pub(super) fn add_successor(loss: Loss<'_>, draft: &mut Draft) {
         return;
     };
     let is_successor = |promotion: &Promotion| {
-        promotion.at > write.accepted && are_in_one_set(run, coordinator, promotion.node)
+        promotion.position > write.accepted && are_in_one_set(run, coordinator, promotion.node)
     };
     let Some(promotion) = promotions(run.timeline).find(is_successor) else {
         return;
     };
     let is_away = |episode: &Episode| {
-        episode.stops(coordinator) && episode.overlaps(&(promotion.at..=promotion.at))
+        episode.stops(coordinator) && episode.overlaps(&(promotion.position..=promotion.position))
     };
-    if promotion.at < loss.at || episodes(run.timeline).iter().any(is_away) {
+    if promotion.position < loss.position || episodes(run.timeline).iter().any(is_away) {
         draft.add(
             Role::Context,
-            promotion.at,
+            promotion.position,
             promotion_sentence(run, promotion, write),
         );
         draft.also(CauseKind::Failover);
@@ -318,7 +323,7 @@ pub(super) fn add_successor(loss: Loss<'_>, draft: &mut Draft) {
 fn promotion_without(loss: Loss<'_>) -> Option<Promotion> {
     let Loss { run, write, .. } = loss;
     let is_relevant = |promotion: &Promotion| {
-        promotion.at <= loss.at
+        promotion.position <= loss.position
             && write
                 .coordinator
                 .is_none_or(|it| are_in_one_set(run, it, promotion.node))
@@ -326,17 +331,17 @@ fn promotion_without(loss: Loss<'_>) -> Option<Promotion> {
     let lacked_it = |promotion: &Promotion| {
         let Some(record) = write.record else {
             let gap = run.ledger().last_gap(promotion.node, write.version.key);
-            return gap.is_some_and(|gap| gap.at < promotion.at);
+            return gap.is_some_and(|gap| gap.position < promotion.position);
         };
         let mut discards = record.discards().iter();
         record
             .reflected(promotion.node)
-            .is_none_or(|at| at > promotion.at.at)
-            && !discards.any(|it| it.node == promotion.node && it.at > promotion.at)
+            .is_none_or(|at| at > promotion.position.time)
+            && !discards.any(|it| it.node == promotion.node && it.position > promotion.position)
     };
     let relevant = || promotions(run.timeline).filter(is_relevant);
-    let after = relevant().find(|it| it.at > write.accepted && lacked_it(it));
-    let before = relevant().rfind(|it| it.at < write.accepted);
+    let after = relevant().find(|it| it.position > write.accepted && lacked_it(it));
+    let before = relevant().rfind(|it| it.position < write.accepted);
     before
         .filter(|it| Some(it.node) != write.coordinator)
         .or(after)
@@ -373,7 +378,7 @@ fn restarted_primary(loss: Loss<'_>, primary: NodeId, promotion: Option<Promotio
     let outages = episodes(run.timeline);
     let outage = outages
         .iter()
-        .rfind(|it| it.stops(primary) && it.began <= loss.at);
+        .rfind(|it| it.stops(primary) && it.began <= loss.position);
     if let Some(restarted) = outage.and_then(|outage| outage.ended) {
         let sentence = Sentence::new(format!("{name} came back as the {role} without"));
         draft.add(Role::Decisive, restarted, sentence.write(&write.words));
@@ -387,7 +392,7 @@ fn promoted_without(loss: Loss<'_>, promotion: Promotion) -> Draft {
     let name = run.replica(promotion.node);
     let old = write.coordinator.unwrap_or(promotion.node);
     let mut draft;
-    if promotion.at < write.accepted {
+    if promotion.position < write.accepted {
         let summary = format!(
             "the old {role} {} accepted it after {name} had taken over",
             run.replica(old)
@@ -402,11 +407,11 @@ fn promoted_without(loss: Loss<'_>, promotion: Promotion) -> Draft {
         );
         add_promotion(run, promotion, write, &mut draft);
     }
-    let period = promotion.at.min(write.accepted)..=promotion.at.max(write.accepted);
+    let period = promotion.position.min(write.accepted)..=promotion.position.max(write.accepted);
     draft.episodes = obstacles(run, old, promotion.node, &period);
     let mut cuts = draft.episodes.iter();
     if let Some(cut) = cuts.find(|episode| episode.separates(old, promotion.node))
-        && promotion.at > write.accepted
+        && promotion.position > write.accepted
     {
         draft.summary = format!(
             "{} kept it from {name}, which became the {role}",
@@ -420,7 +425,7 @@ fn add_promotion(run: RunWords<'_>, promotion: Promotion, lacked: &Write<'_>, dr
     let sentence = promotion_sentence(run, promotion, lacked);
     let command = promotion.command(run.timeline);
     draft
-        .add(Role::Decisive, promotion.at, sentence)
+        .add(Role::Decisive, promotion.position, sentence)
         .blame(command);
 }
 
@@ -443,7 +448,9 @@ fn add_rival(run: RunWords<'_>, promotion: Promotion, old: NodeId, draft: &mut D
         run.replica(old)
     );
     let command = promotion.command(run.timeline);
-    draft.add(Role::Decisive, promotion.at, text).blame(command);
+    draft
+        .add(Role::Decisive, promotion.position, text)
+        .blame(command);
 }
 
 /// Returns the latest promotion of one of `nodes` before `at`.
@@ -452,7 +459,8 @@ pub(super) fn latest_promotion(
     nodes: &[NodeId],
     at: RunPosition,
 ) -> Option<Promotion> {
-    promotions(run.timeline).rfind(|promotion| promotion.at < at && nodes.contains(&promotion.node))
+    promotions(run.timeline)
+        .rfind(|promotion| promotion.position < at && nodes.contains(&promotion.node))
 }
 
 /// Returns false for members of different regions, each of which has its own leader.

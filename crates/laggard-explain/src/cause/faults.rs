@@ -71,7 +71,7 @@ impl Episode {
     }
 
     fn duration_text(&self) -> String {
-        match self.ended.map(|ended| ended.at.since(self.began.at)) {
+        match self.ended.map(|ended| ended.time.since(self.began.time)) {
             Some(duration) if duration.0 > 0 => format!(" for {}", short_duration(duration)),
             _ => String::new(),
         }
@@ -82,7 +82,7 @@ impl Episode {
 pub(super) fn episodes(timeline: &Timeline) -> Vec<Episode> {
     let mut episodes: Vec<Episode> = Vec::new();
     for fault in timeline.history().faults.iter() {
-        let at = fault.at.at;
+        let at = fault.position.position;
         let mut end = |is_meant: &dyn Fn(&Episode) -> bool| {
             for episode in episodes.iter_mut().filter(|episode| is_meant(episode)) {
                 episode.ended.get_or_insert(at);
@@ -141,7 +141,7 @@ pub(super) fn obstacles(
 
 /// Returns the position of the command whose step ended at `at`, if that step was a command.
 pub(super) fn command_at(timeline: &Timeline, at: RunPosition) -> Option<RunPosition> {
-    Some(timeline.logged_at(at.step)?.at)
+    Some(timeline.logged_at(at.step)?.position)
 }
 
 /// Returns the position of the latest command before `at` for which `is_wanted` returns true.
@@ -151,13 +151,13 @@ pub(super) fn last_command(
     is_wanted: impl Fn(&Command) -> bool,
 ) -> Option<RunPosition> {
     let mut log = timeline.log().iter().rev();
-    let logged = log.find(|logged| logged.at.step < at.step && is_wanted(&logged.command))?;
-    Some(logged.at)
+    let logged = log.find(|logged| logged.position.step < at.step && is_wanted(&logged.command))?;
+    Some(logged.position)
 }
 
 /// Describes `episodes`, which must be sorted and not empty, as of the time of the first.
 pub(super) fn episodes_text(episodes: &[Episode], names: &DisplayNames) -> String {
-    let together = episodes.partition_point(|it| it.began.at == episodes[0].began.at);
+    let together = episodes.partition_point(|it| it.began.time == episodes[0].began.time);
     let (first, later) = episodes.split_at(together);
     let mut text = episodes_clause(first, names);
     // The clause about an outage begins with the name of a replica.

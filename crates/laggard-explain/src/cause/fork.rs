@@ -274,7 +274,7 @@ impl<'a> Conflict<'a> {
 /// Returns true if the replica that accepted `later` already had `earlier`.
 fn was_known(earlier: &WriteRecord, later: &WriteRecord) -> bool {
     let since = earlier.reflected(later.coordinator);
-    earlier.version.id < later.version.id && since.is_some_and(|since| since <= later.accepted.at)
+    earlier.version.id < later.version.id && since.is_some_and(|since| since <= later.accepted.time)
 }
 
 /// Returns the last write of the key that was lost in or after `step`.
@@ -284,7 +284,7 @@ fn lost_since(run: RunWords<'_>, step: u64) -> Option<&WriteRecord> {
         .anomalies()
         .iter()
         .rev()
-        .take_while(|anomaly| anomaly.at.step >= step)
+        .take_while(|anomaly| anomaly.position.step >= step)
         .find(|anomaly| anomaly.kind == AnomalyKind::LostWrite && anomaly.key == run.key)?
         .write?;
     ledger.record(run.key, write)

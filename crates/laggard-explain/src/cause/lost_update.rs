@@ -44,7 +44,7 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
         format!("{client} read")
     };
     let sentence = Sentence::new(opening).parts(run.chips(anomaly.key, found));
-    draft.add(Role::Decisive, read.returned?.at, sentence);
+    draft.add(Role::Decisive, read.returned?.position, sentence);
 
     let sentence = Sentence::new(format!("{} wrote", overwritten.words.client))
         .write(&overwritten.words)
@@ -52,14 +52,14 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     draft.add(Role::Decisive, overwritten.accepted, sentence);
 
     let is_retry = update.record.is_some_and(|record| record.is_repetition)
-        && operation.invoked.at < overwritten.accepted;
+        && operation.invoked.position < overwritten.accepted;
     if is_retry {
         draft.also(CauseKind::Retry);
         retry::add_retry(
             run,
             operation.client,
             &update,
-            operation.invoked.at,
+            operation.invoked.position,
             &mut draft,
         );
     }
@@ -80,7 +80,7 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
 }
 
 fn kinds_of_stale_read(run: RunWords<'_>, read: &RunOperation) -> Vec<CauseKind> {
-    let step = read.returned.map_or(0, |returned| returned.at.step);
+    let step = read.returned.map_or(0, |returned| returned.position.step);
     let mut anomalies = run.ledger().anomalies().in_step(step);
     let stale = anomalies.find(|it| it.kind == AnomalyKind::StaleRead && it.op == Some(read.op));
     let draft = stale.and_then(|anomaly| stale_read::of(run, anomaly));

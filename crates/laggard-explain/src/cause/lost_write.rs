@@ -24,19 +24,19 @@ use super::{
 };
 use crate::sentences::{WriteKind, mid_sentence, possessive};
 
-/// A write that was found to be lost at the position `at`.
+/// A write that was found to be lost at `position`.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Loss<'a> {
     pub(super) run: RunWords<'a>,
     pub(super) write: &'a Write<'a>,
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
 }
 
 /// The faults or changes by which replicas gave up a write.
 #[derive(Debug)]
 pub(super) struct Removal {
     /// When the last of them happened.
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
     /// What happened, for the middle of a sentence.
     pub(super) clause: String,
     /// What happened, as a step of its own.
@@ -47,7 +47,7 @@ pub(super) struct Removal {
 impl Removal {
     pub(super) fn add_to(self, draft: &mut Draft) {
         draft
-            .add(Role::Decisive, self.at, self.sentence)
+            .add(Role::Decisive, self.position, self.sentence)
             .blame(self.commands);
     }
 }
@@ -64,7 +64,11 @@ pub(crate) fn loss_of(timeline: &Timeline, write: WriteId) -> Option<&Arc<Anomal
 pub(super) fn of(run: RunWords<'_>, write: WriteId, at: RunPosition) -> Option<Draft> {
     let key = run.ledger().version_name(write, run.simulation())?.key;
     let write = &run.write(key, write)?;
-    let loss = Loss { run, write, at };
+    let loss = Loss {
+        run,
+        write,
+        position: at,
+    };
     let reason = match write.record {
         Some(record) => record.loss_reason(),
         None if write.coordinator.is_some() => return None,
@@ -128,7 +132,8 @@ impl Loss<'_> {
             Some(record) => record.discards().to_vec(),
             None => self.gaps(),
         };
-        discards.retain(|discard| discard.at <= self.at && kinds.contains(&discard.kind));
+        discards
+            .retain(|discard| discard.position <= self.position && kinds.contains(&discard.kind));
         discards
     }
 
@@ -144,8 +149,12 @@ impl Loss<'_> {
                 GapKind::CleanedUp => DiscardKind::CleanedUp,
                 _ => return None,
             };
-            let at = gap.at;
-            Some(Discard { node, at, kind })
+            let at = gap.position;
+            Some(Discard {
+                node,
+                position: at,
+                kind,
+            })
         };
         let mut discards: Vec<_> = self
             .run
@@ -153,23 +162,23 @@ impl Loss<'_> {
             .node_ids()
             .filter_map(discard)
             .collect();
-        discards.sort_by_key(|discard| discard.at);
+        discards.sort_by_key(|discard| discard.position);
         discards
     }
 
     /// Returns how replicas lost the write with their memory or their disk, or `None` if none did.
     pub(super) fn storage_faults(self) -> Option<Removal> {
         let discards = self.discards(&[DiscardKind::MemoryLost, DiscardKind::DiskLost]);
-        let mut at = discards.last()?.at;
+        let mut at = discards.last()?.position;
         let outages = episodes(self.run.timeline);
         let mut crashed = Vec::new();
         let mut destroyed = Vec::new();
         let mut commands = Vec::new();
         for discard in &discards {
             // A database may notice what it has lost only when it starts again.
-            let is_its = |it: &&Episode| it.stops(discard.node) && it.began <= discard.at;
+            let is_its = |it: &&Episode| it.stops(discard.node) && it.began <= discard.position;
             let outage = outages.iter().rfind(is_its);
-            let began = outage.map_or(discard.at, |outage| outage.began);
+            let began = outage.map_or(discard.position, |outage| outage.began);
             commands.extend(command_at(self.run.timeline, began));
             at = began;
             let kind = outage.map(|outage| &outage.kind);
@@ -202,7 +211,7 @@ impl Loss<'_> {
             ),
         };
         Some(Removal {
-            at,
+            position: at,
             clause,
             sentence,
             commands,
@@ -215,7 +224,7 @@ impl Loss<'_> {
             return Vec::new();
         };
         let had_it = |node: &NodeId| record.discards().iter().any(|it| it.node == *node);
-        let period = self.write.accepted..=self.at;
+        let period = self.write.accepted..=self.position;
         let owners = self.run.simulation().owners(self.write.version.key);
         // One replica that received the write would have saved it, so a few of them suffice.
         let lacking = owners.filter(|node| !had_it(node)).take(MAX_LACKING);
@@ -237,21 +246,21 @@ fn storage_lost(loss: Loss<'_>) -> Draft {
         .into_iter()
         .chain(members::departure_with(loss))
         .collect();
-    removals.sort_by_key(|removal| removal.at);
+    removals.sort_by_key(|removal| removal.position);
     if let Some(last) = removals.last() {
         draft.summary = format!("no copy was left after {}", last.clause);
     }
-    match removals.pop_if(|last| last.at.at == loss.at.at) {
+    match removals.pop_if(|last| last.position.time == loss.position.time) {
         Some(last) => {
             let conclusion = loss.conclusion(&capitalize(&draft.summary));
             draft
-                .add(Role::Trouble, loss.at, conclusion)
+                .add(Role::Trouble, loss.position, conclusion)
                 .blame(last.commands);
         }
         None => {
             draft.add(
                 Role::Trouble,
-                loss.at,
+                loss.position,
                 loss.conclusion("No other copy was left"),
             );
         }
@@ -277,9 +286,9 @@ fn never_stored(loss: Loss<'_>) -> Draft {
         draft.lead_with(CauseKind::HintExpired);
         draft.summary = "its hints expired before any replica had stored it".into();
         let text = format!("The last hint, for {}, expired.", run.replica(expired.node));
-        draft.add(Role::Decisive, expired.at, text);
+        draft.add(Role::Decisive, expired.position, text);
     }
     let conclusion = loss.conclusion("No replica ever stored the write");
-    draft.add(Role::Trouble, loss.at, conclusion);
+    draft.add(Role::Trouble, loss.position, conclusion);
     draft
 }

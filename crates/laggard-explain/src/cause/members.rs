@@ -55,7 +55,7 @@ pub(super) fn add_former_owner(
     draft: &mut Draft,
 ) -> Option<()> {
     let disowned = run.ledger().disowned_at(node, key)?;
-    let regained = run.ledger().last_gap(node, key)?.at;
+    let regained = run.ledger().last_gap(node, key)?.position;
     if !(disowned..regained).contains(&accepted) {
         return None;
     }
@@ -106,14 +106,14 @@ fn departure(lack: Lack<'_>) -> Option<Draft> {
 fn gap(lack: Lack<'_>) -> Option<Draft> {
     let Lack { run, write, .. } = lack;
     let gap = run.ledger().last_gap(lack.replica, write.version.key)?;
-    if gap.at < write.accepted || gap.kind == GapKind::RolledBack {
+    if gap.position < write.accepted || gap.kind == GapKind::RolledBack {
         return None;
     }
     let has_lost_data = matches!(gap.kind, GapKind::DiskLost | GapKind::MemoryLost);
     let mut commands = Vec::new();
     if has_lost_data || gap.kind == GapKind::Replaced {
         let mut outages = episodes(run.timeline).into_iter();
-        let outage = outages.rfind(|it| it.stops(lack.replica) && it.began <= gap.at);
+        let outage = outages.rfind(|it| it.stops(lack.replica) && it.began <= gap.position);
         commands.extend(outage.and_then(|outage| outage.command));
     }
     if !has_lost_data {
@@ -121,16 +121,18 @@ fn gap(lack: Lack<'_>) -> Option<Draft> {
             changes_members(command)
                 || gap.kind == GapKind::CleanedUp && matches!(command, Command::Members(_))
         };
-        commands.extend(last_command(run.timeline, gap.at, is_change));
+        commands.extend(last_command(run.timeline, gap.position, is_change));
     }
 
     let clause = absence_clause(
-        AbsenceCause::Gap(gap.kind, gap.at.at),
+        AbsenceCause::Gap(gap.kind, gap.position.time),
         &run.replica(lack.replica),
     );
     let sentence = format!("{clause}.");
     let mut draft = Draft::new(CauseKind::EmptyReplica, clause);
-    draft.add(Role::Decisive, gap.at, sentence).blame(commands);
+    draft
+        .add(Role::Decisive, gap.position, sentence)
+        .blame(commands);
     if has_lost_data && run.simulation().is_primary(lack.replica) {
         draft.lead_with(CauseKind::RestartedPrimary);
     }
@@ -150,9 +152,9 @@ pub(super) fn departure_with(loss: Loss<'_>) -> Option<Removal> {
     };
     let is_change = |command: &Command| matches!(command, Command::Members(_));
     Some(Removal {
-        at: last.at,
+        position: last.position,
         sentence: format!("{clause}."),
         clause,
-        commands: Vec::from_iter(last_command(loss.run.timeline, last.at, is_change)),
+        commands: Vec::from_iter(last_command(loss.run.timeline, last.position, is_change)),
     })
 }

@@ -50,7 +50,7 @@ const RULES: [fn(Lack<'_>) -> Option<Draft>; 6] = [
 pub(super) fn of(lack: Lack<'_>) -> Draft {
     let Lack { run, write, .. } = lack;
     let loss = lost_write::loss_of(run.timeline, write.version.id);
-    let of_loss = loss.and_then(|loss| lost_write::of(run, write.version.id, loss.at));
+    let of_loss = loss.and_then(|loss| lost_write::of(run, write.version.id, loss.position));
     let mut draft = Draft::default();
     if let Some(mut earlier) = of_loss.or_else(|| tiebreak::of_lack(lack)) {
         draft.summary = std::mem::take(&mut earlier.summary);
@@ -69,12 +69,12 @@ pub(super) fn of(lack: Lack<'_>) -> Draft {
 /// `subject` names the write at the beginning of a sentence.
 pub(super) fn add_copy(lack: Lack<'_>, now: RunWords<'_>, subject: &str, draft: &mut Draft) {
     let Lack { write, replica, .. } = lack;
-    let noticed = lack.run.now().at;
+    let noticed = lack.run.now().time;
     let state = match copy_state(now.timeline, write.version, replica) {
         _ if draft.kinds.contains(&CauseKind::NotCommitted) => return,
         CopyState::CaughtUp(Some(at)) if at < noticed => {
             // A replica that caught up before the read began explains nothing.
-            if lack.read.is_none_or(|read| at < read.invoked.at.at) {
+            if lack.read.is_none_or(|read| at < read.invoked.time()) {
                 return;
             }
             CopyState::TooLate(at)
@@ -91,7 +91,7 @@ pub(super) fn add_copy(lack: Lack<'_>, now: RunWords<'_>, subject: &str, draft: 
     if let CopyState::InFlight(left) | CopyState::Gossiped(left) = state
         && !now.simulation().workload_running()
         && let Some(at) = first_arrival(write.version, replica, now.simulation())
-        && at < now.now().at + left
+        && at < now.now().time + left
     {
         let text = format!(
             "Another message overtakes the copy, and {} catches up.",
@@ -149,7 +149,7 @@ pub(super) fn add_origin(run: RunWords<'_>, write: &Write<'_>, draft: &mut Draft
         }
         Some((operation, [])) => {
             let returned = operation.returned.unwrap_or(operation.invoked);
-            let when = match returned.at.at.since(operation.invoked.at.at) {
+            let when = match returned.time().since(operation.invoked.time()) {
                 SimDuration::ZERO => "at once".to_owned(),
                 took => format!("after {}", short_duration(took)),
             };
@@ -175,14 +175,14 @@ fn uncommitted(lack: Lack<'_>) -> Option<Draft> {
     let needs_commit = settings.primary().is_some()
         && (read.level == ConsistencyLevel::Majority || settings.regions().is_some());
     let arrived = write.record?.reflected(lack.replica)?;
-    if !needs_commit || arrived > read.invoked.at.at {
+    if !needs_commit || arrived > read.invoked.time() {
         return None;
     }
     let replica = run.replica(lack.replica);
     let summary = format!("{replica} did not know that a majority has the write");
     let mut draft = Draft::new(CauseKind::NotCommitted, summary);
     let text = CopyState::NotCommitted.text(&write.words, &replica);
-    draft.add(Role::Decisive, read.invoked.at, text);
+    draft.add(Role::Decisive, read.invoked.position, text);
     draft.episodes = episodes(run.timeline);
     let period = write.accepted..=run.now();
     draft.episodes.retain(|episode| episode.overlaps(&period));
@@ -211,17 +211,20 @@ fn missing_hint(lack: Lack<'_>) -> Option<Draft> {
     let expired =
         discards.find(|it| it.node == lack.replica && it.kind == DiscardKind::HintExpired);
     let outlasts_window = |episode: &Episode| {
-        episode.began.at + window < write.accepted.at
+        episode.began.time + window < write.accepted.time
             && (episode.stops(lack.replica) || !matches!(episode.kind, EpisodeKind::Outage(..)))
     };
     let (at, text) = match expired {
-        Some(expired) => (expired.at.at, format!("The hint for {replica} expired.")),
+        Some(expired) => (
+            expired.position.time,
+            format!("The hint for {replica} expired."),
+        ),
         None if episodes.iter().any(outlasts_window) => {
             let window = short_duration(window);
             let text = format!(
                 "{replica} was away longer than the hint window of {window}, so it got no hint."
             );
-            (write.accepted.at, text)
+            (write.accepted.time, text)
         }
         None => return None,
     };
@@ -287,7 +290,7 @@ fn recent_obstacle(lack: Lack<'_>) -> Option<Episode> {
     episodes(lack.run.timeline).into_iter().rfind(|episode| {
         let is_recent = episode
             .ended
-            .is_some_and(|ended| ended.at + RECOVERY_TIME > lack.write.accepted.at);
+            .is_some_and(|ended| ended.time + RECOVERY_TIME > lack.write.accepted.time);
         is_recent && episode.hinders(from, lack.replica)
     })
 }
@@ -317,7 +320,7 @@ fn add_stand_ins(lack: Lack<'_>, draft: &mut Draft) {
             "{} stood in for an owner of the key in the {noun}'s quorum",
             run.replicas(&stand_ins)
         );
-        let at = operation.returned.unwrap_or(operation.invoked).at;
+        let at = operation.returned.unwrap_or(operation.invoked).position;
         draft.add(Role::Decisive, at, format!("{clause}."));
         draft.summary = clause;
         draft.lead_with(CauseKind::SloppyQuorum);

@@ -21,7 +21,7 @@ pub(super) fn add_retry(
     began: RunPosition,
     draft: &mut Draft,
 ) {
-    let waited = short_duration(attempt.accepted.at.since(began.at));
+    let waited = short_duration(attempt.accepted.time.since(began.time));
     let name = run.client(client);
     let opening = format!("{name} got no OK for a write, and retried it {waited} later as");
     let sentence = Sentence::new(opening).write(&attempt.words);
@@ -49,8 +49,11 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
     let operation = run.timeline.history().operation(anomaly.op?)?;
     // The evidence begins with the two attempts that the counter includes.
     let [first, second] = [0, 1].map(|index| {
-        let at = anomaly.evidence.get(index)?.at;
-        let attempt = operation.all_accepted().iter().find(|it| it.at == at)?;
+        let at = anomaly.evidence.get(index)?.position;
+        let attempt = operation
+            .all_accepted()
+            .iter()
+            .find(|it| it.position == at)?;
         run.write(anomaly.key, attempt.version.id)
     });
     let (first, second) = first.zip(second)?;
@@ -71,7 +74,7 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
         let sentence = Sentence::new(format!("{client} sent"))
             .write(&first.words)
             .text("and, when no answer came, sent it again.");
-        draft.add(Role::Decisive, operation.invoked.at, sentence);
+        draft.add(Role::Decisive, operation.invoked.position, sentence);
         let text = format!("{replica} thawed, and carried out what had waited in its connections.");
         draft.add(Role::Decisive, second.accepted, text);
     } else {
@@ -89,7 +92,7 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
     blame_retry(
         run,
         operation.client,
-        operation.invoked.at,
+        operation.invoked.position,
         second.accepted,
         &mut draft,
     );
@@ -97,7 +100,7 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
     let node = run.replica(anomaly.node);
     let key = run.key_name(anomaly.key);
     let text = format!("At {node}, {key} includes both attempts.");
-    draft.add(Role::Trouble, anomaly.at, text);
+    draft.add(Role::Trouble, anomaly.position, text);
     let owner = possessive(&client);
     draft.question = format!(
         "Why was {} {} counted twice?",

@@ -21,7 +21,7 @@ use crate::{
 
 /// Explains a stale read, or a read that broke a session guarantee.
 pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
-    let earlier = rewound(now.timeline, anomaly.at);
+    let earlier = rewound(now.timeline, anomaly.position);
     let run = RunWords::new(earlier.as_ref().unwrap_or(now.timeline), anomaly.key);
     let read = run.timeline.history().operation(anomaly.op?)?;
     let found = found_by(read)?;
@@ -41,7 +41,7 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
         let opening = read_text(run, read, anomaly.node, !draft.has_decisive_step());
         missing_write::add_copy(lack, now, "The write", &mut draft);
         let sentence = Sentence::new(opening).parts(run.chips(read.key, found));
-        draft.add(Role::Trouble, anomaly.at, sentence);
+        draft.add(Role::Trouble, anomaly.position, sentence);
         draft
     };
     draft.question = question(run.timeline, read.op)?;

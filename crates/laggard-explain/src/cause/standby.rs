@@ -129,12 +129,14 @@ fn follows_another(lack: Lack<'_>, follows: NodeId) -> Option<Draft> {
     let new = run.replica(promotion.node);
     let text = format!("{new} became the primary, but {name} still followed {old}.");
     let command = promotion.command(run.timeline);
-    draft.add(Role::Decisive, promotion.at, text).blame(command);
+    draft
+        .add(Role::Decisive, promotion.position, text)
+        .blame(command);
     Some(draft)
 }
 
 fn last_event(lack: Lack<'_>, is_wanted: impl Fn(ReplicationEvent) -> bool) -> Option<RunPosition> {
     let mut points = lack.run.ledger().turning_points();
     let point = points.rfind(|point| point.node == lack.replica && is_wanted(point.event))?;
-    Some(point.at)
+    Some(point.position)
 }

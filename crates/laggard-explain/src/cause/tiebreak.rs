@@ -113,7 +113,7 @@ pub(super) fn of_loss(loss: Loss<'_>) -> Option<Draft> {
     let mut draft = rivals.draft();
     let conclusion = loss.conclusion(&capitalize(&rivals.reason()));
     draft
-        .add(Role::Trouble, loss.at, conclusion)
+        .add(Role::Trouble, loss.position, conclusion)
         .blame(rivals.skew_command());
     Some(draft)
 }
@@ -177,7 +177,7 @@ impl<'a> Rivals<'a> {
         }
         if let Some(operation) = winner.operation
             && winner.record.is_some_and(|record| record.is_repetition)
-            && (operation.invoked.at..winner.accepted).contains(&loser.accepted)
+            && (operation.invoked.position..winner.accepted).contains(&loser.accepted)
         {
             return Tiebreak::Retry(operation.client);
         }
@@ -199,7 +199,8 @@ impl<'a> Rivals<'a> {
             return None;
         }
         let stamping = |write: &Write<'_>| write.record.map(|it| it.stamping).unwrap_or_default();
-        let true_time = |write: &Write<'_>| i64::try_from(write.accepted.at.0).unwrap_or(i64::MAX);
+        let true_time =
+            |write: &Write<'_>| i64::try_from(write.accepted.time.as_nanos()).unwrap_or(i64::MAX);
         let error = |write: &Write<'_>| write.version.stamp.time.saturating_sub(true_time(write));
         let ahead = stamping(winner).skew;
         let behind = stamping(loser).skew.saturating_neg();
@@ -381,7 +382,9 @@ impl<'a> Rivals<'a> {
             loser.accepted,
             write_step(loser, None, None),
         );
-        let began = winner.operation.map_or(winner.accepted, |it| it.invoked.at);
+        let began = winner
+            .operation
+            .map_or(winner.accepted, |it| it.invoked.position);
         super::retry::add_retry(run, client, winner, began, draft);
     }
 

@@ -23,7 +23,7 @@ pub(super) fn of_loss(loss: Loss<'_>) -> Draft {
         Some(keeper) => format!("The old value came back from {}", run.replica(keeper)),
         None => "The old value came back".to_owned(),
     };
-    draft.add(Role::Trouble, loss.at, loss.conclusion(&reason));
+    draft.add(Role::Trouble, loss.position, loss.conclusion(&reason));
     draft
 }
 
@@ -31,7 +31,11 @@ pub(super) fn of_loss(loss: Loss<'_>) -> Draft {
 pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
     let Lack { run, write, .. } = lack;
     let at = run.now();
-    let loss = Loss { run, write, at };
+    let loss = Loss {
+        run,
+        write,
+        position: at,
+    };
     let is_purged = !loss.discards(&[DiscardKind::Purged]).is_empty();
     if is_purged {
         return Some(purged(loss, keeper(loss)));
@@ -50,7 +54,7 @@ fn withheld(lack: Lack<'_>) -> Option<Draft> {
     holders.retain(|node| {
         record
             .reflected(*node)
-            .is_some_and(|at| at < read.invoked.at.at)
+            .is_some_and(|at| at < read.invoked.time())
             && run
                 .simulation()
                 .held(*node, read.key)
@@ -67,7 +71,7 @@ fn withheld(lack: Lack<'_>) -> Option<Draft> {
         run.replicas(&holders),
         short_duration(grace)
     );
-    draft.add(Role::Decisive, read.invoked.at, text);
+    draft.add(Role::Decisive, read.invoked.position, text);
     draft.episodes = obstacles_of(lack);
     Some(draft)
 }
@@ -78,7 +82,9 @@ fn keeper(loss: Loss<'_>) -> Option<NodeId> {
     let simulation = loss.run.simulation();
     simulation.node_ids().find(|node| {
         !simulation.held(*node, record.version.key).is_empty()
-            && record.reflected(*node).is_none_or(|at| at > loss.at.at)
+            && record
+                .reflected(*node)
+                .is_none_or(|at| at > loss.position.time)
             && record.discards().iter().all(|it| it.node != *node)
     })
 }
@@ -88,7 +94,7 @@ fn purged(loss: Loss<'_>, keeper: Option<NodeId>) -> Draft {
     let summary = "its tombstone was purged, and the deleted value came back";
     let mut draft = Draft::new(CauseKind::TombstonePurged, summary);
     let purges = loss.discards(&[DiscardKind::Purged]);
-    let Some(purged_at) = purges.last().map(|purge| purge.at) else {
+    let Some(purged_at) = purges.last().map(|purge| purge.position) else {
         return draft;
     };
     let mut nodes: Vec<NodeId> = purges.iter().map(|purge| purge.node).collect();

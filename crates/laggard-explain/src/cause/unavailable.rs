@@ -41,17 +41,21 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
 
     let mut draft = Draft::new(CauseKind::Unreachable, reason.clone());
     let request = format!("{client} asked {replica} to {verb} {key}.");
-    draft.add(Role::Context, operation.invoked.at, request);
+    draft.add(Role::Context, operation.invoked.position, request);
     let result = if outcome.is_refusal() || operation.act.is_read() {
         "It failed"
     } else {
         "It may have happened"
     };
-    draft.add(Role::Trouble, anomaly.at, format!("{result}: {reason}."));
+    draft.add(
+        Role::Trouble,
+        anomaly.position,
+        format!("{result}: {reason}."),
+    );
 
-    let period = operation.invoked.at..=anomaly.at;
+    let period = operation.invoked.position..=anomaly.position;
     let mut earlier = episodes(run.timeline);
-    earlier.retain(|episode| episode.began <= anomaly.at);
+    earlier.retain(|episode| episode.began <= anomaly.position);
     draft.episodes = earlier
         .iter()
         .filter(|it| it.overlaps(&period))
@@ -65,7 +69,8 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
             } else {
                 "was removed from"
             };
-            if let Some(command) = last_command(run.timeline, anomaly.at, members::changes_members)
+            if let Some(command) =
+                last_command(run.timeline, anomaly.position, members::changes_members)
             {
                 let text = format!("{replica} {verb} the cluster.");
                 draft.add(Role::Decisive, command, text).blame([command]);

@@ -174,7 +174,7 @@ impl<'a> RunWords<'a> {
             let accepted = operation.accepted.as_ref()?;
             (
                 &accepted.version,
-                accepted.at,
+                accepted.position,
                 operation.coordinator?,
                 Some(operation),
             )

@@ -15,7 +15,7 @@ use super::{
 };
 
 pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
-    let earlier = rewound(now.timeline, anomaly.at);
+    let earlier = rewound(now.timeline, anomaly.position);
     let run = RunWords::new(earlier.as_ref().unwrap_or(now.timeline), anomaly.key);
     let shown = run.write(anomaly.key, anomaly.write?)?;
     let Some((key, write)) = anomaly.dependency else {
@@ -54,7 +54,7 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
             run.replica(anomaly.node)
         ))
         .write(&shown.words);
-    draft.add(Role::Trouble, anomaly.at, sentence);
+    draft.add(Role::Trouble, anomaly.position, sentence);
     Some(draft)
 }
 
@@ -71,6 +71,6 @@ fn reversed(run: RunWords<'_>, anomaly: &Anomaly, earlier: &Write<'_>) -> Option
     let replica = run.replica(anomaly.node);
     let sentence =
         Sentence::new(format!("{replica} showed the earlier write,")).write(&earlier.words);
-    draft.add(Role::Trouble, anomaly.at, sentence);
+    draft.add(Role::Trouble, anomaly.position, sentence);
     Some(draft)
 }

@@ -49,7 +49,7 @@ impl DiagnosisSubject {
         let in_instant = || {
             log.iter()
                 .rev()
-                .take_while(|anomaly| anomaly.at.at == now.at)
+                .take_while(|anomaly| anomaly.position.time == now.time)
                 .find(|anomaly| concerns_all(anomaly))
         };
         let anomaly = in_step.or_else(in_instant);
@@ -304,7 +304,7 @@ impl RepairAttempt {
         if commands.is_empty() && !waits_only {
             return None;
         }
-        let began = copy.simulation.position().at;
+        let began = copy.simulation.position().time;
         Some(Self {
             copy,
             commands,
@@ -327,7 +327,7 @@ impl RepairAttempt {
             };
             let has_changed = self.steps == 0 || self.copy.facts.iter().any(is_change);
             let simulation = &self.copy.simulation;
-            let elapsed = simulation.position().at.since(self.began);
+            let elapsed = simulation.position().time.since(self.began);
             if has_changed && goal.is_reached(&self.copy) {
                 return Poll::Ready(AttemptOutcome::Helped(elapsed));
             }

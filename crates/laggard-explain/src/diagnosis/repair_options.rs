@@ -182,7 +182,7 @@ pub fn effect(timeline: &Timeline, id: MessageId) -> Vec<DeliveryEffect> {
         fault: MessageFault::Deliver,
     });
     let at = if is_delivered_now {
-        copy.simulation.position().at
+        copy.simulation.position().time
     } else {
         message.arrives
     };

@@ -42,7 +42,7 @@ struct ObservedRequest {
 struct AcceptedWrite {
     version: Arc<Version>,
     request: ObservedRequest,
-    at: RunPosition,
+    position: RunPosition,
 }
 
 /// A read that returned the observed write.
@@ -50,14 +50,14 @@ struct AcceptedWrite {
 struct ObservedRead {
     client: ClientId,
     node: NodeId,
-    at: RunPosition,
+    position: RunPosition,
 }
 
 /// The removal of the observed write from one replica.
 struct Removal {
     ending: WriteEnding,
     node: NodeId,
-    at: RunPosition,
+    position: RunPosition,
 }
 
 /// Follows the facts about the key of one write.
@@ -128,10 +128,10 @@ fn replay<T>(
     let mut seen = 0;
     loop {
         let mut facts: Vec<_> = run
-            .journal()
+            .fact_log()
             .facts()
             .rev()
-            .take_while(|fact| fact.at.step > seen)
+            .take_while(|fact| fact.position.step > seen)
             .collect();
         facts.reverse();
         let found = find(run.simulation(), &facts);
@@ -199,13 +199,13 @@ impl WriteObserver {
             let was_held = std::mem::replace(&mut self.holds[node.index()], is_held);
             let is_rejected = matches!(ending, Some(WriteEnding::LostTo(_)));
             if is_held && !was_held {
-                self.arrivals.push((node, fact.at));
+                self.arrivals.push((node, fact.position));
             } else if !is_held && (was_held || is_rejected) {
                 let ending = ending.unwrap_or_else(|| self.ending_in_step(node, facts, simulation));
                 self.endings.push(Removal {
                     ending,
                     node,
-                    at: fact.at,
+                    position: fact.position,
                 });
             }
         }
@@ -251,7 +251,7 @@ impl WriteObserver {
                         op,
                         client,
                         node,
-                        at: fact.at.at,
+                        at: fact.position.time,
                         has_read,
                     },
                 );
@@ -283,7 +283,7 @@ impl WriteObserver {
                 let write = AcceptedWrite {
                     version: Arc::clone(version),
                     request,
-                    at: fact.at,
+                    position: fact.position,
                 };
                 self.writes.insert(version.id, write);
             }
@@ -300,13 +300,14 @@ impl WriteObserver {
                     self.first_read.get_or_insert(ObservedRead {
                         client: request.client,
                         node: request.node,
-                        at: fact.at,
+                        position: fact.position,
                     });
                     self.reads += 1;
                 }
             }
             EventKind::Answered { op, outcome } if self.open.contains_key(op) => {
-                self.answers.insert(*op, (outcome.clone(), fact.at.at));
+                self.answers
+                    .insert(*op, (outcome.clone(), fact.position.time));
             }
             _ => {}
         }
@@ -376,7 +377,7 @@ impl WriteObserver {
             findings.push(WriteFinding::Written {
                 client,
                 node,
-                at: own.at.at,
+                at: own.position.time,
             });
             let attempts = self.writes.values().filter(|write| write.request.op == op);
             let versions: Vec<u32> = attempts.map(|write| write.version.number).collect();
@@ -416,7 +417,7 @@ impl WriteObserver {
         for &(node, at) in &self.arrivals {
             let was_removed = |removal: &Removal| {
                 removal.node == node
-                    && removal.at < at
+                    && removal.position < at
                     && !matches!(removal.ending, WriteEnding::LostTo(_))
             };
             if self.endings.iter().any(was_removed) {
@@ -426,7 +427,7 @@ impl WriteObserver {
             }
         }
         let times = |places: &[(NodeId, RunPosition)]| {
-            places.iter().map(|(node, at)| (*node, at.at)).collect()
+            places.iter().map(|(node, at)| (*node, at.time)).collect()
         };
         if let Some((_, first)) = arrivals.first() {
             dated.push((*first, WriteFinding::Stored(times(&arrivals))));
@@ -434,11 +435,16 @@ impl WriteObserver {
         if let Some((_, first)) = returns.first() {
             dated.push((*first, WriteFinding::Restored(times(&returns))));
         }
-        if let Some(ObservedRead { client, node, at }) = first_read {
+        if let Some(ObservedRead {
+            client,
+            node,
+            position: at,
+        }) = first_read
+        {
             let read = WriteFinding::Read {
                 client,
                 node,
-                at: at.at,
+                at: at.time,
                 later_reads: self.reads - 1,
             };
             dated.push((at, read));
@@ -453,7 +459,12 @@ impl WriteObserver {
     /// One group for each cause, with each replica once.
     fn grouped_endings(&self) -> Vec<(WriteEnding, Vec<(NodeId, RunPosition)>)> {
         let mut groups: Vec<(WriteEnding, Vec<(NodeId, RunPosition)>)> = Vec::new();
-        for Removal { ending, node, at } in &self.endings {
+        for Removal {
+            ending,
+            node,
+            position: at,
+        } in &self.endings
+        {
             match groups.iter_mut().find(|(other, _)| other == ending) {
                 Some((_, places)) if places.iter().any(|(other, _)| other == node) => {}
                 Some((_, places)) => places.push((*node, *at)),
@@ -483,7 +494,7 @@ impl WriteObserver {
             client,
             version: Arc::clone(&other.version),
             sent: other.request.at,
-            was_overtaken: other.request.at < own.request.at && other.at > own.at,
+            was_overtaken: other.request.at < own.request.at && other.position > own.position,
         })
     }
 

@@ -73,11 +73,15 @@ impl Circumstances {
         let record = problem
             .write
             .and_then(|write| ended.ledger().find(write).or(asked.ledger().find(write)));
-        let written = record.map_or(SimTime::ZERO, |record| record.accepted.at);
-        let now = problem.at.at;
+        let written = record.map_or(SimTime::ZERO, |record| record.accepted.time);
+        let now = problem.position.time;
         let earlier = || earlier_commands(asked, problem).iter();
-        let fault = earlier().find(|it| is_fault(it)).map_or(now, |it| it.at.at);
-        let recovery = earlier().rfind(|it| is_recovery(it)).map(|it| it.at.at);
+        let fault = earlier()
+            .find(|it| is_fault(it))
+            .map_or(now, |it| it.position.time);
+        let recovery = earlier()
+            .rfind(|it| is_recovery(it))
+            .map(|it| it.position.time);
         let filled = last_fill(asked, problem.key);
         let read = problem.op.and_then(|op| asked.history().operation(op));
         Self {
@@ -102,7 +106,9 @@ impl Circumstances {
 }
 
 fn earlier_commands<'a>(asked: &'a Timeline, problem: &Problem) -> &'a [LoggedCommand] {
-    let count = asked.log().partition_point(|it| it.at < problem.at);
+    let count = asked
+        .log()
+        .partition_point(|it| it.position < problem.position);
     &asked.log()[..count]
 }
 
@@ -113,7 +119,7 @@ fn is_miss(read: &RunOperation) -> bool {
 fn lag(problem: &Problem, record: Option<&WriteRecord>, ended: &Timeline) -> SimDuration {
     let own = record.filter(|_| !problem.is_everywhere()).and_then(|it| {
         let arrived = it.consistent.or(it.reflected(problem.node))?;
-        Some(arrived.since(it.accepted.at))
+        Some(arrived.since(it.accepted.time))
     });
     let longest = || ended.ledger().times_to_consistency().max();
     own.or_else(longest).unwrap_or(UNKNOWN_LAG)
@@ -124,7 +130,7 @@ fn last_fill(asked: &Timeline, key: KeyId) -> SimTime {
     let last = asked.ledger().cache_steps().rfind(|step| {
         step.event.key == Some(key) && matches!(step.event.kind, CacheEventKind::Stored { .. })
     });
-    last.map_or(SimTime::ZERO, |step| step.at.at)
+    last.map_or(SimTime::ZERO, |step| step.position.time)
 }
 
 fn is_fault(logged: &LoggedCommand) -> bool {
@@ -142,7 +148,7 @@ fn is_recovery(logged: &LoggedCommand) -> bool {
 }
 
 fn broken_guarantees(problem: &Problem, asked: &Timeline) -> Vec<SessionGuarantee> {
-    let anomalies = asked.ledger().anomalies().in_step(problem.at.step);
+    let anomalies = asked.ledger().anomalies().in_step(problem.position.step);
     let broken = anomalies.filter_map(|anomaly| match anomaly.kind {
         AnomalyKind::Broken(guarantee) => Some(guarantee),
         _ => None,
@@ -168,7 +174,7 @@ fn handover(problem: &Problem, record: Option<&WriteRecord>, asked: &Timeline) -
     let (logged, successor) = promotion.or_else(restart)?;
 
     let mut before = asked.copy(None);
-    before.seek(logged.at);
+    before.seek(logged.position);
     let simulation = before.simulation();
     let name = |node| simulation.names().node(node).to_owned();
     let is_other_and_up =

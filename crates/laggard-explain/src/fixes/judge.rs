@@ -174,11 +174,11 @@ impl Judge<'_> {
     /// wanted writes are acknowledged.
     fn read_at_replica(&self, after: Option<usize>, wait: SimDuration) -> Option<RunOperation> {
         let since = match after {
-            Some(number) => self.operation(number)?.invoked.at.at,
+            Some(number) => self.operation(number)?.invoked.time(),
             None => SimTime::ZERO,
         };
         let answers = self.acknowledged().filter_map(|write| write.returned);
-        let time = answers.fold(since + wait, |time, answer| time.max(answer.at.at));
+        let time = answers.fold(since + wait, |time, answer| time.max(answer.time()));
         let mut earlier = self.played.run.copy(None);
         earlier.seek_time(time);
 
@@ -199,7 +199,7 @@ impl Judge<'_> {
         let is_earlier = |write: &&RunOperation| {
             write
                 .returned
-                .is_some_and(|it| it.at.at <= read.invoked.at.at)
+                .is_some_and(|it| it.time() <= read.invoked.time())
         };
         let is_shown = |write: &RunOperation| {
             let mut attempts = write.all_accepted().iter();

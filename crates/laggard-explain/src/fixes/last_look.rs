@@ -76,7 +76,7 @@ impl LastLook {
             }
         }
         look.reach(&RunTarget::rest(&look.run));
-        look.reach(&RunTarget::Time(look.run.position().at + timer));
+        look.reach(&RunTarget::Time(look.run.position().time + timer));
         look
     }
 
@@ -125,7 +125,7 @@ impl LastLook {
     /// Makes a read, and returns it with its answer.
     pub(super) fn read(&mut self, read: ClientOperation) -> Option<RunOperation> {
         let op = self.run.simulation().next_op();
-        let deadline = self.run.position().at + DEFAULT_LIMIT;
+        let deadline = self.run.position().time + DEFAULT_LIMIT;
         self.run
             .apply(Command::Submit(read), CommandSource::Program)
             .ok()?;

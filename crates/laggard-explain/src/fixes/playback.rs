@@ -163,7 +163,7 @@ impl Playback {
 
     fn observe(&mut self) {
         let run = &self.replay.run;
-        run.journal().visit_after(self.observed, |fact| {
+        run.fact_log().visit_after(self.observed, |fact| {
             self.latencies.observe(fact);
             if let EventKind::Answered { op, .. } = fact.kind
                 && run.logged_op(op).is_some()
@@ -211,8 +211,9 @@ impl Playback {
                         .repeat_changed(timed, SimTime(u64::MAX), &mut steps);
                 } else if let Some(end) = *end {
                     let last = self.replay.repeated.last();
-                    let end =
-                        last.map_or(end, |it| it.done.at + end.since(it.timed.original.at.at));
+                    let end = last.map_or(end, |it| {
+                        it.done.time + end.since(it.timed.original.position.time)
+                    });
                     self.target = Some(RunTarget::Time(end));
                     self.stage = Stage::Settling;
                 } else {
@@ -256,7 +257,7 @@ impl Playback {
         }
 
         // The pauses right after the last command have already begun.
-        let mut resumes = last.original.at.at;
+        let mut resumes = last.original.position.time;
         let mut next = last.next_step;
         for step in rest {
             match (&step.timing, &step.action) {
@@ -292,7 +293,7 @@ pub(super) fn approach(target: &RunTarget, run: &mut Timeline) {
     }
     let until = match target {
         RunTarget::Time(time) => *time,
-        _ => run.position().at + CHECK_INTERVAL,
+        _ => run.position().time + CHECK_INTERVAL,
     };
     target.advance(run, until);
 }

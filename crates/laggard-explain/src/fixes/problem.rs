@@ -27,7 +27,7 @@ pub(super) struct Problem {
     /// The replica that was behind, or at which the problem appeared.
     pub(super) node: NodeId,
     pub(super) client: Option<ClientId>,
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
     /// The operation that revealed the problem, by its id in the original run.
     pub(super) op: Option<OperationId>,
     /// The write that was missed or lost, by its id in the original run.
@@ -104,7 +104,7 @@ impl Problem {
             key,
             node,
             client: None,
-            at: timeline.position(),
+            position: timeline.position(),
             op: None,
             write: None,
             wanted: Vec::new(),
@@ -150,7 +150,7 @@ impl Problem {
         let symptom = symptom.unwrap_or(Symptom::Anywhere(kind));
         let problem = Self {
             client: anomaly.client,
-            at: anomaly.at,
+            position: anomaly.position,
             op: anomaly.op,
             ..Self::new(timeline, symptom, node, anomaly.key)
         };
@@ -184,8 +184,8 @@ impl Problem {
         let applied = &timeline.log()[..timeline.applied_commands()];
         let submits = applied.iter().filter(|it| is_submit(&it.command));
         let last = submits.enumerate().last();
-        let since = last.map_or(SimTime::ZERO, |(_, logged)| logged.at.at);
-        let wait = timeline.position().at.since(since);
+        let since = last.map_or(SimTime::ZERO, |(_, logged)| logged.position.time);
+        let wait = timeline.position().time.since(since);
         let symptom = Symptom::StaleReplica(last.map(|(number, _)| number), wait);
         let mut problem = Self::new(timeline, symptom, node, key).missing(timeline, &stale.missing);
         if problem.wanted.is_empty() && !problem.wants_initial_value {

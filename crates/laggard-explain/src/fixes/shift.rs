@@ -99,7 +99,7 @@ fn shift_step(script: &mut [ScriptStep], index: usize, shift: FaultShift) -> Opt
 fn fixed_time(step: &ScriptStep) -> Option<SimTime> {
     match step.timing {
         StepTiming::At(time) => Some(time),
-        StepTiming::AtPosition(position) => Some(position.at),
+        StepTiming::AtPosition(position) => Some(position.time),
         _ => None,
     }
 }
@@ -129,10 +129,10 @@ pub(super) fn shifted_commands(
     let mut has_moved = false;
     let mut previous = SimTime::ZERO;
     for (timed, next) in shifted.iter_mut().zip(commands.iter().skip(1)) {
-        let time = timed.original.at.at;
+        let time = timed.original.position.time;
         if is_fault(&timed.original.command)
             && timed.script_step.is_none()
-            && let Some(moved) = shift.time_between(previous, time, next.original.at.at)
+            && let Some(moved) = shift.time_between(previous, time, next.original.position.time)
         {
             timed.not_before = moved;
             has_moved = true;

@@ -39,7 +39,7 @@ impl Story {
             seed: ended.seed(),
             is_scripted,
             commands: TimedCommand::all_before(ended, u64::MAX).into(),
-            end: ended.position().at,
+            end: ended.position().time,
         }
     }
 
@@ -106,6 +106,8 @@ pub(super) fn is_part_of(timeline: &Timeline, scripted: &Timeline) -> bool {
     let mut pairs = timeline.log().iter().zip(scripted.log());
     let next = scripted.log().get(timeline.log().len());
     timeline.log().len() <= scripted.log().len()
-        && pairs.all(|(own, other)| own.at.at == other.at.at && own.command == other.command)
-        && next.is_none_or(|next| next.at.at >= timeline.position().at)
+        && pairs.all(|(own, other)| {
+            own.position.time == other.position.time && own.command == other.command
+        })
+        && next.is_none_or(|next| next.position.time >= timeline.position().time)
 }

@@ -62,7 +62,7 @@ pub struct RepeatedCommand {
     /// The command, and its timing in the main run.
     pub timed: TimedCommand,
     /// The position of the other run before the command.
-    at: RunPosition,
+    position: RunPosition,
     /// The position of the other run after the command and the steps that are inserted after it.
     pub(crate) done: RunPosition,
     /// What became of it.
@@ -118,7 +118,7 @@ impl CommandReplay {
         let own_commands = run.log().len();
         let beginning = RunPosition {
             step: own_commands as u64,
-            at: SimTime::ZERO,
+            time: SimTime::ZERO,
         };
         Self {
             own_commands,
@@ -187,10 +187,10 @@ impl CommandReplay {
     /// repeated after that time.
     pub fn retain(&mut self, main_run: &Timeline) {
         let log = &main_run.log()[..main_run.applied_commands()];
-        let now = main_run.position().at;
+        let now = main_run.position().time;
         let is_kept = |repeated: &RepeatedCommand, logged: &LoggedCommand| {
             repeated.timed.original == *logged
-                && repeated.done.at <= now
+                && repeated.done.time <= now
                 && repeated.has_same_waits(main_run)
         };
         let pairs = self.repeated.iter().zip(log);
@@ -214,7 +214,7 @@ impl CommandReplay {
     fn undo_commands_after(&mut self, count: usize) {
         let index = count.saturating_sub(self.run.pruned_commands());
         if let Some(first) = self.run.log().get(index) {
-            self.run.seek(first.at);
+            self.run.seek(first.position);
             self.run.truncate_future();
         }
     }
@@ -294,7 +294,7 @@ impl CommandReplay {
         PendingCommand {
             record: RepeatedCommand {
                 timed: timed.clone(),
-                at: previous,
+                position: previous,
                 done: previous,
                 result: RepeatResult::Skipped,
                 failed_insertion: None,
@@ -318,25 +318,25 @@ impl CommandReplay {
         steps: &mut usize,
     ) -> Result<(), ReplayDelay> {
         if !matches!(stage, ReplayStage::KeepTime) {
-            if pending.reached.at > limit {
-                return Err(ReplayDelay::Until(pending.reached.at));
+            if pending.reached.time > limit {
+                return Err(ReplayDelay::Until(pending.reached.time));
             }
             self.run.seek(pending.reached);
         }
         let record = &mut pending.record;
         let result = match stage {
             ReplayStage::KeepTime => return self.keep_time(pending, limit, steps),
-            ReplayStage::Wait(wait) => self.wait(wait, record.done.at, limit, steps),
+            ReplayStage::Wait(wait) => self.wait(wait, record.done.time, limit, steps),
             ReplayStage::Follow(write) => self.follow(*write, pending, limit, steps),
             ReplayStage::Give(command) => {
-                record.at = self.run.position();
+                record.position = self.run.position();
                 if let Some(command) = command {
                     record.result = self.apply(command.clone(), &record.timed);
                 }
                 Ok(())
             }
             ReplayStage::InsertedWait(wait) => {
-                let result = self.wait(wait, record.done.at, limit, steps);
+                let result = self.wait(wait, record.done.time, limit, steps);
                 if let (Ok(()), ScriptWait::Until(condition, span)) = (result, wait)
                     && !self.run.meets(condition)
                 {
@@ -365,15 +365,15 @@ impl CommandReplay {
     ) -> Result<(), ReplayDelay> {
         let timed = &pending.record.timed;
         let ready = pending.record.done;
-        let after_gap = pending.gap_start.at + timed.gap;
-        let due = timed.not_before.max(after_gap).max(ready.at);
+        let after_gap = pending.gap_start.time + timed.gap;
+        let due = timed.not_before.max(after_gap).max(ready.time);
         if due > limit {
             return Err(ReplayDelay::Until(due));
         }
 
-        let is_there = if due == timed.original.at.at {
+        let is_there = if due == timed.original.position.time {
             self.advance_to_command(&timed.original, self.previous_end(), ready, steps)
-        } else if due == ready.at {
+        } else if due == ready.time {
             self.run.seek_within(ready, steps)
         } else {
             self.run.seek_time_within(due, steps)
@@ -394,7 +394,7 @@ impl CommandReplay {
         ready: RunPosition,
         steps: &mut usize,
     ) -> bool {
-        let instant = original.at.at;
+        let instant = original.position.time;
         let Some(events) = original.events_before else {
             return self.run.seek_time_within(instant, steps);
         };
@@ -403,10 +403,10 @@ impl CommandReplay {
             since_previous.min(run.simulation().steps_of_this_instant())
         };
         let here = self.run.position();
-        let is_on_the_way = here.at == instant && here >= ready && performed(&self.run) <= events;
+        let is_on_the_way = here.time == instant && here >= ready && performed(&self.run) <= events;
         let has_begun = if is_on_the_way {
             true
-        } else if ready.at == instant {
+        } else if ready.time == instant {
             self.run.seek_within(ready, steps)
         } else {
             self.run.seek_time_within(SimTime(instant.0 - 1), steps)
@@ -477,7 +477,7 @@ impl CommandReplay {
         let RepeatResult::Applied(op) = submitted.result else {
             return None;
         };
-        is_open(op, &self.run).then(|| (op, submitted.at.at + ScriptStep::DEFAULT_TIMEOUT))
+        is_open(op, &self.run).then(|| (op, submitted.position.time + ScriptStep::DEFAULT_TIMEOUT))
     }
 
     /// Simulates until a wait that began at `since` is over, by the rules of a script.
@@ -498,7 +498,7 @@ impl CommandReplay {
                 let Some(latest) = latest else {
                     return Ok(());
                 };
-                let deadline = latest.at.at + ScriptStep::DEFAULT_TIMEOUT;
+                let deadline = latest.position.time + ScriptStep::DEFAULT_TIMEOUT;
                 self.await_operation(latest.op, deadline, limit, steps)
             }
             ScriptWait::Pause(span) => self.await_time(since + *span, limit, steps),
@@ -545,7 +545,7 @@ impl CommandReplay {
         limit: SimTime,
         steps: &mut usize,
     ) -> Result<(), ReplayDelay> {
-        while self.run.position().at < time {
+        while self.run.position().time < time {
             *steps = steps.checked_sub(1).ok_or(ReplayDelay::OutOfSteps)?;
             if !self.run.pass_quiet_time(time.min(limit)) {
                 self.step_towards(time, limit)?;
@@ -561,7 +561,7 @@ impl CommandReplay {
         limit: SimTime,
         steps: &mut usize,
     ) -> Result<(), ReplayDelay> {
-        while self.run.position().at < deadline && !has_come(&self.run) {
+        while self.run.position().time < deadline && !has_come(&self.run) {
             *steps = steps.checked_sub(1).ok_or(ReplayDelay::OutOfSteps)?;
             self.step_towards(deadline, limit)?;
         }
@@ -628,10 +628,10 @@ impl CommandReplay {
         // Skipped and refused commands do not count as steps of the other run.
         let same_step = (to.step + given as u64).saturating_sub(count as u64);
         let here = self.run.position();
-        let before = SimTime(to.at.0.saturating_sub(1));
-        if here.at > to.at || (here.at == to.at && here.step > same_step) {
+        let before = SimTime(to.time.as_nanos().saturating_sub(1));
+        if here.time > to.time || (here.time == to.time && here.step > same_step) {
             self.run.seek_time(before);
-            if to.at == SimTime::ZERO {
+            if to.time == SimTime::ZERO {
                 self.run.seek(RunPosition::default());
                 for _ in 0..self.own_commands {
                     self.run.step_within(SimTime::ZERO);
@@ -640,7 +640,7 @@ impl CommandReplay {
         }
 
         let mut is_same_run = true;
-        if self.run.position().at < to.at {
+        if self.run.position().time < to.time {
             if !self.run.seek_time_within(before, steps) {
                 return false;
             }
@@ -649,13 +649,13 @@ impl CommandReplay {
 
         // Different runs can reach the same step number by chance, so do not stop before all
         // commands of this instant have been applied.
-        while self.run.next_at().is_some_and(|next| next <= to.at)
+        while self.run.next_at().is_some_and(|next| next <= to.time)
             && (self.run.applied_commands() < given
                 || !(is_same_run && self.run.position().step >= same_step))
         {
-            self.run.step_within(to.at);
+            self.run.step_within(to.time);
         }
-        self.run.rest_until(to.at);
+        self.run.rest_until(to.time);
         true
     }
 }
@@ -676,5 +676,5 @@ fn acknowledged_at(
         *steps = steps.saturating_sub(1);
     }
     let answer = fork.history().operation(op)?.answer.as_ref()?;
-    answer.is_ok().then(|| fork.position().at)
+    answer.is_ok().then(|| fork.position().time)
 }

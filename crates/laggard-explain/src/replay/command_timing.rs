@@ -111,7 +111,7 @@ impl TimedCommand {
             scenario: Arc::clone(main_run.simulation().scenario()),
             waits: Vec::new(),
             gap: SimDuration::ZERO,
-            not_before: logged.at.at,
+            not_before: logged.position.time,
             next_step: previous.map_or(0, |previous| previous.next_step),
             message: None,
             script_step: None,
@@ -124,7 +124,7 @@ impl TimedCommand {
         } else if let Some(previous) = previous.map(|previous| &previous.original)
             && (changes_faults(&logged.command) || changes_faults(&previous.command))
         {
-            timed.gap = logged.at.at.since(previous.at.at);
+            timed.gap = logged.position.time.since(previous.position.time);
         }
         timed.track_writes(main_run);
         timed
@@ -139,7 +139,7 @@ impl TimedCommand {
         for logged in main_run
             .log()
             .iter()
-            .take_while(|logged| logged.at.step < step)
+            .take_while(|logged| logged.position.step < step)
         {
             let mut timed = Self::new(main_run, logged, commands.last());
             if let Some((condition, end)) = timed.last_condition() {
@@ -185,9 +185,10 @@ impl TimedCommand {
     /// command is carried to a change of the faults that has a fixed time.
     pub(super) fn latest_start(&self, main_run: &Timeline) -> SimTime {
         let log = main_run.log();
-        let next = log.partition_point(|logged| logged.at.step <= self.original.at.step);
+        let next =
+            log.partition_point(|logged| logged.position.step <= self.original.position.step);
         let mut next_step = self.next_step;
-        let mut last_moved = self.original.at.at;
+        let mut last_moved = self.original.position.time;
         for logged in log[next..].iter().take(MAX_SEARCHED_COMMANDS) {
             let step = giving_step(&self.scenario, next_step, logged);
             let is_fixed = step.is_none_or(|step| {
@@ -195,14 +196,14 @@ impl TimedCommand {
                 steps.iter().any(has_fixed_time)
             });
             if is_fixed && changes_faults(&logged.command) {
-                let slack = logged.at.at.since(last_moved);
+                let slack = logged.position.time.since(last_moved);
                 // A typed change keeps its distance, but one of the script would begin in the same
                 // instant as the delayed command.
                 let margin = u64::from(step.is_some());
-                return self.original.at.at + SimDuration(slack.0.saturating_sub(margin));
+                return self.original.position.time + SimDuration(slack.0.saturating_sub(margin));
             }
             if !is_fixed {
-                last_moved = logged.at.at;
+                last_moved = logged.position.time;
             }
             next_step = step.map_or(next_step, |step| step + 1);
         }
@@ -231,7 +232,7 @@ impl TimedCommand {
                 it.answer.as_ref().is_some_and(OperationOutcome::is_ok)
                     && it
                         .returned
-                        .is_some_and(|end| end.at.step <= self.original.at.step)
+                        .is_some_and(|end| end.position.step <= self.original.position.step)
             });
         }
         if self.follows.iter().any(|write| write.is_acknowledged) {
@@ -263,29 +264,29 @@ impl TimedCommand {
             return;
         }
 
-        let now = self.original.at;
-        let mut since = previous.map_or(SimTime::ZERO, |previous| previous.original.at.at);
+        let now = self.original.position;
+        let mut since = previous.map_or(SimTime::ZERO, |previous| previous.original.position.time);
         // A command of the user may have come in the middle of the script's waits.
         if previous.is_none_or(|previous| previous.script_step.is_some()) {
             if let Some(previous) = previous
                 && let Some(answer) = previous.step().and_then(ScriptWait::within)
                 && let Some(request) = main_run.history().operation(previous.original.op)
                 && let Some(returned) = request.returned
-                && returned.at.step <= now.step
+                && returned.position.step <= now.step
             {
-                since = returned.at.at;
+                since = returned.time();
                 self.waits.push(answer);
             }
             self.waits.extend(waits_of(steps));
 
             let planned = planned_time(steps, since);
-            if planned.is_some_and(|planned| planned == now.at || self.follows_answer(main_run)) {
+            if planned.is_some_and(|planned| planned == now.time || self.follows_answer(main_run)) {
                 self.not_before = SimTime::ZERO;
                 return;
             }
         }
-        if !matches!(script[step].timing, StepTiming::At(time) if time == now.at) {
-            self.gap = now.at.since(since);
+        if !matches!(script[step].timing, StepTiming::At(time) if time == now.time) {
+            self.gap = now.time.since(since);
             self.not_before = SimTime::ZERO;
         }
     }
@@ -293,7 +294,7 @@ impl TimedCommand {
     /// Returns the last condition that the script waited for before the command, and the time at
     /// which that wait ended unless the user delayed the script.
     fn last_condition(&self) -> Option<(&Condition, SimTime)> {
-        let mut end = self.original.at.at;
+        let mut end = self.original.position.time;
         for wait in self.waits.iter().rev() {
             match wait {
                 ScriptWait::Pause(span) => end = SimTime(end.0.checked_sub(span.0)?),
@@ -311,7 +312,7 @@ impl TimedCommand {
             let mut newest_first = main_run.history().operations.iter().rev();
             let last = newest_first.find(|it| it.op < self.original.op && it.client == client);
             last.and_then(|last| last.returned)
-                .is_some_and(|returned| returned.at.at == self.original.at.at)
+                .is_some_and(|returned| returned.time() == self.original.position.time)
         })
     }
 }

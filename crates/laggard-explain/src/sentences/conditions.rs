@@ -31,7 +31,7 @@ pub fn step_text(step: &ScriptStep, focus: KeyId, names: &DisplayNames) -> Strin
     };
     match &step.timing {
         StepTiming::Next => action,
-        StepTiming::At(time) | StepTiming::AtPosition(RunPosition { at: time, .. }) => {
+        StepTiming::At(time) | StepTiming::AtPosition(RunPosition { time, .. }) => {
             format!("{action} at {time}")
         }
         StepTiming::After(span) => format!("{action} after {span}"),

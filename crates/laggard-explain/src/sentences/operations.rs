@@ -2,7 +2,7 @@
 
 use laggard_run::check::{
     Anomaly,
-    run_history::{RunOperation, Standing},
+    run_history::{OperationStatus, RunOperation},
 };
 use laggard_sim::{DisplayNames, WriteId, action::KeyOperation};
 use laggard_support::text::pluralize;
@@ -36,7 +36,7 @@ pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
         Some(onward) => format!("; redirected to {}", names.nodes(onward).join(" ")),
     };
     let client = names.client(*client);
-    let at = invoked.at.at;
+    let at = invoked.time();
     let verb = act.verb();
     let key = names.key(*key);
     let level = format!("level {level} ({required} must answer)");
@@ -77,8 +77,8 @@ pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
     let when = returned.map_or_else(String::new, |returned| {
         format!(
             " at {} (after {})",
-            returned.at.at,
-            returned.at.at.since(operation.invoked.at.at)
+            returned.time(),
+            returned.time().since(operation.invoked.time())
         )
     });
     if operation.cached.is_some() {
@@ -99,8 +99,8 @@ pub fn standing_text(
     operation: &RunOperation,
     name_of: impl Fn(WriteId) -> String,
 ) -> Option<String> {
-    Some(match operation.standing() {
-        Standing::Stale(staleness) => {
+    Some(match operation.status() {
+        OperationStatus::Stale(staleness) => {
             let missing = match staleness.missing.as_slice() {
                 [] => String::new(),
                 some => format!(
@@ -114,12 +114,16 @@ pub fn standing_text(
                 "STALE by {versions}{missing}; the first missing write was acknowledged at {since}."
             )
         }
-        Standing::Fresh => "Fresh: it misses nothing that was acknowledged before it began.".into(),
-        Standing::Refused => "It failed, and nothing was done.".into(),
-        Standing::Unknown if *operation.act != KeyOperation::Read => {
+        OperationStatus::Fresh => {
+            "Fresh: it misses nothing that was acknowledged before it began.".into()
+        }
+        OperationStatus::Refused => "It failed, and nothing was done.".into(),
+        OperationStatus::Unknown if *operation.act != KeyOperation::Read => {
             "Its outcome is unknown: it may have happened.".into()
         }
-        Standing::Unknown | Standing::Acknowledged | Standing::Waiting => return None,
+        OperationStatus::Unknown | OperationStatus::Acknowledged | OperationStatus::Waiting => {
+            return None;
+        }
     })
 }
 

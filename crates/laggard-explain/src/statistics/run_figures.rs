@@ -148,7 +148,7 @@ impl LatencyRecorder {
                 self.open.push(OpenOperation {
                     op: *op,
                     kind,
-                    began: fact.at.at,
+                    began: fact.position.time,
                 });
             }
             EventKind::Answered { op, outcome } => {
@@ -161,7 +161,7 @@ impl LatencyRecorder {
                     OperationKind::Write => &mut self.figures.writes,
                 };
                 if outcome.is_ok() {
-                    latencies.add(fact.at.at.since(began), 1);
+                    latencies.add(fact.position.time.since(began), 1);
                 }
             }
             _ => {}

@@ -199,9 +199,9 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
     let done = service.run_operation(&request, key, action).await?;
     let snapshot = service.snapshot();
     let at = if is_own_key {
-        snapshot.view.position.at
+        snapshot.view.position.time
     } else {
-        done.operation.invoked.at.at
+        done.operation.invoked.time()
     };
     let listed = ListedOperation {
         operation: done.operation,

@@ -10,7 +10,7 @@ use laggard_lab::{
     },
     offers,
 };
-use laggard_run::check::run_history::{RunOperation, Standing};
+use laggard_run::check::run_history::{OperationStatus, RunOperation};
 use laggard_sim::{
     OperationOutcome, SharedSort, SimTime,
     data::{Value, ValueKind},
@@ -205,7 +205,7 @@ fn latest_operations(
         .take(MAX_OPERATIONS);
     let own = own.map(|operation| {
         (
-            operation.invoked.at.at,
+            operation.invoked.time(),
             operation_json(operation, snapshot, class.revealed),
         )
     });
@@ -262,7 +262,7 @@ fn operation_json(
     revealed: Option<SimTime>,
 ) -> OperationJson {
     let value = value_text(operation);
-    let is_revealed = revealed.is_some_and(|revealed| operation.invoked.at.at <= revealed);
+    let is_revealed = revealed.is_some_and(|revealed| operation.invoked.time() <= revealed);
     let truth = if is_revealed {
         newest_value(operation, snapshot)
     } else {
@@ -274,7 +274,7 @@ fn operation_json(
         value,
         version: version_names(operation, snapshot),
         at: answer::replica_name(operation, snapshot),
-        time: operation.invoked.at.at.to_string(),
+        time: operation.invoked.time().to_string(),
         waits: operation.answer.is_none(),
         why: answer::headers(operation, snapshot)
             .err()
@@ -314,16 +314,19 @@ fn value_text(operation: &RunOperation) -> String {
 
 /// Returns the newest value at the time of a read, or `None` for any other operation.
 fn newest_value(operation: &RunOperation, snapshot: &Snapshot) -> Option<String> {
-    match operation.standing() {
-        Standing::Fresh => Some(value_text(operation)),
-        Standing::Stale(staleness) => {
+    match operation.status() {
+        OperationStatus::Fresh => Some(value_text(operation)),
+        OperationStatus::Stale(staleness) => {
             let newest = staleness.missing.last();
             let operations = snapshot.operations.operations.iter().rev();
             let mut writes = operations.filter_map(|operation| operation.accepted.as_ref());
             let newest = writes.find(|accepted| Some(&accepted.version.id) == newest)?;
             Some(short_text(&newest.version.value))
         }
-        Standing::Waiting | Standing::Acknowledged | Standing::Refused | Standing::Unknown => None,
+        OperationStatus::Waiting
+        | OperationStatus::Acknowledged
+        | OperationStatus::Refused
+        | OperationStatus::Unknown => None,
     }
 }
 

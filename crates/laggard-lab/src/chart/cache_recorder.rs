@@ -54,7 +54,7 @@ impl CacheRecorder {
             return;
         };
         let end = |dropped, has_effect| WireEnd {
-            at,
+            position: at,
             dropped,
             has_effect,
         };
@@ -66,7 +66,7 @@ impl CacheRecorder {
             CacheEventKind::Deleted { .. } => {
                 if let Some(client) = event.client {
                     chart.add_mark(OperationMark {
-                        at,
+                        position: at,
                         op,
                         client,
                         node: KeyChart::CACHE,
@@ -99,7 +99,7 @@ impl CacheRecorder {
             from: node,
             to: KeyChart::CACHE,
             sent: at,
-            due: at.at,
+            due: at.time,
             version: Arc::clone(version),
             end: None,
         };

@@ -23,14 +23,14 @@ impl CausalPast {
         let mut clients = BTreeSet::new();
         let mut messages = BTreeSet::new();
         // Every cause comes before its effect, so one pass from the latest fact finds them all.
-        let facts = timeline.journal().facts().rev();
-        for fact in facts.skip_while(|fact| fact.at.step > event.step) {
+        let facts = timeline.fact_log().facts().rev();
+        for fact in facts.skip_while(|fact| fact.position.step > event.step) {
             match &fact.kind {
                 EventKind::Delivered { message, to, .. } if last.contains_key(to) => {
                     messages.insert(*message);
                 }
                 EventKind::Sent { message, from, .. } if messages.contains(message) => {
-                    last.entry(*from).or_insert(fact.at);
+                    last.entry(*from).or_insert(fact.position);
                 }
                 EventKind::Asked { client, node, .. } if last.contains_key(node) => {
                     clients.insert(*client);
@@ -40,13 +40,13 @@ impl CausalPast {
                 | EventKind::WriteRepeated { from, to, .. }
                     if last.contains_key(to) =>
                 {
-                    last.entry(*from).or_insert(fact.at);
+                    last.entry(*from).or_insert(fact.position);
                 }
                 EventKind::Answered { op, .. } => {
                     if let Some((client, contact)) = contacts.get(op)
                         && clients.contains(client)
                     {
-                        last.entry(*contact).or_insert(fact.at);
+                        last.entry(*contact).or_insert(fact.position);
                     }
                 }
                 _ => {}
@@ -54,7 +54,7 @@ impl CausalPast {
         }
         Self {
             last,
-            known_since: timeline.journal().complete_since(),
+            known_since: timeline.fact_log().complete_since(),
         }
     }
 
@@ -72,7 +72,7 @@ impl CausalPast {
 /// Returns the client of each operation, and the replica that had its request last.
 fn last_contacts(timeline: &Timeline) -> BTreeMap<OperationId, (ClientId, NodeId)> {
     let mut contacts = BTreeMap::new();
-    for fact in timeline.journal().facts() {
+    for fact in timeline.fact_log().facts() {
         match fact.kind {
             EventKind::Asked {
                 op, client, node, ..

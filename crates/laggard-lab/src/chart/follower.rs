@@ -152,8 +152,8 @@ impl Follower {
         for step in self.simulation.position().step..end.step {
             facts.clear();
             match timeline.log().get(self.cursor) {
-                Some(logged) if logged.at.step == step => {
-                    self.simulation.advance_clock(logged.at.at);
+                Some(logged) if logged.position.step == step => {
+                    self.simulation.advance_clock(logged.position.time);
                     let repeated = self.simulation.apply(&logged.command, &mut facts);
                     debug_assert!(repeated.is_ok(), "a logged command is accepted again");
                     self.cursor += 1;
@@ -184,7 +184,7 @@ impl Follower {
             return;
         }
 
-        if to.at.since(from.at).0 > to.at.0 / COLUMNS {
+        if to.time.since(from.time).0 > to.time.as_nanos() / COLUMNS {
             for node in self.simulation.node_ids() {
                 let unknown = Holding {
                     from,
@@ -204,7 +204,7 @@ impl Follower {
             }
         }
 
-        chart.add_busy_period(from.at..to.at);
+        chart.add_busy_period(from.time..to.time);
         chart.disagreements.clear();
         chart.events.clear();
         chart.wires = None;
@@ -261,7 +261,7 @@ impl Follower {
         record_entry(&self.simulation, self.key, chart);
         for fact in facts {
             if let EventKind::Cache(event) = &fact.kind {
-                self.record_cache_event(event, fact.at, chart);
+                self.record_cache_event(event, fact.position, chart);
             }
             self.record_operation(fact, chart);
             if chart.wires.is_some() {
@@ -344,7 +344,7 @@ impl Follower {
                     id: partition.id,
                     shape: partition.shape.clone(),
                     from: RunPosition {
-                        at: partition.since,
+                        time: partition.since,
                         ..now
                     },
                     to: None,
@@ -424,7 +424,7 @@ impl Follower {
             _ => return,
         };
         chart.add_mark(OperationMark {
-            at: fact.at,
+            position: fact.position,
             op,
             client: request.client,
             node: request.node,
@@ -455,7 +455,7 @@ impl Follower {
                     from,
                     to,
                     kind,
-                    sent: fact.at,
+                    sent: fact.position,
                     due: arrives,
                     version: carries.and_then(|write| self.versions.get(&write).cloned()),
                 };
@@ -475,7 +475,7 @@ impl Follower {
                         carried.or(versions.iter().max_by_key(|version| version.id))
                     {
                         let end = WireEnd {
-                            at: fact.at,
+                            position: fact.position,
                             dropped: None,
                             has_effect: true,
                         };
@@ -518,7 +518,7 @@ impl Follower {
             chart.add_wire(
                 wire,
                 WireEnd {
-                    at,
+                    position: at,
                     dropped,
                     has_effect: false,
                 },
@@ -550,9 +550,11 @@ impl Follower {
 /// Returns a copy of `timeline` whose playhead is at most [`MAX_STEPS`] before the end.
 fn shortly_before_end(timeline: &Timeline) -> Timeline {
     let end = timeline.end();
-    let time_per_step = end.at.0 / end.step;
+    let time_per_step = end.time.as_nanos() / end.step;
     let mut copy = timeline.copy(None);
-    copy.seek_time(SimTime(end.at.0 - time_per_step * (MAX_STEPS / 2)));
+    copy.seek_time(SimTime(
+        end.time.as_nanos() - time_per_step * (MAX_STEPS / 2),
+    ));
     let step = copy.position().step;
     if step > end.step || end.step - step > MAX_STEPS {
         copy.seek(end);

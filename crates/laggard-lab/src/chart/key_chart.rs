@@ -78,7 +78,7 @@ pub struct Wire {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WireEnd {
     /// The position at which the message was delivered or dropped.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// The reason why the message was dropped, or `None` if it arrived.
     pub dropped: Option<DropReason>,
     /// True if the message changed the receiver's state.
@@ -89,7 +89,7 @@ pub struct WireEnd {
 #[derive(Debug, Clone, PartialEq)]
 pub struct OperationMark {
     /// The position at which a write was accepted, or another operation was answered.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// The operation.
     pub op: OperationId,
     /// The client that submitted the operation.
@@ -144,7 +144,7 @@ pub struct Disagreement {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChartEvent {
     /// The position of the step.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// The replica that was affected, or `None` for a partition or the cache.
     pub node: Option<NodeId>,
 }
@@ -173,14 +173,15 @@ impl KeyChart {
     /// Returns the first time of the chart.
     pub fn beginning(&self) -> SimTime {
         let first = self.holdings.first().and_then(|holdings| holdings.first());
-        first.map_or(SimTime::ZERO, |holding| holding.from.at)
+        first.map_or(SimTime::ZERO, |holding| holding.from.time)
     }
 
     /// Returns the last event at `node` up to `now`.
     pub fn last_event_at(&self, node: NodeId, now: RunPosition) -> Option<RunPosition> {
         let mut events = self.events.iter().rev();
-        let event = events.find(|event| event.node == Some(node) && event.at.step <= now.step)?;
-        Some(event.at)
+        let event =
+            events.find(|event| event.node == Some(node) && event.position.step <= now.step)?;
+        Some(event.position)
     }
 
     pub(super) fn add_holding(&mut self, node: NodeId, holding: Holding) {
@@ -195,7 +196,7 @@ impl KeyChart {
         {
             holdings.pop();
         }
-        let now = holding.from.at;
+        let now = holding.from.time;
         holdings.push(holding);
         if holdings.len() > MAX_HOLDINGS {
             let periods = MAX_HOLDINGS as u64 / 2;
@@ -214,14 +215,14 @@ impl KeyChart {
     }
 
     pub(super) fn add_wire(&mut self, wire: Wire, end: WireEnd) {
-        self.add_busy_period(wire.sent.at..end.at.at);
-        self.add_event(end.at, Some(wire.to));
+        self.add_busy_period(wire.sent.time..end.position.time);
+        self.add_event(end.position, Some(wire.to));
         let end = Some(end);
         push_or_give_up(&mut self.wires, Wire { end, ..wire });
     }
 
     pub(super) fn add_mark(&mut self, mark: OperationMark) {
-        self.add_event(mark.at, Some(mark.node));
+        self.add_event(mark.position, Some(mark.node));
         push_or_give_up(&mut self.marks, mark);
     }
 
@@ -247,10 +248,10 @@ impl KeyChart {
 
     pub(super) fn add_event(&mut self, at: RunPosition, node: Option<NodeId>) {
         let node = node.filter(|node| *node != Self::CACHE);
-        let event = ChartEvent { at, node };
+        let event = ChartEvent { position: at, node };
         if self.events.back() != Some(&event) {
             push_latest(&mut self.events, event, MAX_EVENTS);
-            self.add_busy_period(at.at..at.at);
+            self.add_busy_period(at.time..at.time);
         }
     }
 
@@ -285,7 +286,8 @@ impl KeyChart {
 }
 
 fn share_period(one: &Holding, other: &Holding, resolution: u64) -> bool {
-    resolution > 0 && one.from.at.0 / resolution == other.from.at.0 / resolution
+    resolution > 0
+        && one.from.time.as_nanos() / resolution == other.from.time.as_nanos() / resolution
 }
 
 /// Appends an item, or drops the whole list if it has too many items to draw.

@@ -127,8 +127,8 @@ fn the_chart_has_values_operations_stopped_messages_and_the_partition() {
     }
     assert_eq!(chart.marks.as_ref().map(Vec::len), Some(4));
     let cut = &chart.cuts[0];
-    assert_eq!(cut.from.at, seconds(2));
-    assert_eq!(cut.to.map(|end| end.at), Some(seconds(6)));
+    assert_eq!(cut.from.time, seconds(2));
+    assert_eq!(cut.to.map(|end| end.time), Some(seconds(6)));
     let wires = chart.wires.iter().flatten();
     let stopped = wires
         .filter(|wire| wire.end.and_then(|end| end.dropped) == Some(DropReason::Partition(cut.id)));
@@ -170,7 +170,7 @@ fn a_replica_that_crashes_while_it_is_frozen_is_frozen_no_longer() {
     let chart = chart(&timeline);
     let last = chart.holdings[0]
         .iter()
-        .filter(|holding| holding.from.at >= seconds(12));
+        .filter(|holding| holding.from.time >= seconds(12));
     let statuses: Vec<NodeStatus> = last.map(|holding| holding.status).collect();
     assert_eq!(
         statuses,
@@ -214,15 +214,15 @@ fn influenced(
     let mut contact = node;
     let mut has_client = false;
     for fact in timeline
-        .journal()
+        .fact_log()
         .facts()
-        .filter(|fact| fact.at.step <= end.step)
+        .filter(|fact| fact.position.step <= end.step)
     {
         if let EventKind::Asked { node, .. } = fact.kind {
             contact = node;
         }
         match fact.kind {
-            _ if fact.at.step < start.step => {}
+            _ if fact.position.step < start.step => {}
             EventKind::Sent { message, from, .. } if replicas.contains(&from) => {
                 messages.insert(message);
             }
@@ -247,7 +247,7 @@ fn a_causal_past_is_what_following_every_path_finds() {
         chart
             .events
             .iter()
-            .filter_map(|event| Some((event.node?, event.at)))
+            .filter_map(|event| Some((event.node?, event.position)))
     };
     let mut concurrent = 0;
     for (node, at) in events() {

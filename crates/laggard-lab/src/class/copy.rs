@@ -179,20 +179,20 @@ impl OwnKeyCluster {
     fn follow(&mut self, run: &Timeline) {
         let new = run.log().iter().skip(self.followed_commands);
         for logged in new.filter(|logged| changes_cluster(&logged.command)) {
-            self.pass_time_until(logged.at.at);
+            self.pass_time_until(logged.position.time);
             // A refusal is harmless. It can happen because this cluster may have a different
             // primary after its own failover.
             let _ = self
                 .timeline
                 .apply(logged.command.clone(), CommandSource::Program);
         }
-        self.pass_time_until(run.position().at);
+        self.pass_time_until(run.position().time);
         self.followed_commands = run.log().len();
     }
 
     /// Lets as much time pass as the main run needed to reach `time`.
     fn pass_time_until(&mut self, time: SimTime) {
-        let end = self.timeline.position().at + time.since(self.followed_until).min(MAX_PAUSE);
+        let end = self.timeline.position().time + time.since(self.followed_until).min(MAX_PAUSE);
         for _ in 0..MAX_STEPS {
             if !self.timeline.step_within(end) {
                 self.timeline.rest_until(end);

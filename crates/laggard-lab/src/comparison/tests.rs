@@ -49,7 +49,7 @@ fn state(run: &Timeline) -> String {
     let view = run.simulation().view();
     let log: Vec<_> = run.log()[..run.applied_commands()]
         .iter()
-        .map(|logged| (logged.at, &logged.command))
+        .map(|logged| (logged.position, &logged.command))
         .collect();
     format!(
         "{:?} {:?} {:?} {log:?}",
@@ -113,7 +113,7 @@ fn perform(main: &mut Timeline, action: UserAction, number: u64) {
             ConsistencyLevel::All,
         ))),
         UserAction::Pass(millis) => {
-            let to = main.position().at + SimDuration::millis(millis);
+            let to = main.position().time + SimDuration::millis(millis);
             main.advance_to(to);
         }
         UserAction::Step => {
@@ -156,7 +156,7 @@ proptest! {
             perform(&mut main, action, number);
             other.follow(&main, usize::MAX);
             prop_assert_eq!(state(&other.replay.run), state(&fresh(&main, &scenario, slow.clone()).replay.run));
-            prop_assert_eq!(other.replay.run.position().at, main.position().at);
+            prop_assert_eq!(other.replay.run.position().time, main.position().time);
         }
     }
 
@@ -333,7 +333,7 @@ fn a_branch_is_the_same_until_they_part() {
         panic!("a branch")
     };
     assert_eq!(
-        (parted.at, end),
+        (parted.time, end),
         (SimTime(SimDuration::millis(1_000).0), left)
     );
     assert!(ComparisonRun::new(&main, &scenario, CompareWith::Branch(7)).is_err());

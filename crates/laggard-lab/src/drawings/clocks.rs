@@ -29,7 +29,7 @@ pub enum EventAction {
 #[derive(Debug, Clone, PartialEq)]
 pub struct ClockedEvent {
     /// The position of the event.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// The replica at which it happened.
     pub node: NodeId,
     /// What happened.
@@ -57,7 +57,7 @@ impl ClockedEvent {
 /// Returns the events of a chart, oldest first, or `None` if the chart has not kept them all.
 pub fn clocked_events(chart: &KeyChart) -> Option<Vec<ClockedEvent>> {
     let event = |at, node, action| ClockedEvent {
-        at,
+        position: at,
         node,
         action,
         lamport: 0,
@@ -72,15 +72,15 @@ pub fn clocked_events(chart: &KeyChart) -> Option<Vec<ClockedEvent>> {
                 from: wire.from,
                 sent: wire.sent,
             };
-            events.push(event(end.at, wire.to, action));
+            events.push(event(end.position, wire.to, action));
         }
     }
     for mark in chart.marks.as_ref()? {
         if matches!(mark.kind, MarkKind::Wrote(_)) {
-            events.push(event(mark.at, mark.node, EventAction::Write));
+            events.push(event(mark.position, mark.node, EventAction::Write));
         }
     }
-    events.shared_sort_by_key(|event| event.at.step);
+    events.shared_sort_by_key(|event| event.position.step);
 
     for index in 0..events.len() {
         let (earlier, later) = events.split_at_mut(index);
@@ -93,13 +93,16 @@ pub fn clocked_events(chart: &KeyChart) -> Option<Vec<ClockedEvent>> {
 fn tick(event: &mut ClockedEvent, earlier: &[ClockedEvent]) {
     let last_at = |node: NodeId, until: RunPosition| {
         let mut events = earlier.iter();
-        events.rfind(|other| other.node == node && other.at.step <= until.step)
+        events.rfind(|other| other.node == node && other.position.step <= until.step)
     };
     let received = match event.action {
         EventAction::Write => None,
         EventAction::Receive { from, sent } => last_at(from, sent),
     };
-    for cause in [last_at(event.node, event.at), received].iter().flatten() {
+    for cause in [last_at(event.node, event.position), received]
+        .iter()
+        .flatten()
+    {
         event.lamport = event.lamport.max(cause.lamport);
         event.vector.join(&cause.vector);
     }

@@ -11,7 +11,7 @@ const MAX_DELIVERIES: usize = 256;
 #[derive(Debug, Clone, PartialEq)]
 pub struct Merge {
     /// The position at which the message arrived.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// The replica that sent its state.
     pub from: NodeId,
     /// The replica that merged.
@@ -29,9 +29,9 @@ impl Merge {
     pub fn latest(snapshot: &Snapshot) -> Option<Self> {
         let chart = snapshot.chart();
         let now = snapshot.run.position();
-        let facts = snapshot.run.journal().facts().rev();
+        let facts = snapshot.run.fact_log().facts().rev();
         facts
-            .filter(|fact| fact.at.step <= now.step)
+            .filter(|fact| fact.position.step <= now.step)
             .filter(|fact| matches!(fact.kind, EventKind::Delivered { .. }))
             .take(MAX_DELIVERIES)
             .find_map(|fact| Self::of_delivery(fact, snapshot, &chart))
@@ -49,8 +49,8 @@ impl Merge {
         else {
             return None;
         };
-        let own = held_at(chart, to, delivery.at.step - 1)?;
-        let result = held_at(chart, to, delivery.at.step)?;
+        let own = held_at(chart, to, delivery.position.step - 1)?;
+        let result = held_at(chart, to, delivery.position.step)?;
         // A message that changed nothing counts only if it certainly had the key.
         let has_key = match kind {
             MessageKind::Sync => true,
@@ -66,8 +66,8 @@ impl Merge {
         }
 
         let is_sending = |fact: &&Fact| matches!(fact.kind, EventKind::Sent { message: id, .. } if id == message);
-        let sent = snapshot.run.journal().facts().rfind(is_sending)?;
-        let received = held_at(chart, from, sent.at.step)?;
+        let sent = snapshot.run.fact_log().facts().rfind(is_sending)?;
+        let received = held_at(chart, from, sent.position.step)?;
         // A message may carry something other than its sender's state, as a hint does. Such a merge
         // cannot be drawn from the chart.
         let settings = snapshot.run.simulation().settings();
@@ -77,7 +77,7 @@ impl Merge {
             return None;
         }
         Some(Self {
-            at: delivery.at,
+            position: delivery.position,
             from,
             to,
             own: own.clone(),

@@ -43,10 +43,10 @@ impl Spread {
 
         let mut counts = Vec::new();
         for round in 0..=MAX_ROUNDS {
-            let end = record.accepted.at + SimDuration(period.0.saturating_mul(round));
+            let end = record.accepted.time + SimDuration(period.0.saturating_mul(round));
             let count = arrivals.iter().flatten().filter(|at| **at <= end).count();
             let is_everywhere = count == arrivals.len();
-            if is_everywhere || end <= simulation.position().at {
+            if is_everywhere || end <= simulation.position().time {
                 counts.push(count);
             }
             if is_everywhere {
@@ -148,7 +148,11 @@ impl Gossip {
         loop {
             let is_stored = |fact: &Fact| matches!(fact.kind, EventKind::Stored { .. });
             reached += facts.drain(..).filter(is_stored).count();
-            let round = simulation.position().at.0.div_ceil(self.settings.every.0);
+            let round = simulation
+                .position()
+                .time
+                .as_nanos()
+                .div_ceil(self.settings.every.0);
             if reached >= replicas {
                 return u32::try_from(round).ok();
             }

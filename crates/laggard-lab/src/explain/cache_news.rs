@@ -33,7 +33,7 @@ impl Snapshot {
         }
         let latest = self.latest_cache_event();
         if let Some(operation) = self.operation_before_cache()
-            && latest.is_none_or(|latest| latest.at.step < operation.invoked.at.step)
+            && latest.is_none_or(|latest| latest.position.step < operation.invoked.position.step)
         {
             let client = Some(operation.client);
             return Some(self.plain_cache_news(CacheTopic::Asking, client, operation.key));
@@ -44,8 +44,8 @@ impl Snapshot {
             return Some(self.plain_cache_news(CacheTopic::LeftBehind, None, key));
         }
 
-        let latest = latest.filter(|latest| latest.at.step >= other_step)?;
-        let has_converged_since = self.run.ledger().converged_since > Some(latest.at.at);
+        let latest = latest.filter(|latest| latest.position.step >= other_step)?;
+        let has_converged_since = self.run.ledger().converged_since > Some(latest.position.time);
         if matches!(other, News::Converged { .. }) && has_converged_since {
             return None;
         }
@@ -56,7 +56,7 @@ impl Snapshot {
         );
         let is_failure = matches!(other, News::Failed { .. }) || other.is_trouble();
         // A stale load and a failure are explained by the store.
-        if is_failure && latest.at.step == other_step && !is_answer {
+        if is_failure && latest.position.step == other_step && !is_answer {
             return None;
         }
 
@@ -109,7 +109,7 @@ impl Snapshot {
     /// Returns a key whose entry is old, if the replicas have converged after the cache's last
     /// event. The focused key comes first.
     fn key_left_behind(&self, latest: Option<&CacheStep>) -> Option<KeyId> {
-        let last_event = latest.map_or(SimTime::ZERO, |latest| latest.at.at);
+        let last_event = latest.map_or(SimTime::ZERO, |latest| latest.position.time);
         if self.run.ledger().converged_since <= Some(last_event) {
             return None;
         }
@@ -140,7 +140,7 @@ impl Snapshot {
     }
 
     fn cache_outlook(&self, key: KeyId) -> CacheOutlook {
-        let now = self.run.position().at;
+        let now = self.run.position().time;
         let messages = self.cache_messages().iter().filter(|it| it.key == key);
         let arrival = |message: &&CacheMessage| (message.is_held, message.arrives);
         if let Some(next) = messages.min_by_key(arrival) {

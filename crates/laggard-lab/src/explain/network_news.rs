@@ -88,9 +88,13 @@ impl Snapshot {
     /// Returns the news for the end of a partition, and of those that ended with it.
     pub(super) fn heal_news(&self, latest: &Fault) -> News {
         let faults = self.operations.faults.iter().rev();
-        let until_then = faults.skip_while(|fault| fault.at > latest.at);
+        let until_then = faults.skip_while(|fault| fault.position > latest.position);
         let healed = until_then.map_while(|fault| match fault.kind {
-            FaultKind::Healed { id, .. } if fault.at.at.step == latest.at.at.step => Some(id),
+            FaultKind::Healed { id, .. }
+                if fault.position.position.step == latest.position.position.step =>
+            {
+                Some(id)
+            }
             _ => None,
         });
         let links: Option<Vec<_>> = healed.map(|id| self.link_of_partition(id)).collect();
@@ -138,7 +142,7 @@ impl Snapshot {
         let is_indirect = |node: NodeId| {
             self.view.partitions.iter().any(|partition| {
                 partition.shape.blocks(coordinator, node)
-                    && partition.since <= operation.invoked.at.at
+                    && partition.since <= operation.invoked.time()
             })
         };
         let is_answering = |node: NodeId| {

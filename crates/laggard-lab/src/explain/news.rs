@@ -54,14 +54,14 @@ enum Event<'a> {
 impl Event<'_> {
     fn at(self) -> RunPosition {
         match self {
-            Self::Anomaly(anomaly) => anomaly.at,
+            Self::Anomaly(anomaly) => anomaly.position,
             Self::Operation(operation) => match (operation.returned, &operation.attempts) {
-                (Some(returned), _) => returned.at,
+                (Some(returned), _) => returned.position,
                 (None, Some(attempts)) => attempts.changed,
-                (None, None) => operation.invoked.at,
+                (None, None) => operation.invoked.position,
             },
-            Self::Fault(fault) => fault.at.at,
-            Self::Promotion(promotion) => promotion.at,
+            Self::Fault(fault) => fault.position.position,
+            Self::Promotion(promotion) => promotion.position,
         }
     }
 }
@@ -89,7 +89,9 @@ impl Snapshot {
     /// Returns the step of the event that [`Self::news`] reports, or 0 if nothing has happened.
     pub fn news_step(&self) -> u64 {
         let of_store = self.latest_event().map_or(0, |event| event.at().step);
-        let of_cache = self.latest_cache_event().map_or(0, |event| event.at.step);
+        let of_cache = self
+            .latest_cache_event()
+            .map_or(0, |event| event.position.step);
         of_store.max(of_cache)
     }
 
@@ -98,7 +100,7 @@ impl Snapshot {
         if !self.is_running() {
             return false;
         }
-        let now = self.run.position().at;
+        let now = self.run.position().time;
         let earlier = self
             .operations
             .operations
@@ -106,7 +108,7 @@ impl Snapshot {
             .rev()
             .nth(BUSY_OPERATIONS - 1);
         self.run.simulation().workload_running()
-            || earlier.is_some_and(|operation| now.since(operation.invoked.at.at) <= BUSY_WINDOW)
+            || earlier.is_some_and(|operation| now.since(operation.invoked.time()) <= BUSY_WINDOW)
     }
 
     fn latest_event(&self) -> Option<Event<'_>> {
@@ -151,7 +153,7 @@ impl Snapshot {
             .rev()
             .take(MAX_LOOKBACK)
             .find(is_reported)?;
-        let in_step = anomalies.in_step(last.at.step).filter(is_reported);
+        let in_step = anomalies.in_step(last.position.step).filter(is_reported);
         let rank = |anomaly: &&Arc<Anomaly>| {
             let is_main = matches!(
                 anomaly.kind,
@@ -237,7 +239,7 @@ impl Snapshot {
         let [(held, _)] = self.convergence.groups.as_slice() else {
             return None;
         };
-        if since <= event.at().at || since <= ledger.disturbed {
+        if since <= event.at().time || since <= ledger.disturbed {
             return None;
         }
         let value = || Contents::Value(self.held_text(self.focus, held));
@@ -287,7 +289,7 @@ impl Snapshot {
 
         let promoted = promotions(&self.run)
             .next_back()
-            .map(|promotion| promotion.at);
+            .map(|promotion| promotion.position);
         let mut anomalies = self
             .run
             .ledger()
@@ -295,8 +297,9 @@ impl Snapshot {
             .iter()
             .rev()
             .take(MAX_LOOKBACK);
-        let both_wrote = anomalies
-            .any(|anomaly| anomaly.kind == AnomalyKind::SplitBrain && Some(anomaly.at) >= promoted);
+        let both_wrote = anomalies.any(|anomaly| {
+            anomaly.kind == AnomalyKind::SplitBrain && Some(anomaly.position) >= promoted
+        });
         Some(News::TwoLeaders {
             first: self.short_replica_name(first),
             second: self.short_replica_name(second),
@@ -402,12 +405,12 @@ impl Snapshot {
         }
 
         let record = self.run.ledger().record(version.key, version.id);
-        let answered_at = anomaly.at.at;
+        let answered_at = anomaly.position.time;
         let lacked_it = |node: &NodeId| {
             record.is_some_and(|record| {
                 record
                     .reflected(*node)
-                    .is_none_or(|at| at > stale.read.invoked.at.at)
+                    .is_none_or(|at| at > stale.read.invoked.time())
             })
         };
         let quorum = self.quorum_of(stale.read);
@@ -575,7 +578,7 @@ impl Snapshot {
 
     /// Returns the same news for a whole period, unless a fault happens in it.
     fn busy_news(&self) -> News {
-        let now = self.run.position().at;
+        let now = self.run.position().time;
         let period = self
             .speed
             .virtual_span(std::time::Duration::from_secs(1))
@@ -584,7 +587,7 @@ impl Snapshot {
         let key = (
             self.run.generation(),
             self.focus,
-            fault.map(|fault| fault.at.at),
+            fault.map(|fault| fault.position.position),
         );
         let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = &answers.busy_news
@@ -608,7 +611,7 @@ impl Snapshot {
 
     fn busy_lead(&self, fault: Option<&Fault>, now: SimTime) -> Option<News> {
         match fault {
-            Some(fault) if now.since(fault.at.at.at) <= FAULT_NEWS_TIME => {
+            Some(fault) if now.since(fault.position.time()) <= FAULT_NEWS_TIME => {
                 Some(self.fault_news(fault))
             }
             _ => self

@@ -38,16 +38,20 @@ const COLUMNS: [CsvColumn; 23] = [
         names.nodes(&operation.answered).join(" ")
     }),
     ("invoked_step", |operation, _| {
-        operation.invoked.at.step.to_string()
+        operation.invoked.position.step.to_string()
     }),
     ("invoked_ns", |operation, _| {
-        operation.invoked.at.at.0.to_string()
+        operation.invoked.time().as_nanos().to_string()
     }),
     ("returned_step", |operation, _| {
-        or_empty(operation.returned.map(|returned| returned.at.step))
+        or_empty(operation.returned.map(|returned| returned.position.step))
     }),
     ("returned_ns", |operation, _| {
-        or_empty(operation.returned.map(|returned| returned.at.at.0))
+        or_empty(
+            operation
+                .returned
+                .map(|returned| returned.time().as_nanos()),
+        )
     }),
     ("outcome", |operation, _| {
         words::outcome_name(operation.outcome()).to_owned()
@@ -93,7 +97,7 @@ const COLUMNS: [CsvColumn; 23] = [
             operation
                 .staleness
                 .as_ref()
-                .map(|late| operation.invoked.at.at.since(late.since).0),
+                .map(|late| operation.invoked.time().since(late.since).0),
         )
     }),
 ];

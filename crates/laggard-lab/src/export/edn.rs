@@ -21,9 +21,11 @@ pub(super) fn text(
     let mut lines = Vec::new();
     let mut faults = history.faults.iter().peekable();
     for event in &modelled.events {
-        while let Some(fault) =
-            faults.next_if(|fault| event.order.is_some_and(|order| fault.at.order < order))
-        {
+        while let Some(fault) = faults.next_if(|fault| {
+            event
+                .order
+                .is_some_and(|order| fault.position.order < order)
+        }) {
             lines.extend(fault_fields(fault, names));
         }
         lines.push(event_fields(event, history));
@@ -77,7 +79,7 @@ fn fault_fields(fault: &Fault, names: &DisplayNames) -> [String; 2] {
         FaultKind::Membership { .. } => "change-members",
         FaultKind::Turned(_) => "set",
     };
-    let time = fault.at.at.at.0;
+    let time = fault.position.time().as_nanos();
     let value = HistoryValue::Text(words::describe_fault(&fault.kind, names).1);
     let fields =
         format!(":time {time}, :process :nemesis, :type :info, :f :{function}, :value {value}");

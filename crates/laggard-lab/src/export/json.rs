@@ -196,12 +196,12 @@ impl<'a> OperationJson<'a> {
                 .collect()
         });
         let accepted = operation.accepted.as_ref().map(|accepted| AcceptedJson {
-            position: accepted.at.into(),
+            position: accepted.position.into(),
             version: VersionJson::new(&accepted.version, names),
         });
         let staleness = operation.staleness.as_ref().map(|staleness| StalenessJson {
             versions: staleness.versions,
-            behind_ns: operation.invoked.at.at.since(staleness.since).0,
+            behind_ns: operation.invoked.time().since(staleness.since).0,
             missing: staleness.missing.iter().map(WriteId::to_string).collect(),
         });
         let answer = operation.answer.as_ref();
@@ -366,7 +366,7 @@ impl FaultJson {
     fn new(fault: &Fault, names: &DisplayNames) -> Self {
         let (kind, about) = words::describe_fault(&fault.kind, names);
         let mut json = Self {
-            at: fault.at.into(),
+            at: fault.position.into(),
             kind,
             about,
             killed: None,
@@ -393,7 +393,7 @@ impl From<Point> for PointJson {
     fn from(point: Point) -> Self {
         Self {
             order: point.order,
-            position: point.at.into(),
+            position: point.position.into(),
         }
     }
 }

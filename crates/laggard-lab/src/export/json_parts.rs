@@ -41,7 +41,7 @@ impl From<RunPosition> for PositionJson {
     fn from(position: RunPosition) -> Self {
         Self {
             step: position.step,
-            at_ns: position.at.0,
+            at_ns: position.time.as_nanos(),
         }
     }
 }

@@ -448,7 +448,7 @@ fn a_failed_operation_has_no_version_and_a_point_of_its_own_for_everything() {
             .filter_map(|operation| operation.returned);
         let mut points: Vec<_> = invoked
             .chain(returned)
-            .chain(history.faults.iter().map(|fault| fault.at))
+            .chain(history.faults.iter().map(|fault| fault.position))
             .collect();
         points.sort();
         assert!(
@@ -458,7 +458,7 @@ fn a_failed_operation_has_no_version_and_a_point_of_its_own_for_everything() {
                 .all(|(point, order)| point.order == order),
             "{name}"
         );
-        assert!(points.is_sorted_by_key(|point| point.at), "{name}");
+        assert!(points.is_sorted_by_key(|point| point.position), "{name}");
     }
 }
 

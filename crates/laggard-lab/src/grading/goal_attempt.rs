@@ -40,7 +40,7 @@ pub struct GoalAttempt {
 /// Where the user reached the goal, and after how many commands.
 #[derive(Debug, Clone, Copy)]
 struct Success {
-    at: RunPosition,
+    position: RunPosition,
     commands: usize,
 }
 
@@ -135,7 +135,7 @@ impl GoalAttempt {
         let is_reached = self.reached.is_none() && timeline.meets(&self.goal.reached);
         if is_reached {
             self.reached = Some(Success {
-                at: timeline.position(),
+                position: timeline.position(),
                 commands: timeline.applied_commands(),
             });
         }
@@ -162,7 +162,7 @@ impl GoalAttempt {
         }
         self.reached = self
             .reached
-            .filter(|success| success.at <= here && success.commands <= given);
+            .filter(|success| success.position <= here && success.commands <= given);
 
         if !self.allows_command(timeline) && self.outlook.is_none() {
             let waiting_helps = is_reached_by_waiting(&self.goal, timeline);
@@ -176,7 +176,7 @@ impl GoalAttempt {
 }
 
 fn is_reached_by_waiting(goal: &Goal, timeline: &Timeline) -> bool {
-    let deadline = timeline.position().at + DEFAULT_LIMIT;
+    let deadline = timeline.position().time + DEFAULT_LIMIT;
     RunTarget::Condition {
         condition: goal.reached.clone(),
         deadline,
@@ -272,7 +272,7 @@ pub(crate) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), M
                 };
                 cost += 1 + checks;
                 goal_cost += check_cost(&goal.reached, timeline);
-                target.advance(timeline, timeline.position().at + span);
+                target.advance(timeline, timeline.position().time + span);
             }
             RunnerPoll::StepDone(result) => {
                 if let Some(why) = describe_failure(&result, timeline) {

@@ -215,8 +215,8 @@ impl SavedRun {
     /// Applies a record, or returns `None` if it is invalid at this point.
     fn apply(&mut self, record: JournalRecord) -> Option<()> {
         let after = |last: &LoggedCommand| RunPosition {
-            step: last.at.step.saturating_add(1),
-            ..last.at
+            step: last.position.step.saturating_add(1),
+            ..last.position
         };
         match record {
             JournalRecord::Start(_) => return None,
@@ -272,7 +272,7 @@ impl SavedRun {
         let commands = self
             .commands
             .into_iter()
-            .map(|given| (given.at, StepAction::Do(given.command)));
+            .map(|given| (given.position, StepAction::Do(given.command)));
         let step = |(index, (at, action))| {
             let timing = StepTiming::AtPosition(at);
             ScriptStep {

@@ -219,7 +219,7 @@ impl JournalWriter {
         let has_changed_past = journal.record_commands(timeline, first_change);
         let end = timeline.end();
         let was_answered = journal.take_answers(timeline);
-        let is_due = !laboratory.is_running() || end.at >= journal.end.at + END_INTERVAL;
+        let is_due = !laboratory.is_running() || end.time >= journal.end.time + END_INTERVAL;
         if has_changed_past || end != journal.end && (was_answered || is_due) {
             journal.end = end;
             journal.push(&JournalRecord::End(end));
@@ -303,8 +303,8 @@ impl RunJournal {
             self.push(&JournalRecord::Command(logged.clone()));
             self.commands += 1;
             self.end = RunPosition {
-                step: logged.at.step + 1,
-                ..logged.at
+                step: logged.position.step + 1,
+                ..logged.position
             };
             if matches!(logged.command, Command::Submit(_)) {
                 self.unanswered.push(logged.op);

@@ -142,7 +142,7 @@ impl Laboratory {
             return;
         }
 
-        let now = self.timeline.position().at;
+        let now = self.timeline.position().time;
         if self.timeline.next_at() == Some(now) {
             // The rest of this instant must not repeat the commands of the old future.
             self.branch_at_playhead();
@@ -159,14 +159,14 @@ impl Laboratory {
 
     /// Returns the time of the last write, if it is less than [`WRITE_GAP`] ago.
     fn recent_write(&self) -> Option<SimTime> {
-        let now = self.timeline.position().at;
+        let now = self.timeline.position().time;
         let applied = &self.timeline.log()[..self.timeline.applied_commands()];
         applied
             .iter()
             .rev()
-            .take_while(|logged| now.since(logged.at.at) < WRITE_GAP)
+            .take_while(|logged| now.since(logged.position.time) < WRITE_GAP)
             .find(|logged| is_write(&logged.command))
-            .map(|logged| logged.at.at)
+            .map(|logged| logged.position.time)
     }
 }
 

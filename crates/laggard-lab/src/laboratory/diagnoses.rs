@@ -222,7 +222,7 @@ impl ActiveDiagnoses {
         let mut cause = known.cause.clone()?;
         if known.found != now {
             // What was still to come may have happened by now.
-            let is_due = |at| at <= now.position.at;
+            let is_due = |at| at <= now.position.time;
             cause
                 .steps
                 .retain(|step| step.kind != StepKind::Future || !step.at.is_none_or(is_due));

@@ -82,7 +82,7 @@ impl PendingCall {
     pub(crate) fn write_position(&self) -> Option<RunPosition> {
         match &self.logged.command {
             Command::Submit(operation) if operation.action == KeyOperation::Read => None,
-            _ => Some(self.logged.at),
+            _ => Some(self.logged.position),
         }
     }
 
@@ -224,10 +224,10 @@ impl Laboratory {
         call: &PendingCall,
     ) -> Option<Result<RunOperation, CallError>> {
         let logged = &call.logged;
-        if self.timeline.check_reachable(logged.at).is_err() {
+        if self.timeline.check_reachable(logged.position).is_err() {
             return Some(Err(CallError::Forgotten));
         }
-        let is_applied = logged.at.step < self.timeline.position().step;
+        let is_applied = logged.position.step < self.timeline.position().step;
         if !is_applied || self.timeline.logged_op(logged.op) != Some(logged) {
             return Some(Err(CallError::Reverted));
         }

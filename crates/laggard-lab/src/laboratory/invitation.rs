@@ -25,7 +25,7 @@ impl Laboratory {
         if self.is_newcomer() && self.scenario.replicas.len() <= MAX_REPLICAS {
             let messages = self.timeline.simulation().view().messages;
             let copies = messages.iter().filter(|message| message.carries.is_some());
-            let now = self.timeline.position().at;
+            let now = self.timeline.position().time;
             let delay = copies.map(|copy| copy.arrives.since(now)).min();
             self.stops.invitation_at = delay.map(|delay| now + SimDuration(delay.0 / 4 * 3));
         }
@@ -41,7 +41,7 @@ impl Laboratory {
 
     /// Holds the clock and shows the written key, if the time of the invitation has come and a replica is stale.
     pub(super) fn check_invitation(&mut self) {
-        let now = self.timeline.position().at;
+        let now = self.timeline.position().time;
         let is_due =
             self.stops.invitation_at.take_if(|at| *at <= now) == Some(now) && self.is_newcomer();
         let key = self.first_key();

@@ -37,9 +37,9 @@ impl PerformedStep {
     fn is_ahead(&self, timeline: &Timeline) -> bool {
         let here = timeline.position();
         if self.generation == timeline.generation() {
-            self.at > here
+            self.position > here
         } else {
-            self.at.at > here.at
+            self.position.time > here.time
         }
     }
 }
@@ -64,7 +64,8 @@ impl Laboratory {
     pub(super) fn skip_passed_steps(&mut self) {
         let here = self.timeline.position();
         let ahead = self.performed_steps.iter().skip(self.steps_before_playhead);
-        let passed = ahead.take_while(|step| step.at != here && !step.is_ahead(&self.timeline));
+        let passed =
+            ahead.take_while(|step| step.position != here && !step.is_ahead(&self.timeline));
         self.steps_before_playhead += passed.count();
     }
 
@@ -158,8 +159,8 @@ impl Laboratory {
                 .rposition(|step| step.view.said.is_some())
         };
         let last = last_before(self.steps_before_playhead);
-        let here = self.timeline.position().at;
-        let is_present = last.is_some_and(|last| self.performed_steps[last].at.at == here);
+        let here = self.timeline.position().time;
+        let is_present = last.is_some_and(|last| self.performed_steps[last].position.time == here);
         let previous = if is_present {
             last.and_then(last_before)
         } else {
@@ -193,7 +194,7 @@ impl Laboratory {
     pub(super) fn repeat_next_step(&mut self) -> bool {
         let index = self.steps_before_playhead;
         let Some(PerformedStep {
-            at,
+            position: at,
             generation,
             view,
             ..
@@ -204,7 +205,7 @@ impl Laboratory {
         if generation == self.timeline.generation() {
             self.timeline.seek(at);
         } else {
-            self.timeline.seek_time(at.at);
+            self.timeline.seek_time(at.time);
         }
         self.finish_travel();
         self.steps_before_playhead = index + 1;
@@ -235,7 +236,7 @@ impl Laboratory {
         if let Some(next) = self.performed_steps.get(before) {
             let last = before
                 .checked_sub(1)
-                .map(|last| self.performed_steps[last].at.at);
+                .map(|last| self.performed_steps[last].position.time);
             self.runner.go_to(next.step, last.unwrap_or(SimTime::ZERO));
             self.performed_steps.truncate(before);
             self.script.said = None;
@@ -377,7 +378,7 @@ impl Laboratory {
             step: result.step,
             began: result.began,
             has_failed: failure.is_some(),
-            at: self.timeline.position(),
+            position: self.timeline.position(),
             generation: self.timeline.generation(),
             view,
         });
@@ -416,7 +417,7 @@ impl Laboratory {
 
     /// Returns the time to fast-forward to, if the user should not have to wait for `target`.
     fn fast_forward_for(&self, target: &RunTarget) -> Option<SimTime> {
-        let now = self.timeline.position().at;
+        let now = self.timeline.position().time;
         let limit = target.limit();
         match (self.script_advance, target) {
             (ScriptAdvance::To(_), RunTarget::Answer { .. }) => Some(now + DEFAULT_LIMIT),
@@ -486,14 +487,14 @@ impl Laboratory {
     pub(super) fn still_says(&self, said: &LessonPrompt) -> bool {
         let here = self.timeline.position();
         let said_at = self.said_at;
-        if here.at != said_at.at {
+        if here.time != said_at.time {
             return false;
         }
 
         let newest = self.timeline.log()[..self.timeline.applied_commands()]
             .iter()
             .rev();
-        let mut since = newest.take_while(|logged| logged.at.step >= said_at.step);
+        let mut since = newest.take_while(|logged| logged.position.step >= said_at.step);
         if let LessonPrompt::Question { .. } = said {
             here.step >= said_at.step && since.all(is_by_user)
         } else {

@@ -91,7 +91,7 @@ impl Laboratory {
         let mut waypoints = Vec::new();
         for performed in steps {
             waypoints.push(Waypoint::new(performed.began, begin(performed.step)));
-            waypoints.push(Waypoint::new(performed.at, FinishStep));
+            waypoints.push(Waypoint::new(performed.position, FinishStep));
         }
         if let Some(began) = self.runner.began
             && steps.len() == self.performed_steps.len()
@@ -106,9 +106,9 @@ impl Laboratory {
         // A resumed session does not know when its steps began.
         let last_end = waypoints[..playhead_index]
             .last()
-            .map_or(RunPosition::default(), |last| last.at);
+            .map_or(RunPosition::default(), |last| last.position);
         let has_begun = waypoints.get(playhead_index).is_some_and(|next| {
-            is_awaited || next.at.by_time().max(last_end.by_time()) < playhead.by_time()
+            is_awaited || next.position.by_time().max(last_end.by_time()) < playhead.by_time()
         });
         if has_begun {
             playhead_index += 1;
@@ -152,7 +152,10 @@ impl Laboratory {
             Some(RunnerPoll::Finished) | None => None,
         };
 
-        let Waypoint { at, action } = &plan.waypoints[plan.passed];
+        let Waypoint {
+            position: at,
+            action,
+        } = &plan.waypoints[plan.passed];
         let moment = plan.shifted(*at);
         let waypoint = RunTarget::Moment(moment);
         // Advance to the script's target if it comes first or if the waypoint ends the step.
@@ -173,15 +176,18 @@ impl Laboratory {
             Some(awaited @ (RunTarget::Time(_) | RunTarget::Moment(_))) => awaited.limit(),
             Some(awaited) => awaited
                 .limit()
-                .min(self.timeline.position().at + CHECK_INTERVAL),
-            None => moment.at,
+                .min(self.timeline.position().time + CHECK_INTERVAL),
+            None => moment.time,
         };
         target.advance(&mut self.timeline, stop);
         true
     }
 
     fn pass_waypoint(&mut self, plan: &mut ReloadPlan) {
-        let Waypoint { at, action } = &plan.waypoints[plan.passed];
+        let Waypoint {
+            position: at,
+            action,
+        } = &plan.waypoints[plan.passed];
         let here = self.timeline.position();
         plan.passed += 1;
         match action {
@@ -213,7 +219,7 @@ impl Laboratory {
             plan.playhead,
             plan.steps_before_playhead.min(self.performed_steps.len()),
         );
-        self.notify(StatusMessage::Reloaded(self.timeline.position().at));
+        self.notify(StatusMessage::Reloaded(self.timeline.position().time));
         self.take_over_controls(old, plan.script_end);
         self.reload_report = Some(Arc::new(old.report_reload(plan)));
     }
@@ -295,17 +301,17 @@ impl Laboratory {
 /// This is needed after an undo, because the recorded positions of steps then include events that
 /// no longer happen.
 fn restore_order(waypoints: &mut [Waypoint], playhead_index: usize) {
-    let playhead = waypoints[playhead_index].at;
+    let playhead = waypoints[playhead_index].position;
     for waypoint in &mut waypoints[..playhead_index] {
-        if waypoint.at.by_time() > playhead.by_time() {
-            waypoint.at = playhead;
+        if waypoint.position.by_time() > playhead.by_time() {
+            waypoint.position = playhead;
         }
     }
 
     let mut earliest = RunPosition::default();
     for waypoint in waypoints {
-        earliest = std::cmp::max_by_key(earliest, waypoint.at, |at| at.by_time());
-        waypoint.at = earliest;
+        earliest = std::cmp::max_by_key(earliest, waypoint.position, |at| at.by_time());
+        waypoint.position = earliest;
     }
 }
 

@@ -114,7 +114,7 @@ impl Laboratory {
             }
             (Ok(false), None) => {
                 self.continue_script_at(replay.script.position);
-                self.notify(StatusMessage::Resumed(self.timeline.position().at));
+                self.notify(StatusMessage::Resumed(self.timeline.position().time));
                 return false;
             }
             (Err(given), _) => {
@@ -321,7 +321,7 @@ impl Laboratory {
             performed: self
                 .performed_steps
                 .iter()
-                .map(|performed| (performed.step, performed.at))
+                .map(|performed| (performed.step, performed.position))
                 .collect(),
             position: self.runner.position,
             is_attempt: self.goal_attempt.is_some(),

@@ -94,8 +94,8 @@ pub(super) struct PerformedStep {
     pub(super) began: RunPosition,
     pub(super) has_failed: bool,
     /// The playhead after the step.
-    pub(super) at: RunPosition,
-    /// The generation of the timeline to which `at` refers.
+    pub(super) position: RunPosition,
+    /// The generation of the timeline to which `position` refers.
     pub(super) generation: u64,
     pub(super) view: ScriptView,
 }

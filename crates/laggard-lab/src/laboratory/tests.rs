@@ -144,10 +144,10 @@ fn the_other_run_is_shown_once_it_has_caught_up() {
         let there = laboratory
             .snapshot()
             .comparison
-            .map(|comparison| comparison.other.view.position.at);
+            .map(|comparison| comparison.other.view.position.time);
         assert_eq!(
             there,
-            (!stopped).then(|| laboratory.timeline().position().at)
+            (!stopped).then(|| laboratory.timeline().position().time)
         );
     }
 }
@@ -178,7 +178,7 @@ fn a_saved_session_is_opened_once_it_has_been_played() {
 #[cfg(feature = "reload")]
 fn a_long_reload_is_done_in_slices_and_can_be_stopped() {
     let mut laboratory = busy(sliced());
-    let end = laboratory.timeline().position().at;
+    let end = laboratory.timeline().position().time;
     let commands = laboratory.timeline().log().len();
     for (request, run_number, commands) in [
         (LaboratoryRequest::CancelReplay, 0, commands),
@@ -191,7 +191,7 @@ fn a_long_reload_is_done_in_slices_and_can_be_stopped() {
         let timeline = laboratory.timeline();
         assert_eq!(
             (
-                timeline.position().at,
+                timeline.position().time,
                 timeline.log().len(),
                 laboratory.run_number
             ),

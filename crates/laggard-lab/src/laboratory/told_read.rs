@@ -86,7 +86,7 @@ impl Laboratory {
             .find(|operation| {
                 operation.client == client
                     && *operation.act == KeyOperation::Read
-                    && operation.invoked.at <= answer.at
+                    && operation.invoked.position <= answer.position
             })?;
         ToldRead::of(&self.timeline, read.op)
     }

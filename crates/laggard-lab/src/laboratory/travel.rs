@@ -83,7 +83,7 @@ impl Laboratory {
 
     /// Goes to a time. Beyond the end of the run, it fast-forwards in slices.
     pub(super) fn seek_time(&mut self, time: SimTime) {
-        let end = self.timeline.end().at;
+        let end = self.timeline.end().time;
         self.travel(|timeline| {
             timeline.seek_time(time.min(end));
             timeline.check_reachable(RunPosition::end_of_instant(time))
@@ -94,7 +94,7 @@ impl Laboratory {
     pub(super) fn next_anomaly(&mut self) {
         let here = self.timeline.position().step;
         if let Some(next) = self.timeline.known_anomalies().after(here) {
-            let at = next.at;
+            let at = next.position;
             return self.seek_anomaly(at);
         }
         self.seek(self.timeline.end());
@@ -113,7 +113,7 @@ impl Laboratory {
     /// Runs as fast as possible until the next anomaly of this kind, or of any.
     pub(super) fn search_anomaly(&mut self, kind: Option<AnomalyKind>) {
         self.stop();
-        let deadline = self.timeline.position().at + ANOMALY_SEARCH_LIMIT;
+        let deadline = self.timeline.position().time + ANOMALY_SEARCH_LIMIT;
         let count = self.timeline.ledger().anomalies().count();
         let target = RunTarget::Anomaly {
             kind,
@@ -136,7 +136,7 @@ impl Laboratory {
             .ledger()
             .anomalies()
             .before(here)
-            .map(|anomaly| anomaly.at)
+            .map(|anomaly| anomaly.position)
         {
             Some(at) => self.seek_anomaly(at),
             None => self.notify(StatusMessage::NoEarlierAnomaly),
@@ -185,7 +185,10 @@ impl Laboratory {
         };
         // After a step back, later anomalies are new again.
         *count = anomalies.count().min(*count);
-        let Some(at) = anomalies.since(*count, *kind).map(|anomaly| anomaly.at) else {
+        let Some(at) = anomalies
+            .since(*count, *kind)
+            .map(|anomaly| anomaly.position)
+        else {
             return false;
         };
         self.stops.breakpoint = None;
@@ -204,7 +207,7 @@ impl Laboratory {
         } else if let Some(why) = self.why_never(&condition) {
             self.notify(why);
         } else {
-            let deadline = self.timeline.position().at + DEFAULT_LIMIT;
+            let deadline = self.timeline.position().time + DEFAULT_LIMIT;
             let target = RunTarget::Condition {
                 condition,
                 deadline,
@@ -259,7 +262,7 @@ impl Laboratory {
         } else if is_quiescent(&self.timeline) {
             self.notify(StatusMessage::Quiescent);
         } else {
-            let deadline = self.timeline.position().at + DEFAULT_LIMIT;
+            let deadline = self.timeline.position().time + DEFAULT_LIMIT;
             let target = RunTarget::Event {
                 goal,
                 count,
@@ -279,7 +282,7 @@ impl Laboratory {
     fn awaited_result(&self) -> Option<bool> {
         let target = &self.run_until.as_ref()?.target;
         if self.awaits_other_run() {
-            let is_late = self.timeline.position().at >= target.limit();
+            let is_late = self.timeline.position().time >= target.limit();
             return is_late.then_some(false);
         }
         target.state(&self.timeline)
@@ -385,7 +388,7 @@ impl Laboratory {
                 .ledger()
                 .anomalies()
                 .since(count, kind)
-                .map(|anomaly| anomaly.at)
+                .map(|anomaly| anomaly.position)
             {
                 Some(at) => self.report_anomalies_at(at),
                 None => self.notify(StatusMessage::NoAnomalyInTime),
@@ -469,7 +472,7 @@ impl Laboratory {
         for _ in 0..steps {
             let ends = self.awaited_result().is_some() || self.check_stops();
             if ends || !self.step(until) {
-                let now = self.timeline.position().at;
+                let now = self.timeline.position().time;
                 // After a fast-forward, a running clock goes on from here.
                 if self.fast_forward_to.is_some_and(|time| ends || now >= time) {
                     self.fast_forward_to = None;

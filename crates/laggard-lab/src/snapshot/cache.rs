@@ -113,7 +113,7 @@ mod tests {
                 .run
                 .log()
                 .iter()
-                .map(|logged| logged.at.at.0 / 1_000_000_000);
+                .map(|logged| logged.position.time.as_nanos() / 1_000_000_000);
             (times.collect::<Vec<_>>(), snapshot.fork_points())
         };
         timeline.seek_time(seconds(15));
@@ -129,7 +129,7 @@ mod tests {
         let mut timeline = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
         let mut cache = SnapshotCache::default();
         let contents = |run: &Timeline| {
-            let facts = run.journal().facts().collect::<Vec<_>>();
+            let facts = run.fact_log().facts().collect::<Vec<_>>();
             let branches = run.branches();
             format!(
                 "{:?}",
@@ -145,7 +145,7 @@ mod tests {
         };
         let mut in_use = Vec::new();
         for round in 0..60 {
-            let now = timeline.position().at;
+            let now = timeline.position().time;
             match round % 10 {
                 3 | 8 => timeline.seek_time(SimTime(now.0 / 2)),
                 4 => timeline.seek(timeline.end()),

@@ -294,12 +294,16 @@ impl Snapshot {
     fn last_eviction(&self) -> Option<u64> {
         let mut events = self.cache_events(self.focus).rev();
         let eviction = events.find(|step| matches!(step.event.kind, CacheEventKind::Evicted(_)))?;
-        Some(eviction.at.step)
+        Some(eviction.position.step)
     }
 
     fn past_steps(&self) -> Vec<DatedStep> {
         let mut steps = Vec::new();
-        for CacheStep { at, event } in self.cache_events(self.focus) {
+        for CacheStep {
+            position: at,
+            event,
+        } in self.cache_events(self.focus)
+        {
             if let Some(step) = self.step_of_event(&event.kind, event.op) {
                 let step = TraceStep {
                     op: event.op,
@@ -389,7 +393,7 @@ impl Snapshot {
             progress: self.progress_at_store(op),
             ..TraceStep::at_store(CacheMessageKind::Commit, *write.contacts.last()?)
         };
-        let at = write.invoked.at.step;
+        let at = write.invoked.position.step;
         Some(DatedStep { at, step })
     }
 
@@ -429,7 +433,7 @@ impl Snapshot {
                 }
             );
             is_delay
-                && step.at.at >= message.sent
+                && step.position.time >= message.sent
                 && step.event.op == message.op
                 && step.event.kind.message() == Some(message.kind)
         })

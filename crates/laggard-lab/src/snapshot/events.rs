@@ -38,16 +38,16 @@ impl EventLineCache {
 /// Returns the newest event lines after a step, newest first.
 pub(crate) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLine]> {
     let facts = timeline
-        .journal()
+        .fact_log()
         .facts()
         .rev()
-        .take_while(|fact| fact.at.step > after_step);
+        .take_while(|fact| fact.position.step > after_step);
     // The anomalies of a step are listed above its facts.
     let mut step = u64::MAX;
     let lines = facts.flat_map(|fact| {
-        let is_new_step = std::mem::replace(&mut step, fact.at.step) != fact.at.step;
+        let is_new_step = std::mem::replace(&mut step, fact.position.step) != fact.position.step;
         let anomalies = if is_new_step {
-            anomaly_lines(timeline, fact.at.step)
+            anomaly_lines(timeline, fact.position.step)
         } else {
             Vec::new()
         };
@@ -72,7 +72,12 @@ fn event_line(narrator: Narrator, fact: &Fact) -> Option<EventLine> {
     let EventKind::Answered { op, .. } = &fact.kind else {
         return Some(line);
     };
-    for anomaly in narrator.timeline.ledger().anomalies().in_step(fact.at.step) {
+    for anomaly in narrator
+        .timeline
+        .ledger()
+        .anomalies()
+        .in_step(fact.position.step)
+    {
         if let AnomalyKind::Broken(guarantee) = anomaly.kind
             && anomaly.op == Some(*op)
         {

@@ -46,6 +46,6 @@ fn was_spreading(timeline: &Timeline, cause: &RunOperation, write: &RunOperation
     record.is_some_and(|record| {
         record
             .consistent
-            .is_none_or(|since| since > write.invoked.at.at)
+            .is_none_or(|since| since > write.invoked.time())
     })
 }

@@ -47,7 +47,7 @@ impl Snapshot {
                 .filter(|count| *count < required),
         });
 
-        let waited = self.view.position.at.since(operation.invoked.at.at);
+        let waited = self.view.position.time.since(operation.invoked.time());
         // Gossip answers no client, and would make the countdown come and go.
         let may_help =
             |message: &MessageView| message.blocked_by.is_none() && !message.kind.is_gossip();
@@ -59,7 +59,7 @@ impl Snapshot {
             answers,
             time_left: timeout
                 .filter(|timeout| (is_stuck || is_late(timeout)) && !self.has_question())
-                .map(|timeout| (operation.invoked.at.at + timeout).since(self.view.position.at)),
+                .map(|timeout| (operation.invoked.time() + timeout).since(self.view.position.time)),
         }
     }
 
@@ -111,7 +111,7 @@ impl Snapshot {
         }
 
         let faults = self.operations.faults.iter().rev();
-        let mut since = faults.take_while(|fault| fault.at > operation.invoked);
+        let mut since = faults.take_while(|fault| fault.position > operation.invoked);
         let has_changed = since.any(|fault| {
             matches!(&fault.kind, FaultKind::Turned(command)
                 if matches!(**command, Command::Set(SettingChange::Timeout(_))))

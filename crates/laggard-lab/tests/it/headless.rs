@@ -128,7 +128,7 @@ fn all_that_holds_exits_with_0() {
     let said: Vec<_> = report
         .said
         .iter()
-        .map(|(position, said)| (position.at, said.clone()))
+        .map(|(position, said)| (position.time, said.clone()))
         .collect();
     assert_eq!(
         said,
@@ -234,7 +234,7 @@ fn steps_come_at_their_times() {
     let times: Vec<String> = report
         .said
         .iter()
-        .map(|(position, _)| position.at.to_string())
+        .map(|(position, _)| position.time.to_string())
         .collect();
     assert_eq!(
         times,
@@ -275,7 +275,7 @@ fn a_workload_without_an_end_is_stopped_and_everybody_gets_an_answer() {
             &CommandSource::Program
         )
     );
-    assert_eq!(last.at.at, SimTime(10_000_000_000));
+    assert_eq!(last.position.time, SimTime(10_000_000_000));
     assert_eq!(report.exit_code(), 0);
 }
 
@@ -286,7 +286,7 @@ fn a_workload_with_an_end_runs_to_it() {
     assert!(report.timeline.log().is_empty(), "nobody had to stop it");
     let asked = |fact: &&Fact| matches!(fact.kind, EventKind::Asked { .. });
     let last = facts.iter().rfind(asked).expect("operations");
-    assert!(last.at.at <= stop && last.at.at.0 > 29_000_000_000);
+    assert!(last.position.time <= stop && last.position.time.as_nanos() > 29_000_000_000);
 }
 
 #[test]
@@ -300,7 +300,7 @@ fn an_operation_that_nobody_answers_times_out_before_the_end() {
         &[Condition::TimedOut(CountRange::exactly(1))],
     ));
     assert_eq!(findings(&report), [(50, VerdictKind::Holds)]);
-    assert_eq!(report.timeline.position().at, SimTime(2_000_000_000));
+    assert_eq!(report.timeline.position().time, SimTime(2_000_000_000));
 }
 
 /// Asserts that a headless run reports the same facts as a plain timeline with the same commands.
@@ -313,18 +313,18 @@ fn check_facts_against_timeline(scenario: Scenario) -> usize {
     let mut seen = 0;
     let mut commands = report.timeline.log().iter().peekable();
     while timeline.position().step < end.step {
-        match commands.next_if(|logged| logged.at.step == timeline.position().step) {
+        match commands.next_if(|logged| logged.position.step == timeline.position().step) {
             Some(logged) => {
-                timeline.rest_until(logged.at.at);
+                timeline.rest_until(logged.position.time);
                 timeline
                     .apply(logged.command.clone(), logged.cause.clone())
                     .expect("accepted again");
             }
             None => assert!(timeline.step_within(SimTime(u64::MAX))),
         }
-        let newest_first = timeline.journal().facts().rev();
+        let newest_first = timeline.fact_log().facts().rev();
         let new_facts: Vec<&Fact> = newest_first
-            .take_while(|fact| fact.at.step > seen)
+            .take_while(|fact| fact.position.step > seen)
             .collect();
         expected.extend(new_facts.into_iter().rev().cloned());
         seen = timeline.position().step;

@@ -105,7 +105,7 @@ fn narrate(
         timeline: &timeline,
     };
     let lines = timeline
-        .journal()
+        .fact_log()
         .facts()
         .filter_map(|fact| narrator.line(fact));
     lines
@@ -225,7 +225,7 @@ fn of_two_concurrent_writes_each_replica_says_which_it_dropped() {
     let lines = narrate(
         three_replicas(),
         [(0, write(A, "jam")), (10, write(C, "fig"))],
-        &[EventCategory::Stored, EventCategory::Dropped],
+        &[EventCategory::Stored, EventCategory::WriteDiscarded],
     );
     let expected = [
         "lon has x=jam (v2)",
@@ -243,7 +243,7 @@ fn equal_stamps_are_called_equal() {
         (0, stamped(A, Value::text("jam"), stamp)),
         (10, stamped(C, Value::text("fig"), stamp)),
     ];
-    let lines = narrate(three_replicas(), commands, &[EventCategory::Dropped]);
+    let lines = narrate(three_replicas(), commands, &[EventCategory::WriteDiscarded]);
     assert_eq!(
         lines[0],
         "nyc took jam (v2), dropped fig (v3): concurrent; equal timestamps, so the value decides"
@@ -257,7 +257,7 @@ fn a_write_that_loses_to_what_it_was_written_after_says_so() {
         offset: -5_000_000_000,
     };
     let commands = [(0, write(C, "tea")), (200, behind), (0, write(A, "jam"))];
-    let lines = narrate(three_replicas(), commands, &[EventCategory::Dropped]);
+    let lines = narrate(three_replicas(), commands, &[EventCategory::WriteDiscarded]);
     let why = "it came later, but the clock of ams was 5 s behind";
     let expected =
         ["ams", "lon", "nyc"].map(|node| format!("{node} kept tea (v2), dropped jam (v3): {why}"));
@@ -276,7 +276,11 @@ fn dropped_messages_name_the_partition_the_crash_or_the_link() {
         Command::Fault(NodeFault::Crash, C),
     ];
     assert_eq!(
-        narrate(three_replicas(), at_once(commands), &[EventCategory::Died]),
+        narrate(
+            three_replicas(),
+            at_once(commands),
+            &[EventCategory::MessageDropped]
+        ),
         [
             "ams→lon jam (v2): the link lost it",
             "ams→nyc jam (v2): nyc is down"
@@ -291,7 +295,7 @@ fn dropped_messages_name_the_partition_the_crash_or_the_link() {
     let lines = narrate(
         three_replicas(),
         [(0, quorum), (0, write(A, "jam")), (100, isolate)],
-        &[EventCategory::Died],
+        &[EventCategory::MessageDropped],
     );
     assert_eq!(
         lines,
@@ -312,7 +316,7 @@ fn dropped_gossip_is_narrated_only_if_it_carried_a_missing_write() {
         narrate(
             gossiping(),
             at_once([isolate.clone()]),
-            &[EventCategory::Died]
+            &[EventCategory::MessageDropped]
         ),
         [""; 0]
     );
@@ -320,7 +324,7 @@ fn dropped_gossip_is_narrated_only_if_it_carried_a_missing_write() {
     let mut lines = narrate(
         gossiping(),
         at_once([isolate, write(A, "jam")]),
-        &[EventCategory::Died],
+        &[EventCategory::MessageDropped],
     );
     assert_eq!(lines[0], "ams→nyc jam (v2): partition 1 stopped it");
 
@@ -565,7 +569,11 @@ fn changed_settings_are_narrated() {
     });
     let (commands, expected): (Vec<Command>, Vec<&str>) = changes.into_iter().unzip();
     assert_eq!(
-        narrate(scenario, at_once(commands), &[EventCategory::Knob]),
+        narrate(
+            scenario,
+            at_once(commands),
+            &[EventCategory::SettingChanged]
+        ),
         expected
     );
     assert_eq!(
@@ -604,7 +612,7 @@ fn each_line_names_the_key_or_the_script_line_that_caused_it() {
         timeline: &timeline,
     };
     let lines = timeline
-        .journal()
+        .fact_log()
         .facts()
         .filter_map(|fact| narrator.line(fact));
     let asked = lines.filter(|line| {

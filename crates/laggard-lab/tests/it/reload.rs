@@ -227,7 +227,7 @@ fn the_playhead_keeps_its_distance_from_the_sentence() {
         handle(&mut expected, wait(30));
         let snapshot = reload(&mut laboratory, &changed);
         assert_eq!(state(&snapshot), state(&expected.snapshot()));
-        assert_eq!(millis(snapshot.view.position.at), latency + 30);
+        assert_eq!(millis(snapshot.view.position.time), latency + 30);
     }
 }
 
@@ -240,7 +240,7 @@ fn a_running_script_goes_on_to_its_next_sentence() {
         (1, ClockState::Running),
     ] {
         let mut laboratory = at_sentence(&text, 3);
-        let began = laboratory.timeline().position().at;
+        let began = laboratory.timeline().position().time;
         drop(laboratory.handle(Request::NextSentence));
         laboratory.advance(began + SimDuration::secs(2), 1_000);
         if clock == ClockState::Stopped {
@@ -248,7 +248,7 @@ fn a_running_script_goes_on_to_its_next_sentence() {
         }
         let snapshot = reload(&mut laboratory, &text.replace("3s", &format!("{pause}s")));
         assert_eq!(
-            snapshot.view.position.at,
+            snapshot.view.position.time,
             began + SimDuration::secs(pause.min(2))
         );
         assert_eq!(
@@ -263,7 +263,7 @@ fn a_running_script_goes_on_to_its_next_sentence() {
         handle(&mut laboratory, Request::Frame);
         let snapshot = laboratory.snapshot();
         assert_eq!(
-            (sentence_of(&snapshot), snapshot.view.position.at),
+            (sentence_of(&snapshot), snapshot.view.position.time),
             (Some("The end."), began + SimDuration::secs(pause))
         );
     }
@@ -325,8 +325,8 @@ fn the_playhead_stays_in_the_past_and_lost_branches_are_reported() {
     }
 
     let snapshot = reload(&mut laboratory, &CLUSTER.replace("200ms", "300ms"));
-    assert_eq!(millis(snapshot.view.position.at), 400);
-    assert_eq!(millis(snapshot.end.at), 2_400);
+    assert_eq!(millis(snapshot.view.position.time), 400);
+    assert_eq!(millis(snapshot.end.time), 2_400);
     assert_eq!(
         problems(&snapshot),
         [ReloadProblem::OwnCommandsGone, ReloadProblem::BranchesGone]

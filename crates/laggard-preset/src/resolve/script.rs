@@ -154,7 +154,7 @@ impl PresetResolver<'_> {
                 path: key.path(),
             });
             match step.step {
-                Some(step) => StepTiming::AtPosition(RunPosition { step, at: time }),
+                Some(step) => StepTiming::AtPosition(RunPosition { step, time }),
                 None => StepTiming::At(time),
             }
         } else if let Some(span) = step.after {

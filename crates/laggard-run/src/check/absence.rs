@@ -14,7 +14,7 @@ pub struct DataGap {
     /// The replica.
     pub node: NodeId,
     /// When it happened.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// What happened.
     pub kind: GapKind,
 }
@@ -45,7 +45,7 @@ pub enum GapKind {
 /// A change of the replicas of a key.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct OwnerChange {
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
     /// The gap of the replicas that the change has added.
     pub(super) kind: GapKind,
 }
@@ -111,10 +111,10 @@ pub(super) fn absence_cause(
         return Some(AbsenceCause::HasLeft);
     }
     if let Some(gap) = ledger.last_gap(node, key)
-        && is_later(gap.at)
-        && last_drop.is_none_or(|dropped| dropped <= gap.at.at)
+        && is_later(gap.position)
+        && last_drop.is_none_or(|dropped| dropped <= gap.position.time)
     {
-        return Some(AbsenceCause::Gap(gap.kind, gap.at.at));
+        return Some(AbsenceCause::Gap(gap.kind, gap.position.time));
     }
 
     let rule = simulation.settings().conflict_resolution(key);
@@ -129,12 +129,12 @@ pub(super) fn absence_cause(
         return Some(AbsenceCause::HoldersLeft);
     }
     if let Some(changed) = ledger.last_change_of_owners(key)
-        && is_later(changed.at)
+        && is_later(changed.position)
         && all_holders(&|holder| !simulation.is_owner(holder, key))
     {
         return Some(match changed.kind {
-            GapKind::BecameReplica => AbsenceCause::HoldersRemoved(changed.at.at),
-            _ => AbsenceCause::MembersChanged(changed.at.at),
+            GapKind::BecameReplica => AbsenceCause::HoldersRemoved(changed.position.time),
+            _ => AbsenceCause::MembersChanged(changed.position.time),
         });
     }
     if last_drop.is_some() || simulation.status(node) == NodeStatus::Frozen {

@@ -24,7 +24,7 @@ pub struct Anomaly {
     /// The number of this anomaly within the run, counted from 1.
     pub number: u64,
     /// The position right after the step in which the anomaly was detected.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// What went wrong.
     pub kind: AnomalyKind,
     /// The key that the anomaly concerns.
@@ -89,8 +89,8 @@ impl Anomaly {
     /// Returns one line with the kind, the time and what happened.
     pub fn told(&self) -> String {
         let text = self.evidence.last().map_or("", |evidence| &*evidence.text);
-        let times = self.evidence.iter().map(|evidence| evidence.at.at);
-        let at = TimePrecision::of_unordered(times).format(self.at.at);
+        let times = self.evidence.iter().map(|evidence| evidence.position.time);
+        let at = TimePrecision::of_unordered(times).format(self.position.time);
         format!("{} at {at}: {text}", self.kind.name())
     }
 }
@@ -116,7 +116,7 @@ impl AnomalyChunk {
         let note = self.notes[index].clone();
         let names = Arc::clone(&self.names);
         let AnomalyNote {
-            at,
+            position: at,
             key,
             node,
             client,
@@ -130,7 +130,7 @@ impl AnomalyChunk {
         let evidence = LazyValue::new(move || note.evidence(&names));
         Arc::new(Anomaly {
             number,
-            at,
+            position: at,
             kind,
             key,
             node,
@@ -252,25 +252,25 @@ impl Anomalies {
     pub fn positions(&self) -> impl Iterator<Item = RunPosition> {
         self.chunks_from(0)
             .flat_map(|chunk| &chunk.notes)
-            .map(|note| note.at)
+            .map(|note| note.position)
     }
 
     /// Returns the anomalies that were detected in `step`.
     pub fn in_step(&self, step: u64) -> impl Iterator<Item = &Arc<Anomaly>> {
         self.from(step)
-            .take_while(move |anomaly| anomaly.at.step == step)
+            .take_while(move |anomaly| anomaly.position.step == step)
     }
 
     /// Returns the first anomaly of `key` in this step, without describing any other anomaly.
     pub(super) fn first_in_step(&self, step: u64, key: KeyId) -> Option<Arc<Anomaly>> {
         self.chunks_from(0).find_map(|chunk| {
-            if chunk.notes.last()?.at.step < step {
+            if chunk.notes.last()?.position.step < step {
                 return None;
             }
             let index = chunk
                 .notes
                 .iter()
-                .position(|note| note.at.step == step && note.key == key)?;
+                .position(|note| note.position.step == step && note.key == key)?;
             Some(chunk.describe(index))
         })
     }
@@ -282,8 +282,11 @@ impl Anomalies {
 
     /// Finds the latest step before `step` that has anomalies, and returns its first anomaly.
     pub fn before(&self, step: u64) -> Option<&Arc<Anomaly>> {
-        let last = self.iter().rev().find(|anomaly| anomaly.at.step < step)?;
-        self.in_step(last.at.step).next()
+        let last = self
+            .iter()
+            .rev()
+            .find(|anomaly| anomaly.position.step < step)?;
+        self.in_step(last.position.step).next()
     }
 
     /// Skips the run's first `count` anomalies, and returns the next anomaly of this `kind`. If
@@ -300,11 +303,18 @@ impl Anomalies {
 
     /// Returns the anomalies of `step` and of all later steps.
     fn from(&self, step: u64) -> impl Iterator<Item = &Arc<Anomaly>> {
-        let ends_before =
-            move |chunk: &AnomalyChunk| chunk.notes.last().is_none_or(|last| last.at.step < step);
+        let ends_before = move |chunk: &AnomalyChunk| {
+            chunk
+                .notes
+                .last()
+                .is_none_or(|last| last.position.step < step)
+        };
         let chunks = self.chunks_from(self.chunks.partition_point(|chunk| ends_before(chunk)));
-        let first =
-            move |chunk: &AnomalyChunk| chunk.notes.partition_point(|note| note.at.step < step);
+        let first = move |chunk: &AnomalyChunk| {
+            chunk
+                .notes
+                .partition_point(|note| note.position.step < step)
+        };
         chunks
             .filter(move |it| !ends_before(it))
             .flat_map(move |it| &it.anomalies()[first(it)..])
@@ -325,7 +335,7 @@ mod tests {
     fn at(step: u64, kind: AnomalyKind) -> AnomalyNote {
         let at = RunPosition {
             step,
-            at: SimTime(step),
+            time: SimTime(step),
         };
         let detail = AnomalyDetail::Described {
             kind,
@@ -333,7 +343,7 @@ mod tests {
             evidence: Vec::new(),
         };
         AnomalyNote {
-            at,
+            position: at,
             key: KeyId(0),
             node: NodeId(0),
             client: None,
@@ -348,7 +358,7 @@ mod tests {
         for step in [3, 3, 7, 9] {
             log.push(at(step, AnomalyKind::StaleRead));
         }
-        let step = |anomaly: Option<&Arc<Anomaly>>| anomaly.map(|a| (a.at.step, a.number));
+        let step = |anomaly: Option<&Arc<Anomaly>>| anomaly.map(|a| (a.position.step, a.number));
         assert_eq!(step(log.after(0)), Some((3, 1)));
         assert_eq!(step(log.after(3)), Some((7, 3)));
         assert_eq!(step(log.after(9)), None);
@@ -371,7 +381,7 @@ mod tests {
         assert!(log.iter().count() <= CHUNK * MAX_CHUNKS);
         assert_eq!(log.count(), 10_000);
         let stale = log.of(AnomalyKind::StaleRead).unwrap();
-        assert_eq!((stale.count, stale.first.at.step), (1_250, 8));
+        assert_eq!((stale.count, stale.first.position.step), (1_250, 8));
         assert_eq!(
             log.since(9_992, Some(AnomalyKind::LostWrite))
                 .map(|a| a.number),

@@ -19,7 +19,7 @@ use crate::check::sentence::sentence;
 /// [`Anomaly`](super::Anomaly).
 #[derive(Debug, Clone)]
 pub(super) struct AnomalyNote {
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
     pub(super) key: KeyId,
     pub(super) node: NodeId,
     pub(super) client: Option<ClientId>,
@@ -170,7 +170,7 @@ impl AnomalyNote {
                 };
                 let missed = names.write(missed);
                 let before = since.map(|at| Evidence {
-                    at,
+                    position: at,
                     text: sentence!("{} had {verb} {missed}", names.client(client)),
                 });
 
@@ -222,7 +222,7 @@ impl AnomalyNote {
                 let key = names.key(self.key);
                 let verb = verb_of(action);
                 let request = Evidence {
-                    at: *asked,
+                    position: *asked,
                     text: sentence!("{client} asked {node} to {verb} {key}"),
                 };
                 let text = if *may_have_happened {
@@ -242,14 +242,14 @@ impl AnomalyNote {
         let client = names.client(self.client.unwrap_or_default());
         let found = self.found_text(&lost.found, names);
         let read = Evidence {
-            at: lost.read_at,
+            position: lost.read_at,
             text: sentence!("{client} read {found}"),
         };
         let written = lost
             .overwritten
             .evidence(&acknowledged_text(Some(lost.acked)), names);
         let update = Evidence {
-            at: self.at,
+            position: self.position,
             text: sentence!(
                 "{client} had read {found}, and replaced {}, which {} had written, with {}",
                 names.write(&lost.overwritten.version),
@@ -257,7 +257,7 @@ impl AnomalyNote {
                 names.write(&lost.update)
             ),
         };
-        if written.at < read.at {
+        if written.position < read.position {
             vec![written, read, update]
         } else {
             vec![read, written, update]
@@ -275,7 +275,10 @@ impl AnomalyNote {
 
     /// Returns `before`, if any, followed by `text` at the position of the anomaly.
     fn after(&self, before: Option<Evidence>, text: String) -> Vec<Evidence> {
-        let own = Evidence { at: self.at, text };
+        let own = Evidence {
+            position: self.position,
+            text,
+        };
         match before {
             Some(before) => vec![before, own],
             None => vec![own],
@@ -299,9 +302,9 @@ impl AnomalyNote {
         };
         let node = contact.map_or("the cache", |contact| names.node(contact));
         let found = self.found_text(found, names);
-        let times = [asked, self.at.at]
+        let times = [asked, self.position.time]
             .into_iter()
-            .chain(before.map(|before| before.at.at));
+            .chain(before.map(|before| before.position.time));
         let asked = TimePrecision::of_unordered(times).format(asked);
         sentence!("{client} asked {node} at {asked} and read {found}{source}")
     }
@@ -338,11 +341,11 @@ impl WriteOrigin {
         let write = names.write(&self.version);
         match self.accepted {
             Some((at, node)) => Evidence {
-                at,
+                position: at,
                 text: sentence!("{write} was written at {}{ending}", names.node(node)),
             },
             None => Evidence {
-                at: RunPosition::default(),
+                position: RunPosition::default(),
                 text: sentence!("{write} was the initial value{ending}"),
             },
         }
@@ -402,7 +405,7 @@ pub(super) fn broken_read_text(
 pub(super) struct RivalWrite {
     pub(super) node: NodeId,
     pub(super) version: Arc<Version>,
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
 }
 
 pub(super) fn split_brain_evidence(
@@ -414,14 +417,14 @@ pub(super) fn split_brain_evidence(
     let node = names.node(second.node);
     vec![
         Evidence {
-            at: first.at,
+            position: first.position,
             text: format!(
                 "{rival} accepted {} as the primary",
                 names.write(&first.version)
             ),
         },
         Evidence {
-            at: second.at,
+            position: second.position,
             text: format!(
                 "{node} accepted {} as the primary, and {rival} is primary, too",
                 names.write(&second.version)

@@ -89,7 +89,7 @@ pub struct OutdatedCacheEntry {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CacheStep {
     /// When it happened.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// What happened.
     pub event: Arc<CacheEvent>,
 }

@@ -146,8 +146,11 @@ impl<'a> ConditionJudge<'a> {
                 self.judge_time_to_consistency(*quantile, *at_most)
             }
             Condition::Elapsed(span) => claim(
-                at.at.0 >= span.0,
-                format_args!("{} have passed, expected {span}", SimDuration(at.at.0)),
+                at.time.as_nanos() >= span.0,
+                format_args!(
+                    "{} have passed, expected {span}",
+                    SimDuration(at.time.as_nanos())
+                ),
             ),
             Condition::All(parts) => self.judge_all(parts),
             Condition::Any(parts) => self.judge_any(parts),
@@ -276,7 +279,7 @@ impl<'a> ConditionJudge<'a> {
                 };
                 self.verdict(
                     (!same_values(read.found.versions(), values)).then_some(&other),
-                    read.at,
+                    read.position,
                 )
             }
             ReadCondition::Stale(wanted) => {
@@ -309,7 +312,7 @@ impl<'a> ConditionJudge<'a> {
         else {
             return Verdict::Unknown("no such operation has finished".into());
         };
-        let took = returned.at.at.since(operation.invoked.at.at);
+        let took = returned.time().since(operation.invoked.time());
         let outcome = match (answer.is_ok(), &operation.staleness) {
             (false, _) => ExpectedOutcome::Error,
             (true, Some(_)) => ExpectedOutcome::Stale,
@@ -327,7 +330,7 @@ impl<'a> ConditionJudge<'a> {
                 outcome.description()
             )
         };
-        self.verdict((!holds).then_some(&other), returned.at)
+        self.verdict((!holds).then_some(&other), returned.position)
     }
 
     fn judge_history(&self, model: HistoryModel) -> Verdict {

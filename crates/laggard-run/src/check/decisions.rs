@@ -20,7 +20,7 @@ pub struct Discard {
     /// The replica. For a hint, it is the replica for which the hint was meant.
     pub node: NodeId,
     /// When it happened.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// What happened.
     pub kind: DiscardKind,
 }
@@ -48,7 +48,7 @@ pub enum DiscardKind {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TurningPoint {
     /// When it happened.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// The member to which it happened.
     pub node: NodeId,
     /// What happened.

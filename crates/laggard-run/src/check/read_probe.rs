@@ -94,7 +94,7 @@ impl ReadProbe {
         node: NodeId,
         action: KeyOperation,
     ) -> Result<OperationOutcome, ProbeOutcome> {
-        let start = simulation.position().at + wait;
+        let start = simulation.position().time + wait;
         let mut facts = Vec::new();
         let mut steps = 0..MAX_STEPS;
         while simulation.next_at().is_some_and(|at| at <= start) {

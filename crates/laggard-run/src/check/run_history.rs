@@ -23,4 +23,7 @@ pub(super) use instants::{FirstReturns, writer_at};
 pub use modelled::{Event, Modelled, Unmodelled};
 pub use nodes::Nodes;
 pub use recorder::Recorder;
-pub use whole::{Accepted, Fault, FaultKind, Point, RunHistory, RunOperation, Standing, Wrongs};
+pub use whole::{
+    Accepted, AnomaliesByOperation, Fault, FaultKind, OperationStatus, Point, RunHistory,
+    RunOperation,
+};

@@ -225,15 +225,15 @@ impl Ledger {
                 return PropertyVerdict::new(subject, Verdict::Holds, says);
             }
             let k = seen.k;
-            let at = seen.at.at;
+            let at = seen.position.time;
             let writes = pluralize(seen.k - 1, "write");
             let says = sentence!(
                 "k ≥ {k}: a read at {at} missed {writes} that began after the returned write was acknowledged, and ended before the read began{skipped}"
             );
-            let first_anomaly = self.anomalies().first_in_step(seen.at.step, key);
+            let first_anomaly = self.anomalies().first_in_step(seen.position.step, key);
             PropertyVerdict {
                 first_anomaly,
-                ..PropertyVerdict::violated(subject, says, seen.at)
+                ..PropertyVerdict::violated(subject, says, seen.position)
             }
         };
         keys.into_iter().map(judge)

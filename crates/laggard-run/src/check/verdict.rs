@@ -22,7 +22,7 @@ pub enum Verdict {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Evidence {
     /// When it happened.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// A sentence that describes it.
     pub text: String,
 }
@@ -63,7 +63,7 @@ impl Evidence {
     /// States that a key had this value before the run began.
     pub(super) fn of_initial(value: &str) -> Self {
         Self {
-            at: RunPosition::default(),
+            position: RunPosition::default(),
             text: sentence!("{value} was the initial value"),
         }
     }
@@ -92,7 +92,7 @@ impl Verdict {
     /// Returns a violation with `text` as its only evidence, or `Holds` if `text` is `None`.
     pub fn from_evidence(text: Option<String>, at: RunPosition) -> Self {
         text.map_or(Self::Holds, |text| {
-            Self::violated(vec![Evidence { at, text }])
+            Self::violated(vec![Evidence { position: at, text }])
         })
     }
 }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::{
-    journal::FactJournal,
+    fact_log::FactLog,
     keyframes::{Keyframe, Keyframes},
     quiet::QuietAttempts,
     run_state::{LiveState, RunState},
@@ -23,7 +23,8 @@ use crate::check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_histo
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct LoggedCommand {
     /// Where the run was before the command.
-    pub at: RunPosition,
+    #[serde(rename = "at")]
+    pub position: RunPosition,
     /// The id that the next submitted operation had at this point. For a command that submits an
     /// operation, this is that operation's id.
     #[serde(skip)]
@@ -50,7 +51,7 @@ impl LoggedCommand {
     /// Applies the command again. `simulation` must have reached the step of the command.
     #[inline(never)]
     pub(super) fn repeat(&self, simulation: &mut Simulation, facts: &mut Vec<Fact>) {
-        simulation.advance_clock(self.at.at);
+        simulation.advance_clock(self.position.time);
         let repeated = simulation.apply(&self.command, facts);
         debug_assert!(
             repeated.is_ok(),
@@ -128,7 +129,7 @@ pub struct Timeline {
     /// The latest position of this branch.
     pub(super) end: RunPosition,
     pub(super) keyframes: Keyframes,
-    pub(super) journal: FactJournal,
+    pub(super) fact_log: FactLog,
     /// The facts of the current step. The list is empty between steps, and keeps its memory.
     pub(super) step_facts: Vec<Fact>,
     /// The commands of each undone action. Redo restores the last action first.
@@ -160,7 +161,7 @@ impl Timeline {
 
     /// Creates a timeline that begins at a keyframe.
     pub(super) fn from_keyframe(seed: Seed, beginning: Keyframe) -> Self {
-        let at = beginning.at;
+        let at = beginning.position;
         Self {
             seed,
             live: LiveState::new(beginning.restore()),
@@ -168,7 +169,7 @@ impl Timeline {
             cursor: beginning.cursor,
             end: at,
             keyframes: Keyframes::new(beginning),
-            journal: FactJournal::starting_at(at),
+            fact_log: FactLog::starting_at(at),
             step_facts: Vec::new(),
             undone: Vec::new(),
             branches: Vec::new(),
@@ -186,8 +187,8 @@ impl Timeline {
     #[must_use]
     pub fn fork(&self) -> Self {
         let state = RunState::clone(&self.live);
-        let journal = FactJournal::starting_at(self.position());
-        Self::from_keyframe(self.seed, Keyframe::new(state, &journal, 0))
+        let fact_log = FactLog::starting_at(self.position());
+        Self::from_keyframe(self.seed, Keyframe::new(state, &fact_log, 0))
     }
 
     /// The size of a fork, in units of about fifty bytes.
@@ -252,14 +253,14 @@ impl Timeline {
 
     /// The first position that a seek can reach: the beginning of the run, unless that was forgotten.
     pub fn beginning(&self) -> RunPosition {
-        self.keyframes.get(0).at
+        self.keyframes.get(0).position
     }
 
     /// Returns the error to report if the beginning of the run is forgotten, so that it cannot be
     /// replayed.
     pub fn pruned(&self) -> Option<CannotTravel> {
         let beginning = self.beginning();
-        (beginning.step > 0).then_some(CannotTravel::Pruned(beginning.at))
+        (beginning.step > 0).then_some(CannotTravel::Pruned(beginning.time))
     }
 
     /// All anomalies up to the end of this timeline, before and after the playhead.
@@ -276,8 +277,8 @@ impl Timeline {
     }
 
     /// Returns the newest facts up to the playhead.
-    pub fn journal(&self) -> &FactJournal {
-        &self.journal
+    pub fn fact_log(&self) -> &FactLog {
+        &self.fact_log
     }
 
     /// Returns the commands of this branch, before and after the playhead.
@@ -320,7 +321,7 @@ impl Timeline {
     pub fn logged_at(&self, step: u64) -> Option<&LoggedCommand> {
         let index = self
             .log
-            .binary_search_by_key(&step, |logged| logged.at.step + 1)
+            .binary_search_by_key(&step, |logged| logged.position.step + 1)
             .ok()?;
         self.log.get(index)
     }
@@ -349,14 +350,14 @@ impl Timeline {
     pub fn next_is_command(&self) -> bool {
         self.log
             .get(self.cursor)
-            .is_some_and(|logged| logged.at.step == self.position().step)
+            .is_some_and(|logged| logged.position.step == self.position().step)
     }
 
     /// The time of the next step: an event, or a logged command if the playhead is in the past.
     #[inline]
     pub fn next_at(&self) -> Option<SimTime> {
         if self.next_is_command() {
-            Some(self.log[self.cursor].at.at)
+            Some(self.log[self.cursor].position.time)
         } else {
             self.live.simulation.next_at()
         }
@@ -378,9 +379,9 @@ impl Timeline {
             self.branch_off(at);
         }
         self.undone.clear();
-        self.quiet.restart(at.at);
+        self.quiet.restart(at.time);
         self.log.push(LoggedCommand {
-            at,
+            position: at,
             op,
             command,
             cause,
@@ -418,13 +419,13 @@ impl Timeline {
         let simulation = &self.live.simulation;
         let here = simulation.position();
         let previous = self.log[..self.cursor].last();
-        let previous = previous.filter(|previous| previous.at.at == here.at);
+        let previous = previous.filter(|previous| previous.position.time == here.time);
         let events = match previous {
-            Some(previous) => here.step - previous.at.step - 1,
+            Some(previous) => here.step - previous.position.step - 1,
             None => simulation.steps_of_this_instant(),
         };
-        let follows_at_once = events == 0 && (previous.is_some() || here.at == SimTime::ZERO);
-        let has_more_events = simulation.next_at().is_some_and(|next| next <= here.at);
+        let follows_at_once = events == 0 && (previous.is_some() || here.time == SimTime::ZERO);
+        let has_more_events = simulation.next_at().is_some_and(|next| next <= here.time);
         (follows_at_once || has_more_events).then_some(events)
     }
 
@@ -441,7 +442,7 @@ impl Timeline {
             let next = branch
                 .log
                 .get(gone)
-                .map_or(branch.end.step, |logged| logged.at.step);
+                .map_or(branch.end.step, |logged| logged.position.step);
             let keeps = branch.log.starts_with(shared) && next >= start;
             if keeps {
                 branch.log.drain(..gone);
@@ -494,12 +495,12 @@ impl Timeline {
         self.end = at;
     }
 
-    /// Passes the facts of the last step to the checkers and the journal.
+    /// Passes the facts of the last step to the checkers and the fact log.
     #[inline]
     fn end_step(&mut self) {
         let live = &mut *self.live;
         live.observe_step(&self.step_facts);
-        self.journal.append_step(&mut self.step_facts);
+        self.fact_log.append_step(&mut self.step_facts);
         let here = live.simulation.position();
         // Comparing steps is enough, because time never goes backwards.
         if here.step > self.end.step {
@@ -512,7 +513,7 @@ impl Timeline {
 
     #[cold]
     pub(super) fn add_keyframe(&mut self) {
-        let frame = Keyframe::new(RunState::clone(&self.live), &self.journal, self.cursor);
+        let frame = Keyframe::new(RunState::clone(&self.live), &self.fact_log, self.cursor);
         self.keyframes.insert(frame, self.end.step);
     }
 
@@ -525,7 +526,7 @@ impl Timeline {
         if is_command {
             self.log[self.cursor].repeat(&mut self.live.simulation, &mut self.step_facts);
             self.cursor += 1;
-            self.quiet.restart(self.position().at);
+            self.quiet.restart(self.position().time);
         } else {
             self.live.simulation.step(&mut self.step_facts);
         }

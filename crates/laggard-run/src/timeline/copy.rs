@@ -1,4 +1,5 @@
-//! A copy of a timeline for other threads. It shares the keyframes and the full chunks of the journal.
+//! A copy of a timeline for other threads. It shares the keyframes and the full chunks of
+//! the fact log.
 
 use super::command_log::Timeline;
 
@@ -27,7 +28,7 @@ impl Timeline {
             live: self.live.clone(),
             log,
             keyframes: self.keyframes.clone(),
-            journal: self.journal.clone(),
+            fact_log: self.fact_log.clone(),
             step_facts: Vec::new(),
             undone: self.undone.clone(),
             branches,

@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 use laggard_sim::{RunPosition, Seed, SimTime, Simulation, scenario::Scenario};
 
-use super::{journal::FactJournal, run_state::RunState};
+use super::{fact_log::FactLog, run_state::RunState};
 
 #[derive(Debug, Clone)]
 pub(super) struct Keyframe {
     state: KeptState,
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
     /// How many commands of the log had been applied.
     pub(super) cursor: usize,
     weight: u64,
@@ -23,7 +23,7 @@ enum KeptState {
     /// The start of the run, which is rebuilt on demand because most runs never go back.
     Start(Arc<Scenario>, Seed),
     /// A copy of the state, with the facts of the last [`LOOKBACK`] steps. Branches share the copy.
-    Copy(Arc<(RunState, FactJournal)>),
+    Copy(Arc<(RunState, FactLog)>),
 }
 
 #[derive(Debug, Clone)]
@@ -40,7 +40,7 @@ pub(super) const INTERVAL: u64 = 1_024;
 /// The most steps between two keyframes, unless the state is very large. A seek repeats them in
 /// about 30 ms.
 pub const MAX_INTERVAL: u64 = 60_000;
-/// After a seek the journal reaches back at least this many steps.
+/// After a seek the fact log reaches back at least this many steps.
 pub const LOOKBACK: u64 = 2_048;
 const MAX_FRAMES: usize = 64;
 /// The limit on the total weight of all keyframes (about 25 MB). It is exceeded if fewer than
@@ -51,13 +51,13 @@ const MIN_FRAMES: usize = 3;
 
 impl Keyframe {
     #[inline(never)]
-    pub(super) fn new(state: RunState, journal: &FactJournal, cursor: usize) -> Self {
+    pub(super) fn new(state: RunState, fact_log: &FactLog, cursor: usize) -> Self {
         let at = state.simulation.position();
         let weight = state.weight();
-        let journal = journal.since_step(at.step.saturating_sub(LOOKBACK));
+        let fact_log = fact_log.since_step(at.step.saturating_sub(LOOKBACK));
         Self {
-            state: KeptState::Copy(Arc::new((state, journal))),
-            at,
+            state: KeptState::Copy(Arc::new((state, fact_log))),
+            position: at,
             cursor,
             weight,
         }
@@ -67,7 +67,7 @@ impl Keyframe {
         let state = KeptState::Start(scenario, seed);
         Self {
             state,
-            at: RunPosition::default(),
+            position: RunPosition::default(),
             cursor: 0,
             weight: 0,
         }
@@ -83,7 +83,7 @@ impl Keyframe {
     }
 
     /// The facts that led to it.
-    pub(super) fn journal(&self) -> Option<&FactJournal> {
+    pub(super) fn fact_log(&self) -> Option<&FactLog> {
         if let KeptState::Copy(copy) = &self.state {
             Some(&copy.1)
         } else {
@@ -100,7 +100,7 @@ impl Keyframe {
     }
 
     pub(super) fn step(&self) -> u64 {
-        self.at.step
+        self.position.step
     }
 }
 
@@ -223,7 +223,7 @@ impl Keyframes {
     /// Returns the index of the newest keyframe that is not after `time`.
     pub(super) fn index_at_time(&self, time: SimTime) -> usize {
         self.frames
-            .partition_point(|frame| frame.at.at <= time)
+            .partition_point(|frame| frame.position.time <= time)
             .saturating_sub(1)
     }
 
@@ -251,10 +251,10 @@ mod tests {
     #[test]
     fn gaps_stay_small_for_their_age() {
         let mut simulation = Simulation::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
-        let journal = FactJournal::default();
+        let fact_log = FactLog::default();
         let mut frames = Keyframes::new(Keyframe::new(
             RunState::new(simulation.clone()),
-            &journal,
+            &fact_log,
             0,
         ));
         for offset in 0..200_000 {
@@ -269,7 +269,7 @@ mod tests {
                 .unwrap();
             let state = RunState::new(simulation.clone());
             if frames.should_keep(&state, 0) {
-                frames.insert(Keyframe::new(state, &journal, 0), 0);
+                frames.insert(Keyframe::new(state, &fact_log, 0), 0);
             }
         }
         assert!(frames.frames.len() <= MAX_FRAMES);

@@ -56,7 +56,7 @@ impl Timeline {
 
     /// Moves towards `until` without performing most events, if nothing can change on the way.
     /// Returns true if the playhead has moved. It is then at a position that single steps would
-    /// have reached too, and the ledger is the same. The journal lacks the facts of that time.
+    /// have reached too, and the ledger is the same. The fact log lacks the facts of that time.
     ///
     /// Most calls return at once, so a driver can call this before every step.
     #[inline]
@@ -64,20 +64,20 @@ impl Timeline {
         if self.quiet.mode == QuietTime::Perform {
             return false;
         }
-        let now = self.position().at;
+        let now = self.position().time;
         until.since(now) >= MIN_SPAN && self.quiet.is_due(now) && self.try_to_pass(until)
     }
 
     #[cold]
     fn try_to_pass(&mut self, until: SimTime) -> bool {
-        self.quiet.last = self.position().at;
+        self.quiet.last = self.position().time;
         self.quiet.failures += 1;
         // The ledger must see each step for as long as a write may turn out to be lost.
         if self.ledger().has_suspects() {
             return false;
         }
         let next_command = self.log.get(self.cursor);
-        let until = next_command.map_or(until, |logged| logged.at.at.min(until));
+        let until = next_command.map_or(until, |logged| logged.position.time.min(until));
         let is_dispensable: IsDispensable = match self.quiet.mode {
             QuietTime::PassAll => &|_| true,
             _ => &|fact| {
@@ -98,7 +98,7 @@ impl Timeline {
         live.meters.observe_idle(&traffic);
         let here = self.position();
         self.end = self.end.max(here);
-        self.quiet.restart(here.at);
+        self.quiet.restart(here.time);
         true
     }
 }

@@ -25,15 +25,15 @@ impl Timeline {
         to: RunPosition,
     ) -> Result<bool, &'a LoggedCommand> {
         let next = log.get(self.pruned_commands + self.log.len());
-        let next = next.filter(|next| next.at.by_time() < to.by_time());
+        let next = next.filter(|next| next.position.by_time() < to.by_time());
         let here = self.position();
-        let stop = next.map_or(to, |next| next.at);
-        if self.pass_quiet_time(stop.at) {
+        let stop = next.map_or(to, |next| next.position);
+        if self.pass_quiet_time(stop.time) {
             return Ok(true);
         }
-        let is_there = here.step >= stop.step && self.next_at().is_none_or(|at| at >= stop.at);
-        if is_there || !self.step_within(stop.at) {
-            self.rest_until(stop.at);
+        let is_there = here.step >= stop.step && self.next_at().is_none_or(|at| at >= stop.time);
+        if is_there || !self.step_within(stop.time) {
+            self.rest_until(stop.time);
         }
         if self.position() != here {
             return Ok(true);
@@ -41,7 +41,7 @@ impl Timeline {
         let Some(next) = next else {
             return Ok(false);
         };
-        if here != next.at {
+        if here != next.position {
             return Err(next);
         }
         let (command, cause) = (next.command.clone(), next.cause.clone());

@@ -47,8 +47,8 @@ impl TimelineRewrite {
 
     /// Returns the share of the simulated time that is replayed, in percent.
     pub fn progress(&self) -> u64 {
-        let done = self.line.position().at.since(self.began);
-        let all = self.to.at.since(self.began);
+        let done = self.line.position().time.since(self.began);
+        let all = self.to.time.since(self.began);
         (u128::from(done.0) * 100 / u128::from(all.0.max(1)))
             .try_into()
             .unwrap_or(100)
@@ -107,14 +107,19 @@ impl Timeline {
             return Err(self.pruned().unwrap_or(CannotTravel::NothingToUndo));
         };
         // Later events of the same instant are not replayed: they are still due.
-        let present = self.position().at;
-        let to = if present > first.at.at {
+        let present = self.position().time;
+        let to = if present > first.position.time {
             RunPosition::end_of_instant(present)
         } else {
-            first.at
+            first.position
         };
         let log = self.log[..self.cursor - action.len()].to_vec();
-        Ok(self.rewrite_from(first.at.step, log, to, RewriteKind::Undone(main.clone())))
+        Ok(self.rewrite_from(
+            first.position.step,
+            log,
+            to,
+            RewriteKind::Undone(main.clone()),
+        ))
     }
 
     /// Returns the commands of the last action, as far as they lie before the playhead.
@@ -134,20 +139,25 @@ impl Timeline {
         let (Some(first), Some(main)) = (action.first(), main_command(action)) else {
             return Err(CannotTravel::NothingToRedo);
         };
-        let present = self.position().at;
-        let to = if present > first.at.at {
+        let present = self.position().time;
+        let to = if present > first.position.time {
             RunPosition::end_of_instant(present)
         } else {
             RunPosition {
-                step: first.at.step + action.len() as u64,
-                ..first.at
+                step: first.position.step + action.len() as u64,
+                ..first.position
             }
         };
         let before = self
             .log
-            .partition_point(|logged| logged.at.step < first.at.step);
+            .partition_point(|logged| logged.position.step < first.position.step);
         let log = self.log[..before].iter().chain(action).cloned().collect();
-        Ok(self.rewrite_from(first.at.step, log, to, RewriteKind::Redone(main.clone())))
+        Ok(self.rewrite_from(
+            first.position.step,
+            log,
+            to,
+            RewriteKind::Redone(main.clone()),
+        ))
     }
 
     /// Prepares [`Self::switch`], so that the caller can replay it in slices.
@@ -170,7 +180,8 @@ impl Timeline {
     /// `log` and `end` describe that other timeline.
     pub fn fork_point(&self, log: &[LoggedCommand], end: RunPosition) -> RunPosition {
         let common = self.shared_commands(log);
-        let leaves = |log: &[LoggedCommand], end| log.get(common).map_or(end, |logged| logged.at);
+        let leaves =
+            |log: &[LoggedCommand], end| log.get(common).map_or(end, |logged| logged.position);
         leaves(&self.log, self.end).min(leaves(log, end))
     }
 
@@ -200,7 +211,7 @@ impl Timeline {
         keyframes.truncate_after(parted);
         let beginning = Self::from_keyframe(self.seed, keyframes.get(0).clone());
         let mut line = Self {
-            journal: self.journal.clone(),
+            fact_log: self.fact_log.clone(),
             keyframes,
             ..beginning
         };
@@ -208,7 +219,7 @@ impl Timeline {
         line.log = log[..line.cursor].to_vec();
         line.end = line.position();
         TimelineRewrite {
-            began: line.position().at,
+            began: line.position().time,
             line,
             log,
             to,

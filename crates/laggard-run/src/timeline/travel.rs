@@ -4,7 +4,7 @@ use laggard_sim::{EventKind, RunPosition, SimTime};
 
 use super::{
     command_log::{CannotTravel, Timeline},
-    journal::FactJournal,
+    fact_log::FactLog,
     keyframes::{INTERVAL, MAX_INTERVAL},
     run_state::LiveState,
 };
@@ -35,10 +35,10 @@ impl Timeline {
         let before = self.position().step;
         self.step_within(SimTime(u64::MAX)).then(|| {
             let new = self
-                .journal
+                .fact_log
                 .facts()
                 .rev()
-                .take_while(|fact| fact.at.step > before);
+                .take_while(|fact| fact.position.step > before);
             new.map(|fact| &fact.kind).any(is_visible)
         })
     }
@@ -51,20 +51,20 @@ impl Timeline {
     pub fn step_back(&mut self) -> Result<(), CannotTravel> {
         let here = self.position();
         let kept = self
-            .journal
+            .fact_log
             .facts()
             .rev()
-            .take_while(|fact| fact.at.step > self.beginning().step);
+            .take_while(|fact| fact.position.step > self.beginning().step);
         let mut last = kept
             .into_iter()
             .find(|fact| is_visible(&fact.kind))
-            .map(|fact| fact.at);
+            .map(|fact| fact.position);
         let mut end = here;
         let mut frames = (0..=self.keyframes.index_at_step(here.step)).rev();
         while last.is_none()
             && let Some(frame) = frames.next()
         {
-            // The journal has no visible step: search the earlier keyframes, the latest first.
+            // The fact log has no visible step: search the earlier keyframes, the latest first.
             self.load(frame, self.position().step);
             let start = self.position();
             last = self.find_last_visible(end);
@@ -73,7 +73,7 @@ impl Timeline {
         if let Some(last) = last {
             self.seek(RunPosition {
                 step: last.step - 1,
-                at: last.at,
+                time: last.time,
             });
             return Ok(());
         }
@@ -94,7 +94,7 @@ impl Timeline {
                 last = Some(self.position());
             }
         }
-        self.rest_until(end.at);
+        self.rest_until(end.time);
         last
     }
 
@@ -130,7 +130,7 @@ impl Timeline {
                 return false;
             }
             *steps -= 1;
-            if self.pass_quiet_time(to.at) {
+            if self.pass_quiet_time(to.time) {
                 continue;
             }
             if !self.step_within(SimTime(u64::MAX)) {
@@ -140,7 +140,7 @@ impl Timeline {
                 self.add_keyframe();
             }
         }
-        self.rest_until(to.at);
+        self.rest_until(to.time);
         true
     }
 
@@ -154,7 +154,7 @@ impl Timeline {
     /// it is there.
     pub fn seek_time_within(&mut self, time: SimTime, steps: &mut usize) -> bool {
         let frame = self.keyframes.index_at_time(time);
-        if time < self.position().at || self.is_far(frame) {
+        if time < self.position().time || self.is_far(frame) {
             self.load(frame, self.position().step);
         }
         while *steps > 0 && (self.pass_quiet_time(time) || self.step_within(time)) {
@@ -166,21 +166,22 @@ impl Timeline {
         *steps > 0
     }
 
-    /// Returns a copy whose journal has the facts between two times, also those after the playhead.
+    /// Returns a copy whose fact log has the facts between two times, also those after the
+    /// playhead.
     /// It replays at most `steps` steps of that period, and stops at the end of the timeline.
-    /// Returns `None` if this timeline's own journal has the facts.
+    /// Returns `None` if this timeline's own fact log has the facts.
     pub fn replay(&self, from: SimTime, to: SimTime, steps: u64) -> Option<Self> {
-        let since = self.journal.complete_since();
-        let has_past = since.step == 0 || since.at < from;
+        let since = self.fact_log.complete_since();
+        let has_past = since.step == 0 || since.time < from;
         if has_past && !self.is_in_past() {
             return None;
         }
         let frame = self.keyframes.index_at_time(from);
         let first = self.keyframes.get(frame).step();
-        let end = to.min(self.end.at);
+        let end = to.min(self.end.time);
         let mut replay = self.copy(None);
         // Usually only the steps after the playhead are missing.
-        if !(has_past && self.position().at <= end && replay.repeat_until(end, first + steps)) {
+        if !(has_past && self.position().time <= end && replay.repeat_until(end, first + steps)) {
             replay.load(frame, replay.position().step);
             replay.repeat_until(from.min(end), first + MAX_INTERVAL);
             if !replay.repeat_until(end, replay.position().step + steps) {
@@ -203,24 +204,24 @@ impl Timeline {
         self.keyframes.get(frame).step() > self.position().step + INTERVAL
     }
 
-    /// Moves the playhead to a keyframe. The present journal, which is complete up to the step
-    /// `journal_end`, is kept if it covers more than the keyframe's own.
-    pub(super) fn load(&mut self, index: usize, journal_end: u64) {
+    /// Moves the playhead to a keyframe. The present fact log, which is complete up to the step
+    /// `fact_log_end`, is kept if it covers more than the keyframe's own.
+    pub(super) fn load(&mut self, index: usize, fact_log_end: u64) {
         if self.position().step == self.end.step {
             self.anomalies_at_end = Some(self.live.ledger.anomalies().clone());
         }
         let frame = self.keyframes.resume_at(index);
         self.live = LiveState::new(frame.restore());
         self.cursor = frame.cursor;
-        self.quiet.restart(frame.at.at);
-        let own = self.journal.complete_since();
+        self.quiet.restart(frame.position.time);
+        let own = self.fact_log.complete_since();
         let step = frame.step();
-        match frame.journal() {
-            Some(kept) if journal_end < step || kept.complete_since() < own => {
-                self.journal = kept.clone();
+        match frame.fact_log() {
+            Some(kept) if fact_log_end < step || kept.complete_since() < own => {
+                self.fact_log = kept.clone();
             }
-            Some(_) => self.journal.truncate_after(step),
-            None => self.journal = FactJournal::starting_at(frame.at),
+            Some(_) => self.fact_log.truncate_after(step),
+            None => self.fact_log = FactLog::starting_at(frame.position),
         }
     }
 }

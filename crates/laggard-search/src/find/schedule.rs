@@ -82,14 +82,14 @@ fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResul
         reach(
             &RunTarget::Answer {
                 client,
-                since: timeline.position().at,
+                since: timeline.position().time,
             },
             timeline,
         )
     };
     match step {
         ScheduleStep::Pause(span) => {
-            reach(&RunTarget::Time(timeline.position().at + *span), timeline)
+            reach(&RunTarget::Time(timeline.position().time + *span), timeline)
         }
         ScheduleStep::Do(command) => {
             let operation = if let Command::Submit(operation) = command {
@@ -136,7 +136,7 @@ fn has_equal_stamp(command: &Command, timeline: &Timeline) -> bool {
     let mut now = timeline
         .log()
         .iter()
-        .filter(|logged| logged.at.at == timeline.position().at);
+        .filter(|logged| logged.position.time == timeline.position().time);
     key(command).is_some() && now.any(|logged| key(&logged.command) == key(command))
 }
 

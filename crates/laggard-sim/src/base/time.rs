@@ -20,8 +20,8 @@ pub struct SimDuration(pub u64);
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct LocalTime(pub i64);
 
-/// A position in a run: after `step` steps (an event or a command each), with the clock at `at`.
-/// Several steps share an instant, so the time alone is not enough.
+/// A position in a run: after `step` steps (an event or a command each), with the clock at
+/// `time`. Several steps share an instant, so the time alone is not enough.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
@@ -29,19 +29,23 @@ pub struct RunPosition {
     /// The number of steps that have been performed.
     pub step: u64,
     /// The simulated time.
-    pub at: SimTime,
+    #[serde(rename = "at")]
+    pub time: SimTime,
 }
 
 impl RunPosition {
-    /// Returns the position after every event at `at`.
-    pub const fn end_of_instant(at: SimTime) -> Self {
-        Self { step: u64::MAX, at }
+    /// Returns the position after every event at `time`.
+    pub const fn end_of_instant(time: SimTime) -> Self {
+        Self {
+            step: u64::MAX,
+            time,
+        }
     }
 
     /// Returns a key that orders positions by time first. Positions on different branches of a run
     /// can only be compared by their times.
     pub const fn by_time(self) -> (SimTime, u64) {
-        (self.at, self.step)
+        (self.time, self.step)
     }
 }
 
@@ -65,6 +69,12 @@ impl SimDuration {
     }
 
     /// Returns the duration in nanoseconds.
+    #[inline]
+    pub const fn as_nanos(self) -> u64 {
+        self.0
+    }
+
+    /// Returns the duration in nanoseconds, as a float.
     #[expect(
         clippy::cast_precision_loss,
         reason = "spans of interest are far below 2^53 ns"
@@ -110,6 +120,12 @@ impl SimDuration {
 impl SimTime {
     /// The start of a run.
     pub const ZERO: Self = Self(0);
+
+    /// Returns the nanoseconds since the start of the run.
+    #[inline]
+    pub const fn as_nanos(self) -> u64 {
+        self.0
+    }
 
     /// Returns the time since `earlier`; zero if `earlier` is later.
     pub fn since(self, earlier: Self) -> SimDuration {
@@ -182,7 +198,7 @@ impl fmt::Display for SimDuration {
 
 impl fmt::Display for RunPosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} (step {})", self.at, self.step)
+        write!(f, "{} (step {})", self.time, self.step)
     }
 }
 

@@ -6,7 +6,7 @@ use crate::{base::RunPosition, protocol::EventKind};
 #[derive(Debug, Clone, PartialEq)]
 pub struct Fact {
     /// The position right after the step in which it happened.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// What happened.
     pub kind: EventKind,
 }

@@ -289,7 +289,7 @@ impl Simulation {
     pub fn position(&self) -> RunPosition {
         RunPosition {
             step: self.step,
-            at: self.now,
+            time: self.now,
         }
     }
 
@@ -385,6 +385,6 @@ impl Simulation {
     #[inline]
     pub(super) fn record(&mut self, kind: EventKind) {
         let at = self.position();
-        self.facts.push(Fact { at, kind });
+        self.facts.push(Fact { position: at, kind });
     }
 }

@@ -216,7 +216,7 @@ impl Rails<'_> {
         let TraceProgress::InFlight { sent, arrives, .. } = step.progress else {
             return 0;
         };
-        let now = self.picture.scene.snapshot.view.position.at;
+        let now = self.picture.scene.snapshot.view.position.time;
         let total = arrives.since(sent).0.max(1);
         let elapsed = now.since(sent).0.min(total);
         let covered = u128::from(distance) * u128::from(elapsed) / u128::from(total);

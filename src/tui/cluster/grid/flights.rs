@@ -47,7 +47,7 @@ enum Purpose {
 pub(super) fn draw(scene: &Scene<'_>, census: &Census, square: &Square, buffer: &mut Buffer) {
     let styles = scene.styles;
     let flights = next_flights(scene);
-    let now = scene.snapshot.view.position.at;
+    let now = scene.snapshot.view.position.time;
     for cell in &square.cells {
         let [node] = cell.nodes[..] else {
             continue;

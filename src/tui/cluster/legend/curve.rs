@@ -50,14 +50,14 @@ impl<'a> SpreadCurve<'a> {
             records.last()?
         };
 
-        let start = record.accepted.at;
+        let start = record.accepted.time;
         let mut delays: Vec<SimDuration> = simulation
             .owners(key)
             .filter_map(|node| Some(record.reflected(node)?.since(start)))
             .collect();
         delays.sort_unstable();
         let copies = simulation.owners(key).count();
-        let age = simulation.position().at.since(start);
+        let age = simulation.position().time.since(start);
         let spreading = match delays.last() {
             Some(last) if delays.len() == copies => *last,
             _ => age,

@@ -186,13 +186,13 @@ pub(super) fn recent_branch<'a>(
     let held = snapshot.run.simulation().held(node, first.key);
     let is_back = held.reflects(first, ConflictResolution::LogOrder)
         || log.entries.iter().any(|entry| entry.version.id == first.id);
-    let is_old = snapshot.run.position().at.since(branch.at) >= BRANCH_LIFETIME;
+    let is_old = snapshot.run.position().time.since(branch.at) >= BRANCH_LIFETIME;
     let has_newer_write = log.entries.last().is_some_and(|entry| {
         let record = snapshot
             .run
             .ledger()
             .record(entry.version.key, entry.version.id);
-        record.is_none_or(|record| record.accepted.at > branch.at)
+        record.is_none_or(|record| record.accepted.time > branch.at)
     });
     if is_back || (is_old && has_newer_write) {
         return None;

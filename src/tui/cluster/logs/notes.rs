@@ -120,7 +120,7 @@ impl<'a> Notes<'a> {
             return Note::new();
         };
         let next = self.log.applied + 1;
-        let delay = short_duration(at.since(self.snapshot.run.position().at));
+        let delay = short_duration(at.since(self.snapshot.run.position().time));
         let starts = [
             format!("applies #{next} in "),
             format!("#{next} in "),
@@ -314,7 +314,7 @@ impl<'a> Notes<'a> {
         if holder != self.node || (may_renew && self.snapshot.is_up(self.node)) {
             return Note::new();
         }
-        let left = short_duration(expires.since(self.snapshot.run.position().at));
+        let left = short_duration(expires.since(self.snapshot.run.position().time));
         ["its lock ends in ", "lock: "]
             .map(|start| self.form(start, &left, ColourRole::Text))
             .into()

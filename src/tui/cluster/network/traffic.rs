@@ -59,7 +59,7 @@ impl Traffic<'_, '_> {
         }
         // Writes get their places first. Among them, a chip near an end of its way pushes the others
         // towards the middle, so that no chip seems to have overtaken another.
-        let now = scene.snapshot.view.position.at;
+        let now = scene.snapshot.view.position.time;
         let mut chips: Vec<&Chip> = scene.chips.iter().collect();
         chips.shared_sort_by_key(|chip| {
             let progress = chip.covered(WHOLE_WAY, now);
@@ -108,7 +108,7 @@ impl Traffic<'_, '_> {
         let scene = self.network.scene;
         let message = &chip.message;
         let limit = self.limit(route, message.from, message.to);
-        let now = scene.snapshot.view.position.at;
+        let now = scene.snapshot.view.position.time;
         if scene.is_busy() {
             // There are too many messages for words, so each is a dot.
             let index = usize::from(chip.covered(cells(route.track.len()), now));

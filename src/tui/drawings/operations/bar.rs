@@ -197,8 +197,8 @@ fn responders(snapshot: &Snapshot, operation: &RunOperation) -> Option<String> {
 /// Returns what a bar shows as a sentence: `Ann: write x, 7. Requested at 0s, answered at 2s.`
 pub(super) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String {
     let (verb, value) = verb_and_value(operation);
-    let began = operation.invoked.at.at;
-    let end = match operation.returned.map(|point| point.at.at) {
+    let began = operation.invoked.time();
+    let end = match operation.returned.map(|point| point.time()) {
         None => String::new(),
         Some(ended) if ended == began => " at once".to_owned(),
         Some(ended) => format!(" at {ended}"),

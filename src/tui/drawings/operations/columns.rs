@@ -70,13 +70,13 @@ fn edges(bars: &[Bar<'_>], now: SimTime) -> Vec<Edge> {
             order: bar.start,
             is_end: false,
             bar: index,
-            time: bar.operation.invoked.at.at,
+            time: bar.operation.invoked.time(),
             column: 0,
         };
         let answer = Edge {
             order: bar.end,
             is_end: true,
-            time: bar.operation.returned.map_or(now, |point| point.at.at),
+            time: bar.operation.returned.map_or(now, |point| point.time()),
             ..request
         };
         edges.extend([request, answer]);

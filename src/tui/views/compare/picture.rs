@@ -173,7 +173,7 @@ impl StatefulWidget for ComparisonPicture<'_> {
 fn titles(ui: &Ui, snapshot: &Snapshot, comparison: &Comparison) -> [String; 2] {
     let other = match &comparison.kind {
         ComparisonKind::Branch { fork_point, .. } => {
-            let forked = short_duration(SimDuration(fork_point.at.0));
+            let forked = short_duration(SimDuration(fork_point.time.as_nanos()));
             format!("the branch from {forked}")
         }
         ComparisonKind::Changed {
@@ -243,21 +243,21 @@ fn figures(snapshot: &Snapshot) -> [Figure; 6] {
 /// Returns the longest time that a successful operation of this kind took, or "still waits" if a
 /// pending operation has already waited longer.
 fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
-    let now = snapshot.view.position.at;
+    let now = snapshot.view.position.time;
     let mut answered = None;
     let mut open = None;
     for operation in snapshot.operations.operations.iter() {
         if (operation.act.verb() == "read") != (kind == OperationKind::Read) {
             continue;
         }
-        let began = operation.invoked.at.at;
+        let began = operation.invoked.time();
         let succeeded = operation
             .answer
             .as_ref()
             .is_some_and(OperationOutcome::is_ok);
         match operation.returned {
             Some(returned) if succeeded => {
-                answered = answered.max(Some(returned.at.at.since(began)));
+                answered = answered.max(Some(returned.time().since(began)));
             }
             Some(_) => {}
             None => open = open.max(Some(now.since(began))),
@@ -275,8 +275,8 @@ fn notes(comparison: &Comparison) -> Vec<String> {
     let mut notes = Vec::new();
     match &comparison.kind {
         ComparisonKind::Branch { branch_end, .. } => {
-            if comparison.other.view.position.at > branch_end.at {
-                let end = short_duration(SimDuration(branch_end.at.0));
+            if comparison.other.view.position.time > branch_end.time {
+                let end = short_duration(SimDuration(branch_end.time.as_nanos()));
                 notes.push(format!(
                     "The branch ended at {end}, and runs on without commands."
                 ));

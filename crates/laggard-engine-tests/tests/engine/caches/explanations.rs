@@ -29,7 +29,7 @@ fn explain(scenario: Scenario) -> Explained {
     let mut timeline = play(scenario);
     let anomaly = timeline.ledger().anomalies().iter().next_back();
     let anomaly = Arc::clone(anomaly.expect("an anomaly"));
-    timeline.seek(anomaly.at);
+    timeline.seek(anomaly.position);
     let subject = DiagnosisSubject::Anomaly(anomaly);
     let findings = Diagnosis::new(&timeline, &subject).finish();
     let narrator = Narrator {

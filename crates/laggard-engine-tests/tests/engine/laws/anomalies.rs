@@ -62,7 +62,7 @@ impl NaiveObserver {
                 EventKind::Asked { op, key, .. } => {
                     let request = Request {
                         key: *key,
-                        began: fact.at.at,
+                        began: fact.position.time,
                     };
                     self.asked.insert(*op, request);
                 }
@@ -80,7 +80,8 @@ impl NaiveObserver {
                         OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. },
                     ..
                 } => {
-                    self.writes.get_mut(write).expect("accepted before").acked = Some(fact.at.at);
+                    self.writes.get_mut(write).expect("accepted before").acked =
+                        Some(fact.position.time);
                 }
                 EventKind::Answered {
                     op,
@@ -151,7 +152,12 @@ impl Observer for LogObserver {
         {
             let write = anomaly.write.and_then(|write| observer.writes.get(&write));
             let here = simulation.position();
-            if anomaly.at != here || anomaly.evidence.iter().any(|evidence| evidence.at > here) {
+            if anomaly.position != here
+                || anomaly
+                    .evidence
+                    .iter()
+                    .any(|evidence| evidence.position > here)
+            {
                 mistakes.push(format!("logged at {here:?}: {anomaly:?}"));
             }
             match anomaly.kind {
@@ -307,7 +313,7 @@ fn a_held_message_loses_no_write_and_waits_until_it_is_released() {
                 quiet += 1;
                 let mut copy = checked.simulation.clone();
                 let mut facts = Vec::new();
-                copy.advance_to(copy.position().at + SimDuration::secs(60), &mut facts);
+                copy.advance_to(copy.position().time + SimDuration::secs(60), &mut facts);
                 let changed = facts.iter().find(|fact| fact.kind.changes_data());
                 prop_assert!(changed.is_none(), "settled, yet: {changed:?}");
             }

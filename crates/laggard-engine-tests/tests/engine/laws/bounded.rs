@@ -111,7 +111,7 @@ fn a_long_run_keeps_the_timeline_bounded() {
     let mut timeline = Timeline::new(Arc::new(steady(ConflictResolution::LastWriteWins)), Seed(4));
     let mut largest = 0;
     while timeline.position().step < full && timeline.step_within(SimTime(u64::MAX)) {
-        largest = largest.max(timeline.journal().len());
+        largest = largest.max(timeline.fact_log().len());
     }
     assert!(
         (40_960..82_500).contains(&largest),
@@ -121,7 +121,7 @@ fn a_long_run_keeps_the_timeline_bounded() {
     let size = |timeline: &mut Timeline, step: u64| {
         timeline.seek(RunPosition {
             step,
-            at: SimTime::ZERO,
+            time: SimTime::ZERO,
         });
         assert_eq!(timeline.position().step, step);
 

@@ -215,7 +215,7 @@ fn a_saved_session_and_a_journal_are_the_same_run() {
 fn every_operation_ends_whatever_happens_to_its_messages() {
     for_cached_runs(3, |mut timeline, _| {
         // Under MongoDB each wait for the cache and each attempt of a write may take a minute.
-        let limit = timeline.position().at + SimDuration::secs(600);
+        let limit = timeline.position().time + SimDuration::secs(600);
         while timeline.simulation().open_operations() > 0 && timeline.step_within(limit) {}
         prop_assert_eq!(timeline.simulation().open_operations(), 0);
         for operation in timeline.history().operations.iter() {

@@ -53,7 +53,7 @@ fn omit(line: &mut String) {
 fn without(text: &str, run: &Timeline, anomaly: &Anomaly, cause: &Cause) -> String {
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
     for fault in &cause.faults {
-        let logged = run.log().iter().find(|logged| logged.at == *fault);
+        let logged = run.log().iter().find(|logged| logged.position == *fault);
         omit(&mut lines[line_of(logged.expect("the position of a command"))]);
     }
     // Nobody can read at the new replica if it never joins.
@@ -74,10 +74,18 @@ fn without(text: &str, run: &Timeline, anomaly: &Anomaly, cause: &Cause) -> Stri
     }
 
     // A later fault cannot be the cause, but it could bring the same anomaly about again.
-    let last = run.log().iter().rfind(|it| it.at.step < anomaly.at.step);
+    let last = run
+        .log()
+        .iter()
+        .rfind(|it| it.position.step < anomaly.position.step);
     let last = last.expect("a command before the anomaly");
     lines.truncate(line_of(last) + 1);
-    let seconds = anomaly.at.at.since(last.at.at).as_secs_f64() + 30.0;
+    let seconds = anomaly
+        .position
+        .time
+        .since(last.position.time)
+        .as_secs_f64()
+        + 30.0;
     lines.push(format!("  - pause: {seconds:.0}s"));
     lines.join("\n")
 }
@@ -90,7 +98,7 @@ fn every_anomaly_has_a_cause_and_is_gone_without_the_faults_that_it_names() {
         let run = play(&text);
         for anomaly in run.ledger().anomalies().iter() {
             let mut then = run.copy(None);
-            then.seek(anomaly.at);
+            then.seek(anomaly.position);
             let subject = DiagnosisSubject::Anomaly(Arc::clone(anomaly));
             let cause = Cause::of(&then, &subject).expect(&text);
             let context = format!("{}\n{cause:#?}\n{text}", anomaly.told());

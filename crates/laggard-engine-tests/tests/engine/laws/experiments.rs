@@ -86,7 +86,7 @@ impl Fork {
     /// Returns true if `node` is no longer stale in [`KEY`] within this time, and has all `missing`
     /// writes.
     fn catches_up(&mut self, node: NodeId, missing: &[WriteId], within: SimDuration) -> bool {
-        let until = self.simulation.position().at + within;
+        let until = self.simulation.position().time + within;
         // Only a step that changes data counts. A replica has not caught up if the write that it
         // lacks merely became unreachable.
         let mut data_changed = true;
@@ -165,7 +165,7 @@ fn is_right_about_conflict(timeline: &Timeline, a: NodeId, b: NodeId, plan: &Rep
     let mut fork = Fork::of(timeline);
     fork.apply_all(commands);
     let simulation = &mut fork.simulation;
-    let until = simulation.position().at + after;
+    let until = simulation.position().time + after;
     while simulation.held(a, KEY) != simulation.held(b, KEY) {
         if simulation.next_at().is_none_or(|at| at > until) {
             return false;
@@ -289,7 +289,7 @@ data: {x: 0}
 /// Returns the outcome of an operation, or `None` if it has no answer yet.
 fn outcome(timeline: &Timeline, op: OperationId) -> Option<OperationOutcome> {
     timeline
-        .journal()
+        .fact_log()
         .facts()
         .find_map(|fact| match &fact.kind {
             EventKind::Answered {
@@ -307,12 +307,12 @@ fn write_of(timeline: &Timeline, op: OperationId) -> Option<WriteId> {
 
 /// Moves `replay` to the place that a command had among the events of its instant.
 fn advance_to_command(replay: &mut Timeline, logged: &LoggedCommand) {
-    let instant = logged.at.at;
+    let instant = logged.position.time;
     let Some(events) = logged.events_before else {
         replay.advance_to(instant);
         return;
     };
-    if replay.position().at < instant {
+    if replay.position().time < instant {
         replay.advance_to(SimTime(instant.0 - 1));
     }
     for _ in 0..events {
@@ -372,20 +372,20 @@ fn replay_with(
     for (index, logged) in timeline.log().iter().enumerate() {
         // The replay may be late because an earlier command had to wait. Then the next command
         // follows at once, before any other event.
-        if replay.position().at <= logged.at.at {
+        if replay.position().time <= logged.position.time {
             advance_to_command(&mut replay, logged);
         }
         let ends_outage = matches!(
             logged.command,
             Command::Heal(_) | Command::Fault(NodeFault::Restart | NodeFault::Thaw, _)
         );
-        let limit = replay.position().at + SimDuration::secs(60);
+        let limit = replay.position().time + SimDuration::secs(60);
         for (first, own) in &writes {
             let was_acknowledged = timeline.history().operation(*first).is_some_and(|write| {
                 write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
                     && write
                         .returned
-                        .is_some_and(|end| end.at.step <= logged.at.step)
+                        .is_some_and(|end| end.position.step <= logged.position.step)
             });
             while was_acknowledged
                 && !ends_outage
@@ -394,7 +394,7 @@ fn replay_with(
             {}
         }
         if let Command::Submit(operation) = &logged.command {
-            let limit = replay.position().at + SimDuration::secs(60);
+            let limit = replay.position().time + SimDuration::secs(60);
             while !logged.overlaps
                 && replay.simulation().is_waiting(operation.client)
                 && replay.step_within(limit)
@@ -414,7 +414,7 @@ fn replay_with(
         let _ = replay.apply(command, logged.cause.clone());
     }
 
-    let until = timeline.position().at.max(replay.position().at) + SimDuration::secs(120);
+    let until = timeline.position().time.max(replay.position().time) + SimDuration::secs(120);
     while (is_about_write || outcome(&replay, op).is_none()) && replay.step_within(until) {}
 
     // An operation that failed can neither be stale nor be lost.

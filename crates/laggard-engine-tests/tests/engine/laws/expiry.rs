@@ -82,7 +82,7 @@ fn play(
             on_read(&timeline, at, found);
         }
         let pause = SimDuration::millis(1 + dice.below(500) as u64);
-        timeline.advance_to(timeline.position().at + pause);
+        timeline.advance_to(timeline.position().time + pause);
     }
     timeline
 }
@@ -100,7 +100,7 @@ fn no_read_returns_a_value_after_its_deadline_and_none_hides_it_without_a_reason
             let [version] = found.versions() else {
                 return;
             };
-            let now = simulation.position().at.0.cast_signed() + simulation.skew(node);
+            let now = simulation.position().time.as_nanos().cast_signed() + simulation.skew(node);
             let is_over = version.expires.is_some_and(|deadline| deadline.0 <= now);
             let is_deleted = simulation.held(node, version.key).is_expired();
             assert_eq!(found.shows_nothing(), is_over || is_deleted, "{version:?}");

@@ -229,11 +229,11 @@ pub(crate) fn play(timeline: &mut Timeline, moves: &[Move]) {
 pub(crate) fn play_move(timeline: &mut Timeline, step: &Move) {
     match step {
         Move::Advance(span) => {
-            let until = timeline.position().at + *span;
+            let until = timeline.position().time + *span;
             timeline.advance_to(until);
         }
         Move::Steps(count) => {
-            let within = timeline.position().at + SimDuration::secs(5);
+            let within = timeline.position().time + SimDuration::secs(5);
             for _ in 0..*count {
                 timeline.step_within(within);
             }
@@ -266,8 +266,8 @@ pub(crate) fn run_moves(
     let mut facts = Vec::new();
     for step in moves {
         let (limit, count) = match step {
-            Move::Advance(span) => (simulation.position().at + *span, u64::MAX),
-            Move::Steps(count) => (simulation.position().at + SimDuration::secs(5), *count),
+            Move::Advance(span) => (simulation.position().time + *span, u64::MAX),
+            Move::Steps(count) => (simulation.position().time + SimDuration::secs(5), *count),
             Move::Apply(command) => {
                 if simulation.apply(command, &mut facts).is_ok() {
                     after(simulation, &facts);

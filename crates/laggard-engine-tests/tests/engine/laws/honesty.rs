@@ -312,7 +312,7 @@ fn no_answer_breaks_a_guarantee_that_is_enforced() {
 /// Runs a copy of the simulation without commands, for `span` or until it stores a write.
 fn run_idle(simulation: &Simulation, span: SimDuration) -> IdleOutcome {
     let mut copy = simulation.clone();
-    let end = copy.position().at + span;
+    let end = copy.position().time + span;
     let mut facts = Vec::new();
     let mut stored = false;
     let mut lost = false;

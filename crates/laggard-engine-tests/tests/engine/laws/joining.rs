@@ -17,7 +17,7 @@ fn happened(plan: &Plan) -> (Vec<(SimTime, EventKind)>, usize) {
                 EventKind::ConfigChanged(command) if matches!(**command, Command::Join(_)) => {
                     joined += 1;
                 }
-                kind => all.push((fact.at.at, kind.clone())),
+                kind => all.push((fact.position.time, kind.clone())),
             }
         }
     });

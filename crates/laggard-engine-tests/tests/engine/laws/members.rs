@@ -79,7 +79,7 @@ fn attempt(timeline: &mut Timeline, command: Command) {
 }
 
 fn wait(timeline: &mut Timeline, span: SimDuration) {
-    timeline.advance_to(timeline.position().at + span);
+    timeline.advance_to(timeline.position().time + span);
 }
 
 /// Plays random commands with pauses of up to `max_pause`, under a workload.

@@ -59,10 +59,10 @@ fn on_a_link_in_order_no_message_overtakes_another() {
                     let (sent, last) = arrivals.entry((from, to)).or_default();
                     // A duplicate is sent at the same instant as its original, and may arrive
                     // before it.
-                    if fact.at.at > *sent && arrives < *last {
+                    if fact.position.time > *sent && arrives < *last {
                         overtaken = Some(fact.clone());
                     }
-                    *sent = fact.at.at;
+                    *sent = fact.position.time;
                     *last = arrives.max(*last);
                 }
             }
@@ -343,7 +343,7 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
         let last_stored = facts
             .iter()
             .rposition(|fact| matches!(fact.kind, EventKind::Stored { .. }));
-        let last_stored = facts[last_stored.expect("gossip spreads")].at.at;
+        let last_stored = facts[last_stored.expect("gossip spreads")].position.time;
         assert_eq!(
             facts.iter().any(|fact| is_answer(&fact)),
             answers,
@@ -352,8 +352,9 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
 
         // Equal replicas send no replies. Two seconds allow for the exchanges that had already
         // begun.
-        let idle =
-            |fact: &&Fact| fact.at.at > last_stored + SimDuration::secs(2) && is_answer(fact);
+        let idle = |fact: &&Fact| {
+            fact.position.time > last_stored + SimDuration::secs(2) && is_answer(fact)
+        };
         assert_eq!(
             facts.iter().filter(idle).count(),
             0,

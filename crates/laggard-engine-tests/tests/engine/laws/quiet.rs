@@ -201,7 +201,7 @@ fn passing_over_quiet_time_changes_no_read_verdict_or_time_in_any_system() {
 
 /// Asserts that two simulations do the same in the next ten seconds.
 fn assert_same_future(one: &mut Simulation, other: &mut Simulation) {
-    let end = one.position().at + SimDuration::secs(10);
+    let end = one.position().time + SimDuration::secs(10);
     let mut facts = Vec::new();
     let mut other_facts = Vec::new();
     one.advance_to(end, &mut facts);
@@ -228,14 +228,14 @@ fn passing_over_quiet_time_leads_to_the_same_state_under_any_settings() {
         run_moves(&mut whole, &calm, |_, _| ());
 
         let mut short = whole.clone();
-        let until = short.position().at + SimDuration::secs(200);
+        let until = short.position().time + SimDuration::secs(200);
         if short.pass_quiet_time(until, &|_| true).is_none() {
             prop_assert_eq!(short.position(), whole.position());
             return Ok(());
         }
         passed += 1;
-        prop_assert!(short.position().at < until);
-        whole.advance_to(short.position().at, &mut Vec::new());
+        prop_assert!(short.position().time < until);
+        whole.advance_to(short.position().time, &mut Vec::new());
         prop_assert_eq!(short.position(), whole.position());
         assert_same_future(&mut short, &mut whole);
         run_moves(&mut short, &plan.moves, |_, _| ());
@@ -295,10 +295,10 @@ fn the_first_requests_to_connect_are_not_taken_for_periodic_work() {
     for _ in 0..240 {
         whole.advance_by(SimDuration::millis(500), &mut Vec::new());
         let mut short = whole.clone();
-        let until = short.position().at + SimDuration::secs(100);
+        let until = short.position().time + SimDuration::secs(100);
         if short.pass_quiet_time(until, &|_| true).is_some() {
             let mut later = whole.clone();
-            later.advance_to(short.position().at, &mut Vec::new());
+            later.advance_to(short.position().time, &mut Vec::new());
             assert_eq!(short.position(), later.position());
             assert_same_future(&mut short, &mut later);
         }
@@ -364,7 +364,7 @@ fn a_write_is_found_lost_when_the_last_gossip_with_it_is_dropped() {
             .ledger()
             .anomalies()
             .of(AnomalyKind::LostWrite);
-        losses.map(|losses| losses.first.at)
+        losses.map(|losses| losses.first.position)
     };
     let expected = found_at(RunDetail::Trace).expect("a loss");
     assert_eq!(found_at(RunDetail::Figures), Some(expected));

@@ -244,8 +244,8 @@ fn a_late_answer_makes_a_read_ask_one_more() {
         .iter()
         .find(|fact| matches!(fact.kind, EventKind::Answered { .. }))
         .expect("answered")
-        .at
-        .at;
+        .position
+        .time;
     assert_eq!(at.0, SimDuration::millis(50 + 160).0);
 }
 

@@ -128,8 +128,8 @@ fn trips(scenario: Scenario, moves: &[Move]) -> BTreeMap<Trip, Vec<Timing>> {
                         kind: *kind,
                     };
                     trips.entry(trip).or_default().push(Timing {
-                        sent: fact.at.at,
-                        delay: arrives.since(fact.at.at),
+                        sent: fact.position.time,
+                        delay: arrives.since(fact.position.time),
                     });
                 }
                 _ => {}
@@ -303,8 +303,8 @@ fn message_timings(scenario: &Scenario, moves: &[Move]) -> BTreeMap<MessageIdent
                         attempt: name.attempt,
                     };
                     timings.entry(name).or_default().push(Timing {
-                        sent: fact.at.at,
-                        delay: arrives.since(fact.at.at),
+                        sent: fact.position.time,
+                        delay: arrives.since(fact.position.time),
                     });
                 }
             }

@@ -546,7 +546,7 @@ fn settled_regions_change_no_data_by_themselves() {
                     return Ok(());
                 }
                 let mut facts = Vec::new();
-                let until = checked.simulation.position().at + SimDuration::secs(200);
+                let until = checked.simulation.position().time + SimDuration::secs(200);
                 checked.simulation.advance_to(until, &mut facts);
                 let changed = facts.iter().find(|fact| fact.kind.changes_data());
                 prop_assert!(changed.is_none(), "settled, but {changed:?}");

@@ -30,7 +30,7 @@ fn played(plan: &Plan) -> Timeline {
 }
 
 fn facts(timeline: &Timeline) -> Vec<Fact> {
-    timeline.journal().facts().cloned().collect()
+    timeline.fact_log().facts().cloned().collect()
 }
 
 /// Returns the state at the playhead as text, without the journal.
@@ -61,7 +61,7 @@ fn replay_from_start(
     let mut timeline = Timeline::new(Arc::new(scenario.clone()), seed);
     let reach = |timeline: &mut Timeline, to: RunPosition| {
         while timeline.position().step < to.step && timeline.step_within(SimTime(u64::MAX)) {}
-        timeline.rest_until(to.at);
+        timeline.rest_until(to.time);
         assert_eq!(
             timeline.position(),
             to,
@@ -70,7 +70,7 @@ fn replay_from_start(
     };
 
     for logged in log {
-        reach(&mut timeline, logged.at);
+        reach(&mut timeline, logged.position);
         timeline
             .apply(logged.command.clone(), logged.cause.clone())
             .expect("accepted the first time");
@@ -124,18 +124,18 @@ fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
         ..crash.clone()
     };
     let misplaced = LoggedCommand {
-        at: RunPosition {
-            step: crash.at.step + 1,
-            ..crash.at
+        position: RunPosition {
+            step: crash.position.step + 1,
+            ..crash.position
         },
         ..crash.clone()
     };
     for log in [[refused], [misplaced]] {
         let mut replay = timeline.restarted();
-        let end = RunPosition::end_of_instant(crash.at.at);
+        let end = RunPosition::end_of_instant(crash.position.time);
         while replay.replay_step(&log, end) == Ok(true) {}
         assert_eq!(replay.replay_step(&log, end), Err(&log[0]));
-        assert_eq!((replay.position(), replay.log().len()), (crash.at, 0));
+        assert_eq!((replay.position(), replay.log().len()), (crash.position, 0));
     }
 }
 
@@ -151,7 +151,7 @@ fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
             seen.push((
                 timeline.position(),
                 visible_state(&timeline),
-                timeline.journal().len(),
+                timeline.fact_log().len(),
             ));
         }
 
@@ -217,7 +217,7 @@ fn going_to_another_branch_and_back_restores_both() {
         let half = timeline
             .log()
             .get(timeline.log().len() / 2)
-            .map_or(RunPosition::default(), |c| c.at);
+            .map_or(RunPosition::default(), |c| c.position);
         timeline.seek(half);
         let other = Command::Submit(ClientOperation {
             client: ClientId(0),
@@ -235,7 +235,7 @@ fn going_to_another_branch_and_back_restores_both() {
         timeline
             .apply(other, CommandSource::Program)
             .expect("always possible");
-        timeline.advance_to(half.at + SimDuration::millis(700));
+        timeline.advance_to(half.time + SimDuration::millis(700));
         let other_end = timeline.position();
         let other_shown = visible_state(&timeline);
         let other_facts = facts(&timeline);
@@ -261,7 +261,7 @@ fn going_to_another_branch_and_back_restores_both() {
 fn apply_spaced(timeline: &mut Timeline, commands: &[Command]) -> usize {
     let mut applied = 0;
     for command in commands {
-        let now = timeline.position().at + SimDuration::millis(35);
+        let now = timeline.position().time + SimDuration::millis(35);
         timeline.advance_to(now);
         if timeline
             .apply(command.clone(), CommandSource::Program)
@@ -270,7 +270,7 @@ fn apply_spaced(timeline: &mut Timeline, commands: &[Command]) -> usize {
             applied += 1;
         }
     }
-    let now = timeline.position().at + SimDuration::millis(300);
+    let now = timeline.position().time + SimDuration::millis(300);
     timeline.advance_to(now);
     applied
 }
@@ -293,7 +293,7 @@ fn undo_equals_a_run_without_the_command_and_redo_restores_it() {
         let mut timeline = played(&plan);
         let mut without = played(&plan);
         let applied = apply_spaced(&mut timeline, &commands);
-        without.advance_to(timeline.position().at);
+        without.advance_to(timeline.position().time);
         let shown = visible_state(&timeline);
         let all = facts(&timeline);
         let log = timeline.log().to_vec();
@@ -368,7 +368,7 @@ fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
                     4 => drop(timeline.redo()),
                     5 => drop(timeline.step_back()),
                     6 => timeline.seek_time(SimTime(
-                        timeline.end().at.0 / 1_000
+                        timeline.end().time.as_nanos() / 1_000
                             * u64::try_from(dice.below(1_001)).expect("a small number"),
                     )),
                     _ => drop(timeline.switch(dice.below(branches + 1))),
@@ -388,7 +388,7 @@ fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
                 prop_assert!(
                     timeline.log()[applied..]
                         .iter()
-                        .all(|later| later.at.step >= position.step)
+                        .all(|later| later.position.step >= position.step)
                 );
             }
 
@@ -448,13 +448,13 @@ fn seeking_is_exact_in_a_long_run_with_many_keyframes() {
         let step = (i * 6_151) % end.step;
         timeline.seek(RunPosition {
             step,
-            at: SimTime::ZERO,
+            time: SimTime::ZERO,
         });
         assert_eq!(timeline.position().step, step);
 
         let known: Vec<Fact> = all
             .iter()
-            .filter(|fact| fact.at.step <= step)
+            .filter(|fact| fact.position.step <= step)
             .cloned()
             .collect();
         same_facts(&facts(&timeline), &known).expect("the journal agrees wherever one stands");
@@ -489,7 +489,10 @@ fn stepping_back_over_a_long_silence_finds_the_last_thing_that_was_seen() {
     let seen = timeline.position().step;
     timeline.advance_to(SimTime(SimDuration::millis(2_500).0));
     assert!(
-        timeline.journal().facts().all(|fact| fact.at.step > seen),
+        timeline
+            .fact_log()
+            .facts()
+            .all(|fact| fact.position.step > seen),
         "the journal no longer reaches it"
     );
 
@@ -574,14 +577,14 @@ fn a_changed_past_uses_its_own_keyframes() {
         for step in [head.step, 2_900, 1_700, 3_300, 700] {
             timeline.seek(RunPosition {
                 step,
-                at: SimTime::ZERO,
+                time: SimTime::ZERO,
             });
             let position = timeline.position();
             let applied = timeline.applied_commands();
             let due = timeline
                 .log()
                 .iter()
-                .filter(|logged| logged.at.step < position.step)
+                .filter(|logged| logged.position.step < position.step)
                 .count();
             assert_eq!(
                 applied, due,
@@ -620,7 +623,7 @@ fn a_changed_past_uses_its_own_keyframes() {
     check(&mut timeline, "redone");
     timeline.seek(RunPosition {
         step: 1_200,
-        at: SimTime::ZERO,
+        time: SimTime::ZERO,
     });
     timeline
         .apply(skew(-40_000_000), CommandSource::Program)

@@ -549,7 +549,7 @@ fn a_settled_replica_set_changes_no_data_by_itself() {
                 }
                 let mut future = checked.simulation.clone();
                 let before = contents(&future);
-                let until = future.position().at + SimDuration::secs(200);
+                let until = future.position().time + SimDuration::secs(200);
                 let mut facts = Vec::new();
                 future.advance_to(until, &mut facts);
                 let changed = facts.iter().find(|fact| fact.kind.changes_data());
@@ -577,10 +577,13 @@ fn the_same_replica_set_does_the_same_twice() {
                 let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
                 let mut facts = Vec::new();
                 for (pause, command) in &plan.moves {
-                    simulation.advance_to(simulation.position().at + *pause, &mut facts);
+                    simulation.advance_to(simulation.position().time + *pause, &mut facts);
                     let _ = simulation.apply(command, &mut facts);
                 }
-                simulation.advance_to(simulation.position().at + SimDuration::secs(20), &mut facts);
+                simulation.advance_to(
+                    simulation.position().time + SimDuration::secs(20),
+                    &mut facts,
+                );
                 facts
             };
             prop_assert!(run() == run());

@@ -143,7 +143,7 @@ impl WatchedRun {
     }
 
     fn advance(&mut self, span: SimDuration) {
-        let end = self.timeline.position().at + span;
+        let end = self.timeline.position().time + span;
         while self.timeline.step_within(end) {
             self.look();
         }
@@ -324,7 +324,7 @@ fn a_run_with_retries_can_be_saved_and_rewound() {
         for_runs(replication, true, |run| {
             assert_survives_saving(&run.timeline);
             let mut copy = run.timeline.copy(None);
-            let first = copy.log()[0].at;
+            let first = copy.log()[0].position;
             copy.seek(first);
             copy.seek(run.timeline.position());
             prop_assert_eq!(copy.history(), run.timeline.history());

@@ -192,7 +192,7 @@ const EXPECTED_KEYS: [&str; 41] = [
 ];
 
 fn facts(timeline: &Timeline) -> Vec<Fact> {
-    timeline.journal().facts().cloned().collect()
+    timeline.fact_log().facts().cloned().collect()
 }
 
 pub(super) fn visible_state(timeline: &Timeline) -> String {
@@ -211,7 +211,7 @@ pub(super) fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timelin
     assert_eq!(scenario.seed, seed);
     let mut all = Vec::new();
     let mut report = run(&Arc::new(scenario), seed, |_, fact| {
-        if fact.at.step <= end.step {
+        if fact.position.step <= end.step {
             all.push(fact.clone());
         }
     });
@@ -357,7 +357,7 @@ fn a_journal_has_every_command_exactly() {
                 timeline
                     .log()
                     .iter()
-                    .map(|logged| (logged.at, logged.command.clone()))
+                    .map(|logged| (logged.position, logged.command.clone()))
                     .collect::<Vec<_>>()
             };
 

@@ -39,7 +39,7 @@ fn apply(timeline: &mut Timeline, command: Command) {
 }
 
 fn advance_ms(timeline: &mut Timeline, millis: u64) {
-    timeline.advance_to(timeline.position().at + SimDuration::millis(millis));
+    timeline.advance_to(timeline.position().time + SimDuration::millis(millis));
 }
 
 fn submit(at: u16, action: KeyOperation, level: ConsistencyLevel) -> Command {
@@ -59,7 +59,7 @@ fn outcome(timeline: &mut Timeline, command: Command) -> OperationOutcome {
     apply(timeline, command);
     advance_ms(timeline, 3_000);
     let answer = timeline
-        .journal()
+        .fact_log()
         .facts()
         .find_map(|fact| match &fact.kind {
             EventKind::Answered { op, outcome } if *op == submitted => Some(outcome.clone()),
@@ -453,7 +453,7 @@ fn scenario_13_the_guarantee_lets_b_answer_once_it_has_caught_up() {
     apply(&mut timeline, Command::Heal(HealTarget::All));
     let action = write_action(Value::Number(3));
     apply(&mut timeline, submit(A, action, ConsistencyLevel::One));
-    timeline.advance_to(timeline.position().at + SimDuration::secs(1));
+    timeline.advance_to(timeline.position().time + SimDuration::secs(1));
     assert_eq!(read(&mut timeline, B, ConsistencyLevel::One), ["3"]);
-    assert!(timeline.position().at > SimTime::ZERO);
+    assert!(timeline.position().time > SimTime::ZERO);
 }

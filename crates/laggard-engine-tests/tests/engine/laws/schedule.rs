@@ -48,7 +48,7 @@ pub(crate) fn operations_of(
     block_for: impl Fn(ConsistencyLevel, NodeId) -> RequiredResponses,
 ) -> BTreeMap<OperationId, Operation> {
     let mut operations = BTreeMap::new();
-    for Fact { at, kind } in facts {
+    for Fact { position: at, kind } in facts {
         match kind {
             EventKind::Asked {
                 op,

@@ -314,7 +314,7 @@ fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
             }
 
             let view = simulation.view();
-            let now = i64::try_from(view.position.at.0).expect("a short run");
+            let now = i64::try_from(view.position.time.as_nanos()).expect("a short run");
             let fastest = view
                 .replicas
                 .iter()
@@ -390,7 +390,7 @@ fn a_former_replica_neither_shows_nor_awaits_held_back_writes() {
             .apply(&command, &mut Vec::new())
             .expect("the command is valid");
         simulation.advance_to(
-            simulation.position().at + SimDuration::secs(1),
+            simulation.position().time + SimDuration::secs(1),
             &mut Vec::new(),
         );
     };
@@ -433,7 +433,7 @@ fn a_former_replica_neither_shows_nor_awaits_held_back_writes() {
         Command::Set(SettingChange::AntiEntropy(Some(gossip))),
     );
     simulation.advance_to(
-        simulation.position().at + SimDuration::secs(20),
+        simulation.position().time + SimDuration::secs(20),
         &mut Vec::new(),
     );
     assert!(simulation.settled());

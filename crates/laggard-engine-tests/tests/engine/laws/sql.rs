@@ -512,9 +512,9 @@ fn a_saved_session_is_the_same_run() {
         let end = timeline.position().step;
         let facts = |timeline: &Timeline| {
             timeline
-                .journal()
+                .fact_log()
                 .facts()
-                .filter(|fact| fact.at.step <= end)
+                .filter(|fact| fact.position.step <= end)
                 .cloned()
                 .collect::<Vec<_>>()
         };

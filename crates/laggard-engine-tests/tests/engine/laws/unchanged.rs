@@ -39,7 +39,7 @@ fn add_state(simulated: &mut Digest, judged: &mut Digest, timeline: &Timeline) {
     let tally = ledger.tally;
     simulated.add([
         position.step,
-        position.at.0,
+        position.time.as_nanos(),
         tally.sent,
         tally.delivered,
         tally.lost,
@@ -85,7 +85,11 @@ fn presets_and_random_sessions_go_as_they_went_before() {
         let mut simulated = Digest::new();
         let mut judged = Digest::new();
         let report = laggard_explain::run(&scenario, scenario.seed, |timeline, fact| {
-            simulated.add([fact.at.step, fact.at.at.0, timeline.position().step]);
+            simulated.add([
+                fact.position.step,
+                fact.position.time.as_nanos(),
+                timeline.position().step,
+            ]);
         });
         add_state(&mut simulated, &mut judged, &report.timeline);
         record(name, &simulated, &judged);

@@ -117,7 +117,7 @@ fn has_write_in_a_busy_instant(history: &RunHistory) -> bool {
         .filter(|write| matches!(*write.act, KeyOperation::Write { .. }))
         .any(|write| {
             let touches =
-                |at: Point| at.at.at == write.invoked.at.at && at.order < write.invoked.order;
+                |at: Point| at.time() == write.invoked.time() && at.order < write.invoked.order;
             let ended = || all().filter(|other| other.returned.is_some_and(touches));
             ended().any(|other| other.client == write.client)
                 && ended().any(|other| other.client != write.client)
@@ -241,7 +241,11 @@ fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker
                         .is_some_and(|(at, _)| at <= timeline.position())
                 );
                 prop_assert!((1..=12).contains(&evidence.len()), "{evidence:#?}");
-                prop_assert!(evidence.iter().all(|one| one.at <= timeline.position()));
+                prop_assert!(
+                    evidence
+                        .iter()
+                        .all(|one| one.position <= timeline.position())
+                );
             }
         }
 
@@ -321,7 +325,7 @@ fn check_write_outcomes(
     );
 
     let given_up = |write: WriteId| {
-        timeline.journal().facts().any(|fact| match &fact.kind {
+        timeline.fact_log().facts().any(|fact| match &fact.kind {
             EventKind::Discarded {
                 write: other,
                 why: DiscardReason::Resynced | DiscardReason::RolledBack,

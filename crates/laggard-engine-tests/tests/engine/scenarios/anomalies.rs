@@ -37,7 +37,13 @@ fn anomalies(report: &RunReport) -> Vec<(AnomalyKind, String, Option<WriteId>)> 
     let anomalies = report.timeline.ledger().anomalies();
     anomalies
         .iter()
-        .map(|anomaly| (anomaly.kind, anomaly.at.at.to_string(), anomaly.write))
+        .map(|anomaly| {
+            (
+                anomaly.kind,
+                anomaly.position.time.to_string(),
+                anomaly.write,
+            )
+        })
         .collect()
 }
 

@@ -16,7 +16,7 @@ use crate::{
 #[test]
 fn scenario_05_each_hint_is_delivered_once() {
     let report = play_case("leaderless/scenario_05-hint-is-delivered-at-the-replay");
-    let facts = report.timeline.journal().facts();
+    let facts = report.timeline.fact_log().facts();
     let deliveries = facts.filter(|fact| matches!(fact.kind, EventKind::HintDelivered { .. }));
     assert_eq!(deliveries.count(), 2);
 }
@@ -72,7 +72,7 @@ data: {x: 0}
     for tenth in 10..30 {
         let mut simulation = Simulation::new(Arc::clone(&scenario), Seed(1));
         simulation.advance_to(
-            simulation.position().at + SimDuration::millis(100 * tenth),
+            simulation.position().time + SimDuration::millis(100 * tenth),
             &mut Vec::new(),
         );
         assert_eq!(simulation.messages().count(), 0);

@@ -34,7 +34,7 @@ script:
 "
         );
         for report in play_with_many_seeds(&preset) {
-            let recovered = report.step_positions[3].at;
+            let recovered = report.step_positions[3].time;
             assert_eq!(
                 recovered,
                 SimTime::ZERO + SimDuration::millis(1_500),
@@ -58,5 +58,5 @@ script:
 ";
     let report = laggard_explain::run(&Arc::new(scenario(preset)), Seed(1), |_, _| {});
     assert_eq!(report.failed_steps, 1);
-    assert!(report.step_positions[2].at < SimTime::ZERO + SimDuration::secs(62));
+    assert!(report.step_positions[2].time < SimTime::ZERO + SimDuration::secs(62));
 }

@@ -253,7 +253,7 @@ fn a_write_is_lost_in_the_step_that_removes_its_last_useful_copy() {
             .anomalies()
             .of(AnomalyKind::LostWrite)
             .expect("a loss");
-        assert!(lost.count == 1 && lost.first.at.at < by, "{lost:?}");
+        assert!(lost.count == 1 && lost.first.position.time < by, "{lost:?}");
     }
 }
 

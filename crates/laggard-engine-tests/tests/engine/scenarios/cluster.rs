@@ -72,7 +72,8 @@ impl Cluster {
     }
 
     pub(crate) fn wait(&mut self, span: SimDuration) {
-        self.timeline.advance_to(self.timeline.position().at + span);
+        self.timeline
+            .advance_to(self.timeline.position().time + span);
     }
 
     pub(crate) fn wait_ms(&mut self, millis: u64) {

@@ -62,7 +62,7 @@ fn only_mongodb_rolls_a_write_back_into_a_file() {
         let narrator = Narrator {
             timeline: &timeline,
         };
-        let facts = timeline.journal().facts();
+        let facts = timeline.fact_log().facts();
         let mut lines = facts.filter_map(|fact| narrator.line(fact));
         let rollback = lines.find(|line| line.text.contains("rolled back"));
         let text = rollback.expect("a rollback").text;

@@ -104,7 +104,7 @@ fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
                     .expect("accepted");
             }
 
-            let later = simulation.position().at + SimDuration::secs(1);
+            let later = simulation.position().time + SimDuration::secs(1);
             simulation.advance_to(later, &mut facts);
             assert_eq!(
                 everywhere(&simulation, "x"),
@@ -163,7 +163,7 @@ expect:
         ));
         let clocks: Vec<String> = report
             .timeline
-            .journal()
+            .fact_log()
             .facts()
             .filter_map(|fact| match &fact.kind {
                 EventKind::Accepted { version, .. } => {
@@ -179,7 +179,7 @@ expect:
 
         let last = report
             .timeline
-            .journal()
+            .fact_log()
             .facts()
             .rev()
             .find_map(|fact| match &fact.kind {
@@ -236,7 +236,7 @@ fn scenario_10_a_truncated_clock_makes_a_false_conflict() {
             assert_eq!(everywhere(simulation, "k"), expected, "{kind}{truncate}");
             let last = report
                 .timeline
-                .journal()
+                .fact_log()
                 .facts()
                 .rev()
                 .find_map(|fact| match &fact.kind {

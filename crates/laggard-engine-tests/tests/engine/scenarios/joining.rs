@@ -68,7 +68,7 @@ fn names(timeline: &Timeline) -> Vec<String> {
 fn log(timeline: &Timeline) -> Vec<String> {
     let narrator = Narrator { timeline };
     timeline
-        .journal()
+        .fact_log()
         .facts()
         .filter_map(|fact| narrator.line(fact))
         .map(|line| line.text)
@@ -118,7 +118,7 @@ fn seeking_or_undoing_before_a_join_removes_the_client() {
     let end = timeline.position();
     timeline.seek(RunPosition {
         step: 0,
-        at: SimTime::ZERO,
+        time: SimTime::ZERO,
     });
     assert_eq!(names(&timeline), ["eve"]);
 

@@ -32,7 +32,7 @@ fn the_hint_at_the_timeout_acknowledges_the_write() {
                 "{fault}"
             );
             let returned = write.returned.expect("an answer");
-            assert_eq!(returned.at.at, SimTime::ZERO + SimDuration::secs(2));
+            assert_eq!(returned.time(), SimTime::ZERO + SimDuration::secs(2));
         }
     }
 }

@@ -57,12 +57,12 @@ cluster: {{replicas: {replicas}, replication: {{leaderless: {{n: {copies}, hints
     /// Runs until no change of members is under way, and returns how long that took.
     #[track_caller]
     fn finish_change(&mut self) -> SimDuration {
-        let start = self.timeline.position().at;
+        let start = self.timeline.position().time;
         while self.simulation().transfer().is_some() {
             let limit = start + SimDuration::secs(120);
             assert!(self.timeline.step_within(limit), "the change is stuck");
         }
-        self.timeline.position().at.since(start)
+        self.timeline.position().time.since(start)
     }
 
     fn write(&mut self, node: NodeId, key: KeyId, level: ConsistencyLevel) -> OperationOutcome {

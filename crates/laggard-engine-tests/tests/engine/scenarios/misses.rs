@@ -98,7 +98,7 @@ fn answer_after(faults: &[NodeFault]) -> (OperationOutcome, SimTime) {
         simulation.step(&mut facts);
     }
     let answer = facts.into_iter().find_map(|fact| match fact.kind {
-        EventKind::Answered { outcome, .. } => Some((outcome, fact.at.at)),
+        EventKind::Answered { outcome, .. } => Some((outcome, fact.position.time)),
         _ => None,
     });
     answer.expect("an answer")

@@ -38,7 +38,7 @@ fn with_five_members(preset: &str) -> String {
 }
 
 fn count_events(report: &RunReport, matches: impl Fn(ReplicationEvent) -> bool) -> usize {
-    let facts = report.timeline.journal().facts();
+    let facts = report.timeline.fact_log().facts();
     facts
         .filter(|fact| matches!(fact.kind, EventKind::Replication { news, .. } if matches(news)))
         .count()

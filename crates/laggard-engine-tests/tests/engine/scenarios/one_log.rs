@@ -44,8 +44,8 @@ data: {{x: old}}
 /// Returns the milliseconds from `begun` to the answer of `op`.
 fn took(cluster: &Cluster, begun: SimTime, op: OperationId) -> u64 {
     let record = cluster.timeline.history().operation(op).expect("submitted");
-    let answered = record.returned.expect("answered").at;
-    answered.at.since(begun).0 / 1_000_000
+    let answered = record.returned.expect("answered").position;
+    answered.time.since(begun).0 / 1_000_000
 }
 
 /// A write waits for a majority of the write region. At the level `strong` it also waits for every
@@ -60,7 +60,7 @@ fn a_strong_write_waits_for_every_region_and_others_do_not() {
         ("eventual", 2..=4),
     ] {
         let mut cluster = Cluster::of(&one_log(&format!("level: {level}")));
-        let begun = cluster.timeline.position().at;
+        let begun = cluster.timeline.position().time;
         let op = cluster.begin_write("u1", 7, CausalContext::Last);
         cluster.wait_ms(1_000);
         assert!(
@@ -100,7 +100,7 @@ fn a_far_reader_sees_what_the_level_promises() {
 #[test]
 fn a_session_reads_its_own_write_in_the_far_region() {
     let mut cluster = Cluster::of(&one_log("level: session"));
-    let begun = cluster.timeline.position().at;
+    let begun = cluster.timeline.position().time;
     let write = cluster.begin_write("e2", 7, CausalContext::Last);
     while cluster.answer(write).is_none() {
         cluster.wait_ms(1);
@@ -174,7 +174,7 @@ fn a_bounded_account_holds_writes_back_after_t() {
     cluster.apply(Command::Partition { name: None, shape });
     let mut held_back = None;
     for value in 0..50 {
-        let begun = cluster.timeline.position().at;
+        let begun = cluster.timeline.position().time;
         let op = cluster.begin_write("u1", value, CausalContext::Last);
         cluster.wait_ms(100);
         if matches!(

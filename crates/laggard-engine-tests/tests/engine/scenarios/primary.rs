@@ -122,7 +122,7 @@ fn role(cluster: &Cluster, node: NodeId) -> MemberRole {
 fn replication_events(cluster: &Cluster) -> Vec<(NodeId, ReplicationEvent)> {
     let news = cluster
         .timeline
-        .journal()
+        .fact_log()
         .facts()
         .filter_map(|fact| match &fact.kind {
             EventKind::Replication { node, news } => Some((*node, *news)),
@@ -134,7 +134,7 @@ fn replication_events(cluster: &Cluster) -> Vec<(NodeId, ReplicationEvent)> {
 fn discarded(cluster: &Cluster, at: NodeId, reason: DiscardReason) -> Vec<WriteId> {
     let facts = cluster
         .timeline
-        .journal()
+        .fact_log()
         .facts()
         .filter_map(|fact| match &fact.kind {
             EventKind::Discarded {

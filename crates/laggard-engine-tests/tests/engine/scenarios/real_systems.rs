@@ -28,7 +28,7 @@ fn play(yaml: &str, seed: u64) -> RunReport {
 
 /// Returns the kind of each resynchronisation of `node`.
 fn resyncs(report: &RunReport, node: NodeId) -> Vec<Resync> {
-    let facts = report.timeline.journal().facts();
+    let facts = report.timeline.fact_log().facts();
     let of = |kind: &EventKind| match kind {
         EventKind::Replication {
             node: at,
@@ -85,10 +85,10 @@ fn redis_writers_wait_about_a_second_for_the_next_report_of_the_new_primary() {
 
         let at = report
             .timeline
-            .journal()
+            .fact_log()
             .facts()
             .find(|fact| rises(&fact.kind))
-            .map(|fact| fact.at.at);
+            .map(|fact| fact.position.time);
         at.expect("r2 becomes primary").since(SimTime::ZERO)
     };
 

@@ -47,7 +47,7 @@ script:
         assert!(evidence.contains("nothing of stock from c"), "{evidence}");
         assert_eq!(timeline.ledger().tally.primary_reads, 0);
         let mut lines = timeline
-            .journal()
+            .fact_log()
             .facts()
             .filter_map(|fact| Narrator { timeline }.line(fact));
         assert!(lines.any(|line| line.text.contains("read nothing at c through b")));

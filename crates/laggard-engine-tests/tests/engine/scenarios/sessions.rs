@@ -36,12 +36,12 @@ fn run(yaml: &str) -> (Vec<Fact>, Timeline) {
                     .expect("accepted");
             }
             StepAction::Pause(span) => {
-                timeline.advance_to(timeline.position().at + *span);
+                timeline.advance_to(timeline.position().time + *span);
             }
             other => panic!("{other:?} is not for these scripts"),
         }
     }
-    (timeline.journal().facts().cloned().collect(), timeline)
+    (timeline.fact_log().facts().cloned().collect(), timeline)
 }
 
 fn verdict(timeline: &Timeline, guarantee: SessionGuarantee) -> Verdict {
@@ -89,7 +89,8 @@ fn scenario_13_redirected_the_read_finds_a_and_waiting_it_finds_b_caught_up() {
         "{last:?}"
     );
     assert_eq!(
-        last.at.at.0, 80_000_000,
+        last.position.time.as_nanos(),
+        80_000_000,
         "served the moment that the copy arrives"
     );
     assert!(
@@ -143,9 +144,12 @@ fn scenario_14_once_the_post_comes_the_reply_shows_at_once() {
     let (facts, timeline) = run(&format!("{yaml}  - heal: all\n  - pause: 2s\n"));
     assert!(timeline.simulation().converged());
     assert!(verdict(&timeline, SessionGuarantee::WritesFollowReads).holds());
-    assert!(facts.iter().all(
-        |fact| !matches!(fact.kind, EventKind::Dropped { .. }) || fact.at.at.0 < 1_000_000_000
-    ));
+    assert!(
+        facts
+            .iter()
+            .all(|fact| !matches!(fact.kind, EventKind::Dropped { .. })
+                || fact.position.time.as_nanos() < 1_000_000_000)
+    );
 }
 
 /// Scenario 15: `s` writes x at a, and then y at b. Replica c receives y but not x.

@@ -42,7 +42,7 @@ fn passing_runs(preset: &str) -> Vec<RunReport> {
 }
 
 fn count_events(report: &RunReport, is_meant: impl Fn(&ReplicationEvent) -> bool) -> usize {
-    let facts = report.timeline.journal().facts();
+    let facts = report.timeline.fact_log().facts();
     facts
         .filter(|fact| matches!(&fact.kind, EventKind::Replication { news, .. } if is_meant(news)))
         .count()
@@ -104,7 +104,10 @@ fn a_step_comes_its_span_after_the_labelled_one_whenever_that_was() {
             let [.., isolate, heal] = report.timeline.log() else {
                 panic!("two commands")
             };
-            assert_eq!(heal.at.at.since(isolate.at.at), SimDuration::millis(4_300));
+            assert_eq!(
+                heal.position.time.since(isolate.position.time),
+                SimDuration::millis(4_300)
+            );
         }
     }
 }
@@ -328,7 +331,7 @@ fn only_messages_of_the_replication_connection_refuse_to_be_late() {
         for mut report in passing_runs(&preset) {
             let end = report.timeline.end();
             report.timeline.seek(report.timeline.beginning());
-            while report.timeline.position() < end && report.timeline.step_within(end.at) {
+            while report.timeline.position() < end && report.timeline.step_within(end.time) {
                 kinds.extend(try_message_faults(report.timeline.simulation()));
             }
         }

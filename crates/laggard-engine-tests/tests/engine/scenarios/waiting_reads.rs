@@ -18,12 +18,12 @@ script:
 ";
     for report in play_with_many_seeds(preset) {
         let answered = report.step_positions[1];
-        assert!(answered.at < SimTime::ZERO + SimDuration::secs(3));
+        assert!(answered.time < SimTime::ZERO + SimDuration::secs(3));
         // A message brought the commit point. The timer of 50 ms did not wake the read.
-        let facts = || report.timeline.journal().facts();
+        let facts = || report.timeline.fact_log().facts();
         let is_deferred = facts().any(|fact| matches!(fact.kind, EventKind::Deferred { .. }));
-        let asked = report.step_positions[0].at + SimDuration::millis(4);
-        let waited = answered.at.since(asked);
+        let asked = report.step_positions[0].time + SimDuration::millis(4);
+        let waited = answered.time.since(asked);
         assert!(is_deferred);
         assert!(
             !waited.0.is_multiple_of(SimDuration::millis(50).0),

@@ -194,8 +194,8 @@ impl TestCluster {
     }
 
     fn record(&mut self, facts: Vec<Fact>) {
-        for Fact { at, kind } in facts {
-            let at = seconds(at.at.0);
+        for Fact { position: at, kind } in facts {
+            let at = seconds(at.time.as_nanos());
             match kind {
                 EventKind::Answered { op, outcome } => {
                     assert!(
@@ -370,7 +370,7 @@ impl TestCluster {
         self.writers.push(SteadyWriter {
             server,
             interval: duration(interval),
-            next: self.run.position().at,
+            next: self.run.position().time,
         });
     }
 
@@ -382,7 +382,7 @@ impl TestCluster {
 /// Methods that let time pass. Those named `until…` return how long they waited.
 impl TestCluster {
     pub(crate) fn now(&self) -> f64 {
-        seconds(self.run.position().at.0)
+        seconds(self.run.position().time.as_nanos())
     }
 
     /// Performs the next event or steady write. If there is none before `limit`, advances the clock
@@ -410,7 +410,7 @@ impl TestCluster {
     }
 
     pub(crate) fn wait(&mut self, span: f64) {
-        let limit = self.run.position().at + duration(span);
+        let limit = self.run.position().time + duration(span);
         while self.step(limit) {}
     }
 
@@ -418,7 +418,7 @@ impl TestCluster {
     #[track_caller]
     pub(crate) fn until(&mut self, mut condition: impl FnMut(&Self) -> bool) -> f64 {
         let start = self.now();
-        let limit = self.run.position().at + duration(300.0);
+        let limit = self.run.position().time + duration(300.0);
         while !condition(self) {
             assert!(self.step(limit), "it never happened: {:?}", self.events);
         }

@@ -67,17 +67,17 @@ fn reading_the_journal_does_not_change_it() {
         step_with_faults(&mut watched);
         step_with_faults(&mut unwatched);
         watched
-            .journal()
+            .fact_log()
             .visit_after(step, |fact| visited.push(fact.clone()));
         assert_eq!(
             (
-                watched.journal().facts().next_back(),
-                watched.journal().len()
+                watched.fact_log().facts().next_back(),
+                watched.fact_log().len()
             ),
             (visited.last(), visited.len())
         );
     }
-    assert!(watched.journal().facts().eq(&visited) && unwatched.journal().facts().eq(&visited));
+    assert!(watched.fact_log().facts().eq(&visited) && unwatched.fact_log().facts().eq(&visited));
 }
 
 #[test]
@@ -86,11 +86,11 @@ fn a_seek_to_a_time_has_the_facts_of_the_steps_before_it() {
     while timeline.position().step < MAX_KEYFRAME_INTERVAL
         && timeline.step_within(SimTime(u64::MAX))
     {}
-    let end = timeline.end().at.0;
+    let end = timeline.end().time.as_nanos();
     for round in 1..60 {
         // The targets are far apart, so that each seek starts a new journal.
         timeline.seek_time(SimTime(end / 200 * (round + round % 2 * 140)));
-        let since = timeline.journal().complete_since().step;
+        let since = timeline.fact_log().complete_since().step;
         let here = timeline.position().step;
         assert!(
             since == 0 || since + KEYFRAME_LOOKBACK <= here,

@@ -21,13 +21,16 @@ pub(crate) struct Anchor {
 /// A position in the old run, and what happened there.
 #[derive(Debug, Clone)]
 pub(crate) struct Waypoint {
-    pub(crate) at: RunPosition,
+    pub(crate) position: RunPosition,
     pub(crate) action: WaypointAction,
 }
 
 impl Waypoint {
     pub(crate) fn new(at: RunPosition, action: WaypointAction) -> Self {
-        Self { at, action }
+        Self {
+            position: at,
+            action,
+        }
     }
 }
 
@@ -67,10 +70,10 @@ impl ReloadPlan {
     pub(crate) fn shifted(&self, moment: RunPosition) -> RunPosition {
         let Anchor { old, new } = self.anchor;
         let steps = moment.step.saturating_sub(old.step);
-        let time = moment.at.since(old.at);
+        let time = moment.time.since(old.time);
         RunPosition {
             step: new.step + steps,
-            at: new.at + time,
+            time: new.time + time,
         }
     }
 }

@@ -204,7 +204,7 @@ async fn a_call_that_advances_the_clock_stops_at_its_answer() {
             .await
             .expect("no panic")
             .expect("written");
-        let now = actor.handle.fresh_snapshot().await.view.position.at;
+        let now = actor.handle.fresh_snapshot().await.view.position.time;
         assert_eq!(
             (now.0 / 1_000_000, actor.wall_millis()),
             (passed, 0),

@@ -16,14 +16,14 @@ async fn a_write_shows_here_at_once_and_elsewhere_when_its_message_arrives() {
     let mut actor = TestActor::new(three_replicas());
     let first = actor.execute(write(0, "jam")).await;
     assert_eq!(
-        (all_held(&first), first.view.position.at),
+        (all_held(&first), first.view.position.time),
         ("jam tea tea".into(), ms(0))
     );
     assert_eq!(actor.wall_millis(), 0);
 
     let arrived = actor.until(|snapshot| held(snapshot, 1) == "jam").await;
     assert_eq!(
-        (actor.wall_millis(), arrived.view.position.at),
+        (actor.wall_millis(), arrived.view.position.time),
         (80, ms(80))
     );
     assert_eq!(all_held(&arrived), "jam jam jam");
@@ -90,7 +90,7 @@ async fn a_latency_set_while_idle_applies_to_the_next_message() {
     assert_eq!(actor.published_in(wall_ms(5_000)).await, 0);
     let changed = actor.execute(latency(50)).await;
     assert_eq!(
-        changed.view.position.at,
+        changed.view.position.time,
         ms(5_000),
         "the clock has counted on in silence"
     );
@@ -102,7 +102,7 @@ async fn a_latency_set_while_idle_applies_to_the_next_message() {
     actor.execute(write(0, "jam")).await;
     let arrived = actor.until(|snapshot| held(snapshot, 2) == "jam").await;
     assert_eq!(
-        (actor.wall_millis(), arrived.view.position.at),
+        (actor.wall_millis(), arrived.view.position.time),
         (10_040, ms(10_040))
     );
 }
@@ -114,26 +114,26 @@ async fn virtual_time_does_not_pass_while_paused() {
     tokio::time::sleep(wall_ms(30)).await;
     let paused = actor.request(LaboratoryRequest::Pause).await;
     assert_eq!(
-        (paused.clock, paused.view.position.at),
+        (paused.clock, paused.view.position.time),
         (ClockState::Stopped, ms(30))
     );
 
     let later = actor.after(3_600_000).await;
     assert_eq!(
-        (later.view.position.at, all_held(&later)),
+        (later.view.position.time, all_held(&later)),
         (ms(30), "jam tea tea".into())
     );
 
     let given = actor.execute(write(1, "fig")).await;
     assert_eq!(
-        (given.view.position.at, all_held(&given)),
+        (given.view.position.time, all_held(&given)),
         (ms(30), "jam fig tea".into())
     );
 
     actor.request(LaboratoryRequest::Play).await;
     let arrived = actor.until(|snapshot| held(snapshot, 2) == "jam").await;
     assert_eq!(
-        (actor.wall_millis(), arrived.view.position.at),
+        (actor.wall_millis(), arrived.view.position.time),
         (3_600_080, ms(80))
     );
 }
@@ -145,10 +145,10 @@ async fn a_change_of_speed_moves_an_arrival_only_in_wall_time() {
         actor.execute(write(0, "jam")).await;
         tokio::time::sleep(wall_ms(40)).await;
         let changed = actor.request(LaboratoryRequest::SetSpeed(speed)).await;
-        assert_eq!((changed.speed, changed.view.position.at), (speed, ms(40)));
+        assert_eq!((changed.speed, changed.view.position.time), (speed, ms(40)));
         let arrived = actor.until(|snapshot| held(snapshot, 1) == "jam").await;
         assert_eq!(
-            (actor.wall_millis(), arrived.view.position.at),
+            (actor.wall_millis(), arrived.view.position.time),
             (wall_arrival, ms(80)),
             "{speed}"
         );
@@ -165,7 +165,7 @@ async fn speed_may_be_changed_while_paused() {
         .await;
     let still = actor.after(1_000).await;
     assert_eq!(
-        (still.clock, still.view.position.at),
+        (still.clock, still.view.position.time),
         (ClockState::Stopped, ms(0))
     );
     actor.request(LaboratoryRequest::Play).await;

@@ -22,7 +22,11 @@ use crate::actor::support::{
 };
 
 fn playback_state(snapshot: &Snapshot) -> (ClockState, Playhead, SimTime) {
-    (snapshot.clock, snapshot.playhead, snapshot.view.position.at)
+    (
+        snapshot.clock,
+        snapshot.playhead,
+        snapshot.view.position.time,
+    )
 }
 
 /// Returns an actor one second after a write of "jam". All replicas had the write at 80 ms, and
@@ -41,7 +45,7 @@ async fn stepping_goes_from_one_thing_to_see_to_the_next_and_stops_the_clock() {
     for expected in ["jam jam tea", "jam jam jam"] {
         let stepped = actor.request(LaboratoryRequest::Step).await;
         assert_eq!(
-            (all_held(&stepped), stepped.view.position.at),
+            (all_held(&stepped), stepped.view.position.time),
             (expected.into(), ms(80))
         );
         assert_eq!(stepped.clock, ClockState::Stopped);
@@ -78,7 +82,7 @@ async fn stepping_back_ends_at_the_beginning_and_says_so() {
         .until(|snapshot| all_held(snapshot) == "jam jam jam")
         .await;
     assert_eq!(
-        replayed.view.position.at,
+        replayed.view.position.time,
         ms(80),
         "the same future comes again"
     );
@@ -170,7 +174,7 @@ async fn a_seek_without_end_is_done_in_slices_and_can_be_stopped() {
     let beyond = actor
         .request(LaboratoryRequest::Seek(RunPosition {
             step: u64::MAX,
-            at: SimTime(u64::MAX),
+            time: SimTime(u64::MAX),
         }))
         .await;
     assert_eq!(beyond.view.position, head, "no further than what has been");
@@ -193,7 +197,7 @@ async fn undo_is_as_if_it_had_never_been_asked_and_redo_puts_it_back() {
 
     let redone = actor.request(LaboratoryRequest::Redo).await;
     assert_eq!(
-        (all_held(&redone), redone.view.position.at),
+        (all_held(&redone), redone.view.position.time),
         ("jam jam jam".into(), ms(1_000))
     );
     assert_status!(redone, StatusMessage::DoneAgain(_));
@@ -227,7 +231,7 @@ async fn undo_removes_the_messages_in_flight() {
     assert_eq!(flying.view.messages.len(), 2);
     let undone = actor.request(LaboratoryRequest::Undo).await;
     assert_eq!(
-        (undone.view.messages.len(), undone.view.position.at),
+        (undone.view.messages.len(), undone.view.position.time),
         (0, ms(40))
     );
     assert_eq!(actor.published_in(wall_ms(5_000)).await, 0);
@@ -250,7 +254,7 @@ async fn a_command_in_the_past_starts_a_branch_and_says_so() {
         )
     );
     assert_eq!(branched.playhead, Playhead::AtEnd);
-    assert_eq!(branched.run.branches()[0].end.at, ms(1_000));
+    assert_eq!(branched.run.branches()[0].end.time, ms(1_000));
     let more = actor.execute(write(1, "egg")).await;
     assert_eq!(
         more.notification.number, branched.notification.number,
@@ -265,7 +269,7 @@ async fn every_branch_is_announced_however_many_there_are() {
         let before = actor
             .request(LaboratoryRequest::Seek(RunPosition {
                 step: 1,
-                at: ms(50),
+                time: ms(50),
             }))
             .await
             .notification
@@ -542,7 +546,7 @@ async fn a_stale_read_that_is_answered_later_stops_the_clock_at_its_answer() {
         .until(|snapshot| snapshot.clock == ClockState::Stopped)
         .await;
     assert_eq!(
-        stopped.view.position.at,
+        stopped.view.position.time,
         ms(160),
         "n3 answers with tea, n2 has had jam for 80 ms"
     );

@@ -146,7 +146,7 @@ async fn an_overloaded_actor_pauses_within_one_slice() {
     tokio::time::advance(wall_ms(500)).await;
     let behind = actor.request(LaboratoryRequest::Frame).await;
     assert!(
-        behind.view.position.at < ms(100_000),
+        behind.view.position.time < ms(100_000),
         "five hundred seconds are due"
     );
     assert!(

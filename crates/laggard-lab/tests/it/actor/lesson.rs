@@ -119,7 +119,7 @@ async fn a_script_is_performed_step_by_step() {
 
     let reached = actor.until(|snapshot| snapshot.script.next == 4).await;
     assert_eq!(
-        (reached.clock, reached.view.position.at),
+        (reached.clock, reached.view.position.time),
         (ClockState::Stopped, ms(80)),
         "the clock stops again"
     );
@@ -140,7 +140,7 @@ async fn a_script_is_performed_step_by_step() {
     next_step(&mut actor).await;
     let waited = actor.until(|snapshot| snapshot.script.next == 6).await;
     assert_eq!(
-        waited.view.position.at,
+        waited.view.position.time,
         ms(3_080),
         "a second after the step before, two seconds long"
     );
@@ -166,7 +166,7 @@ async fn a_step_that_fails_says_which_and_why_and_the_script_goes_on() {
     next_step(&mut actor).await;
     let failed = actor.until(|snapshot| snapshot.script.next == 8).await;
     assert_status!(failed, StatusMessage::StepFailed { step: 7, .. });
-    assert_eq!(failed.view.position.at, ms(8_080), "it waited in vain");
+    assert_eq!(failed.view.position.time, ms(8_080), "it waited in vain");
     assert_eq!(
         failed.clock,
         ClockState::Stopped,
@@ -251,7 +251,7 @@ async fn one_press_performs_one_step_though_its_answer_stops_the_clock_later() {
     }
     let read = actor.until(|snapshot| snapshot.script.next == 3).await;
     assert_eq!(
-        (read.view.position.at, read.clock),
+        (read.view.position.time, read.clock),
         (ms(160), ClockState::Stopped)
     );
     assert_eq!(
@@ -282,7 +282,7 @@ async fn repeated_requests_neither_skip_a_step_nor_start_the_clock() {
     }
     let done = actor.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_eq!(
-        (done.script.next, done.clock, done.view.position.at),
+        (done.script.next, done.clock, done.view.position.time),
         (2, ClockState::Stopped, ms(80))
     );
 }
@@ -301,7 +301,7 @@ async fn a_pause_in_the_middle_of_a_step_holds_and_the_step_goes_on_when_asked()
     next_step(&mut actor).await;
     let done = actor.until(|snapshot| snapshot.script.next == 2).await;
     assert_eq!(
-        (done.view.position.at, done.clock),
+        (done.view.position.time, done.clock),
         (ms(80), ClockState::Stopped),
         "as the person left it"
     );
@@ -391,7 +391,7 @@ async fn a_step_waits_until_its_client_is_free() {
 
     let read = actor.until(|snapshot| snapshot.script.next == 2).await;
     assert_eq!(
-        (read.view.position.at, read.script.claim_result.clone()),
+        (read.view.position.time, read.script.claim_result.clone()),
         (
             ms(160),
             Some(ClaimResult {
@@ -458,7 +458,7 @@ async fn a_long_pause_in_a_script_takes_little_wall_time() {
     tokio::time::sleep(wall_ms(1_000)).await;
     let passed = actor.request(LaboratoryRequest::Pause).await;
     assert_eq!(
-        (passed.script.next, passed.view.position.at),
+        (passed.script.next, passed.view.position.time),
         (2, ms(3_600_000))
     );
 }

@@ -42,7 +42,7 @@ async fn a_run_ends_at_the_very_event_that_fulfils_it() {
 
     let end = actor.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_status!(end, StatusMessage::Reached(_), Stopped);
-    assert_eq!((end.view.position.at, actor.wall_millis()), (ms(80), 80));
+    assert_eq!((end.view.position.time, actor.wall_millis()), (ms(80), 80));
 
     let expected = ReplicaCondition::Holds(Value::text("tea"));
     let first = Condition::Replica {
@@ -63,7 +63,7 @@ async fn a_run_ends_at_the_very_event_that_fulfils_it() {
 
     let end = actor.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_status!(end, StatusMessage::Quiescent, Stopped);
-    assert_eq!(end.view.position.at, ms(160));
+    assert_eq!(end.view.position.time, ms(160));
 }
 
 #[tokio::test(start_paused = true)]
@@ -78,7 +78,7 @@ async fn a_run_for_time_ends_on_time_though_nothing_happens() {
     let end = actor.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_status!(end, StatusMessage::NotReached(_), Stopped);
     assert_eq!(
-        (end.view.position.at, actor.wall_millis()),
+        (end.view.position.time, actor.wall_millis()),
         (ms(60_000), 60_000)
     );
 }
@@ -206,7 +206,7 @@ async fn a_run_until_convergence_ends_when_that_becomes_impossible_and_the_clock
             ClockState::Running
         )
     );
-    assert_eq!(end.view.position.at, ms(80));
+    assert_eq!(end.view.position.time, ms(80));
 
     let gossip = SettingChange::AntiEntropy(gossiping().settings.anti_entropy);
     actor.execute(Command::Set(gossip)).await;
@@ -259,7 +259,7 @@ async fn a_run_in_the_past_goes_through_what_was_done_then() {
     let end = actor.until(|snapshot| snapshot.run_until.is_none()).await;
     assert_status!(end, StatusMessage::Reached(_), Stopped);
     assert_eq!(
-        (end.view.position.at, end.run.branches().len()),
+        (end.view.position.time, end.run.branches().len()),
         (ms(1_000), 0)
     );
 }
@@ -312,14 +312,14 @@ async fn a_command_does_not_hide_a_condition_that_was_just_reached() {
         .await;
     tokio::time::sleep(wall_ms(83)).await;
     assert_eq!(
-        actor.latest().view.position.at,
+        actor.latest().view.position.time,
         ms(80),
         "the actor is to wake again at 84 ms"
     );
     let written = actor.execute(write(0, "fig")).await;
     assert_status!(written, StatusMessage::Reached(_), Stopped);
     assert_eq!(
-        (all_held(&written), written.view.position.at),
+        (all_held(&written), written.view.position.time),
         ("fig jam jam".into(), ms(82))
     );
 }

@@ -36,7 +36,7 @@ async fn a_duration_holds_although_the_clock_ran_before_the_first_step() {
                 .await
                 .view
                 .position
-                .at,
+                .time,
         );
     }
 

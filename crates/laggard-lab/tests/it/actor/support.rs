@@ -241,6 +241,12 @@ pub(crate) fn all_held(snapshot: &Snapshot) -> String {
 
 /// Returns the event lines, oldest first, in the form `80ms n2 has x=jam (v2)`.
 pub(crate) fn event_lines(snapshot: &Snapshot) -> Vec<String> {
-    let line = |event: &EventLine| format!("{} {}", SimDuration(event.at.at.0), event.text);
+    let line = |event: &EventLine| {
+        format!(
+            "{} {}",
+            SimDuration(event.position.time.as_nanos()),
+            event.text
+        )
+    };
     snapshot.events.iter().rev().map(line).collect()
 }

@@ -15,7 +15,7 @@ fn stale_reads(preset: &str) -> Vec<Explained> {
             continue;
         };
         let anomaly = Arc::clone(&stale.first);
-        run.seek(anomaly.at);
+        run.seek(anomaly.position);
         all.push(explained(&run, &DiagnosisSubject::Anomaly(anomaly)));
     }
     assert!(!all.is_empty(), "no stale read in {preset}");

@@ -45,6 +45,6 @@ pub(super) fn at_first(kind: AnomalyKind, preset: &str) -> (Timeline, DiagnosisS
     let mut timeline = runs(scenario(preset)).next().expect("a run");
     let anomalies = timeline.ledger().anomalies().of(kind);
     let anomaly = Arc::clone(&anomalies.expect("an anomaly").first);
-    timeline.seek(anomaly.at);
+    timeline.seek(anomaly.position);
     (timeline, DiagnosisSubject::Anomaly(anomaly))
 }

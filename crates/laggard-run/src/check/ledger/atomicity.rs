@@ -17,7 +17,7 @@ pub struct Atomicity {
     /// The least k that no judged read rules out; 0 if none was judged.
     pub k: u64,
     /// The position in the run at which the first read that needs this k was answered.
-    pub at: RunPosition,
+    pub position: RunPosition,
 }
 
 impl Atomicity {
@@ -32,7 +32,7 @@ impl Atomicity {
         self.judged += 1;
         if missed + 1 > self.k {
             self.k = missed + 1;
-            self.at = at;
+            self.position = at;
         }
     }
 }

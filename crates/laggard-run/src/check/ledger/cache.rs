@@ -230,7 +230,7 @@ impl Ledger {
 
         let cache = self.cache.get_or_insert_default();
         let step = CacheStep {
-            at,
+            position: at,
             event: Arc::clone(event),
         };
         push_bounded(&mut cache.steps, step, MAX_STEPS);

@@ -218,7 +218,7 @@ impl Ledger {
                     found,
                     &simulation.names(),
                 );
-                Evidence { at, text }
+                Evidence { position: at, text }
             });
             let accepted = || history.record(missed.id).map(|record| record.accepted);
             let since = if kind == PastKind::Read {
@@ -226,7 +226,7 @@ impl Ledger {
             } else {
                 accepted()
             };
-            let asked = request.at.at;
+            let asked = request.position.time;
             let found = found.clone();
             let missed = Arc::clone(missed);
             self.anomalies.push(request.note(
@@ -297,7 +297,7 @@ impl Ledger {
         };
         let newer = own().filter(|it| {
             may_be_newer(it.write)
-                && it.answered.step < request.at.step
+                && it.answered.step < request.position.step
                 && history
                     .record(it.write)
                     .is_some_and(|later| is_newer(it, later))
@@ -349,7 +349,7 @@ impl Ledger {
             names.client(writer),
             names.write(&later.version)
         );
-        let evidence = Evidence { at, text };
+        let evidence = Evidence { position: at, text };
         self.clients[writer.index()].checks[guarantee as usize].add_violation(|| evidence.clone());
         let detail = AnomalyDetail::Described {
             kind,
@@ -385,7 +385,7 @@ impl Ledger {
             // A replica can reflect a write long before it shows the write, because of a wrong
             // clock, or because the write is a hidden revision.
             let is_new = stored == Some(shown.id)
-                || record.reflected(node).is_none_or(|since| since == at.at)
+                || record.reflected(node).is_none_or(|since| since == at.time)
                 || history.conflicts.keeps_revisions();
             if is_new && let Some(client) = record.writer() {
                 self.judge_pasts(client, record.unbroken_pasts, node, shown, at, simulation);
@@ -421,7 +421,7 @@ impl Ledger {
                     &lacked.version,
                     &simulation.names(),
                 );
-                Evidence { at, text }
+                Evidence { position: at, text }
             });
             let detail = AnomalyDetail::BrokenOrder {
                 guarantee,
@@ -429,7 +429,7 @@ impl Ledger {
                 lacked,
             };
             self.anomalies.push(AnomalyNote {
-                at,
+                position: at,
                 key: shown.key,
                 node,
                 client: Some(client),
@@ -491,7 +491,7 @@ impl Ledger {
         let text = format!("{reader} saw {shown} at {node}, which does not show {lacked}");
         self.clients[writer.index()].checks[kind.write_guarantee() as usize]
             .evidence
-            .push(Evidence { at, text });
+            .push(Evidence { position: at, text });
     }
 
     /// Returns the newest write in a client's past that `node` should show but does not.
@@ -612,7 +612,7 @@ impl OperationRequest {
             key: self.key,
             write: write?,
             kind,
-            asked_step: self.at.step,
+            asked_step: self.position.step,
             answered,
         })
     }
@@ -620,7 +620,7 @@ impl OperationRequest {
     /// Returns a note of an anomaly that this operation revealed.
     pub(super) fn note(&self, at: RunPosition, detail: AnomalyDetail) -> AnomalyNote {
         AnomalyNote {
-            at,
+            position: at,
             key: self.key,
             node: self.source,
             client: Some(self.client),

@@ -123,7 +123,7 @@ impl KeyHistory {
             winner: None,
         };
         Some(AnomalyNote {
-            at: simulation.position(),
+            position: simulation.position(),
             key: self.key,
             node: self.initial_loss.node,
             client: None,

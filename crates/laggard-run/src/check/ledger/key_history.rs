@@ -215,7 +215,7 @@ impl KeyHistory {
                 last_reflects = held.reflects(version, self.conflicts);
             }
             if has_it || last_reflects {
-                reflected.set(*node, Some(at.at));
+                reflected.set(*node, Some(at.time));
             } else {
                 missing += 1;
             }
@@ -248,7 +248,7 @@ impl KeyHistory {
             ending: None,
             reflected,
             missing,
-            consistent: (missing == 0).then_some(at.at),
+            consistent: (missing == 0).then_some(at.time),
             superseded,
             dropped_for: None,
             overwrite_reason: None,
@@ -313,7 +313,7 @@ impl KeyHistory {
             _ => (None, OperationEnding::Failed(at)),
         };
         let newest_first = self.writes.iter_mut().rev();
-        for record in newest_first.take_while(|record| record.accepted >= request.at) {
+        for record in newest_first.take_while(|record| record.accepted >= request.position) {
             if record.op == request.op && Some(record.id) != acknowledged {
                 record.ending = Some(ending);
             }
@@ -492,7 +492,11 @@ impl KeyHistory {
 
     pub(super) fn record_gap(&mut self, node: NodeId, at: RunPosition, kind: GapKind) {
         self.gaps.retain(|gap| gap.node != node);
-        self.gaps.push(DataGap { node, at, kind });
+        self.gaps.push(DataGap {
+            node,
+            position: at,
+            kind,
+        });
     }
 
     /// Records where the write is stored after a hint with it was created or has expired.
@@ -533,8 +537,8 @@ impl KeyHistory {
         if owners == self.owners {
             return;
         }
-        let position = change.at;
-        let at = position.at;
+        let position = change.position;
+        let at = position.time;
         self.owners_changed = Some(change);
         for node in self.owners.iter().filter(|node| !owners.contains(node)) {
             self.former_owners.retain(|(former, _)| former != node);
@@ -629,7 +633,7 @@ impl WriteRecord {
     fn finish_spreading(&mut self, at: SimTime, times: &mut ConsistencyTimes) {
         if self.consistent.is_none() {
             self.consistent = Some(at);
-            times.push(at.since(self.accepted.at));
+            times.push(at.since(self.accepted.time));
         }
     }
 }

@@ -38,7 +38,14 @@ impl Ledger {
                 self.on_owners_changed(GapKind::TookOver, at, simulation);
                 let kind = DiscardKind::Left;
                 for history in &mut self.keys {
-                    history.note_discards(Discard { node, at, kind }, &KeyState::Empty);
+                    history.note_discards(
+                        Discard {
+                            node,
+                            position: at,
+                            kind,
+                        },
+                        &KeyState::Empty,
+                    );
                     history.drop_former_owner(node);
                     history.note_dropped_data(node, LossReason::StorageLost);
                 }

@@ -86,7 +86,7 @@ impl Ledger {
     /// that produced the fact. Call [`Self::end_step`] after the last fact of each step.
     #[inline]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation) {
-        let at = fact.at;
+        let at = fact.position;
         match fact.kind {
             EventKind::Sent { .. } => self.tally.sent += 1,
             EventKind::Delivered { .. } => {
@@ -114,7 +114,7 @@ impl Ledger {
             } => {
                 self.on_request(
                     &AskedOperation {
-                        at,
+                        position: at,
                         op,
                         client,
                         node,
@@ -155,7 +155,14 @@ impl Ledger {
             let history = &mut self.keys[key.index()];
             if relation != CausalOrder::After && history.conflicts.uses_log_order() {
                 let kind = DiscardKind::RolledBack;
-                history.note_discards(Discard { node, at, kind }, held);
+                history.note_discards(
+                    Discard {
+                        node,
+                        position: at,
+                        kind,
+                    },
+                    held,
+                );
                 history.roll_back(node, held);
                 history.blame_rollback(loser, held, simulation);
             }
@@ -182,7 +189,7 @@ impl Ledger {
                     DroppedCopy {
                         to,
                         reason,
-                        at: at.at,
+                        at: at.time,
                     },
                     carries,
                 );
@@ -257,9 +264,13 @@ impl Ledger {
             EventKind::Cache(ref event) => self.on_cache_event(event, at, simulation),
             EventKind::Membership { node, news } => self.on_membership(node, news, at, simulation),
             EventKind::Replication { node, news: event } if TurningPoint::is_made_by(event) => {
-                self.turning_points.push(TurningPoint { at, node, event });
+                self.turning_points.push(TurningPoint {
+                    position: at,
+                    node,
+                    event,
+                });
             }
-            EventKind::PartitionHealed { .. } => self.disturbed = at.at,
+            EventKind::PartitionHealed { .. } => self.disturbed = at.time,
             EventKind::NodeFault { node, fault, count } => {
                 self.on_fault(node, fault, count, at, simulation);
             }
@@ -286,7 +297,11 @@ impl Ledger {
         kind: DiscardKind,
     ) {
         if let Some(record) = self.keys[key.index()].record_mut(write) {
-            record.add_discard(Discard { node, at, kind });
+            record.add_discard(Discard {
+                node,
+                position: at,
+                kind,
+            });
         }
     }
 
@@ -301,7 +316,14 @@ impl Ledger {
         let ReplicaState { node, key, .. } = state;
         let history = &mut self.keys[key.index()];
         let kind = discard_after(why);
-        history.note_discards(Discard { node, at, kind }, state.held);
+        history.note_discards(
+            Discard {
+                node,
+                position: at,
+                kind,
+            },
+            state.held,
+        );
         history.record_gap(node, at, gap_after(why));
         history.note_dropped_data(node, loss_after(why));
         if loss_after(why) == LossReason::RolledBack
@@ -315,7 +337,7 @@ impl Ledger {
             // the writes that are on the disk.
             history.wipe(node);
         }
-        self.disturbed = at.at;
+        self.disturbed = at.time;
         self.on_data_loss(state, at, simulation);
     }
 
@@ -332,14 +354,14 @@ impl Ledger {
         position: RunPosition,
         simulation: &Simulation,
     ) {
-        let at = position.at;
+        let at = position.time;
         // A hint no longer preserves a write if its target has ceased to be a replica of the key.
         self.suspect_all();
         self.disturbed = at;
         self.pasts_are_incomplete = true;
         for key in &mut self.keys {
             key.change_owners(
-                OwnerChange { at: position, kind },
+                OwnerChange { position, kind },
                 simulation,
                 &mut self.times_to_consistency,
             );
@@ -359,14 +381,21 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         if fault.info().status_after == NodeStatus::Up {
-            self.disturbed = at.at;
+            self.disturbed = at.time;
         }
         self.track_outage(node, fault.info().status_after, at);
         if fault.destroys_disk() {
             self.disks_lost.insert(node);
             let kind = DiscardKind::DiskLost;
             for key in simulation.key_ids() {
-                self.keys[key.index()].note_discards(Discard { node, at, kind }, &KeyState::Empty);
+                self.keys[key.index()].note_discards(
+                    Discard {
+                        node,
+                        position: at,
+                        kind,
+                    },
+                    &KeyState::Empty,
+                );
                 self.keys[key.index()].wipe(node);
                 self.keys[key.index()].record_gap(node, at, GapKind::DiskLost);
                 self.keys[key.index()].note_dropped_data(node, LossReason::StorageLost);
@@ -454,15 +483,15 @@ impl Ledger {
             state.node,
             state.held,
             state.digest,
-            at.at,
+            at.time,
             &mut self.times_to_consistency,
         );
         let is_diverged = history.replicas_differ();
         let may_resurrect = history.purged_tombstone.is_some();
 
         match (was_diverged, is_diverged) {
-            (false, true) => self.set_diverged(self.diverged_keys + 1, at.at),
-            (true, false) => self.set_diverged(self.diverged_keys - 1, at.at),
+            (false, true) => self.set_diverged(self.diverged_keys + 1, at.time),
+            (true, false) => self.set_diverged(self.diverged_keys - 1, at.time),
             _ => {}
         }
         if may_resurrect {

@@ -27,7 +27,7 @@ use crate::check::{
 /// A client's request to a replica.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct AskedOperation {
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
     pub(super) op: OperationId,
     pub(super) client: ClientId,
     pub(super) node: NodeId,
@@ -55,7 +55,7 @@ impl Ledger {
             node: asked.node,
             source: asked.node,
             key: asked.key,
-            at: asked.at,
+            position: asked.position,
             by_workload: asked.by_workload,
             side: side_index(asked.node, &mut self.sides, simulation),
             acks: self.keys[asked.key.index()].acks,
@@ -97,7 +97,7 @@ impl Ledger {
             open.version = Some(Arc::clone(version));
             open.request.write_request(simulation)
         });
-        self.disturbed = at.at;
+        self.disturbed = at.time;
         self.suspects.wake(Some(version.key));
         self.suspects.has_seen_dependencies |= version.dependencies.is_some();
         self.recent_names.push(version.name());
@@ -156,7 +156,7 @@ impl Ledger {
         let write = RivalWrite {
             node,
             version: version.without_dependencies(),
-            at,
+            position: at,
         };
         let rivals: Vec<&RivalWrite> = self
             .rival_writes
@@ -174,7 +174,7 @@ impl Ledger {
             };
             let client = self.open.get(op).map(|open| open.request.client);
             self.anomalies.push(AnomalyNote {
-                at,
+                position: at,
                 key: version.key,
                 node,
                 client,
@@ -209,7 +209,7 @@ impl Ledger {
         if open.action.is_read() {
             self.keys[request.key.index()].open_reads -= 1;
         } else {
-            self.keys[request.key.index()].end_write(request, outcome, at.at);
+            self.keys[request.key.index()].end_write(request, outcome, at.time);
         }
 
         match outcome {
@@ -245,7 +245,7 @@ impl Ledger {
         at: RunPosition,
     ) {
         self.tally.writes += 1;
-        self.keys[request.key.index()].acknowledge(write, at.at);
+        self.keys[request.key.index()].acknowledge(write, at.time);
         let recent = request.recent(PastKind::Written, version.map(|_| write), at);
         self.clients[request.client.index()].on_success(recent);
         self.remember(
@@ -278,8 +278,8 @@ impl Ledger {
             source: request.source,
             key: request.key,
             failed_action,
-            at: request.at.at,
-            answered: at.at,
+            at: request.position.time,
+            answered: at.time,
             cached: self.cached_read(request.op, staleness.as_deref()),
             staleness,
         });
@@ -320,7 +320,7 @@ impl Ledger {
         };
         *is_unserved = true;
         let detail = AnomalyDetail::Unavailable {
-            asked: request.at,
+            asked: request.position,
             action: action.clone(),
             may_have_happened: !outcome.is_refusal() && !action.is_read(),
             why,
@@ -343,7 +343,7 @@ impl Ledger {
             source: node,
             key,
             acks,
-            at: asked,
+            position: asked,
             ..
         } = *request;
         let is_repeated = known.is_none() && self.count_repeated_read(request, found, at);
@@ -367,7 +367,7 @@ impl Ledger {
         ));
         self.judge_order_of_read(request, found, at, simulation);
         let found = found.clone();
-        let age = acks.last.map(|acked| asked.at.since(acked));
+        let age = acks.last.map(|acked| asked.time.since(acked));
         self.last_read = Some(ReadRecord {
             op,
             node,
@@ -375,7 +375,7 @@ impl Ledger {
             found,
             staleness: staleness.clone(),
             cached,
-            at,
+            position: at,
             age,
         });
         staleness
@@ -392,7 +392,7 @@ impl Ledger {
     ) -> Option<Arc<Staleness>> {
         let history = &mut self.keys[request.key.index()];
         let acks = request.acks.count;
-        let asked = request.at.at;
+        let asked = request.position.time;
         let staleness = history.staleness_of_read(found, acks, simulation);
         history
             .atomicity
@@ -450,7 +450,7 @@ impl OperationRequest {
         let Self {
             client,
             node,
-            at,
+            position: at,
             acks,
             pasts,
             ..
@@ -458,7 +458,7 @@ impl OperationRequest {
         WriteRequest {
             client,
             only_at: simulation.is_keyboard(client).then_some(node),
-            at: at.at,
+            at: at.time,
             acks: acks.count,
             pasts,
         }

@@ -44,7 +44,7 @@ struct RetriedWrite {
 #[derive(Debug, Clone)]
 struct AppliedAttempt {
     node: NodeId,
-    at: RunPosition,
+    position: RunPosition,
     version: Arc<Version>,
 }
 
@@ -83,7 +83,7 @@ impl RetriedWrite {
         let names = simulation.names();
         let mut evidence = self.describe_attempts(first, second, &names)?;
         evidence.push(Evidence {
-            at: simulation.position(),
+            position: simulation.position(),
             text: format!(
                 "{} {verb} {}={}, which counts one {} twice",
                 names.node(node),
@@ -112,13 +112,13 @@ impl RetriedWrite {
         let second_node = names.node(second.node);
         Some(vec![
             Evidence {
-                at: first.at,
+                position: first.position,
                 text: format!(
                     "{first_node} counted {count} for {client}, who sent it more than once"
                 ),
             },
             Evidence {
-                at: second.at,
+                position: second.position,
                 text: format!("{second_node} counted another attempt, {why}"),
             },
         ])
@@ -172,7 +172,7 @@ impl Ledger {
         let record = version.and_then(|version| self.keys[key.index()].record(version.id));
         let first = record.map(|record| AppliedAttempt {
             node: record.coordinator,
-            at: record.accepted,
+            position: record.accepted,
             version: Arc::clone(&record.version),
         });
         let count = match &*open.action {
@@ -221,7 +221,11 @@ impl Ledger {
             return false;
         };
         let version = Arc::clone(version);
-        write.attempts.push(AppliedAttempt { node, at, version });
+        write.attempts.push(AppliedAttempt {
+            node,
+            position: at,
+            version,
+        });
         if write.count.is_some() && write.attempts.len() == 2 {
             retried.doubled.push(op);
         }
@@ -288,7 +292,7 @@ impl Ledger {
                 evidence: write.double_count(node, state, simulation)?,
             };
             Some(AnomalyNote {
-                at,
+                position: at,
                 key,
                 node,
                 client: Some(write.client),

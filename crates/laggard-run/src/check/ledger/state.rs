@@ -123,7 +123,7 @@ pub struct ReadRecord {
     /// Set if the cache answered the read, so that no replica did.
     pub cached: Option<CachedRead>,
     /// When the client received the result.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// The time from the last acknowledgement of a write of the key to the read's beginning.
     pub(in crate::check) age: Option<SimDuration>,
 }
@@ -163,7 +163,7 @@ pub(super) struct OperationRequest {
     /// The replica that answers. It is `node` until that replica relays the answer of another.
     pub(super) source: NodeId,
     pub(super) key: KeyId,
-    pub(super) at: RunPosition,
+    pub(super) position: RunPosition,
     pub(super) by_workload: bool,
     /// The index of its side of a partition.
     pub(super) side: Option<usize>,

@@ -214,7 +214,7 @@ impl KeyHistory {
 
     fn loss_note(&self, record: &WriteRecord, simulation: &Simulation) -> AnomalyNote {
         let winner = |(winner, _, first): (WriteId, _, RunPosition)| {
-            Some((Arc::clone(&self.record(winner)?.version), first.at))
+            Some((Arc::clone(&self.record(winner)?.version), first.time))
         };
         let detail = AnomalyDetail::Lost(Box::new(LossDetail {
             origin: record.origin(),
@@ -222,7 +222,7 @@ impl KeyHistory {
             winner: record.dropped_for.and_then(winner),
         }));
         AnomalyNote {
-            at: simulation.position(),
+            position: simulation.position(),
             key: self.key,
             node: record.coordinator,
             client: None,

@@ -135,7 +135,8 @@ impl<'a> CheckableHistory<'a> {
             matches!(&read.answer, Some(laggard_sim::OperationOutcome::Found(held)) if held.is_empty())
                 && forgotten == 0
                 && delete.is_none_or(|delete| {
-                    read.returned.is_some_and(|returned| returned.at < *delete)
+                    read.returned
+                        .is_some_and(|returned| returned.position < *delete)
                 })
         };
         let is_register = |key: KeyId| {
@@ -337,7 +338,7 @@ impl<'a> CheckableHistory<'a> {
         PropertyVerdict {
             location: Some(
                 last.map_or((self.simulation.position(), NodeId(0)), |(at, node)| {
-                    (at.at, node)
+                    (at.position, node)
                 }),
             ),
             ..PropertyVerdict::new(subject, Verdict::violated(evidence), says)
@@ -411,8 +412,8 @@ fn first_deletes(history: &RunHistory) -> BTreeMap<KeyId, RunPosition> {
             .first()
             .filter(|it| it.version.value.is_tombstone() || it.version.expires.is_some())
         {
-            let first = first.entry(operation.key).or_insert(accepted.at);
-            *first = accepted.at.min(*first);
+            let first = first.entry(operation.key).or_insert(accepted.position);
+            *first = accepted.position.min(*first);
         }
     }
     first
@@ -445,16 +446,19 @@ fn evidence(operation: &RunOperation, simulation: &Simulation) -> Evidence {
             None => format!("wrote {key}"),
         },
     };
-    let from = operation.invoked.at.at;
+    let from = operation.invoked.time();
     let (at, time) = match operation.returned {
         Some(returned) if operation.outcome() == HistoryOutcome::Ok => {
-            (returned.at, format!("{from} to {}", returned.at.at))
+            (returned.position, format!("{from} to {}", returned.time()))
         }
-        Some(returned) => (returned.at, format!("{from}, outcome unknown")),
-        None => (operation.invoked.at, format!("{from}, not answered yet")),
+        Some(returned) => (returned.position, format!("{from}, outcome unknown")),
+        None => (
+            operation.invoked.position,
+            format!("{from}, not answered yet"),
+        ),
     };
     Evidence {
-        at,
+        position: at,
         text: format!("{client} {did} ({time})"),
     }
 }

@@ -25,7 +25,7 @@ impl FirstReturns {
     fn among<'a>(operations: impl Iterator<Item = &'a RunOperation>) -> Self {
         let mut first = BTreeMap::new();
         for returned in operations.filter_map(|operation| operation.returned) {
-            let known = first.entry(returned.at.at).or_insert(returned.order);
+            let known = first.entry(returned.time()).or_insert(returned.order);
             *known = returned.order.min(*known);
         }
         Self(first)
@@ -38,7 +38,7 @@ impl FirstReturns {
         if !operation.act.writes_value() {
             return invoked.order;
         }
-        let first = self.0.get(&invoked.at.at);
+        let first = self.0.get(&invoked.time());
         first.map_or(invoked.order, |first| invoked.order.min(*first))
     }
 }

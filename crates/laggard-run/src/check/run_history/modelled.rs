@@ -161,7 +161,7 @@ impl RunHistory {
             } = draft(operation, model, simulation)?;
             let event = |point: Point, kind, value| Event {
                 order: Some(point.order),
-                at: point.at.at,
+                at: point.time(),
                 process,
                 kind,
                 function,

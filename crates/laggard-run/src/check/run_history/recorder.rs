@@ -86,7 +86,7 @@ impl Recorder {
                 ref action,
                 ..
             } => {
-                let invoked = self.point(fact.at);
+                let invoked = self.point(fact.position);
                 self.history.operations.push(RunOperation {
                     op,
                     client,
@@ -112,10 +112,10 @@ impl Recorder {
                 self.waiting += 1;
             }
             EventKind::Accepted { op, node, version } => {
-                self.accepted(*op, *node, version, fact.at, simulation);
+                self.accepted(*op, *node, version, fact.position, simulation);
             }
             EventKind::Answered { op, outcome } => {
-                self.answered(*op, outcome, fact.at, simulation, ledger);
+                self.answered(*op, outcome, fact.position, simulation, ledger);
             }
             EventKind::AttemptFailed { .. }
             | EventKind::WriteRepeated { .. }
@@ -132,14 +132,14 @@ impl Recorder {
         match fact.kind {
             EventKind::AttemptFailed { op, ref outcome } => {
                 if let Some(operation) = self.find(op) {
-                    operation.fail_attempt(outcome, fact.at);
+                    operation.fail_attempt(outcome, fact.position);
                 }
             }
             EventKind::WriteRepeated {
                 op, to, has_key, ..
             } => {
                 if let Some(operation) = self.find(op) {
-                    operation.begin_attempt(to, has_key, fact.at);
+                    operation.begin_attempt(to, has_key, fact.position);
                 }
             }
             EventKind::CoordinatorActed { op, node, .. } => {
@@ -153,7 +153,7 @@ impl Recorder {
 
     #[inline(never)]
     fn observe_rare(&mut self, fact: &Fact, simulation: &Simulation) {
-        let at = fact.at;
+        let at = fact.position;
         match &fact.kind {
             EventKind::Redirected { op, to, .. } => {
                 if let Some(operation) = self.find(*op) {
@@ -263,7 +263,10 @@ impl Recorder {
     fn point(&mut self, at: RunPosition) -> Point {
         let order = self.points;
         self.points += 1;
-        Point { order, at }
+        Point {
+            order,
+            position: at,
+        }
     }
 
     fn find(&mut self, op: OperationId) -> Option<&mut RunOperation> {
@@ -297,7 +300,7 @@ impl Recorder {
             return;
         };
         let accepted = Accepted {
-            at,
+            position: at,
             version: Arc::clone(version),
         };
         if !operation.add_attempt(&accepted) {
@@ -379,7 +382,7 @@ impl Recorder {
 
     fn record_fault(&mut self, at: RunPosition, kind: FaultKind) {
         let at = self.point(at);
-        self.history.faults.push(Fault { at, kind });
+        self.history.faults.push(Fault { position: at, kind });
         self.history.revision += 1;
     }
 }

@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use laggard_history::HistoryOutcome;
 use laggard_sim::{
     ChunkedList, ClientId, KeyId, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition,
-    WriteId,
+    SimTime, WriteId,
     action::{
         Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee, SharedOperation,
     },
@@ -24,7 +24,14 @@ pub struct Point {
     /// The number of this point among all invocations, returns and faults, from 0.
     pub order: u64,
     /// The step and the time.
-    pub at: RunPosition,
+    pub position: RunPosition,
+}
+
+impl Point {
+    /// Returns the simulated time of this point.
+    pub const fn time(self) -> SimTime {
+        self.position.time
+    }
 }
 
 /// One operation of a client, from its invocation to its outcome.
@@ -77,7 +84,7 @@ pub struct RunOperation {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Accepted {
     /// When it was accepted.
-    pub at: RunPosition,
+    pub position: RunPosition,
     /// The version that it created.
     pub version: Arc<Version>,
 }
@@ -86,7 +93,7 @@ pub struct Accepted {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Fault {
     /// When it happened.
-    pub at: Point,
+    pub position: Point,
     /// What happened.
     pub kind: FaultKind,
 }
@@ -206,7 +213,7 @@ impl RunOperation {
 
 /// The present status of an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing<'a> {
+pub enum OperationStatus<'a> {
     /// Its client still waits.
     Waiting,
     /// A read that missed nothing that was acknowledged before it began.
@@ -223,25 +230,25 @@ pub enum Standing<'a> {
 
 impl RunOperation {
     /// Returns the present status of the operation.
-    pub fn standing(&self) -> Standing<'_> {
+    pub fn status(&self) -> OperationStatus<'_> {
         if self.answer.is_none() {
-            return Standing::Waiting;
+            return OperationStatus::Waiting;
         }
         match (self.outcome(), &*self.act, &self.staleness) {
-            (HistoryOutcome::Fail, ..) => Standing::Refused,
-            (HistoryOutcome::Unknown, ..) => Standing::Unknown,
-            (HistoryOutcome::Ok, _, Some(staleness)) => Standing::Stale(staleness),
-            (HistoryOutcome::Ok, KeyOperation::Read, None) => Standing::Fresh,
-            (HistoryOutcome::Ok, _, None) => Standing::Acknowledged,
+            (HistoryOutcome::Fail, ..) => OperationStatus::Refused,
+            (HistoryOutcome::Unknown, ..) => OperationStatus::Unknown,
+            (HistoryOutcome::Ok, _, Some(staleness)) => OperationStatus::Stale(staleness),
+            (HistoryOutcome::Ok, KeyOperation::Read, None) => OperationStatus::Fresh,
+            (HistoryOutcome::Ok, _, None) => OperationStatus::Acknowledged,
         }
     }
 }
 
 /// The anomalies of each operation, oldest first.
 #[derive(Debug, Clone, Default)]
-pub struct Wrongs(BTreeMap<OperationId, Vec<Arc<Anomaly>>>);
+pub struct AnomaliesByOperation(BTreeMap<OperationId, Vec<Arc<Anomaly>>>);
 
-impl Wrongs {
+impl AnomaliesByOperation {
     /// Groups the anomalies of `log` by operation. A lost write belongs to the operation that wrote
     /// it.
     pub fn of(history: &RunHistory, log: &Anomalies) -> Self {
@@ -254,7 +261,7 @@ impl Wrongs {
                 .filter_map(|one| Some((one.write()?, one.op)))
                 .collect();
         }
-        let mut wrongs: BTreeMap<OperationId, Vec<Arc<Anomaly>>> = BTreeMap::new();
+        let mut by_operation: BTreeMap<OperationId, Vec<Arc<Anomaly>>> = BTreeMap::new();
         for anomaly in log.iter() {
             let op = if lost(anomaly) {
                 anomaly.write.and_then(|write| writes.get(&write).copied())
@@ -262,10 +269,13 @@ impl Wrongs {
                 anomaly.op
             };
             if let Some(op) = op {
-                wrongs.entry(op).or_default().push(Arc::clone(anomaly));
+                by_operation
+                    .entry(op)
+                    .or_default()
+                    .push(Arc::clone(anomaly));
             }
         }
-        Self(wrongs)
+        Self(by_operation)
     }
 
     /// Returns the anomalies of an operation, oldest first.

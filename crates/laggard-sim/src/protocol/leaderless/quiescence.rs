@@ -285,7 +285,7 @@ impl Simulation {
     /// Returns true if a replica keeps `write` as a hint for a target that lacks it. The holder may
     /// be down.
     pub fn is_hinted(&self, write: &Version) -> bool {
-        let now = self.position().at;
+        let now = self.position().time;
         let rules = self.settings().protocol.tombstones();
         let mut hints = self
             .nodes

@@ -142,7 +142,7 @@ impl Simulation {
             offset: member.log.end(),
             link: member.upstream,
             behind: primary.and_then(|primary| self.behind(node, primary)),
-            lag: follower.map(|follower| self.position().at.since(follower.last_heard)),
+            lag: follower.map(|follower| self.position().time.since(follower.last_heard)),
             connected: self.connected_replicas(member),
             rolled_back_count: member.rolled_back_count,
             rolled_back: member.rolled_back.clone(),
@@ -158,7 +158,7 @@ impl Simulation {
             .map(|link| link.node)
             .collect();
         let followers = member.followers.iter().filter(|follower| {
-            let silence = self.position().at.since(follower.last_heard);
+            let silence = self.position().time.since(follower.last_heard);
             let timeout = self.settings().protocol.connection_timeout();
             follower.connection().is_some() && timeout.is_none_or(|timeout| silence <= timeout)
         });

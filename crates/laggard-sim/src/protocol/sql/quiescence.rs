@@ -244,7 +244,7 @@ impl Simulation {
             return Some(MonitoredLag::Unknown);
         }
         let next = server.log.next(server.replay.applied);
-        let age = next.map_or(0, |entry| self.position().at.since(entry.written_at).0);
+        let age = next.map_or(0, |entry| self.position().time.since(entry.written_at).0);
         // `Seconds_Behind_Master` counts whole seconds.
         let seconds = age / SimDuration::secs(1).0;
         Some(MonitoredLag::Of(SimDuration::secs(seconds)))
@@ -298,7 +298,7 @@ impl Simulation {
             is_semi_sync_suspended: server.commits.is_semi_sync_suspended
                 && policy.semi_sync != SemiSyncMode::Off,
             monitored_lag: self.monitored_lag(node),
-            last_commit_age: last_commit_at.map(|at| self.position().at.since(at)),
+            last_commit_age: last_commit_at.map(|at| self.position().time.since(at)),
             patroni: policy.patroni.map(|_| match agent.round_at {
                 None => PatroniStatus::Down,
                 Some(_) if agent.etcd_lost_at.is_some() => PatroniStatus::WithoutEtcd,
@@ -352,7 +352,7 @@ impl Simulation {
 
     /// Returns Patroni's leader lock, or `None` if no member holds it.
     pub fn leader_lock(&self) -> Option<LeaderLock> {
-        self.etcd.valid_lock(self.position().at)
+        self.etcd.valid_lock(self.position().time)
     }
 }
 

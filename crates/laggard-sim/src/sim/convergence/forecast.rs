@@ -38,7 +38,7 @@ impl ForecastCache {
         look_ahead: impl FnOnce() -> ChangeForecast,
     ) -> bool {
         let forecast = &mut self.0.lock().unwrap_or_else(PoisonError::into_inner)[awaited as usize];
-        if now.step >= forecast.valid_before.step || now.at >= forecast.valid_before.at {
+        if now.step >= forecast.valid_before.step || now.time >= forecast.valid_before.time {
             *forecast = look_ahead();
         }
         forecast.may_come

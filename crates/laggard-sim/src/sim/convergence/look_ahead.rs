@@ -82,13 +82,13 @@ pub(super) fn forecast(simulation: &Simulation, awaited: AwaitedChange) -> Chang
             may_come: true,
             valid_before: RunPosition {
                 step: ahead.copy.step,
-                at: checkpoint.at,
+                time: checkpoint.time,
             },
         };
     }
 
-    let next_event = ahead.copy.next_at().unwrap_or(checkpoint.at);
-    ahead.copy.advance_clock(next_event.min(checkpoint.at));
+    let next_event = ahead.copy.next_at().unwrap_or(checkpoint.time);
+    ahead.copy.advance_clock(next_event.min(checkpoint.time));
     ChangeForecast {
         may_come: !awaited.is_ruled_out(&ahead.copy) && ahead.finds_later_change(),
         valid_before: checkpoint,
@@ -104,7 +104,7 @@ fn next_checkpoint(simulation: &Simulation) -> RunPosition {
         .max(CHECKPOINT_TIME);
     RunPosition {
         step: next_multiple(simulation.step, CHECKPOINT_STEPS),
-        at: SimTime(next_multiple(simulation.now.0, interval.0)),
+        time: SimTime(next_multiple(simulation.now.0, interval.0)),
     }
 }
 
@@ -123,7 +123,7 @@ impl LookAhead {
         // The caller may have made a replica act before this call.
         let mut facts = mem::take(&mut copy.facts);
         while !facts.drain(..).any(|fact| self.awaited.matches(&fact)) {
-            let is_due = copy.step < end.step && copy.next_at().is_some_and(|at| at <= end.at);
+            let is_due = copy.step < end.step && copy.next_at().is_some_and(|at| at <= end.time);
             if !is_due {
                 return false;
             }
@@ -144,7 +144,7 @@ impl LookAhead {
     fn may_change_until(&mut self, at: SimTime, last_step: u64) -> bool {
         self.finds_change_before(RunPosition {
             step: last_step,
-            at,
+            time: at,
         }) || self.copy.step >= last_step
     }
 

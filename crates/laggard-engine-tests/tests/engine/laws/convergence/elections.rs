@@ -133,7 +133,7 @@ fn check_settled_runs(regions: usize, cases: u32, proptest_seed: u64) -> Coverag
         for draws in actions {
             let mut dice = Dice::new(&draws);
             let pause = SimDuration::millis([1, 100, 700, 3_000][dice.below(4)]);
-            simulation.advance_to(simulation.position().at + pause, &mut facts);
+            simulation.advance_to(simulation.position().time + pause, &mut facts);
             let action = any_action(&mut dice, &simulation);
 
             // The command may be refused, which changes nothing.
@@ -141,14 +141,17 @@ fn check_settled_runs(regions: usize, cases: u32, proptest_seed: u64) -> Coverag
             facts.clear();
         }
 
-        simulation.advance_to(simulation.position().at + SimDuration::secs(5), &mut facts);
+        simulation.advance_to(
+            simulation.position().time + SimDuration::secs(5),
+            &mut facts,
+        );
 
         for _ in 0..4 {
             if simulation.settled() && !simulation.converged() {
                 let mut future = simulation.clone();
                 facts.clear();
                 future.advance_to(
-                    simulation.position().at + SimDuration(TIMEOUT.0 * 1_000),
+                    simulation.position().time + SimDuration(TIMEOUT.0 * 1_000),
                     &mut facts,
                 );
                 let changed = facts.iter().find(|fact| fact.kind.changes_data());
@@ -164,7 +167,10 @@ fn check_settled_runs(regions: usize, cases: u32, proptest_seed: u64) -> Coverag
             if !simulation.settled() {
                 coverage.unsettled += 1;
             }
-            simulation.advance_to(simulation.position().at + SimDuration::secs(7), &mut facts);
+            simulation.advance_to(
+                simulation.position().time + SimDuration::secs(7),
+                &mut facts,
+            );
         }
 
         Ok(())

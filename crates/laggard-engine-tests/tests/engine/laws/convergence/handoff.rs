@@ -143,7 +143,7 @@ fn every_hint_is_delivered_unless_a_disk_is_destroyed() {
                     ..
                 } => {
                     hinted.push((*target, *key, *write));
-                    fresh.push((fact.at.at, *holder, *write));
+                    fresh.push((fact.position.time, *holder, *write));
                 }
                 EventKind::NodeFault {
                     node,
@@ -152,7 +152,7 @@ fn every_hint_is_delivered_unless_a_disk_is_destroyed() {
                 } if *count > 0 => {
                     let is_lost = |write: &WriteId| {
                         let is_unsynced =
-                            |at: &SimTime| fact.at.at.since(*at) <= HINTS.replay_every;
+                            |at: &SimTime| fact.position.time.since(*at) <= HINTS.replay_every;
                         fresh.iter().any(|(at, holder, hinted_write)| {
                             holder == node && hinted_write == write && is_unsynced(at)
                         })
@@ -471,7 +471,7 @@ fn a_clean_shutdown_loses_nothing() {
 
         let mut timeline = Timeline::new(Arc::new(plan.scenario), plan.seed);
         play(&mut timeline, &plan.moves);
-        for fact in timeline.journal().facts() {
+        for fact in timeline.fact_log().facts() {
             let lost = matches!(
                 fact.kind,
                 EventKind::Discarded {

@@ -39,7 +39,7 @@ fn converges_after(simulation: &Simulation, commands: &[Command], within: SimDur
         // A command is refused if the fault that it would undo is absent.
         let _ = copy.apply(command, &mut facts);
     }
-    let end = copy.position().at + within;
+    let end = copy.position().time + within;
     while !copy.converged() && copy.next_at().is_some_and(|at| at <= end) {
         copy.step(&mut facts);
         facts.clear();

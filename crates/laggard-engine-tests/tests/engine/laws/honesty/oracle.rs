@@ -81,7 +81,7 @@ pub(super) struct GuaranteeCounts {
 #[derive(Debug, Clone, Copy)]
 struct Request {
     client: ClientId,
-    at: RunPosition,
+    position: RunPosition,
 }
 
 #[derive(Debug)]
@@ -186,7 +186,7 @@ impl Write {
         let (Some(began), Some(done)) = (self.asked, other.acked) else {
             return false;
         };
-        began.at > done.at || self.knows(other)
+        began.time > done.at || self.knows(other)
     }
 
     /// Returns true if the same client made both writes, and submitted this one after `other` had
@@ -198,7 +198,7 @@ impl Write {
         self.client == other.client
             && other.asked.is_some()
             && self.op > other.op
-            && began.at >= failed
+            && began.time >= failed
     }
 
     /// Returns true for a purged delete that is still in effect at some replica of its key, and has
@@ -240,8 +240,8 @@ impl Oracle {
     pub(super) fn watch(&mut self, simulation: &Simulation, new: &[Fact]) -> Vec<JudgedRead> {
         let mut judged = Vec::new();
         for fact in new {
-            let step = fact.at.step;
-            let now = fact.at.at;
+            let step = fact.position.step;
+            let now = fact.position.time;
             if let EventKind::Answered { op, .. } = &fact.kind {
                 self.answered.insert(*op);
             }
@@ -255,7 +255,7 @@ impl Oracle {
                 } => {
                     let request = Request {
                         client: *client,
-                        at: fact.at,
+                        position: fact.position,
                     };
                     self.asked.insert(*op, request);
                     if **action == KeyOperation::Read {
@@ -270,7 +270,7 @@ impl Oracle {
                     }
                 }
                 EventKind::Accepted { op, version, .. } => {
-                    self.record_write(*op, version, fact.at, simulation);
+                    self.record_write(*op, version, fact.position, simulation);
                 }
                 EventKind::Answered {
                     outcome: OperationOutcome::Written(write),
@@ -385,7 +385,9 @@ impl Oracle {
                 && !is_crdt
                 && earlier.client == request.client
                 && earlier.asked.is_some()
-                && earlier.acked.is_some_and(|ack| ack.step < request.at.step);
+                && earlier
+                    .acked
+                    .is_some_and(|ack| ack.step < request.position.step);
             if exists && (is_replaced_by_its_writer || version.context.covers(earlier.version.dot))
             {
                 earlier.superseded.get_or_insert(now.step);
@@ -395,8 +397,8 @@ impl Oracle {
         self.writes.push(Write {
             version: Arc::clone(version),
             client: request.client,
-            asked: client_waits.then_some(request.at),
-            accepted: now.at,
+            asked: client_waits.then_some(request.position),
+            accepted: now.time,
             step: now.step,
             beaten: None,
             acked: None,
@@ -466,7 +468,7 @@ impl Oracle {
             if !missing {
                 write.spread = Spread::Everywhere;
                 self.times
-                    .push(simulation.position().at.since(write.accepted));
+                    .push(simulation.position().time.since(write.accepted));
             }
         }
 

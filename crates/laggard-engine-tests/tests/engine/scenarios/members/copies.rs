@@ -18,7 +18,7 @@ use crate::scenarios::support::play;
 fn raising_n_moves_no_data_and_warns_of_the_repair() {
     let mut cluster = Cluster::cassandra(3, 1);
     cluster.apply(set_copies(3));
-    let fact = cluster.timeline.journal().facts().last().expect("a fact");
+    let fact = cluster.timeline.fact_log().facts().last().expect("a fact");
     let line = Narrator {
         timeline: &cluster.timeline,
     }

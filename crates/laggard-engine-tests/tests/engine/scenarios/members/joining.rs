@@ -25,7 +25,7 @@ fn future_keys(cluster: &Cluster, node: NodeId) -> Vec<KeyId> {
 
 /// Returns the number of answers that the last operation waited for.
 fn last_required(cluster: &Cluster) -> u16 {
-    let mut facts = cluster.timeline.journal().facts().rev();
+    let mut facts = cluster.timeline.fact_log().facts().rev();
     let required = facts.find_map(|fact| match fact.kind {
         EventKind::Asked { required, .. } => Some(required),
         _ => None,
@@ -99,7 +99,7 @@ fn a_joining_node_gets_the_writes_of_its_future_keys_and_no_reads() {
     assert!(
         !cluster
             .timeline
-            .journal()
+            .fact_log()
             .facts()
             .any(|fact| is_read_at_d(&fact.kind))
     );
