@@ -15,17 +15,10 @@ mod clock;
 
 use std::{sync::Arc, time::Duration};
 
-use clock::{median, wall_time};
-use laggard::{
-    terminal::{
-        screen::Screen,
-        theme::{ColourDepth, Theme, ThemeKind, UNICODE},
-    },
-    tui::{
-        draw::present,
-        registry::Action,
-        ui::{Effect, Ui, View},
-    },
+use laggard::tui::{
+    draw::present,
+    registry::Action,
+    ui::{Effect, Ui, View},
 };
 use laggard_lab::{
     ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction, spawn,
@@ -37,8 +30,14 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{Scenario, WorkloadSpec},
 };
+use laggard_term::{
+    screen::Screen,
+    theme::{ColourDepth, Theme, ThemeKind, UNICODE},
+};
 use ratatui::layout::Size;
 use strum::VariantArray;
+
+use clock::{median, wall_time};
 
 const SIZES: [Size; 2] = [Size::new(80, 24), Size::new(200, 55)];
 const VIEWS: [View; 4] = [View::Replicas, View::Timeline, View::Metrics, View::Events];

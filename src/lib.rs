@@ -20,9 +20,4 @@ pub mod classroom;
 pub mod cli;
 pub mod link;
 pub mod presets;
-mod system;
-pub mod terminal;
 pub mod tui;
-
-#[cfg(target_family = "wasm")]
-pub use system::run_turn;

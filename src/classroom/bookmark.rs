@@ -21,11 +21,11 @@ use laggard_support::{
     files::{WriteMode, state_folder, write_whole_file},
     process_id,
 };
+use laggard_term::platform::has_exited;
 use serde::{Deserialize, Serialize};
 
 use crate::{
     presets::{builtin_text, find_preset},
-    system::has_exited,
     tui::ui::Ui,
 };
 

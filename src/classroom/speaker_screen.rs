@@ -6,6 +6,15 @@ use std::{io, ops::ControlFlow, time::Duration};
 use laggard_lab::class::speaker_notes::{NotesRow, speaker_notes};
 use laggard_sim::scenario::Scenario;
 use laggard_support::text::clip;
+use laggard_term::{
+    backdrop::BackgroundQuery,
+    event_loop::{self, Application, UserInput},
+    guard::{TerminalGone, TerminalGuard},
+    paint::wrap,
+    platform::events::{KeyCode, KeyModifiers},
+    screen::Screen,
+    theme::{ColourRole, Glyphs, Styles, Theme, ValueColours, replace_with_ascii},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -21,18 +30,7 @@ use super::{
     course,
     parts::Part,
 };
-use crate::{
-    system::events::{KeyCode, KeyModifiers},
-    terminal::{
-        backdrop::BackgroundQuery,
-        event_loop::{self, Application, UserInput},
-        guard::{TerminalGone, TerminalGuard},
-        paint::wrap,
-        screen::Screen,
-        theme::{ColourRole, Glyphs, Styles, Theme, ValueColours, replace_with_ascii},
-    },
-    tui::QrCodeWidget,
-};
+use crate::tui::QrCodeWidget;
 
 /// How often the screen reads the bookmark.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);

@@ -34,16 +34,15 @@ pub(super) use self::{
     grade::{GradeFormat, NameSource},
     sweep::{SweepFormatArg, SweepOutputArgs},
 };
+use laggard_term::cast::AsciicastVersion;
+
 use self::{
     judge::JUDGE_HELP,
     sweep::{CURES_HELP, SWEEP_HELP},
     with::WITH_HELP,
 };
 use super::{edition, help::CommandGroup};
-use crate::{
-    terminal::cast::AsciicastVersion,
-    tui::ui::{Motion, Toggle, View},
-};
+use crate::tui::ui::{Motion, Toggle, View};
 
 const SETTINGS_HELP: &str = "\
 The options --theme, --color, --glyphs, --motion, --mouse, --remote and --cast

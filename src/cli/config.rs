@@ -176,11 +176,13 @@ fn is_blank(text: &[u8]) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use laggard_term::cast::AsciicastVersion;
+
     use super::{
         super::args::{ColorArg, ThemeArg},
         *,
     };
-    use crate::{terminal::cast::AsciicastVersion, tui::ui::Toggle};
+    use crate::tui::ui::Toggle;
 
     /// Returns a function that looks up variables in `pairs`.
     fn environment(pairs: &'static [(&str, &str)]) -> impl Fn(&str) -> Option<OsString> + Copy {

@@ -11,6 +11,7 @@ use laggard_explain::{
 };
 use laggard_search::sweep::{SeedRange, ShardIndex, SweepPlan, SweepVariant, VariantSettings};
 use laggard_sim::{Seed, scenario::Scenario};
+use laggard_term::shell::shell_quote;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::{
@@ -22,7 +23,6 @@ use super::{
     output::write_output,
     sweep::play_all,
 };
-use crate::terminal::shell::shell_quote;
 
 /// The preset has neither a script nor a workload, so no fix could change anything.
 #[derive(Debug, thiserror::Error)]

@@ -8,6 +8,7 @@ use laggard_lab::export::{ExportError, ExportFormat, ExportedRun};
 use laggard_preset::problem::{nearest, quoted};
 use laggard_run::check::run_history::Unmodelled;
 use laggard_sim::{Seed, scenario::Scenario};
+use laggard_term::cast::AsciicastVersion;
 
 use super::{
     args::{ExportArgs, ExportFormatArg, PictureArgs},
@@ -16,7 +17,6 @@ use super::{
     long_run::with_progress_message,
     output::{print_error, write_output},
 };
-use crate::terminal::cast::AsciicastVersion;
 
 /// The reason why a run is not exported.
 #[derive(Debug, thiserror::Error)]

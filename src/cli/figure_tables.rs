@@ -9,12 +9,11 @@ use laggard_explain::statistics::{FigureEstimates, FigureTable};
 use laggard_search::sweep::SeedRange;
 use laggard_sim::{scenario::Scenario, units::group_digits};
 use laggard_support::text::pluralize;
-use unicode_width::UnicodeWidthStr as _;
-
-use crate::{
-    system::terminal_size,
-    terminal::paint::{cells, wrap, wrap_indented},
+use laggard_term::{
+    paint::{cells, wrap, wrap_indented},
+    platform::terminal_size,
 };
+use unicode_width::UnicodeWidthStr as _;
 
 /// The column of names shrinks to this width, by wrapping the names, before the figures are shown
 /// with less detail.

@@ -18,6 +18,7 @@ use laggard_support::{
     files::{WriteMode, write_whole_file},
     text::pluralize,
 };
+use laggard_term::shell::{set_options, shell_quote};
 use strum::VariantArray;
 
 use super::{
@@ -27,7 +28,6 @@ use super::{
     output::{FileError, print, print_error, write_output},
     threads::thread_count,
 };
-use crate::terminal::shell::{set_options, shell_quote};
 
 const EXIT_NOT_FOUND: u8 = 1;
 /// The greatest number of characters that the preset and the goal each add to a file name.

@@ -3,12 +3,11 @@
 use std::fmt::Write as _;
 
 use laggard_explain::fixes::{FixReport, TestedFix};
-use unicode_width::UnicodeWidthStr as _;
-
-use crate::terminal::{
+use laggard_term::{
     paint::{cells, wrap_indented},
     shell::set_options,
 };
+use unicode_width::UnicodeWidthStr as _;
 
 /// The list is wrapped at this width, wherever it is printed.
 pub(super) const WIDTH: usize = 80;

@@ -3,10 +3,7 @@
 
 use std::ops::ControlFlow;
 
-use crate::{
-    system::for_each_line,
-    tui::{linear::Repl, ui::Assignment},
-};
+use laggard_term::platform::for_each_line;
 
 use super::{
     args::ScreenArgs,
@@ -15,6 +12,7 @@ use super::{
     output::{flush, print},
     screen::{DEFAULT_PRESET, choose_course},
 };
+use crate::tui::{linear::Repl, ui::Assignment};
 
 #[derive(Debug, thiserror::Error)]
 enum InputError {

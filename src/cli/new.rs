@@ -3,12 +3,12 @@
 use std::{io::ErrorKind, path::Path};
 
 use laggard_support::files::{WriteMode, write_whole_file};
+use laggard_term::shell::shell_quote;
 
 use super::{
     error::CliResult,
     output::{FileError, print, write_output},
 };
-use crate::terminal::shell::shell_quote;
 
 /// A short but complete lesson. Its comments say where to change it.
 const LESSON: &str = include_str!("../../assets/first-lesson.yaml");

@@ -3,10 +3,7 @@
 
 use std::io::{self, IsTerminal as _};
 
-use crate::{
-    classroom::speaker_screen::{self, NotesPage},
-    terminal::guard::TerminalGuard,
-};
+use laggard_term::guard::TerminalGuard;
 
 use super::{
     args::AppearanceArgs,
@@ -14,6 +11,7 @@ use super::{
     output::write_output,
     screen::{resolve_appearance, run_screen},
 };
+use crate::classroom::speaker_screen::{self, NotesPage};
 
 #[derive(Debug, thiserror::Error)]
 #[error("no lesson was ever opened here\n`laggard lesson` begins the course")]

@@ -6,6 +6,7 @@ use laggard_game::{GameChoice, GameSession, NamedLevel, solution_text};
 use laggard_lab::{ClockState, LaboratoryOptions, StaleReadAction, class::participants::Classroom};
 use laggard_preset::problem::{nearest, quoted};
 use laggard_sim::{Seed, scenario::Scenario};
+use laggard_term::guard::{EnterError, TerminalGuard};
 
 use super::{
     args::PlayArgs,
@@ -18,11 +19,7 @@ use super::{
 };
 use crate::{
     presets::{builtin_level, builtin_level_names, builtin_text},
-    terminal::guard::{EnterError, TerminalGuard},
-    tui::{
-        game,
-        game::{GameClass, GameScreen, ProgressFile},
-    },
+    tui::game::{self, GameClass, GameScreen, ProgressFile},
 };
 
 /// The reason why the game cannot start.

@@ -9,6 +9,12 @@ use laggard_lab::{
 };
 use laggard_practice::StudentName;
 use laggard_sim::Seed;
+use laggard_term::{
+    backdrop::BackgroundQuery,
+    guard::{MouseCapture, TerminalGuard},
+    platform::run_to_end,
+    theme::{ColourDepth, GlyphChoice, Glyphs, Theme, ThemeKind},
+};
 
 use super::{
     admin_code::startup_text,
@@ -24,12 +30,6 @@ use crate::{
     classroom::{bookmark::Bookmark, parts::Part},
     link::RunLink,
     presets::{lesson_names, problems_of},
-    system::run_to_end,
-    terminal::{
-        backdrop::BackgroundQuery,
-        guard::{MouseCapture, TerminalGuard},
-        theme::{ColourDepth, GlyphChoice, Glyphs, Theme, ThemeKind},
-    },
     tui::{
         app,
         ui::{Assignment, Effect, Toggle, Ui, UiOptions},

@@ -8,12 +8,10 @@
 use std::{collections::BTreeMap, fmt::Write as _};
 
 use clap::ValueEnum;
+use laggard_term::{cast::AsciicastVersion, theme::GlyphChoice};
 
 use super::args::{ColorArg, ThemeArg};
-use crate::{
-    terminal::{cast::AsciicastVersion, theme::GlyphChoice},
-    tui::ui::{Motion, Toggle},
-};
+use crate::tui::ui::{Motion, Toggle};
 
 /// One setting, with its choices and its documentation.
 #[derive(Debug)]

@@ -17,6 +17,7 @@ use laggard_search::sweep::{
 };
 use laggard_sim::{scenario::Scenario, units::group_digits};
 use laggard_support::survive_file_size_limit;
+use laggard_term::platform::exit_on_termination;
 use serde_yaml::{Mapping, Value as Yaml};
 
 use self::progress::ProgressLine;
@@ -29,7 +30,6 @@ use super::{
     output::{FileError, flush, print, print_error, set_failed_write_status},
     threads::thread_count,
 };
-use crate::system::exit_on_termination;
 
 /// The exit status if results are missing, so that running the command again may help.
 const EXIT_INCOMPLETE: u8 = 1;

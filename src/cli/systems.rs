@@ -10,10 +10,10 @@ use laggard_preset::{
     problem::{nearest, quoted},
     systems::{PROFILES, SystemProfile, UNLISTED_SYSTEM_HELP, all_settings, find_profile},
 };
+use laggard_term::paint::{cells, wrap};
 use serde::Serialize;
 
 use super::{error::CliResult, figure_tables::align_left, output::write_output};
-use crate::terminal::paint::{cells, wrap};
 
 /// Shown if a system has no such setting.
 const NO_SETTING: &str = "-";
@@ -65,7 +65,7 @@ fn terminal_width() -> usize {
         .ok()
         .and_then(|columns| columns.parse().ok());
     let terminal = || {
-        crate::system::terminal_size()
+        laggard_term::platform::terminal_size()
             .ok()
             .map(|(columns, _)| usize::from(columns))
     };

@@ -10,7 +10,6 @@ use std::{
     sync::Arc,
 };
 
-use json::WhyJson;
 use laggard_explain::{
     Explanation, Narrator, ToldRead,
     cause::Cause,
@@ -27,16 +26,17 @@ use laggard_run::{
 use laggard_sim::{
     KeyId, OperationId, Seed, SimTime, Simulation, WriteId, data::VersionName, scenario::Scenario,
 };
+use laggard_term::{
+    paint::{wrap, wrap_indented},
+    shell::{set_options, shell_quote},
+};
 use thiserror::Error;
 
 use super::{
     args::RunArgs, error::CliResult, fix_list::fix_list, given::parse_time,
     long_run::with_progress_message, output::write_output,
 };
-use crate::terminal::{
-    paint::{wrap, wrap_indented},
-    shell::{set_options, shell_quote},
-};
+use json::WhyJson;
 
 /// The columns to which the cause is wrapped.
 const WIDTH: u16 = 80;

@@ -7,6 +7,19 @@ use laggard_lab::{
     ActorHandle, JournalFolder, LaboratoryRequest, Snapshot, class::participants::ClassState,
     sentences::Refusal,
 };
+use laggard_term::{
+    backdrop::BackgroundQuery,
+    clipboard,
+    event_loop::{self, Application, FRAME_INTERVAL, UserInput},
+    guard::{TerminalGone, TerminalGuard},
+    input::{now, sleep_until},
+    platform::{
+        CLIPBOARD_OWNER,
+        events::{KeyCode, KeyEvent},
+    },
+    screen::Screen,
+    theme::Theme,
+};
 use ratatui::layout::Size;
 use tokio::{sync::watch, time::Instant};
 
@@ -18,23 +31,7 @@ use super::{
     ui::{Effect, Exercise, Motion, Ui},
     watch::{POLL_INTERVAL, PresetWatcher, WatchEvent},
 };
-use crate::{
-    classroom::bookmark::BookmarkWriter,
-    presets::find_preset,
-    system::{
-        CLIPBOARD_OWNER,
-        events::{KeyCode, KeyEvent},
-    },
-    terminal::{
-        backdrop::BackgroundQuery,
-        clipboard, event_loop,
-        event_loop::{Application, FRAME_INTERVAL, UserInput},
-        guard::{TerminalGone, TerminalGuard},
-        input::{now, sleep_until},
-        screen::Screen,
-        theme::Theme,
-    },
-};
+use crate::{classroom::bookmark::BookmarkWriter, presets::find_preset};
 
 /// The time between two frames while only the clock moves, which shows tenths of a second.
 const CLOCK_INTERVAL: Duration = Duration::from_millis(100);

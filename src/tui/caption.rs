@@ -7,10 +7,11 @@
 use std::slice::from_ref;
 
 use laggard_lab::{
-    GoalAttempt, GoalProgress, PauseKind, Snapshot, sentences,
-    sentences::{Headline, News, split_first_sentence},
+    GoalAttempt, GoalProgress, PauseKind, Snapshot,
+    sentences::{self, Headline, News, split_first_sentence},
 };
 use laggard_run::script::LessonPrompt;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -19,7 +20,6 @@ use ratatui::{
 };
 
 use super::{coach, flow::flow, notice, ui::Ui};
-use crate::terminal::theme::{ColourRole, Styles};
 
 /// The rows that are kept for a caption, even if it needs fewer.
 const MIN_HEIGHT: u16 = 2;

@@ -48,6 +48,7 @@ pub(super) use clients::waiting_time;
 use grid::draw_grid;
 use laggard_lab::Snapshot;
 use laggard_sim::{KeyId, MessageId, NodeId};
+use laggard_term::theme::Styles;
 use mesh::Mesh;
 pub(crate) use network::NetworkLayout;
 use ratatui::{
@@ -55,12 +56,11 @@ use ratatui::{
     layout::{Rect, Size},
     widgets::{StatefulWidget, Widget},
 };
+
 use row::CardRow;
 use scene::{Placement, Scene, SceneOptions};
 use stack::CardStack;
 use transfer::Transfer;
-
-use crate::terminal::theme::Styles;
 
 /// On a narrower screen the cards are stacked.
 const MIN_ROW_SCREEN_WIDTH: u16 = 60;

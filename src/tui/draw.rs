@@ -16,6 +16,7 @@
 mod hidden_names;
 
 use laggard_lab::{Snapshot, class::participants::NameVisibility};
+use laggard_term::{paint::cells, theme::replace_with_ascii};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -40,7 +41,6 @@ use super::{
     ui::{LastFrame, ListKind, Overlay, SidePanel, StatusLine, SummaryPage, Ui, View},
     views::{self, ComparisonPicture},
 };
-use crate::terminal::{paint::cells, theme::replace_with_ascii};
 
 /// The terminal must have at least one of these sizes: wide and low, or narrow and tall like a
 /// phone.

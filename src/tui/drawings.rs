@@ -13,6 +13,7 @@ use laggard_sim::{
     scenario::Drawing,
 };
 use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::Styles};
 pub(super) use operations::{latest_operations, operation_sentences};
 use ratatui::{
     buffer::Buffer,
@@ -23,8 +24,6 @@ use ratatui::{
     text::{Line, Span},
     widgets::{Paragraph, Widget},
 };
-
-use crate::terminal::{paint::cells, theme::Styles};
 
 /// The rows of the lowest cards: their names and their values.
 const MIN_CARD_ROWS: u16 = 2;

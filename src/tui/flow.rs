@@ -2,13 +2,12 @@
 //! they are drawn, and it never breaks a chip.
 
 use laggard_support::text::clip;
+use laggard_term::paint::cells;
 use ratatui::text::{Line, Span, Text};
 use textwrap::{
     core::{Fragment, Word, break_words},
     wrap_algorithms::wrap_first_fit,
 };
-
-use crate::terminal::paint::cells;
 
 /// Wraps the spans, separated by spaces, into lines of at most `width` columns. A span with a
 /// background is a chip, which is never broken.

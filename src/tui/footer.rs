@@ -18,6 +18,7 @@ use std::sync::Arc;
 use laggard_lab::{Snapshot, sentences::split_first_sentence};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::scenario::Scenario;
+use laggard_term::{paint::cells, theme::Styles};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -37,7 +38,6 @@ use super::{
     tab_bar::TabBar,
     ui::{LastFrame, Ui},
 };
-use crate::terminal::{paint::cells, theme::Styles};
 
 /// The status row and the tab bar. An exported frame has neither.
 const CONTROL_ROWS: u16 = 2;

@@ -11,6 +11,10 @@ use laggard_explain::sentences::short_duration;
 use laggard_lab::{PauseKind, PlayheadCount, Snapshot, Speed};
 use laggard_sim::SimDuration;
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -19,16 +23,10 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::{
-        registry::{self, Action},
-        settings::LatencyRange,
-        ui::{LastFrame, Overlay, Toggle, Ui},
-    },
+use crate::tui::{
+    registry::{self, Action},
+    settings::LatencyRange,
+    ui::{LastFrame, Overlay, Toggle, Ui},
 };
 use rules::Rules;
 

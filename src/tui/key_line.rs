@@ -3,6 +3,10 @@
 
 use laggard_lab::{GoalAttempt, GoalProgress, LinkCut, Snapshot, sentences::News};
 use laggard_run::script::LessonPrompt;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -17,10 +21,6 @@ use super::{
     coach,
     registry::{self, Action, KeymapLayer},
     ui::{Exercise, LastFrame, PickedLink, SidePanel, SummaryPage, Ui, View},
-};
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
 };
 
 pub(crate) const MAX_KEYS: usize = 5;

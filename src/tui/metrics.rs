@@ -16,6 +16,10 @@ use laggard_explain::sentences::short_duration;
 use laggard_lab::Snapshot;
 use laggard_sim::{SimDuration, percentile};
 use laggard_support::text::pluralize;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -30,10 +34,6 @@ use super::{
     flow::flow,
     registry::{Action, main_key},
     scale::format_per_mille,
-};
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
 };
 use chart::ConsistencyChart;
 

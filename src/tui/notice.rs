@@ -2,13 +2,13 @@
 //! warning. It is never bold, because the caption above it tells what happens in the run.
 
 use laggard_lab::{Snapshot, StatusMessage, sentences::News};
-use ratatui::{style::Modifier, text::Line};
-
-use super::ui::{StatusLine, Ui};
-use crate::terminal::{
+use laggard_term::{
     paint::wrap_words,
     theme::{ColourRole, Styles},
 };
+use ratatui::{style::Modifier, text::Line};
+
+use super::ui::{StatusLine, Ui};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Notice {

@@ -8,6 +8,7 @@ use std::time::Duration;
 use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_run::{RunReport, Timeline, script::LessonPrompt};
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
+use laggard_term::theme::{Glyphs, Theme};
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},
@@ -17,7 +18,6 @@ use super::{
     draw::draw,
     ui::{Ui, View},
 };
-use crate::terminal::theme::{Glyphs, Theme};
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RenderOptions {
@@ -175,13 +175,11 @@ mod tests {
     use std::sync::Arc;
 
     use laggard_sim::SimTime;
+    use laggard_term::theme::{ColourDepth, ThemeKind, UNICODE};
     use strum::VariantArray;
 
     use super::*;
-    use crate::{
-        presets::builtin_presets,
-        terminal::theme::{ColourDepth, ThemeKind, UNICODE},
-    };
+    use crate::presets::builtin_presets;
 
     /// A frame of a past moment equals the frame that would have been drawn at that moment.
     #[test]

@@ -3,6 +3,7 @@
 
 use laggard_lab::Snapshot;
 use laggard_sim::scenario::Drawing;
+use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},
@@ -14,7 +15,6 @@ use super::{
     cluster::ClusterPicture, drawings::ScriptDrawing, linear, ribbons::Ribbons, ui::Ui,
     views::ComparisonPicture,
 };
-use crate::terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 
 const COMPARISON_SIZE: Size = Size::new(78, 20);
 

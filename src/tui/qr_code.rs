@@ -1,15 +1,14 @@
 //! A QR code. It is dark on light in every theme, and has the quiet zone that cameras look for.
 
+use laggard_term::{
+    paint::cells,
+    theme::{ColourByDepth, Styles, Theme},
+};
 use qrcode::{Color, EcLevel, QrCode};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect, Size},
     widgets::Widget,
-};
-
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourByDepth, Styles, Theme},
 };
 
 /// The possible widths of the quiet zone, in modules. The standard asks for four, but scanners

@@ -36,18 +36,18 @@ use std::{future, io, ops::ControlFlow};
 use laggard_postgres::Control;
 use tokio::sync::{mpsc, oneshot};
 
-pub(crate) use state::{CommandInfo, ServerInfo, Servers};
-use state::{Outcome, State};
-use worker::{Request, Update};
-
-use super::registry::{self, KeymapLayer};
-use crate::terminal::{
+use laggard_term::{
     backdrop::BackgroundQuery,
     event_loop::{self, Application, UserInput},
     guard::{TerminalGone, TerminalGuard},
     screen::Screen,
     theme::{Glyphs, Theme},
 };
+pub(crate) use state::{CommandInfo, ServerInfo, Servers};
+
+use super::registry::{self, KeymapLayer};
+use state::{Outcome, State};
+use worker::{Request, Update};
 
 /// The most keys that wait for the servers. Further keys are refused.
 const MAX_WAITING_REQUESTS: usize = 32;

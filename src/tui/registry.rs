@@ -13,7 +13,7 @@ pub use keys::{ActionGroup, HintVisibility, KeyChord, KeymapLayer};
 use strum::VariantArray;
 pub use table::{Action, ActionEntry, TABLE};
 
-use crate::system::events::KeyEvent;
+use laggard_term::platform::events::KeyEvent;
 
 /// Returns the action of a pressed key. Releasing a key has no action, and modifiers must match
 /// exactly.

@@ -44,16 +44,16 @@ use axis::TimeAxis;
 use clocks::ClockLabels;
 use grid::{Content, Grid};
 use lag::LagBars;
-use rows::{Lane, Rows};
-pub(super) use ruler::Bookmark;
-pub(super) use scene::RibbonsLayout;
-use scene::Scene;
-use unicode_width::UnicodeWidthStr;
-
-use crate::terminal::{
+use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
+use rows::{Lane, Rows};
+pub(super) use ruler::Bookmark;
+pub(super) use scene::RibbonsLayout;
+use unicode_width::UnicodeWidthStr;
+
+use scene::Scene;
 
 const MIN_AXIS_WIDTH: u16 = 12;
 /// While the clock runs, the axis makes room for messages that arrive within this time.

@@ -11,17 +11,17 @@ use laggard_lab::{JOURNAL_ENDING, Snapshot, encode_journal, encode_session};
 use laggard_practice::SheetError;
 use laggard_preset::io::describe_io_error;
 use laggard_support::files::{WriteMode, write_whole_file};
+use laggard_term::{
+    cast::{AsciicastVersion, AsciicastWriter},
+    input::now,
+    svg,
+};
 use ratatui::layout::Size;
 use tokio::time::Instant;
 
 use super::{
     picture::render_for_export,
     ui::{Assignment, Ui, VoteLog},
-};
-use crate::terminal::{
-    cast::{AsciicastVersion, AsciicastWriter},
-    input::now,
-    svg,
 };
 
 /// The reason why a file was not saved, or why a recording ended.

@@ -5,6 +5,10 @@
 //!  Replicas  1/4 ─────────────────── Tab
 //! ```
 
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -12,15 +16,9 @@ use ratatui::{
 };
 use strum::VariantArray;
 
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::{
-        registry::Action,
-        ui::{LastFrame, View},
-    },
+use crate::tui::{
+    registry::Action,
+    ui::{LastFrame, View},
 };
 
 const KEY: &str = "Tab";

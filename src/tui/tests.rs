@@ -12,6 +12,7 @@ mod course;
 mod deciding;
 mod drawings;
 mod editing;
+pub(super) mod emulator;
 mod events;
 mod expiry;
 mod explanations;

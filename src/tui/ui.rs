@@ -92,14 +92,13 @@ pub(super) use vote_log::VoteLog;
 pub(super) use watch_notice::WatchNotice;
 
 pub use super::views::View;
+use laggard_term::theme::{Glyphs, Styles, Theme};
+
 use super::{
     registry::{Action, KeymapLayer},
     views::ViewStates,
 };
-use crate::{
-    link::RunLink,
-    terminal::theme::{Glyphs, Styles, Theme},
-};
+use crate::link::RunLink;
 
 /// Everything that the screen remembers between two frames.
 #[derive(Debug, Default)]

@@ -25,5 +25,5 @@ pub extern "C" fn start() -> i32 {
 /// Does all work that is due. Returns the exit status, or -1 while the program is still running.
 #[unsafe(no_mangle)]
 pub extern "C" fn turn() -> i32 {
-    laggard::run_turn().map_or(-1, i32::from)
+    laggard_term::platform::run_turn().map_or(-1, i32::from)
 }

@@ -10,8 +10,9 @@ use laggard_sim::{
     KeyId, RunPosition, Seed,
     scenario::{Drawing, Lesson, PredictionChoice, Scenario, ScriptStep, StepAction},
 };
+use laggard_term::shell::shell_quote;
 
-use crate::{classroom::course::lesson_name, link::RunLink, terminal::shell::shell_quote};
+use crate::{classroom::course::lesson_name, link::RunLink};
 
 /// How to open the preset from the command line and in the web page.
 #[derive(Debug, Clone, Default)]

@@ -4,6 +4,7 @@ use laggard_explain::EventLine;
 use laggard_lab::Snapshot;
 use laggard_sim::scenario::PredictionChoice;
 use laggard_support::text::escape_xml;
+use laggard_term::{svg::light_still, theme::ThemeKind};
 use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr as _;
 
@@ -11,10 +12,7 @@ use super::{
     content::NarrationLine,
     page::{describe_runs, fill_template, plates},
 };
-use crate::{
-    terminal::{svg::light_still, theme::ThemeKind},
-    tui::plate::Plates,
-};
+use crate::tui::plate::Plates;
 
 /// The language in which a sheet is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

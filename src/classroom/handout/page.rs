@@ -7,6 +7,10 @@ use std::{collections::BTreeMap, fmt::Write as _};
 use laggard_lab::Snapshot;
 use laggard_sim::{RunPosition, SimDuration};
 use laggard_support::text::escape_xml;
+use laggard_term::{
+    svg::{FrameSequence, ThemedFrame},
+    theme::{ColourDepth, Theme, ThemeKind},
+};
 
 use super::{
     content::{AnsweredQuestion, HandoutContent, NarrationLine},
@@ -14,13 +18,7 @@ use super::{
     markup::Markup,
     sheet::terms,
 };
-use crate::{
-    terminal::{
-        svg::{FrameSequence, ThemedFrame},
-        theme::{ColourDepth, Theme, ThemeKind},
-    },
-    tui::plate::{Plates, describe_cluster},
-};
+use crate::tui::plate::{Plates, describe_cluster};
 
 /// The template. `{{name}}` marks the place of a part.
 const PAGE: &str = include_str!("page.html");

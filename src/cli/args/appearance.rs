@@ -1,11 +1,9 @@
 //! The arguments that every screen has: colours, glyphs and the mouse.
 
 use clap::ValueEnum;
+use laggard_term::theme::{ColourDepth, GlyphChoice, ThemeKind};
 
-use crate::{
-    terminal::theme::{ColourDepth, GlyphChoice, ThemeKind},
-    tui::ui::Toggle,
-};
+use crate::tui::ui::Toggle;
 
 /// What a screen looks like.
 #[derive(Debug, clap::Args)]

@@ -5,6 +5,12 @@ use laggard_lab::export::find_key;
 use laggard_preset::problem::quoted;
 use laggard_run::RunReport;
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
+use laggard_term::{
+    cast::{AsciicastVersion, AsciicastWriter},
+    screen::Screen,
+    svg::{AnimatedSvg, svg},
+    theme::{ColourDepth, Theme, ThemeKind, UNICODE},
+};
 use ratatui::layout::Size;
 
 use super::export_error;
@@ -15,12 +21,6 @@ use crate::{
         given::parse_time,
         long_run::with_progress_message,
         output::write_output,
-    },
-    terminal::{
-        cast::{AsciicastVersion, AsciicastWriter},
-        screen::Screen,
-        svg::{AnimatedSvg, svg},
-        theme::{ColourDepth, Theme, ThemeKind, UNICODE},
     },
     tui::{
         picture::{Animation, RenderOptions, render_frame},

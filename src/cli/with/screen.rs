@@ -9,6 +9,10 @@ use std::{
 };
 
 use laggard_postgres::{Answer, Cluster, Port};
+use laggard_term::{
+    guard::{MouseCapture, TerminalGuard},
+    platform::plain_output_reason,
+};
 
 use super::background::BackgroundCommand;
 use crate::{
@@ -18,8 +22,6 @@ use crate::{
         output::print_error,
         screen::{Appearance, resolve_appearance, run_screen},
     },
-    system::plain_output_reason,
-    terminal::guard::{MouseCapture, TerminalGuard},
     tui::real::{CommandInfo, RealScreen, ServerInfo, Servers},
 };
 

@@ -2,10 +2,10 @@
 
 use laggard_lab::{Snapshot, sentences::Refusal};
 use laggard_run::CommandSource;
+use laggard_term::shell::shell_quote;
 
 use crate::{
     link::RunLink,
-    terminal::shell::shell_quote,
     tui::{
         ui::{ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui},
         views,

@@ -3,17 +3,15 @@
 use std::mem;
 
 use laggard_lab::Snapshot;
+use laggard_term::theme::Theme;
 use strum::VariantArray;
 
-use crate::{
-    terminal::theme::Theme,
-    tui::{
-        picture::visible_text,
-        registry::Action,
-        ui::{
-            Effect, FilterList, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel, Ui,
-            View, action_entries, glossary_entries,
-        },
+use crate::tui::{
+    picture::visible_text,
+    registry::Action,
+    ui::{
+        Effect, FilterList, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel, Ui, View,
+        action_entries, glossary_entries,
     },
 };
 

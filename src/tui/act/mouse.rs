@@ -4,16 +4,14 @@
 
 use laggard_lab::Snapshot;
 use laggard_sim::NodeId;
+use laggard_term::platform::events::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Position;
 
 use super::cluster::hold_messages;
-use crate::{
-    system::events::{MouseButton, MouseEvent, MouseEventKind},
-    tui::{
-        registry::Action,
-        ui::{ActionResult, CommandPlan, Effect, Overlay, SidePanel, Sides, Ui},
-        views,
-    },
+use crate::tui::{
+    registry::Action,
+    ui::{ActionResult, CommandPlan, Effect, Overlay, SidePanel, Sides, Ui},
+    views,
 };
 
 impl Ui {

@@ -4,17 +4,15 @@ use std::mem;
 
 use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_sim::{KeyId, action::Command};
+use laggard_term::{guard::MouseCapture, theme::Theme};
 
-use crate::{
-    terminal::{guard::MouseCapture, theme::Theme},
-    tui::{
-        members::numbered_replica,
-        registry::Action,
-        settings::{Restart, parse_replica_count},
-        ui::{
-            ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt, PromptKind,
-            Toggle, Ui, refusal, request_from_key, stop_request,
-        },
+use crate::tui::{
+    members::numbered_replica,
+    registry::Action,
+    settings::{Restart, parse_replica_count},
+    ui::{
+        ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt, PromptKind,
+        Toggle, Ui, refusal, request_from_key, stop_request,
     },
 };
 

@@ -21,6 +21,7 @@ use laggard_explain::sentences::short_duration;
 use laggard_lab::{TraceSide, TraceStep};
 use laggard_sim::{NodeId, cache::CacheEventKind};
 use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -42,10 +43,7 @@ use super::{
     row::CARD_HEIGHT,
     scene::{Placement, Scene},
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::spacing::{RowBudget, row_if},
-};
+use crate::tui::spacing::{RowBudget, row_if};
 use rails::Rails;
 use step_label::StepLabel;
 

@@ -1,13 +1,12 @@
 //! Draws text and lines at any position inside an area. Whatever would leave the area is cut off.
 
+use laggard_term::paint::cells;
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
     style::{Color, Modifier, Style},
     text::{Line, Span},
 };
-
-use crate::terminal::paint::cells;
 
 const UP: usize = 1;
 const DOWN: usize = 2;

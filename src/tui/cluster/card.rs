@@ -3,6 +3,10 @@
 use std::fmt::Display;
 
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::{cells, wrap_words},
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Margin, Rect, Size},
@@ -17,10 +21,6 @@ use super::{
     ink::without_fills,
     labels::Fields,
     letters::{BlockLetters, LetterSize},
-};
-use crate::terminal::{
-    paint::{cells, wrap_words},
-    theme::{ColourRole, Styles},
 };
 
 /// At most this many siblings get a band of their own.

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use laggard_sim::{NodeId, NodeStatus, WriteId, data::KeyState};
 use laggard_support::text::clip;
+use laggard_term::theme::Styles;
 use ratatui::style::Style;
 
 use super::{
     key_view::{KeyView, colour_of},
     scene::Scene,
 };
-use crate::terminal::theme::Styles;
 
 /// A value in the legend is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 10;

@@ -8,13 +8,13 @@ use laggard_sim::{
     protocol::MessageKind,
 };
 use laggard_support::text::clip;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::{Line, Span};
 
 use super::{
     key_view::{KeyView, colour_of, find_version},
     scene::Scene,
 };
-use crate::terminal::theme::{ColourRole, Styles};
 
 const MAX_VALUE_WIDTH: usize = 12;
 /// With more chips than this, the picture would be crowded, so only the most relevant are kept.

@@ -9,6 +9,10 @@ use laggard_sim::{
     data::{CrdtUpdate, KeyState, Value, Version},
 };
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     layout::Position,
     text::{Line, Span},
@@ -17,10 +21,6 @@ use ratatui::{
 use super::{
     canvas::Canvas,
     key_view::{KeyView, colour_of, short_version},
-};
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
 };
 
 /// The number of recent operations on the shown keys that are searched for each client's last

@@ -6,6 +6,7 @@ use laggard_sim::{
     NodeId,
     data::{CrdtUpdate, Value, ValueKind, Version},
 };
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Rect},
@@ -17,10 +18,7 @@ use super::{
     canvas::first_fitting,
     scene::{Placement, Scene},
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::spacing::row_if,
-};
+use crate::tui::spacing::row_if;
 
 pub(super) struct CounterSums<'a> {
     scene: &'a Scene<'a>,

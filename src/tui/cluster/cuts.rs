@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use laggard_sim::{NodeId, net::PartitionShape};
 use laggard_support::text::pluralize;
+use laggard_term::theme::ColourRole;
 use ratatui::text::Line;
 
 use super::scene::Scene;
-use crate::terminal::theme::ColourRole;
 
 /// Returns the ends of each such link, the lower id first. A link counts once, whether it is cut in
 /// one direction or in both.

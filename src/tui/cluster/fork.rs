@@ -18,6 +18,10 @@ use laggard_lab::Snapshot;
 use laggard_run::check::WriteRecord;
 use laggard_sim::{NodeId, data::Version, scenario::Drawing};
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -27,10 +31,6 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::labels::ValueLabels;
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
 
 /// A value on a chip is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 18;

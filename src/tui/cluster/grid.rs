@@ -20,6 +20,7 @@ mod square;
 mod walls;
 
 use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
@@ -31,10 +32,7 @@ use super::{
     scene::{Placement, Scene},
     sides::Sides,
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::spacing::row_if,
-};
+use crate::tui::spacing::row_if;
 use cell::Cells;
 use square::{MAX_ZONE_WIDTH, Square};
 

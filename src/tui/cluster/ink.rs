@@ -1,12 +1,11 @@
 //! Turns chips into coloured text, for lines that touch cards. A chip would merge with a card of its
 //! own colour.
 
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     style::{Modifier, Style},
     text::Line,
 };
-
-use crate::terminal::theme::{ColourRole, Styles};
 
 /// Returns `line` with the text of each chip in the colour of its fill, and without its padding.
 pub(super) fn without_fills(mut line: Line<'static>, styles: Styles<'_>) -> Line<'static> {

@@ -8,16 +8,14 @@ use laggard_sim::{
     data::{ConflictResolution, CrdtState, CrdtUpdate, KeyState, Value, Version},
     protocol::ReplicaRole,
 };
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
 
 use super::{
     card::{Card, Face, SetChange, SetElement, Sibling, Standing, version_forms},
     labels::ValueLabels,
 };
-use crate::{
-    terminal::theme::{ColourRole, Styles},
-    tui::{members::waits_for_copy, ui::absence_word},
-};
+use crate::tui::{members::waits_for_copy, ui::absence_word};
 
 /// A value in a note or a badge is clipped to this width.
 const NOTE_VALUE_WIDTH: usize = 8;

@@ -8,6 +8,7 @@ mod curve;
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{NodeId, NodeStatus, SharedSort};
 use laggard_support::text::{clip, join};
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -29,10 +30,7 @@ use super::{
     sides::Sides,
     transfer::Transfer,
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::role_label::RoleLabel,
-};
+use crate::tui::role_label::RoleLabel;
 use curve::SpreadCurve;
 
 /// From this height on, each entry has a row of its own, and the counts are bars.

@@ -11,12 +11,13 @@ mod entries;
 pub(super) mod log_strip;
 mod notes;
 
-use entries::{EntryChips, ShownKeys, recent_branch};
 use laggard_explain::sentences::possessive;
 use laggard_lab::Snapshot;
 use laggard_sim::{KeyId, NodeId, protocol::LogView};
-use log_strip::EntryRow;
-use notes::{Note, Notes, Token};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -25,10 +26,9 @@ use ratatui::{
 };
 
 use super::{canvas::first_fitting, scene::Placement};
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
+use entries::{EntryChips, ShownKeys, recent_branch};
+use log_strip::EntryRow;
+use notes::{Note, Notes, Token};
 
 /// The logs of all replicas, each under its card.
 pub(crate) struct ReplicaLogs<'a> {

@@ -17,6 +17,7 @@
 use std::ops::RangeInclusive;
 
 use laggard_sim::NodeId;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Margin, Position, Rect},
@@ -37,10 +38,7 @@ use super::{
     row::{draw_client_row, draw_convergence},
     scene::{Placement, Scene},
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::spacing::row_if,
-};
+use crate::tui::spacing::row_if;
 
 const REPLICAS: RangeInclusive<usize> = 4..=6;
 const MAX_COLUMNS: usize = 4;

@@ -19,22 +19,23 @@ mod traffic;
 pub(super) mod walls;
 
 use laggard_sim::{MessageId, NodeId, SharedSort};
-use links::{Link, LinkState};
+use laggard_term::theme::ColourRole;
 use ratatui::{
     layout::{Position, Rect},
     style::{Modifier, Style},
     text::Line,
 };
-use route::Route;
-use surface::Surface;
-use traffic::Traffic;
-use walls::Walls;
 
 use super::{
     cuts,
     scene::{Placement, Scene},
 };
-use crate::{terminal::theme::ColourRole, tui::settings::LatencyRange};
+use crate::tui::settings::LatencyRange;
+use links::{Link, LinkState};
+use route::Route;
+use surface::Surface;
+use traffic::Traffic;
+use walls::Walls;
 
 /// Where the last frame drew the parts of the network.
 #[derive(Debug, Clone, Default)]

@@ -1,6 +1,7 @@
 //! Gives each key that is not shown a grey band at the foot of a large card.
 
 use laggard_support::text::clip;
+use laggard_term::paint::cells;
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Rect},
@@ -16,7 +17,6 @@ use super::{
     key_view::KeyView,
     scene::{Placement, Scene},
 };
-use crate::terminal::paint::cells;
 
 /// On a narrower screen the cards show only the chosen key.
 const MIN_SCREEN_WIDTH: u16 = 120;

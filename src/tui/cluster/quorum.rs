@@ -5,6 +5,10 @@
 use laggard_explain::sentences::possessive;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{NodeId, OperationOutcome};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{layout::Position, text::Line};
 
 use super::{
@@ -12,10 +16,6 @@ use super::{
     clients::{operation_line, recent_operations},
     network::surface::Surface,
     scene::{Placement, Scene},
-};
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
 };
 
 pub(super) const NO_OVERLAP: &str = "no overlap";

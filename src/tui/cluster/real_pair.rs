@@ -6,6 +6,10 @@ use laggard_explain::sentences::short_duration;
 use laggard_postgres::{CommitStatus, DemoState, Status};
 use laggard_sim::SimDuration;
 use laggard_support::text::{clip, pluralize};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -26,13 +30,7 @@ use super::{
     },
     row::{CARD_HEIGHT, DOUBLED_CARD_HEIGHT, LOW_CARD_HEIGHT},
 };
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::spacing::RowBudget,
-};
+use crate::tui::spacing::RowBudget;
 
 /// The columns between the cards, which have room for a wall.
 const GAP: u16 = 3;

@@ -12,6 +12,7 @@
 
 use laggard_sim::{KeyId, NodeId, RingView, TransferKind, scenario::MoveKind};
 use laggard_support::text::{clip, join};
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect, text::Line};
 use unicode_width::UnicodeWidthStr;
 
@@ -21,10 +22,7 @@ use super::{
     scene::{Placement, Scene},
     strip::replica_cell,
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::spacing::row_if,
-};
+use crate::tui::spacing::row_if;
 
 /// The rows of the ring with one key.
 pub(super) const MIN_RING_HEIGHT: u16 = 2;

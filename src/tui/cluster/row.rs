@@ -17,6 +17,7 @@
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{NodeId, SimDuration, SimTime};
 use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Position, Rect},
@@ -35,10 +36,7 @@ use super::{
     scene::{Placement, Scene},
     strip::{STRIP_HEIGHT, Strip, strip_cells},
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::spacing::{RowBudget, row_if},
-};
+use crate::tui::spacing::{RowBudget, row_if};
 
 const MIN_CARD_WIDTH: u16 = 11;
 /// The maximum width of a card. It keeps a lone card from being wider than a card in a two-replica

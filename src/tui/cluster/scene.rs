@@ -2,6 +2,10 @@
 
 use laggard_lab::Snapshot;
 use laggard_sim::{KeyId, NodeId, SharedSort, protocol::ReplicaRole};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 
 use super::{
@@ -15,17 +19,11 @@ use super::{
     logs::ReplicaLogs,
     other_keys::draw_bands,
 };
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::{
-        members::{membership_words, present_replicas, waits_for_copy},
-        outage_label::OutageLabel,
-        role_label::RoleLabel,
-        spacing::row_if,
-    },
+use crate::tui::{
+    members::{membership_words, present_replicas, waits_for_copy},
+    outage_label::OutageLabel,
+    role_label::RoleLabel,
+    spacing::row_if,
 };
 
 /// Cards up to this width have only one blank column between them.

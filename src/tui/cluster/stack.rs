@@ -3,6 +3,7 @@
 
 use laggard_sim::{NodeId, SharedSort};
 use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -20,10 +21,7 @@ use super::{
     scene::{Placement, Scene},
     sides::Sides,
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::spacing::row_if,
-};
+use crate::tui::spacing::row_if;
 
 const MIN_CARD_WIDTH: u16 = 15;
 /// The rows of a card, including the row of its name.

@@ -2,6 +2,7 @@
 
 use laggard_sim::{NodeId, SharedSort};
 use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect, style::Style, text::Line, widgets::Widget};
 
 use super::{
@@ -9,7 +10,6 @@ use super::{
     quorum::Bracket,
     scene::{Placement, Scene},
 };
-use crate::terminal::{paint::cells, theme::ColourRole};
 
 /// The rows of the strip and of the bracket below the owners.
 pub(super) const STRIP_HEIGHT: u16 = 2;

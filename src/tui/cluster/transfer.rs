@@ -7,10 +7,10 @@
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{NodeId, StreamView, TransferView};
 use laggard_support::text::{join, pluralize};
+use laggard_term::theme::ColourRole;
 use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 
 use super::{canvas::first_fitting, scene::Scene};
-use crate::terminal::theme::ColourRole;
 
 const BAR_WIDTH: usize = 20;
 

@@ -11,10 +11,10 @@
 use laggard_lab::{Snapshot, drawings::Exchange};
 use laggard_sim::{KeyId, protocol::leaderless::TreeNodes};
 use laggard_support::text::pluralize;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::{Line, Span};
 
 use super::{table, version_chip};
-use crate::terminal::theme::{ColourRole, Styles};
 
 /// The columns of one key, which is also one leaf of the tree.
 const KEY_WIDTH: usize = 2;

@@ -17,10 +17,10 @@ use laggard_sim::{
     data::{ConflictResolution, CrdtState, KeyState, ValueKind},
 };
 use laggard_support::text::clip;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
 
 use super::{MAX_VALUE_WIDTH, table, version_chip};
-use crate::terminal::theme::{ColourRole, Styles};
 
 /// One part of a state, such as a replica's count.
 struct Column {

@@ -24,6 +24,7 @@ use laggard_sim::{
     scenario::{Drawing, ScriptStep, StepAction},
 };
 use laggard_support::text::{clip, join};
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     layout::Rect,
     text::{Line, Span},
@@ -31,7 +32,6 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::GAP;
-use crate::terminal::theme::{ColourRole, Styles};
 use bar::{Bar, Form};
 use columns::Columns;
 

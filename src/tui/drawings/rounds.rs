@@ -13,6 +13,7 @@ use laggard_lab::{
     Snapshot,
     drawings::{ClusterRounds, Spread},
 };
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     layout::Rect,
     symbols::bar,
@@ -20,7 +21,6 @@ use ratatui::{
 };
 
 use super::{table, version_chip};
-use crate::terminal::theme::{ColourRole, Styles};
 
 /// The columns of one round, with the gap after its bar.
 const ROUND_WIDTH: usize = 3;

@@ -11,10 +11,10 @@ use std::cmp::Ordering;
 
 use laggard_lab::Snapshot;
 use laggard_sim::data::{CausalOrder, Version};
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
 
 use super::{table, version_chip};
-use crate::terminal::theme::{ColourRole, Styles};
 
 /// The number of writes in the table.
 const MAX_WRITES: usize = 3;

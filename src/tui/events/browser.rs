@@ -146,8 +146,9 @@ fn matches_word(word: &str, row: &TableRow) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use laggard_term::theme::ColourRole;
+
     use super::{super::row::CellStyle, *};
-    use crate::terminal::theme::ColourRole;
 
     /// A source whose rows show only their own IDs.
     struct Numbers(Vec<u64>);

@@ -18,19 +18,16 @@ use laggard_sim::{
     NodeId, OperationOutcome, RunPosition, SharedSort,
     data::{Value, Version},
 };
+use laggard_term::{
+    paint::cells,
+    theme::ColourRole::{self, Dim, Text, Title, Trouble},
+};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
     browser::TableState,
     row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow, truncated},
     sentence::is_routine,
-};
-use crate::terminal::{
-    paint::cells,
-    theme::{
-        ColourRole,
-        ColourRole::{Dim, Text, Title, Trouble},
-    },
 };
 
 /// The width that most verdicts need.

@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Write as _};
 
-use crate::terminal::theme::ColourRole;
+use laggard_term::theme::ColourRole;
 
 /// Longer texts are cut, so that a huge value from a hostile file cannot delay a frame.
 const MAX_CHARS: usize = 120;

@@ -5,9 +5,8 @@ use laggard_explain::{EventCategory, EventLine};
 use laggard_lab::Snapshot;
 use laggard_sim::{ClientId, action::NodeStatus};
 use laggard_support::text::clip;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Span;
-
-use crate::terminal::theme::{ColourRole, Styles};
 
 const MAX_VALUE_WIDTH: usize = 24;
 /// The number of recent writes of the shown key whose values are drawn as chips.

@@ -12,6 +12,10 @@
 use laggard_lab::{MAX_EVENTS, Snapshot};
 use laggard_sim::SimTime;
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::{cells, wrap},
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -29,13 +33,7 @@ use super::{
     row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow},
     sentence::{SentenceStyler, is_routine, is_trouble},
 };
-use crate::{
-    terminal::{
-        paint::{cells, wrap},
-        theme::{ColourRole, Styles},
-    },
-    tui::{flow::wrap_spans, list_window::ListWindow, spacing::row_if},
-};
+use crate::tui::{flow::wrap_spans, list_window::ListWindow, spacing::row_if};
 
 /// From this width on, a time axis is drawn beside the table.
 const MIN_WIDTH_WITH_AXIS: u16 = 104;

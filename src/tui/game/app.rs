@@ -3,19 +3,18 @@
 use std::{io, ops::ControlFlow, sync::Arc};
 
 use laggard_lab::class::participants::ClassState;
+use laggard_term::{
+    backdrop::BackgroundQuery,
+    event_loop::{self, Application, UserInput},
+    guard::{TerminalGone, TerminalGuard},
+    screen::Screen,
+    theme::Theme,
+};
 use tokio::sync::watch;
 
 use super::{
     draw::draw,
     state::{DrawnAreas, GameScreen},
-};
-use crate::terminal::{
-    backdrop::BackgroundQuery,
-    event_loop,
-    event_loop::{Application, UserInput},
-    guard::{TerminalGone, TerminalGuard},
-    screen::Screen,
-    theme::Theme,
 };
 
 /// Runs until the player quits, and returns the exit status.

@@ -3,6 +3,10 @@
 use laggard_game::{GamePage, TextTone, time_text};
 use laggard_lab::Snapshot;
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles, replace_with_ascii},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -21,13 +25,7 @@ use super::{
     state::{DrawnAreas, GameScreen},
     text::{MOVE_LABEL, TextWrapper},
 };
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles, replace_with_ascii},
-    },
-    tui::cluster::ClusterPicture,
-};
+use crate::tui::cluster::ClusterPicture;
 
 /// From this width on the margins are three columns.
 const WIDE: u16 = 100;

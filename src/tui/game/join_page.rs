@@ -1,6 +1,7 @@
 //! The page on which the phones of a class join the game.
 
 use laggard_game::TextTone;
+use laggard_term::theme::Styles;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -9,7 +10,7 @@ use ratatui::{
 };
 
 use super::{state::GameClass, text::TextWrapper};
-use crate::{terminal::theme::Styles, tui::qr_code::QrCodeWidget};
+use crate::tui::qr_code::QrCodeWidget;
 
 /// The columns for the text beside the QR code.
 const MIN_TEXT_WIDTH: u16 = 34;

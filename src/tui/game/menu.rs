@@ -2,6 +2,10 @@
 
 use laggard_game::GameChoice;
 use laggard_support::text::{clip, pluralize};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -9,11 +13,6 @@ use ratatui::{
     widgets::{HighlightSpacing, List, ListState, StatefulWidget, Widget},
 };
 use unicode_width::UnicodeWidthStr;
-
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
 
 /// The columns between two buttons.
 const BUTTON_GAP: u16 = 2;

@@ -6,14 +6,14 @@ use std::{ops::ControlFlow, sync::Arc};
 use laggard_game::{GameChoice, GamePage, GameSession};
 use laggard_lab::{ServerInfo, Snapshot, SnapshotSeries, class::participants::Classroom};
 use laggard_sim::{KeyId, scenario::PredictionChoice};
+use laggard_term::{
+    platform::events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
+    theme::{Glyphs, Styles, Theme, UNICODE},
+};
 use ratatui::layout::{Position, Rect};
 
 use super::{ProgressFile, animation::StoryAnimation};
-use crate::{
-    system::events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
-    terminal::theme::{Glyphs, Styles, Theme, UNICODE},
-    tui::ui::{ColourAssignment, Motion},
-};
+use crate::tui::ui::{ColourAssignment, Motion};
 
 /// One step of scrolling moves the text by this many lines.
 const SCROLL_LINES: usize = 3;

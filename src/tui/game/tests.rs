@@ -5,6 +5,12 @@ use std::time::Duration;
 
 use laggard_explain::sentences::values_text;
 use laggard_game::{GameChoice, GameProgress, GameSession, TextTone};
+use laggard_term::{
+    backdrop::BackgroundQuery,
+    platform::events::{KeyCode, KeyEvent, KeyModifiers},
+    svg::svg,
+    theme::{ASCII, ColourDepth, Theme, ThemeKind, UNICODE},
+};
 use laggard_testkit::sample;
 use proptest::prelude::*;
 use ratatui::{
@@ -15,14 +21,10 @@ use ratatui::{
 use super::{GameScreen, ProgressFile, app::GameApp, draw::draw, page_text};
 use crate::{
     presets::{builtin_level, builtin_level_names},
-    system::events::{KeyCode, KeyEvent, KeyModifiers},
-    terminal::{
-        backdrop::BackgroundQuery,
-        emulator::Emulator,
-        svg::svg,
-        theme::{ASCII, ColourDepth, Theme, ThemeKind, UNICODE},
+    tui::{
+        tests::{emulator::Emulator, gallery::check_drawn},
+        ui::Motion,
     },
-    tui::{tests::gallery::check_drawn, ui::Motion},
 };
 
 fn screen(motion: Motion) -> GameScreen {

@@ -2,12 +2,11 @@
 
 use laggard_explain::EventCategory;
 use laggard_game::{LogKind, LogLine, TextTone, time_text};
-use ratatui::text::{Line, Span};
-
-use crate::terminal::{
+use laggard_term::{
     paint::{cells, wrap_words},
     theme::{ColourRole, Styles},
 };
+use ratatui::text::{Line, Span};
 
 /// The maximum width of text, because longer lines are hard to read.
 const MAX_TEXT_WIDTH: u16 = 110;

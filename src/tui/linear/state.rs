@@ -14,17 +14,15 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_support::text::{join, pluralize};
+use laggard_term::theme::{ASCII, ColourDepth, Theme, ThemeKind};
 
 use super::cache::print_cache;
-use crate::{
-    terminal::theme::{ASCII, ColourDepth, Theme, ThemeKind},
-    tui::{
-        members::{is_future_owner, is_gone, membership_words},
-        outage_label::OutageLabel,
-        settings::SettingId,
-        sql_status::SqlStatus,
-        ui::Ui,
-    },
+use crate::tui::{
+    members::{is_future_owner, is_gone, membership_words},
+    outage_label::OutageLabel,
+    settings::SettingId,
+    sql_status::SqlStatus,
+    ui::Ui,
 };
 
 /// A session in which typed lines are answered with sentences.

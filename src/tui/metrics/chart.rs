@@ -1,6 +1,10 @@
 //! The curve of the share of writes that every replica has, by the time since the write.
 
 use laggard_sim::{SimDuration, percentile};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -11,13 +15,7 @@ use ratatui::{
     widgets::Widget,
 };
 
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::scale::{MILLISECOND, tick_label, tick_step},
-};
+use crate::tui::scale::{MILLISECOND, tick_label, tick_step};
 
 /// The columns of `100 % `.
 const SHARE_WIDTH: u16 = 6;

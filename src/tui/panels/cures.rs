@@ -8,6 +8,11 @@ use laggard_explain::{
 use laggard_lab::{CompareWith, Snapshot};
 use laggard_sim::units::group_digits;
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    shell::set_options,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -20,16 +25,9 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::{
-    terminal::{
-        paint::cells,
-        shell::set_options,
-        theme::{ColourRole, Styles},
-    },
-    tui::{
-        flow::flow,
-        ui::{FilterList, LastFrame, ListChoice, ListEntry},
-    },
+use crate::tui::{
+    flow::flow,
+    ui::{FilterList, LastFrame, ListChoice, ListEntry},
 };
 
 /// When room is short, names are first shortened to this width, and only then do the figures lose

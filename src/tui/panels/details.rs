@@ -3,6 +3,10 @@
 
 use laggard_lab::Snapshot;
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -14,16 +18,10 @@ use ratatui::{
     widgets::{Block, Borders, Row, StatefulWidget, Table, Widget},
 };
 
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::{
-        flow::flow,
-        replica_fields::{Field, replica_fields},
-        ui::{LastFrame, Ui},
-    },
+use crate::tui::{
+    flow::flow,
+    replica_fields::{Field, replica_fields},
+    ui::{LastFrame, Ui},
 };
 
 /// The width of a field's name, without the space after it.

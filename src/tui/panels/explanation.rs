@@ -3,6 +3,10 @@
 
 use laggard_explain::cause::{CauseStep, StepKind, StepPart};
 use laggard_lab::Snapshot;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint::Length, Layout, Rect},
@@ -13,13 +17,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::fix_list::FixList;
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::{flow::flow, ui::Ui},
-};
+use crate::tui::{flow::flow, ui::Ui};
 
 /// Below this width the margins of the steps are narrower.
 const MIN_ROOMY_WIDTH: u16 = 58;

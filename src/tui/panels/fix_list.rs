@@ -4,13 +4,11 @@
 use laggard_explain::fixes::{FixReport, SearchState, TestedFix};
 use laggard_lab::Snapshot;
 use laggard_support::text::clip;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::{
-    terminal::theme::{ColourRole, Styles},
-    tui::flow::flow,
-};
+use crate::tui::flow::flow;
 
 const ALL_CHANGES: &str = "Everything else, over many seeds …";
 /// A price is shown beside its fix if at least this many columns are left for it.

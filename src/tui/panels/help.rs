@@ -3,6 +3,10 @@
 
 use laggard_preset::terms::TERMS;
 use laggard_support::text::join;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles, ValueColours},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -14,15 +18,9 @@ use ratatui::{
 };
 
 use super::parts::{titled_rule, wrapped};
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles, ValueColours},
-    },
-    tui::{
-        registry::{Action, main_key},
-        spacing::row_if,
-    },
+use crate::tui::{
+    registry::{Action, main_key},
+    spacing::row_if,
 };
 
 /// The entry of the glossary that the page defines.

@@ -2,6 +2,10 @@
 
 use laggard_lab::{PlayheadCount, Snapshot};
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -16,13 +20,7 @@ use ratatui::{
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::parts::{MARK, titled_rule, wrapped};
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::ui::{FilterList, LastFrame, ListChoice, ListEntry, ListKind, Ui},
-};
+use crate::tui::ui::{FilterList, LastFrame, ListChoice, ListEntry, ListKind, Ui};
 
 /// Labels are cut to this width, unless two of them would then look the same.
 const MIN_LABEL_WIDTH: usize = 19;

@@ -1,13 +1,12 @@
 //! Parts that the settings, the lists, the question and the pages have in common.
 
+use laggard_term::{
+    paint::wrap,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     text::Line,
     widgets::{Block, Borders},
-};
-
-use crate::terminal::{
-    paint::wrap,
-    theme::{ColourRole, Styles},
 };
 
 /// Marks the chosen row of a list.

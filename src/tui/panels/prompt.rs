@@ -1,5 +1,9 @@
 //! The line that the user types, below its usage or the reason why it was refused.
 
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -10,15 +14,8 @@ use ratatui::{
     widgets::{Paragraph, StatefulWidget, Widget},
 };
 
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::ui::{LastFrame, Prompt, StatusLine, Ui},
-};
-
 use super::parts::wrapped;
+use crate::tui::ui::{LastFrame, Prompt, StatusLine, Ui};
 
 /// The open prompt.
 pub(crate) struct PromptPanel<'a> {

@@ -11,22 +11,20 @@ use std::sync::Arc;
 use laggard_lab::Snapshot;
 use laggard_run::script::LessonPrompt;
 use laggard_sim::scenario::PredictionChoice;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     layout::Rect,
     text::{Line, Span},
 };
 
 use super::parts::MARK;
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-    tui::{
-        caption::Caption,
-        flow::flow,
-        ui::{Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
-    },
+use crate::tui::{
+    caption::Caption,
+    flow::flow,
+    ui::{Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
 };
 
 const CORRECT: &str = " (correct)";

@@ -11,6 +11,10 @@ mod meaning;
 use laggard_lab::Snapshot;
 use laggard_sim::{NodeId, SimDuration, action::ConsistencyLevel};
 use laggard_support::text::capitalize;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -23,20 +27,14 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::parts::{MARK, titled_rule, wrapped};
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
+use crate::tui::{
+    members::staying_replicas,
+    settings::{
+        CONFLICT_RULES, LatencyRange, MAX_REPLICAS, Restart, SettingId, SettingState,
+        TurnDirection, conflict_rule, conflict_rule_name,
     },
-    tui::{
-        members::staying_replicas,
-        settings::{
-            CONFLICT_RULES, LatencyRange, MAX_REPLICAS, Restart, SettingId, SettingState,
-            TurnDirection, conflict_rule, conflict_rule_name,
-        },
-        spacing::row_if,
-        ui::{SettingRow, SettingsState, Ui},
-    },
+    spacing::row_if,
+    ui::{SettingRow, SettingsState, Ui},
 };
 
 /// The number of settings that are shown at once.

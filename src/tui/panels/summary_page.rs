@@ -5,6 +5,10 @@ use laggard_lab::Snapshot;
 use laggard_practice::PASS_PERCENT;
 use laggard_sim::scenario::Lesson;
 use laggard_support::text::{join, pluralize};
+use laggard_term::{
+    paint::{cells, wrap},
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -18,10 +22,6 @@ use ratatui::{
 use super::parts::{spaced, titled_rule, wrapped};
 use crate::{
     classroom::parts::{CLOSING, CLOSING_TITLE},
-    terminal::{
-        paint::{cells, wrap},
-        theme::{ColourRole, Styles},
-    },
     tui::ui::{Assignment, Exercise, SummaryPage, Ui},
 };
 

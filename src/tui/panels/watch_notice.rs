@@ -1,5 +1,9 @@
 //! The panel that shows the errors in a watched preset, or the problems of its run.
 
+use laggard_term::{
+    paint::{cells, wrap_words},
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -8,13 +12,7 @@ use ratatui::{
     widgets::{Block, Borders, Paragraph, Widget},
 };
 
-use crate::{
-    terminal::{
-        paint::{cells, wrap_words},
-        theme::{ColourRole, Styles},
-    },
-    tui::ui::WatchNotice,
-};
+use crate::tui::ui::WatchNotice;
 
 /// The panel is never taller than this, so that the cluster keeps most of a tall terminal.
 const MAX_HEIGHT: u16 = 14;

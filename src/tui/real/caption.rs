@@ -2,15 +2,13 @@
 
 use laggard_postgres::{Answer, CommitStatus, MissedCommit, Port};
 use laggard_support::text::{clip, pluralize};
+use laggard_term::theme::Styles;
 
 use super::{
     state::{News, Read, State, Statement},
     worker::next_colour,
 };
-use crate::{
-    terminal::theme::Styles,
-    tui::{caption::Caption, cluster::real_pair::duration_text},
-};
+use crate::tui::{caption::Caption, cluster::real_pair::duration_text};
 
 /// The most columns of a name or a value in a sentence.
 const MAX_WORD_WIDTH: usize = 14;

@@ -2,6 +2,10 @@
 
 use laggard_postgres::{Answer, Port};
 use laggard_support::text::{clip, pluralize};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Glyphs, Styles, Theme, replace_with_ascii},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -19,22 +23,16 @@ use super::{
     statements::{StatementList, client_line},
     worker::COLOURS,
 };
-use crate::{
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Glyphs, Styles, Theme, replace_with_ascii},
-    },
-    tui::{
-        caption::min_height,
-        cluster::real_pair::{PairHeights, RealPair, RealServer, duration_text},
-        draw::area_within_margins,
-        header::{dial, split_right},
-        key_line::{KeyLine, hint},
-        panels::titled_rule,
-        registry::{Action, KeymapLayer},
-        spacing::{RowBudget, row_if},
-        ui::LastFrame,
-    },
+use crate::tui::{
+    caption::min_height,
+    cluster::real_pair::{PairHeights, RealPair, RealServer, duration_text},
+    draw::area_within_margins,
+    header::{dial, split_right},
+    key_line::{KeyLine, hint},
+    panels::titled_rule,
+    registry::{Action, KeymapLayer},
+    spacing::{RowBudget, row_if},
+    ui::LastFrame,
 };
 
 const HEADER_HEIGHT: u16 = 2;

@@ -1,5 +1,9 @@
 //! The page that `?` opens on the screen of real servers.
 
+use laggard_term::{
+    paint::{cells, wrap},
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -8,11 +12,6 @@ use ratatui::{
     },
     text::Line,
     widgets::{Paragraph, Row, Table, Widget, Wrap},
-};
-
-use crate::terminal::{
-    paint::{cells, wrap},
-    theme::{ColourRole, Styles},
 };
 
 /// The width of the keys, including the space after them.

@@ -5,12 +5,10 @@ use std::{collections::VecDeque, time::Duration};
 use laggard_postgres::{
     Answer, CommitStatus, DemoQuery, DemoState, OWN_CLIENT, Port, ReadStatus, Status,
 };
+use laggard_term::theme::ValueColours;
 
 use super::worker::{Reply, Request, Update};
-use crate::{
-    terminal::theme::ValueColours,
-    tui::registry::{self, Action, ActionGroup},
-};
+use crate::tui::registry::{self, Action, ActionGroup};
 
 /// The most statements that are remembered, which is more than a screen shows.
 const MAX_STATEMENTS: usize = 128;

@@ -2,6 +2,10 @@
 
 use laggard_postgres::{Answer, Port};
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -15,10 +19,6 @@ use ratatui::{
 use super::{
     caption::word,
     state::{News, Read, State, Statement},
-};
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
 };
 
 /// The columns between a label and its SQL.

@@ -6,6 +6,10 @@ use laggard_postgres::{
     Answer, CommitStatus, DemoQuery, DemoState, MissedCommit, OWN_CLIENT, Port, ReadStatus,
     ServerError, Status,
 };
+use laggard_term::{
+    svg::svg,
+    theme::{ASCII, ColourDepth, ColourRole, Styles, Theme, ThemeKind, UNICODE},
+};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
@@ -14,15 +18,9 @@ use super::{
     state::{CommandInfo, Outcome, ServerInfo, Servers, State},
     worker::{Reply, Request, Update, next_colour, next_lag},
 };
-use crate::{
-    terminal::{
-        svg::svg,
-        theme::{ASCII, ColourDepth, ColourRole, Styles, Theme, ThemeKind, UNICODE},
-    },
-    tui::{
-        registry::{Action, KeymapLayer, TABLE},
-        tests::{gallery::check_drawn, stage::rows},
-    },
+use crate::tui::{
+    registry::{Action, KeymapLayer, TABLE},
+    tests::{gallery::check_drawn, stage::rows},
 };
 
 const DEMO_READ: &str = "select color from demo where name = 'ann'";

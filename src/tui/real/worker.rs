@@ -4,12 +4,11 @@
 use std::{pin::pin, time::Duration};
 
 use laggard_postgres::{Control, DemoQuery, Port, ServerError, Status};
+use laggard_term::input::now;
 use tokio::{
     sync::mpsc::{Receiver, Sender},
     time::timeout,
 };
-
-use crate::terminal::input::now;
 
 /// How often the worker looks for activity, which takes no query.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);

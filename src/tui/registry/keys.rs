@@ -2,9 +2,8 @@
 
 use std::fmt;
 
+use laggard_term::platform::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 use strum::{IntoStaticStr, VariantArray};
-
-use crate::system::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
 /// A key, or a range of keys, that an action is bound to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

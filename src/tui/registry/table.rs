@@ -4,17 +4,16 @@
 
 use std::sync::LazyLock;
 
+use laggard_term::platform::events::KeyCode::{
+    Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab, Up,
+};
+
 use super::keys::{
     ActionGroup, HintVisibility,
     KeyChord::{self, Control, ControlKey, Key, Range},
     KeymapLayer, key,
 };
-use crate::{
-    system::events::KeyCode::{
-        Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab, Up,
-    },
-    tui::views::View,
-};
+use crate::tui::views::View;
 
 /// One row of the table of actions.
 #[derive(Debug, Clone, Copy)]

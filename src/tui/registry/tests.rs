@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 use laggard_lab::sentences::Refusal;
 use laggard_sim::action::{NodeFault, NodeStatus};
+use laggard_term::platform::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 use strum::VariantArray;
 
 use super::*;

@@ -9,6 +9,10 @@ use laggard_sim::{
     data::{KeyState, Value, Version},
 };
 use laggard_support::text::{clip, compact_value};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -19,10 +23,6 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{rows::Lane, scene::Scene};
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
 
 /// Siblings beyond this number are only counted.
 const MAX_SIBLINGS: usize = 3;

@@ -14,6 +14,7 @@ use laggard_lab::{
 };
 use laggard_sim::{data::CausalOrder, scenario::Drawing};
 use laggard_support::text::join;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::text::{Line, Span};
 
 use super::{
@@ -21,7 +22,6 @@ use super::{
     scene::Scene,
     wires::draw_some_wires,
 };
-use crate::terminal::{paint::cells, theme::ColourRole};
 
 /// The clocks of the events up to the playhead.
 pub(super) struct ClockLabels<'a> {

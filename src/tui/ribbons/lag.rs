@@ -7,16 +7,14 @@
 //! ```
 
 use laggard_sim::action::NodeStatus;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
     bands::{Stretch, newest_number, stretches},
     scene::Scene,
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::scale::round_up,
-};
+use crate::tui::scale::round_up;
 
 /// A ribbon is too dense for colours if its values last fewer columns than this on average.
 const MIN_COLUMNS_PER_VALUE: usize = 4;

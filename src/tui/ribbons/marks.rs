@@ -10,13 +10,13 @@ use laggard_sim::{
     data::{CrdtUpdate, Value},
 };
 use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::text::{Line, Span};
 
 use super::{
     grid::{Content, Grid},
     scene::Scene,
 };
-use crate::terminal::{paint::cells, theme::ColourRole};
 
 struct Mark {
     position: RunPosition,

@@ -4,8 +4,7 @@ use std::ops::Range;
 
 use laggard_lab::chart::KeyChart;
 use laggard_sim::NodeId;
-
-use crate::terminal::paint::cells;
+use laggard_term::paint::cells;
 
 /// Three rows between two ribbons hold a wire, a partition and a mark.
 const FULL_GAP: u16 = 3;

@@ -4,11 +4,11 @@ use std::ops::Range;
 
 use laggard_explain::sentences::short_duration;
 use laggard_sim::SimTime;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::buffer::Buffer;
 use unicode_width::UnicodeWidthStr;
 
 use super::{scene::Scene, wires};
-use crate::terminal::{paint::cells, theme::ColourRole};
 
 pub(super) const HEIGHT: u16 = 2;
 

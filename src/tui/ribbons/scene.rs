@@ -5,10 +5,10 @@ use laggard_lab::{
     chart::{CausalPast, KeyChart},
 };
 use laggard_sim::{NodeId, RunPosition, SimTime};
+use laggard_term::theme::Styles;
 use ratatui::layout::{Position, Rect};
 
 use super::{axis::TimeAxis, rows::Rows};
-use crate::terminal::theme::Styles;
 
 /// The position of the ribbons on the screen.
 #[derive(Debug, Clone, PartialEq, Eq)]

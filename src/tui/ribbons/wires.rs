@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 
 use laggard_lab::chart::{Cut, Wire};
 use laggard_sim::{DropReason, NodeId, SharedSort, net::PartitionShape};
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     layout::Position,
     style::Style,
@@ -15,7 +16,6 @@ use super::{
     rows::Rows,
     scene::Scene,
 };
-use crate::terminal::{paint::cells, theme::ColourRole};
 
 /// Returns the partitions that have begun.
 pub(super) fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {

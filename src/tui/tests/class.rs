@@ -10,6 +10,10 @@ use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, ClientSpec, Command, KeyOperation},
 };
+use laggard_term::{
+    svg::svg,
+    theme::{ASCII, ColourDepth, ThemeKind, UNICODE},
+};
 use laggard_testkit::sample;
 use ratatui::{
     buffer::{Buffer, Cell},
@@ -20,10 +24,6 @@ use strum::VariantArray;
 use super::{State, pictures::TIERS, stage::Stage, state};
 use crate::{
     presets::{builtin_presets, builtin_text},
-    terminal::{
-        svg::svg,
-        theme::{ASCII, ColourDepth, ThemeKind, UNICODE},
-    },
     tui::ui::Overlay,
 };
 

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use crossterm::event::KeyCode;
 use laggard_lab::{LaboratoryRequest, PauseKind, Snapshot, Speed, StatusMessage, encode_session};
 use laggard_run::{CommandSource, LoggedCommand};
 use laggard_sim::{
@@ -12,6 +11,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkProfile, Network},
     protocol::primary::MemberRole,
 };
+use laggard_term::platform::events::KeyCode;
 use proptest::prelude::*;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
 

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use laggard_explain::statistics::{CureEffect, CureRanking, Figure};
+use laggard_term::theme::ASCII;
 
 use super::stage::Stage;
-use crate::terminal::theme::ASCII;
 
 /// Causes a stale read, opens the page of all changes, and waits until each change has been tried
 /// with at least `seeds` seeds.

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use crossterm::event::{MouseButton, MouseEventKind};
 use laggard_lab::{LinkCut, Snapshot, encode_session};
 use laggard_sim::{NodeId, OperationOutcome, RunPosition, SimDuration, action::Command};
+use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use proptest::prelude::*;
 use ratatui::layout::{Position, Rect};
 

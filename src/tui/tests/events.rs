@@ -1,6 +1,6 @@
 //! The Events tab: its table, its filter and its keys.
 
-use crossterm::event::{MouseButton, MouseEventKind};
+use laggard_term::platform::events::{MouseButton, MouseEventKind};
 
 use super::{
     pictures::hinting,

@@ -1,6 +1,6 @@
 //! The parts of the screen around the cluster: the header, the tab bar and panels.
 
-use crossterm::event::{MouseButton, MouseEventKind};
+use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use strum::VariantArray;
 
 use super::{

@@ -3,6 +3,10 @@
 
 use std::{env, fs, path::Path, time::Duration};
 
+use laggard_term::{
+    svg::{AnimatedSvg, svg},
+    theme::{ColourDepth, ThemeKind},
+};
 use laggard_testkit::sample;
 use ratatui::{
     buffer::Buffer,
@@ -11,14 +15,7 @@ use ratatui::{
 };
 
 use super::stage::Stage;
-use crate::{
-    presets::builtin_text,
-    terminal::{
-        svg::{AnimatedSvg, svg},
-        theme::{ColourDepth, ThemeKind},
-    },
-    tui::picture::render_for_export,
-};
+use crate::{presets::builtin_text, tui::picture::render_for_export};
 
 /// One screen in the book.
 struct Plate {

@@ -3,9 +3,9 @@
 
 use std::{collections::BTreeSet, mem};
 
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use laggard_lab::sentences::Refusal;
 use laggard_sim::action::{NodeStatus, SessionGuarantee};
+use laggard_term::platform::events::{KeyCode, KeyEvent, KeyModifiers};
 use laggard_testkit::{
     keys::{
         Binding, ENDINGS, Effect, Layer, Opens, Row, Scene, has_line, keys_of, pressed_bindings,

@@ -10,16 +10,16 @@ use std::{sync::Arc, time::Duration};
 
 use laggard_lab::{ClockState, LaboratoryOptions, StaleReadAction, spawn};
 use laggard_sim::scenario::Scenario;
+use laggard_term::{
+    backdrop::BackgroundQuery,
+    theme::{ColourDepth, Theme, ThemeKind, UNICODE},
+};
 
 use crate::{
     classroom::bookmark::BookmarkWriter,
-    terminal::{
-        backdrop::BackgroundQuery,
-        emulator::Emulator,
-        theme::{ColourDepth, Theme, ThemeKind, UNICODE},
-    },
     tui::{
         app::App,
+        tests::emulator::Emulator,
         ui::{Motion, Ui},
     },
 };

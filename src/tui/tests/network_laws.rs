@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use laggard_lab::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{MessageView, NodeId, OperationOutcome, net::PartitionShape, scenario::Scenario};
+use laggard_term::theme::{ColourDepth, ColourRole, ThemeKind};
 use proptest::prelude::*;
 use ratatui::{
     buffer::Buffer,
@@ -16,10 +17,7 @@ use ratatui::{
 };
 
 use super::stage::{Stage, rows};
-use crate::{
-    terminal::theme::{ColourDepth, ColourRole, ThemeKind},
-    tui::cluster::NetworkLayout,
-};
+use crate::tui::cluster::NetworkLayout;
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 36), (200, 55)];
 /// The settings of `replication`. `N` stands for the number of replicas, and `M` for at most three.

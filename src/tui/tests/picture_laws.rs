@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_sim::{NodeId, RunPosition, SimTime, data::Value};
+use laggard_term::theme::{ColourDepth, ColourRole, Theme, ThemeKind, UNICODE};
 use laggard_testkit::sample;
 use ratatui::{
     buffer::Buffer,
@@ -19,7 +20,6 @@ use super::{
 };
 use crate::{
     presets::builtin_presets,
-    terminal::theme::{ColourDepth, ColourRole, Theme, ThemeKind, UNICODE},
     tui::{
         cluster::ClusterPicture,
         ui::{Ui, absence_word},

@@ -1,16 +1,14 @@
 //! The options that the palette switches: the presenter's remote, motion and the mouse.
 
-use crossterm::event::KeyCode;
 use laggard_run::script::LessonPrompt;
+use laggard_term::{guard::MouseCapture, platform::events::KeyCode};
 use strum::VariantArray;
 
 use super::{pictures::lesson, stage::Stage};
 use crate::{
     presets::lesson_names,
-    terminal::guard::MouseCapture,
     tui::{
-        registry,
-        registry::{Action, KeymapLayer},
+        registry::{self, Action, KeymapLayer},
         ui::{Effect, Motion, Toggle},
     },
 };

@@ -1,7 +1,7 @@
 //! Prompts, lists, the mouse and questions to the class.
 
-use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use laggard_lab::sentences::Refusal;
+use laggard_term::platform::events::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 
 use super::{
     pictures::{crowded, lesson},

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use laggard_term::theme::{ASCII, ColourDepth, ThemeKind, UNICODE};
 use laggard_testkit::sample;
 use ratatui::{
     buffer::Cell,
@@ -9,16 +10,12 @@ use ratatui::{
 };
 use strum::VariantArray;
 
-use crate::{
-    terminal::theme::{ASCII, ColourDepth, ThemeKind, UNICODE},
-    tui::ui::View,
-};
-
 use super::{
     pictures::{TIERS, states},
     play_sample,
     stage::{Stage, rows},
 };
+use crate::tui::ui::View;
 
 /// The wide characters that the states type as values. They stay as they are in the ASCII set.
 const TYPED: &str = "千代田区の値";

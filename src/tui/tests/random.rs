@@ -1,7 +1,9 @@
 //! No sequence of keys, pastes and clicks makes the screen panic, and Esc always leads back to the
 //! main screen.
 
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEventKind};
+use laggard_term::platform::events::{
+    KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEventKind,
+};
 use proptest::prelude::*;
 
 use super::{

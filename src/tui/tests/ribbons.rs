@@ -3,10 +3,13 @@
 
 use std::sync::Arc;
 
-use crossterm::event::{KeyCode, MouseButton, MouseEventKind};
 use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_run::Timeline;
 use laggard_sim::{KeyId, RunPosition, Seed, SimTime, action::NodeStatus};
+use laggard_term::{
+    platform::events::{KeyCode, MouseButton, MouseEventKind},
+    theme::{ColourDepth, Theme, ThemeKind, UNICODE},
+};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -15,12 +18,9 @@ use ratatui::{
 };
 
 use super::stage::{Stage, rows};
-use crate::{
-    terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE},
-    tui::{
-        ribbons::{Ribbons, RibbonsLayout},
-        ui::{Ui, View},
-    },
+use crate::tui::{
+    ribbons::{Ribbons, RibbonsLayout},
+    ui::{Ui, View},
 };
 
 fn layout(stage: &Stage) -> RibbonsLayout {

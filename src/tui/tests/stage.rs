@@ -2,7 +2,6 @@
 
 use std::{sync::Arc, time::Duration};
 
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
 use laggard_lab::{
     ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
     sentences::Refusal, spawn,
@@ -15,24 +14,22 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::Scenario,
 };
+use laggard_term::{
+    platform::events::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind},
+    screen::Screen,
+    theme::{ColourDepth, Glyphs, Theme, ThemeKind, UNICODE},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
     style::{Color, Modifier, Style},
 };
 
-use crate::{
-    terminal::{
-        screen::Screen,
-        theme::{ColourDepth, Glyphs, Theme, ThemeKind, UNICODE},
-    },
-    tui::{
-        app::on_key,
-        draw::present,
-        registry,
-        registry::{Action, KeymapLayer},
-        ui::{Effect, StatusLine, Ui, Votes},
-    },
+use crate::tui::{
+    app::on_key,
+    draw::present,
+    registry::{self, Action, KeymapLayer},
+    ui::{Effect, StatusLine, Ui, Votes},
 };
 
 /// A screen and its actor, on a paused Tokio clock.

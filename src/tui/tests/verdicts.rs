@@ -3,14 +3,12 @@
 
 use laggard_explain::EventCategory;
 use laggard_lab::PlayheadCount;
+use laggard_term::theme::ASCII;
 
 use super::stage::Stage;
-use crate::{
-    terminal::theme::ASCII,
-    tui::{
-        registry::{Action, KeymapLayer},
-        ui::{ListKind, Overlay},
-    },
+use crate::tui::{
+    registry::{Action, KeymapLayer},
+    ui::{ListKind, Overlay},
 };
 
 /// Writes green at ams and reads blue at lon, which is stale and breaks read-your-writes.

@@ -5,11 +5,9 @@ use std::fmt::Display;
 use laggard_lab::{LaboratoryRequest, sentences::Refusal};
 use laggard_run::CommandSource;
 use laggard_sim::action::Command;
+use laggard_term::guard::MouseCapture;
 
-use crate::{
-    terminal::guard::MouseCapture,
-    tui::{registry, registry::Action},
-};
+use crate::tui::registry::{self, Action};
 
 /// Something that the event loop must do for an action.
 #[derive(Debug)]

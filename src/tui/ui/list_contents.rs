@@ -5,13 +5,13 @@ use laggard_preset::terms::TERMS;
 use laggard_run::Branch;
 use laggard_sim::{SharedSort, scenario::Scenario};
 use laggard_support::text::pluralize;
+use laggard_term::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind};
 use strum::VariantArray;
 
 use super::{ListChoice, ListEntry, Motion, UiOptions};
 use crate::{
     classroom::parts::Part,
     presets::{builtin_presets, find_preset},
-    terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
         registry::{self, ActionEntry, ActionGroup},
         views::View,

@@ -8,15 +8,14 @@ use laggard_sim::{
     action::{AdminOrder, ClientChange, Condition, PromotionMethod},
     cache::CacheMessage,
 };
+use laggard_term::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind};
 
 use super::{CommandPlan, Motion, Toggle};
 use crate::{
     classroom::course::lesson_name,
-    terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
         find::{MatchRank, PRESETS, match_rank},
-        registry,
-        registry::Action,
+        registry::{self, Action},
         settings::SettingId,
         views::View,
     },

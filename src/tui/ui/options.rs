@@ -3,9 +3,8 @@
 use std::{sync::Arc, time::Duration};
 
 use laggard_lab::ServerInfo;
+use laggard_term::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard::MouseCapture};
 use strum::{IntoStaticStr, VariantArray};
-
-use crate::terminal::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard::MouseCapture};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct UiOptions {

@@ -1,7 +1,6 @@
 //! The session of the selected client: which guarantees it has, by which mechanism, and how its requests find a replica.
 
-use laggard_explain::sentences::guarantee_text;
-use laggard_explain::sentences::timeout_handling_text;
+use laggard_explain::sentences::{guarantee_text, timeout_handling_text};
 use laggard_lab::{Snapshot, sentences::Refusal};
 use laggard_run::check::GuaranteeTally;
 use laggard_sim::{
@@ -11,9 +10,9 @@ use laggard_sim::{
         SessionMechanism, TimeoutHandling, WriteRetries,
     },
 };
+use laggard_term::theme::Glyphs;
 
 use super::{ListChoice, ListEntry, Selection};
-use crate::terminal::theme::Glyphs;
 
 /// Returns the entries for the selected client. Choosing one steps its setting to the next value.
 pub(crate) fn session_entries(

@@ -8,8 +8,9 @@ use laggard_sim::{
     data::{KeyState, Value},
     scenario::{Drawing, Scenario, StepAction},
 };
+use laggard_term::theme::ValueColours;
 
-use crate::{terminal::theme::ValueColours, tui::drawings::latest_operations};
+use crate::tui::drawings::latest_operations;
 
 /// The number of recent writes of a key whose values keep their colours if they can.
 const RECENT_WRITES: usize = 8;

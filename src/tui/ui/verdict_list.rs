@@ -4,9 +4,9 @@
 use laggard_lab::{Snapshot, sentences::Refusal};
 use laggard_run::check::{PropertyVerdict, Verdict};
 use laggard_support::text::join;
+use laggard_term::theme::Glyphs;
 
 use super::{ListChoice, ListEntry, anomaly_stop_entries};
-use crate::terminal::theme::Glyphs;
 
 const MAX_ANOMALIES: usize = 40;
 

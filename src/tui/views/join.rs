@@ -12,6 +12,10 @@ use laggard_lab::{
 };
 use laggard_sim::{action::Command, scenario::limits::MAX_CLIENTS};
 use laggard_support::text::pluralize;
+use laggard_term::{
+    paint::{cells, wrap},
+    theme::ColourRole,
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -24,16 +28,10 @@ use ratatui::{
 pub(crate) use state::JoinViewState;
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    terminal::{
-        paint::{cells, wrap},
-        theme::ColourRole,
-    },
-    tui::{
-        qr_code::QrCodeWidget,
-        registry::{Action, main_key},
-        ui::{Effect, Ui, request_from_key},
-    },
+use crate::tui::{
+    qr_code::QrCodeWidget,
+    registry::{Action, main_key},
+    ui::{Effect, Ui, request_from_key},
 };
 
 /// Returns a label and the address that the page shows, for the clipboard.

@@ -1,14 +1,14 @@
 //! A minimal program on top of the `terminal` module. Its keys make it panic or hang.
 
-use std::process;
-use std::thread;
+use std::{process, thread};
 
 use crossterm::event::KeyCode;
-use laggard::terminal::guard::{MouseCapture, TerminalGone, TerminalGuard};
-use laggard::terminal::input::{self, InputEvent, InputStream};
-use laggard::terminal::screen::Screen;
-use ratatui::layout::Position;
-use ratatui::style::Style;
+use laggard_term::{
+    guard::{MouseCapture, TerminalGone, TerminalGuard},
+    input::{self, InputEvent, InputStream},
+    screen::Screen,
+};
+use ratatui::{layout::Position, style::Style};
 
 /// Runs the probe until it is asked to end, and then exits the process.
 pub(crate) fn main() -> ! {

@@ -2,6 +2,7 @@
 //! each, and every step branches off it as a wire.
 
 use laggard_lab::{TraceProgress, TraceSide, TraceStep, TraceTarget};
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -14,12 +15,9 @@ use super::{
     CacheAndStore, LINK_HEIGHT,
     step_label::{StepLabel, head_name},
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::cluster::{
-        canvas::{Canvas, middle},
-        scene::Placement,
-    },
+use crate::tui::cluster::{
+    canvas::{Canvas, middle},
+    scene::Placement,
 };
 
 /// The columns of a wire that its label leaves free: the start, the tip, and a space on each side.

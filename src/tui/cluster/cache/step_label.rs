@@ -3,12 +3,10 @@
 use laggard_lab::{Snapshot, TraceSide, TraceStep, TraceTarget};
 use laggard_sim::data::KeyState;
 use laggard_support::text::clip;
+use laggard_term::theme::ColourRole;
 use ratatui::text::{Line, Span};
 
-use crate::{
-    terminal::theme::ColourRole,
-    tui::cluster::{canvas::first_fitting, key_view::colour_of, scene::Scene},
-};
+use crate::tui::cluster::{canvas::first_fitting, key_view::colour_of, scene::Scene};
 
 const MAX_VALUE_WIDTH: usize = 10;
 const MAX_NAME_WIDTH: usize = 8;

@@ -7,10 +7,10 @@
 //! ╰  red v3  kept
 //! ```
 
+use laggard_term::{paint::wrap, theme::ColourRole};
 use ratatui::text::{Line, Span};
 
 use super::Fork;
-use crate::terminal::{paint::wrap, theme::ColourRole};
 
 /// From this width on, a fork has its usual form.
 const MIN_WIDE_FORK: u16 = 38;

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use laggard_sim::{NodeId, NodeStatus};
 use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Rect},
@@ -15,21 +16,18 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::square::{Cell, Square};
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::{
-        cluster::{
-            canvas::middle,
-            card::Face,
-            census::Census,
-            quorum::Quorums,
-            scene::{Placement, Scene},
-            sides::Sides,
-        },
-        members::{membership_words, waits_for_copy},
-        outage_label::OutageLabel,
-        role_label::RoleLabel,
+use crate::tui::{
+    cluster::{
+        canvas::middle,
+        card::Face,
+        census::Census,
+        quorum::Quorums,
+        scene::{Placement, Scene},
+        sides::Sides,
     },
+    members::{membership_words, waits_for_copy},
+    outage_label::OutageLabel,
+    role_label::RoleLabel,
 };
 
 const MIN_CARD_WIDTH: u16 = 11;

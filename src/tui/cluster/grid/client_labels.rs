@@ -1,6 +1,7 @@
 //! Writes each client's line into the gap above its replica, with an arrow that points at the cell.
 
 use laggard_sim::NodeId;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -10,10 +11,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::square::Square;
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::cluster::{clients::ClientLine, ink::without_fills, scene::Scene},
-};
+use crate::tui::cluster::{clients::ClientLine, ink::without_fills, scene::Scene};
 
 /// More labels than this would hide the gaps of the grid.
 const MAX_LABELS: usize = 5;

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use laggard_sim::{MessageView, NodeId, SimTime, protocol::MessageKind};
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -14,13 +15,10 @@ use ratatui::{
 };
 
 use super::{cell::is_card, square::Square};
-use crate::{
-    terminal::theme::{ColourRole, Styles},
-    tui::cluster::{
-        census::Census,
-        key_view::{colour_of, find_version},
-        scene::Scene,
-    },
+use crate::tui::cluster::{
+    census::Census,
+    key_view::{colour_of, find_version},
+    scene::Scene,
 };
 
 /// The progress of a message that has arrived.

@@ -2,15 +2,13 @@
 
 use laggard_preset::square;
 use laggard_sim::NodeId;
+use laggard_term::paint::cells;
 use ratatui::layout::{Rect, Size};
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    terminal::paint::cells,
-    tui::{
-        cluster::scene::{Placement, Scene},
-        spacing::row_if,
-    },
+use crate::tui::{
+    cluster::scene::{Placement, Scene},
+    spacing::row_if,
 };
 
 pub(super) const MAX_ZONE_WIDTH: usize = 8;

@@ -2,13 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{buffer::Buffer, layout::Position};
 
 use super::square::{Cell, Square};
-use crate::{
-    terminal::theme::{ColourRole, Styles},
-    tui::cluster::sides::Sides,
-};
+use crate::tui::cluster::sides::Sides;
 
 const UP: usize = 1;
 const DOWN: usize = 2;

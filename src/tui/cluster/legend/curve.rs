@@ -3,6 +3,7 @@
 use laggard_explain::sentences::short_duration;
 use laggard_lab::Snapshot;
 use laggard_sim::{SimDuration, action::WritePropagation};
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -10,8 +11,6 @@ use ratatui::{
     text::Line,
     widgets::{Block, BorderType, Borders, Sparkline, Widget},
 };
-
-use crate::terminal::theme::{ColourRole, Styles};
 
 /// The number of hops that gossip is expected to need.
 const GOSSIP_HOPS: u64 = 8;

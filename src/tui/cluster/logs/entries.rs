@@ -7,6 +7,7 @@ use laggard_sim::{
     protocol::{DiscardedBranch, LogEntryView, LogView},
 };
 use laggard_support::text::pluralize;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     style::Modifier,
     text::{Line, Span},
@@ -14,10 +15,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::log_strip::{Entry, EntryContent, EntryRow, KeyNames, LogStrip, MAX_VALUE_WIDTH};
-use crate::{
-    terminal::theme::{ColourRole, Styles},
-    tui::cluster::labels::ValueLabels,
-};
+use crate::tui::cluster::labels::ValueLabels;
 
 /// From this width on, a discarded branch names the keys of its grey entries.
 const NAMED_BRANCH_WIDTH: usize = 68;

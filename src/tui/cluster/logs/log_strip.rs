@@ -1,10 +1,9 @@
 //! Lays out the last entries of a log as a row of chips. It serves simulated and real logs alike.
 
 use laggard_support::text::clip;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr;
-
-use crate::terminal::theme::{ColourRole, Styles};
 
 /// The value on an entry is clipped to this width.
 pub(super) const MAX_VALUE_WIDTH: usize = 12;

@@ -14,13 +14,11 @@ use laggard_sim::{
     scenario::DatabaseSystem,
 };
 use laggard_support::text::pluralize;
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::{Line, Span};
 
 use super::entries::ShownKeys;
-use crate::{
-    terminal::theme::{ColourRole, Styles},
-    tui::sql_status::SqlStatus,
-};
+use crate::tui::sql_status::SqlStatus;
 
 /// One note in several forms, the longest first. An empty list means that there is nothing to note.
 pub(super) type Note = Vec<Line<'static>>;

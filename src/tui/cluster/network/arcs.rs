@@ -11,6 +11,7 @@
 //! have an arc for each pair. A link that is cut, picked or unusual gets its own arc while there is room.
 
 use laggard_sim::{NodeId, SharedSort};
+use laggard_term::paint::cells;
 use ratatui::layout::{Position, Rect};
 
 use super::{
@@ -18,12 +19,9 @@ use super::{
     links::{Distinction, Link, LinkState, Purpose},
     route::Route,
 };
-use crate::{
-    terminal::paint::cells,
-    tui::{
-        cluster::{canvas::middle, scene::Placement},
-        settings::LatencyRange,
-    },
+use crate::tui::{
+    cluster::{canvas::middle, scene::Placement},
+    settings::LatencyRange,
 };
 
 /// With more cards than this, an arc for each pair would be a tangle.

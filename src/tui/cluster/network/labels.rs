@@ -1,5 +1,6 @@
 //! The words on a wire: its cut, its latency and its losses.
 
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{layout::Rect, text::Line};
 
 use super::{
@@ -7,7 +8,6 @@ use super::{
     links::{LinkState, Purpose},
     surface::{Aim, Surface},
 };
-use crate::terminal::theme::{ColourRole, Styles};
 
 /// Marks a link that is cut. Returns the area of the mark, or `None` if the link is whole or the
 /// mark has no room.

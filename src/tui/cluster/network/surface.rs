@@ -1,6 +1,7 @@
 //! The area in which the network is drawn. It knows which places are taken, so that a label or a
 //! chip covers only lines.
 
+use laggard_term::paint::cells;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect},
@@ -9,10 +10,7 @@ use ratatui::{
 };
 
 use super::route::Route;
-use crate::{
-    terminal::paint::cells,
-    tui::cluster::canvas::{Canvas, is_junction},
-};
+use crate::tui::cluster::canvas::{Canvas, is_junction};
 
 /// The Braille character without dots.
 const BLANK_BRAILLE: u32 = 0x2800;

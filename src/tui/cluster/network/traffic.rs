@@ -8,6 +8,7 @@ use std::cmp::Reverse;
 
 use laggard_lab::DroppedMessage;
 use laggard_sim::{DropReason, NodeId, NodeStatus, SharedSort};
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     layout::{Position, Rect},
     text::{Line, Span},
@@ -19,13 +20,10 @@ use super::{
     route::{Heading, Route},
     surface::{Aim, Surface, WHOLE_WAY},
 };
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::cluster::{
-        canvas::middle,
-        chips::{Cargo, Chip, arrival_forms, recent_drops},
-        scene::Scene,
-    },
+use crate::tui::cluster::{
+    canvas::middle,
+    chips::{Cargo, Chip, arrival_forms, recent_drops},
+    scene::Scene,
 };
 
 /// With more chips than this, and in a mesh, chips have short forms.

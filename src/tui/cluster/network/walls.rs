@@ -1,16 +1,14 @@
 //! The walls between the sides of a partition, and what each side can still do.
 
 use laggard_sim::SharedSort;
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     layout::{Margin, Position, Rect},
     text::Line,
 };
 
 use super::surface::Surface;
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::cluster::scene::{Placement, Scene},
-};
+use crate::tui::cluster::scene::{Placement, Scene};
 
 /// Vertical walls of one height.
 #[derive(Debug, Clone)]

@@ -4,13 +4,11 @@ use laggard_lab::Snapshot;
 use laggard_run::{check::run_history::RunOperation, script::LessonPrompt};
 use laggard_sim::{OperationOutcome, action::KeyOperation, data::CrdtUpdate};
 use laggard_support::text::{clip, join};
+use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    terminal::theme::{ColourRole, Styles},
-    tui::cluster::waiting_time,
-};
+use crate::tui::cluster::waiting_time;
 
 /// A longer value is clipped before an older operation gives way.
 const LONG_VALUE_WIDTH: usize = 20;

@@ -5,12 +5,10 @@ use std::sync::Arc;
 use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{SimDuration, SimTime};
+use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use ratatui::{buffer::Buffer, layout::Rect, widgets::Widget};
 
-use crate::{
-    terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE},
-    tui::{tests::stage::rows, ui::Ui},
-};
+use crate::tui::{tests::stage::rows, ui::Ui};
 
 pub(super) struct Moment {
     pub(super) snapshot: Snapshot,

@@ -1,7 +1,7 @@
 //! A first minute with a paused clock: a stale read, convergence, a lost write, and rewinding.
 
 use super::open_paused;
-use crate::terminal::emulator::Emulator;
+use crate::tui::tests::emulator::Emulator;
 
 /// Returns the versions on the cards, from left to right.
 fn versions(program: &Emulator) -> Vec<u32> {

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
+use laggard_term::backdrop::BackgroundQuery;
+
 use super::{open, open_default, open_paused};
-use crate::{terminal::backdrop::BackgroundQuery, tui::ui::Motion};
+use crate::tui::ui::Motion;
 
 const SECOND: Duration = Duration::from_secs(1);
 

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
+use laggard_term::{backdrop::BackgroundQuery, guard::MouseCapture};
+
 use super::{SLOW_INPUT, open_default, open_paused};
-use crate::terminal::{backdrop::BackgroundQuery, emulator::Emulator, guard::MouseCapture};
+use crate::tui::tests::emulator::Emulator;
 
 const QUERY: &str = "\x1b]11;?\x07";
 const WHITE_BACKGROUND: &str = "\x1b]11;rgb:ffff/ffff/ffff\x07";

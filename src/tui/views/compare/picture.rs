@@ -12,6 +12,7 @@ use laggard_explain::sentences::short_duration;
 use laggard_lab::{Comparison, ComparisonKind, Snapshot};
 use laggard_sim::{OperationOutcome, SharedSort, SimDuration, action::OperationKind};
 use laggard_support::text::{clip, pluralize};
+use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -23,10 +24,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    terminal::{paint::cells, theme::ColourRole},
-    tui::{cluster::ClusterPicture, settings::SettingId, spacing::row_if, ui::Ui},
-};
+use crate::tui::{cluster::ClusterPicture, settings::SettingId, spacing::row_if, ui::Ui};
 
 /// The runs are stacked if, side by side, their cards would be narrower than this.
 const MIN_CARD_WIDTH: usize = 11;

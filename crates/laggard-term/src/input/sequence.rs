@@ -1,0 +1,309 @@
+//! Input events and their escape sequences, as xterm and compatible terminals send them. The
+//! sources are xterm's `ctlseqs`, and ECMA-48 §5.4 for the syntax.
+//!
+//! The terminal's answer to the query for its background colour (OSC 11) is a sequence too. No part
+//! of it may be taken for a key, even if it arrives late and in pieces.
+//!
+//! ```text
+//! ESC ]          1 1 ;          r g b : f f f f / f f f f / f f f f     BEL, or ESC \
+//! maybe keys     maybe keys     certainly an answer                     its end
+//! ```
+
+use std::str;
+
+use ParseStatus::{Complete, Incomplete, Invalid};
+use ratatui::layout::Size;
+
+use crate::{
+    platform::{
+        TerminationSignal,
+        events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
+    },
+    theme::ThemeKind,
+};
+
+/// The maximum length of a sequence. Longer sequences are invalid.
+const MAX_LENGTH: usize = 60;
+/// The event type of a key release in the kitty keyboard protocol.
+const RELEASED: u16 = 3;
+
+/// Parses the bytes after `ESC O`.
+pub(super) fn parse_ss3(rest: &[u8]) -> ParseStatus {
+    match rest {
+        [] => Incomplete,
+        [letter] => key_of_letter(*letter).map_or(Invalid, |code| {
+            Complete(Some(key_event(code, KeyModifiers::NONE)))
+        }),
+        _ => Invalid,
+    }
+}
+
+/// Parses the bytes after `ESC [`.
+pub(super) fn parse_csi(rest: &[u8]) -> ParseStatus {
+    match rest {
+        [] | [b'[' | b'<' | b'=' | b'>' | b'?'] => Incomplete,
+        // The Linux console's own F1 to F5.
+        [b'[', letter @ b'A'..=b'E'] => Complete(Some(key_event(
+            KeyCode::F(letter - b'A' + 1),
+            KeyModifiers::NONE,
+        ))),
+        [b'[', ..] => Invalid,
+        // A report from the terminal would continue with a digit, so these bytes are key presses.
+        [b'<' | b'=' | b'>' | b'?', next] if !next.is_ascii_digit() => Invalid,
+        [b'<', numbers @ .., end @ (b'M' | b'm')] => Complete(parse_mouse(numbers, *end)),
+        [b'<', .., last] if !last.is_ascii_digit() && *last != b';' => Invalid,
+        // Mouse reports of old terminals: three bytes, each with 32 added.
+        [b'M', button, x, y] => {
+            let number = |byte: &u8| u16::from(byte.saturating_sub(32));
+            Complete(mouse_event(number(button), number(x), number(y), b'M'))
+        }
+        [b'M', ..] => Incomplete,
+        [parameters @ .., end @ b'@'..=b'~'] => Complete(parse_key(parameters, *end)),
+        [.., b' '..=b'?'] if rest.len() < MAX_LENGTH => Incomplete,
+        _ => Invalid,
+    }
+}
+
+/// Parses a control sequence for a key or a resize. Returns `None` if it is unknown.
+fn parse_key(parameters: &[u8], end: u8) -> Option<InputEvent> {
+    let mut parameters = str::from_utf8(parameters).ok()?.split(';');
+    let first = parse_number(parameters.next()?.split(':').next()?)?;
+    let mut details = parameters.next().unwrap_or_default().split(':');
+    let second = parse_number(details.next()?)?;
+    if details.next().and_then(parse_number) == Some(RELEASED) {
+        return None;
+    }
+
+    let modifiers = modifiers(second.saturating_sub(1));
+    match end {
+        b'u' => char::from_u32(first.into()).map(|c| char_event(c, modifiers)),
+        b'Z' => Some(key_event(KeyCode::BackTab, modifiers | KeyModifiers::SHIFT)),
+        b'~' => key_of_number(first).map(|code| key_event(code, modifiers)),
+        // The terminal's size in rows and columns.
+        b't' if first == 8 => Some(InputEvent::Resize(Size::new(
+            parse_number(parameters.next()?)?,
+            second,
+        ))),
+        // A report of the cursor's position.
+        b'R' => None,
+        letter => key_of_letter(letter).map(|code| key_event(code, modifiers)),
+    }
+}
+
+/// Parses a parameter. A missing one counts as 1.
+fn parse_number(text: &str) -> Option<u16> {
+    if text.is_empty() {
+        Some(1)
+    } else {
+        text.parse().ok()
+    }
+}
+
+fn key_of_letter(letter: u8) -> Option<KeyCode> {
+    Some(match letter {
+        b'A' => KeyCode::Up,
+        b'B' => KeyCode::Down,
+        b'C' => KeyCode::Right,
+        b'D' => KeyCode::Left,
+        b'F' => KeyCode::End,
+        b'H' => KeyCode::Home,
+        b'P'..=b'S' => KeyCode::F(letter - b'P' + 1),
+        _ => return None,
+    })
+}
+
+fn key_of_number(number: u16) -> Option<KeyCode> {
+    // The numbers skip where a VT220 has gaps between its function keys.
+    const FUNCTIONS: [u16; 20] = [
+        11, 12, 13, 14, 15, 17, 18, 19, 20, 21, 23, 24, 25, 26, 28, 29, 31, 32, 33, 34,
+    ];
+    Some(match number {
+        1 | 7 => KeyCode::Home,
+        2 => KeyCode::Insert,
+        3 => KeyCode::Delete,
+        4 | 8 => KeyCode::End,
+        5 => KeyCode::PageUp,
+        6 => KeyCode::PageDown,
+        _ => {
+            let index = FUNCTIONS.iter().position(|known| *known == number)?;
+            KeyCode::F(u8::try_from(index + 1).ok()?)
+        }
+    })
+}
+
+/// Parses the button, the column and the row of a mouse report, such as `0;12;7`.
+fn parse_mouse(numbers: &[u8], end: u8) -> Option<InputEvent> {
+    let mut numbers = str::from_utf8(numbers).ok()?.split(';');
+    let code = numbers.next()?.parse().ok()?;
+    let x = numbers.next()?.parse().ok()?;
+    let y = numbers.next()?.parse().ok()?;
+    mouse_event(code, x, y, end)
+}
+
+/// Decodes a mouse report, whose coordinates count from 1.
+///
+/// Bits 0 and 1 of `code` are the button, bits 2 to 4 the modifiers, bit 5 marks motion and bit 6
+/// the wheel.
+fn mouse_event(code: u16, x: u16, y: u16, end: u8) -> Option<InputEvent> {
+    let button = match code & 3 {
+        0 => MouseButton::Left,
+        1 => MouseButton::Middle,
+        _ => MouseButton::Right,
+    };
+    let moves = code & 32 != 0;
+    let released = end == b'm';
+    let kind = match code & !0b11_1100 {
+        3 if moves => MouseEventKind::Moved,
+        3 => MouseEventKind::Up(MouseButton::Left),
+        0..3 if moves => MouseEventKind::Drag(button),
+        0..3 if released => MouseEventKind::Up(button),
+        0..3 => MouseEventKind::Down(button),
+        64 => MouseEventKind::ScrollUp,
+        65 => MouseEventKind::ScrollDown,
+        66 => MouseEventKind::ScrollLeft,
+        67 => MouseEventKind::ScrollRight,
+        _ => return None,
+    };
+    let modifiers = modifiers(code >> 2);
+    Some(InputEvent::Mouse(MouseEvent {
+        kind,
+        column: x.checked_sub(1)?,
+        row: y.checked_sub(1)?,
+        modifiers,
+    }))
+}
+
+/// Decodes xterm's bit set for the modifiers: 1 for Shift, 2 for Alt and 4 for Control.
+fn modifiers(bits: u16) -> KeyModifiers {
+    let mut held = KeyModifiers::NONE;
+    for (bit, modifier) in [
+        (1, KeyModifiers::SHIFT),
+        (2, KeyModifiers::ALT),
+        (4, KeyModifiers::CONTROL),
+    ] {
+        if bits & bit != 0 {
+            held = held.union(modifier);
+        }
+    }
+    held
+}
+
+pub(super) const ESC: u8 = 0x1B;
+
+/// The result of parsing the bytes received so far.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum ParseStatus {
+    Incomplete,
+    /// The last byte cannot continue the sequence that the earlier bytes began.
+    Invalid,
+    /// The sequence is complete. It has no event if it is unknown.
+    Complete(Option<InputEvent>),
+}
+
+/// Returns the event of the key that sends `character`.
+pub(super) fn char_event(character: char, modifiers: KeyModifiers) -> InputEvent {
+    let control = |first: char, offset: u8| {
+        let letter = char::from(offset + u8::try_from(first).unwrap_or(0));
+        key_event(KeyCode::Char(letter), modifiers | KeyModifiers::CONTROL)
+    };
+    match character {
+        '\r' => key_event(KeyCode::Enter, modifiers),
+        '\t' => key_event(KeyCode::Tab, modifiers),
+        '\x1b' => key_event(KeyCode::Esc, modifiers),
+        '\x7f' => key_event(KeyCode::Backspace, modifiers),
+        '\0' => control(' ', 0),
+        '\x01'..='\x1a' => control(character, b'a' - 1),
+        '\x1c'..='\x1f' => control(character, b'4' - 0x1C),
+        c if c.is_uppercase() => key_event(KeyCode::Char(c), modifiers | KeyModifiers::SHIFT),
+        c => key_event(KeyCode::Char(c), modifiers),
+    }
+}
+
+pub(super) fn key_event(code: KeyCode, modifiers: KeyModifiers) -> InputEvent {
+    InputEvent::Key(KeyEvent::new(code, modifiers))
+}
+
+/// The query for the background colour. It ends with BEL, because the terminal ends its answer with
+/// the same terminator, and a one-byte terminator cannot be split across two reads.
+pub(super) const BACKGROUND_QUERY: &[u8] = b"\x1b]11;?\x07";
+
+const BEL: u8 = 0x07;
+const ANSWER_PREFIX: &[u8] = b"11;";
+
+/// Returns true if the bytes after `ESC ]` can only be an answer, and not keys.
+pub(super) fn is_surely_an_answer(rest: &[u8]) -> bool {
+    rest.starts_with(ANSWER_PREFIX)
+}
+
+/// Parses the bytes after `ESC ]`. An answer with an unreadable colour is complete, but has no event.
+pub(super) fn parse_osc(rest: &[u8]) -> ParseStatus {
+    let Some(colour) = rest.strip_prefix(ANSWER_PREFIX) else {
+        return if ANSWER_PREFIX.starts_with(rest) {
+            Incomplete
+        } else {
+            Invalid
+        };
+    };
+    let parsed = |colour| {
+        let background = str::from_utf8(colour).ok().and_then(parse_background);
+        Complete(background.map(InputEvent::Background))
+    };
+    match colour {
+        [colour @ .., BEL] | [colour @ .., ESC, b'\\'] => parsed(colour),
+        [.., ESC, _] => Invalid,
+        [] | [.., ESC] => Incomplete,
+        _ if colour.len() > MAX_LENGTH => Invalid,
+        [.., last] if last.is_ascii_alphanumeric() || b":/#".contains(last) => Incomplete,
+        _ => Invalid,
+    }
+}
+
+/// Parses a colour and decides whether it is light or dark. The forms are `#RRGGBB`, and
+/// `rgb:R/G/B` or `rgba:R/G/B/A` with one to four hex digits for each channel.
+fn parse_background(text: &str) -> Option<ThemeKind> {
+    let channels: Vec<&str> = match text.split_once(':') {
+        Some(("rgb" | "rgba", channels)) => channels.split('/').collect(),
+        Some(_) => return None,
+        None => {
+            let digits = text
+                .strip_prefix('#')
+                .filter(|digits| digits.len() == 6 && digits.is_ascii())?;
+            vec![&digits[..2], &digits[2..4], &digits[4..]]
+        }
+    };
+    let [red, green, blue, ..] = channels[..] else {
+        return None;
+    };
+    let share = |digits: &str| {
+        if !(1..=4).contains(&digits.len()) {
+            return None;
+        }
+        let max = (1_u32 << (4 * digits.len())) - 1;
+        Some(u32::from_str_radix(digits, 16).ok()? * 1_000 / max)
+    };
+    // This is the luma of Rec. 709, in thousandths.
+    let brightness = (2_126 * share(red)? + 7_152 * share(green)? + 722 * share(blue)?) / 10_000;
+    Some(if brightness > 500 {
+        ThemeKind::Light
+    } else {
+        ThemeKind::Dark
+    })
+}
+
+/// An event for the event loop.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum InputEvent {
+    /// A key press or its repetition, never a release.
+    Key(KeyEvent),
+    Mouse(MouseEvent),
+    Paste(String),
+    /// The terminal may have a new size.
+    Resize(Size),
+    /// The program continues after a suspension. The screen's contents are lost, and its size may be new.
+    Resumed(Size),
+    /// The terminal has reported its background colour, which this theme suits.
+    Background(ThemeKind),
+    /// The program must end with the exit status of this signal. If it is still running one second
+    /// later, it is ended by force.
+    End(TerminationSignal),
+}

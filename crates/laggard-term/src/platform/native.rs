@@ -1,0 +1,51 @@
+//! What Unix and Windows share and the web page lacks: threads that may block, and crossterm.
+
+use std::{
+    io::{self, BufRead as _},
+    ops::ControlFlow,
+    thread,
+};
+
+pub(crate) use crossterm::terminal::{disable_raw_mode, enable_raw_mode};
+pub use crossterm::{event as events, terminal::size as terminal_size};
+use tokio::sync::mpsc::Sender;
+
+/// The program that decides whether we may write to the clipboard.
+pub const CLIPBOARD_OWNER: &str = "terminal";
+
+/// Starts a thread that sends the results of `read` to `sender`, until the terminal or the program
+/// ends.
+pub(crate) fn forward_input(
+    read: impl Fn() -> Option<Vec<u8>> + Send + 'static,
+    sender: Sender<Vec<u8>>,
+) -> io::Result<()> {
+    let forward = move || {
+        while let Some(bytes) = read()
+            && sender.blocking_send(bytes).is_ok()
+        {}
+    };
+    thread::Builder::new()
+        .name("keys".into())
+        .spawn(forward)
+        .map(drop)
+}
+
+/// Runs a screen, and returns its exit status.
+pub fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Result<u8> {
+    Ok(tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?
+        .block_on(screen))
+}
+
+/// Passes each line of standard input to `on_line`, until it returns `Break` or the input ends.
+pub fn for_each_line(
+    mut on_line: impl FnMut(&[u8]) -> ControlFlow<()> + 'static,
+) -> io::Result<()> {
+    for line in io::stdin().lock().split(b'\n') {
+        if on_line(&line?).is_break() {
+            break;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,10 @@
+//! Processes and the clipboard in the web page, where this program is the only process.
+
+use laggard_support::process_id;
+
+/// The program that decides whether we may write to the clipboard.
+pub const CLIPBOARD_OWNER: &str = "browser";
+
+pub fn has_exited(process: u32) -> bool {
+    process != process_id()
+}

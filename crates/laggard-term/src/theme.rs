@@ -1,0 +1,22 @@
+//! Colours and glyphs. A fill means a value, amber means trouble, and one accent marks keys and the
+//! selection. Ordinary text keeps the terminal's own foreground and background.
+
+mod ansi_fills;
+mod ascii;
+mod colour;
+mod glyphs;
+mod palette;
+mod roles;
+mod styles;
+
+pub use ascii::replace_with_ascii;
+pub use colour::ColourDepth;
+pub use colour::{ColourByDepth, Rgb, ansi_index};
+pub use glyphs::{ASCII, GlyphChoice, Glyphs, UNICODE};
+pub use palette::ValueColours;
+pub use roles::visible_modifier;
+pub use roles::{ColourRole, Theme, ThemeKind};
+pub use styles::Styles;
+
+#[cfg(test)]
+mod tests;

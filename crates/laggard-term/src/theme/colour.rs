@@ -1,0 +1,166 @@
+//! Colours at each colour depth, and their contrast.
+
+use std::sync::LazyLock;
+
+use ratatui::style::Color;
+
+/// How many colours the terminal has.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ColourDepth {
+    #[default]
+    None,
+    /// The ANSI colours, which the user can choose.
+    Sixteen,
+    /// The palette of 256.
+    Indexed,
+    /// 24 bits.
+    True,
+}
+
+impl ColourDepth {
+    /// Detects the depth from the environment. `NO_COLOR` overrides `COLORTERM`, which overrides
+    /// `TERM`.
+    pub fn detect(variable: impl Fn(&str) -> Option<String>) -> Self {
+        let read = |name| variable(name).unwrap_or_default().to_ascii_lowercase();
+        let terminal = read("TERM");
+        let colours = read("COLORTERM");
+        let is_modern = ["kitty", "alacritty", "ghostty", "foot", "wezterm"]
+            .iter()
+            .any(|name| terminal.contains(name));
+        // Windows Terminal identifies itself only by this variable.
+        let is_windows_terminal = terminal.is_empty() && !read("WT_SESSION").is_empty();
+        match &*colours {
+            _ if !read("NO_COLOR").is_empty() || terminal == "dumb" => Self::None,
+            "truecolor" | "24bit" => Self::True,
+            _ if terminal.ends_with("-direct") => Self::True,
+            _ if terminal.contains("256color") => Self::Indexed,
+            _ if is_modern || is_windows_terminal => Self::True,
+            _ => Self::Sixteen,
+        }
+    }
+}
+
+/// Returns the number of an ANSI colour, from 0 to 15.
+pub fn ansi_index(colour: Color) -> Option<u8> {
+    match colour {
+        Color::Black => Some(0),
+        Color::Red => Some(1),
+        Color::Green => Some(2),
+        Color::Yellow => Some(3),
+        Color::Blue => Some(4),
+        Color::Magenta => Some(5),
+        Color::Cyan => Some(6),
+        Color::Gray => Some(7),
+        Color::DarkGray => Some(8),
+        Color::LightRed => Some(9),
+        Color::LightGreen => Some(10),
+        Color::LightYellow => Some(11),
+        Color::LightBlue => Some(12),
+        Color::LightMagenta => Some(13),
+        Color::LightCyan => Some(14),
+        Color::White => Some(15),
+        Color::Reset | Color::Rgb(..) | Color::Indexed(_) => None,
+    }
+}
+
+/// One colour for every depth.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ColourByDepth {
+    pub(super) full: Rgb,
+    pub(super) indexed: u8,
+    pub(super) sixteen: Color,
+}
+
+impl ColourByDepth {
+    pub const BLACK: Self = Self {
+        full: Rgb::BLACK,
+        indexed: 16,
+        sixteen: Color::Black,
+    };
+    pub const WHITE: Self = Self {
+        full: Rgb::WHITE,
+        indexed: 231,
+        sixteen: Color::White,
+    };
+
+    pub(super) fn at(self, depth: ColourDepth) -> Option<Color> {
+        match depth {
+            ColourDepth::None => None,
+            ColourDepth::Sixteen => Some(self.sixteen),
+            ColourDepth::Indexed => Some(Color::Indexed(self.indexed)),
+            ColourDepth::True => Some(Color::Rgb(self.full.0, self.full.1, self.full.2)),
+        }
+    }
+}
+
+/// The linear brightness of each sRGB channel value. It is computed once, because every frame needs
+/// it.
+static LINEAR: LazyLock<[f64; 256]> = LazyLock::new(|| {
+    let mut linear = [0.0; 256];
+    for (channel, linear) in (0..=u8::MAX).zip(&mut linear) {
+        let share = f64::from(channel) / 255.0;
+        *linear = if share <= 0.04045 {
+            share / 12.92
+        } else {
+            libm::pow((share + 0.055) / 1.055, 2.4)
+        };
+    }
+    linear
+});
+
+/// Red, green, blue in sRGB.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Rgb(pub u8, pub u8, pub u8);
+
+impl From<Rgb> for Color {
+    fn from(Rgb(red, green, blue): Rgb) -> Self {
+        Self::Rgb(red, green, blue)
+    }
+}
+
+impl Rgb {
+    /// The background colours that the themes are designed for. The screen itself keeps the
+    /// terminal's own background.
+    pub(crate) const DARK_BACKGROUND: Self = Self(17, 19, 25);
+    pub(crate) const LIGHT_BACKGROUND: Self = Self(251, 250, 247);
+    pub(super) const BLACK: Self = Self(0, 0, 0);
+    pub(super) const WHITE: Self = Self(255, 255, 255);
+
+    /// Returns the relative luminance, from 0 to 1 (WCAG 2.2).
+    fn luminance(self) -> f64 {
+        let linear = |channel: u8| LINEAR[usize::from(channel)];
+        0.2126 * linear(self.0) + 0.7152 * linear(self.1) + 0.0722 * linear(self.2)
+    }
+
+    /// Returns the contrast ratio, from 1 to 21 (WCAG 2.2).
+    pub(super) fn contrast(self, other: Self) -> f64 {
+        let one = self.luminance();
+        let two = other.luminance();
+        (one.max(two) + 0.05) / (one.min(two) + 0.05)
+    }
+
+    /// Returns a mixture that has `percent` of `other` in it.
+    pub(super) fn mixed_with(self, other: Self, percent: u16) -> Self {
+        let mix = |own: u8, other: u8| {
+            let sum = u16::from(own) * (100 - percent) + u16::from(other) * percent;
+            u8::try_from(sum / 100).unwrap_or(u8::MAX)
+        };
+        Self(
+            mix(self.0, other.0),
+            mix(self.1, other.1),
+            mix(self.2, other.2),
+        )
+    }
+
+    /// Returns the colour of a palette index of 16 or more. These form a 6×6×6 cube, followed by 24
+    /// greys.
+    pub(crate) fn of_index(index: u8) -> Self {
+        let step = |position: u8| if position == 0 { 0 } else { 55 + 40 * position };
+        if index >= 232 {
+            let grey = 8 + 10 * (index - 232);
+            return Self(grey, grey, grey);
+        }
+        let cube = index.saturating_sub(16);
+        Self(step(cube / 36), step(cube / 6 % 6), step(cube % 6))
+    }
+}

@@ -1,0 +1,281 @@
+//! The fills of values. A colour means a value, so no two values have the same fill at one time.
+
+use laggard_support::text::compact_value;
+use ratatui::style::{Color, Modifier, Style};
+
+use super::{ThemeKind, colour::Rgb};
+
+/// The text colour on bright fills.
+const INK: Rgb = Rgb(16, 18, 24);
+
+/// A background colour for a value, in true colour and as an index of the 256 palette.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Fill {
+    pub(super) rgb: Rgb,
+    pub(super) index: u8,
+}
+
+/// One colour of the palette, on a dark and on a light terminal.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Swatch {
+    pub(super) name: &'static str,
+    pub(super) dark: Fill,
+    pub(super) light: Fill,
+}
+
+/// The fills in the order in which values get them. Any two differ also under protanopia and
+/// deuteranopia, as simulated after Machado, Oliveira and Fernandes (2009).
+pub(super) static PALETTE: [Swatch; 6] = [
+    swatch("blue", fill(0x2C_5EE0, 26)),
+    swatch("green", fill(0x3A_BA7A, 35)),
+    swatch("lilac", fill(0xB8_9CFF, 141)),
+    Swatch {
+        name: "ice",
+        dark: fill(0xCD_ECF5, 195),
+        light: fill(0x0A_3838, 23),
+    },
+    Swatch {
+        name: "plum",
+        dark: fill(0x7A_3096, 90),
+        light: fill(0x68_2480, 90),
+    },
+    swatch("red", fill(0xC2_2C3E, 124)),
+];
+
+/// The fill of an absent value, and of values for which no colour is left.
+pub(super) static GREY: Swatch = Swatch {
+    name: "",
+    dark: fill(0x34_3844, 237),
+    light: fill(0xE2_E2E2, 254),
+};
+
+/// Further colours, each used only for the value that names it. The shades of yellow, orange and
+/// gold differ from the amber that marks faults.
+pub(super) static NAMED_COLOURS: [Swatch; 29] = [
+    swatch("yellow", fill(0xF5_F55A, 227)),
+    swatch("orange", fill(0xF0_6E14, 202)),
+    swatch("gold", fill(0xC8_AF37, 178)),
+    swatch("teal", fill(0x00_7878, 37)),
+    swatch("purple", fill(0x8C_14C8, 92)),
+    swatch("pink", fill(0xFF_C0CB, 218)),
+    swatch("black", fill(0x00_0000, 16)),
+    swatch("white", fill(0xFF_FFFF, 231)),
+    swatch("gray", fill(0x8C_8C8C, 245)),
+    swatch("grey", fill(0x96_9696, 246)),
+    swatch("brown", fill(0x7D_4628, 52)),
+    swatch("cyan", fill(0x00_FFFF, 51)),
+    swatch("aqua", fill(0x3C_F0DC, 86)),
+    swatch("magenta", fill(0xFF_00FF, 201)),
+    swatch("fuchsia", fill(0xFF_46D2, 206)),
+    swatch("lime", fill(0x00_FF00, 46)),
+    swatch("maroon", fill(0x80_0000, 88)),
+    swatch("navy", fill(0x00_0080, 18)),
+    swatch("olive", fill(0x64_6400, 58)),
+    swatch("silver", fill(0xC0_C0C0, 250)),
+    swatch("violet", fill(0xEE_82EE, 213)),
+    swatch("indigo", fill(0x4B_0082, 54)),
+    swatch("turquoise", fill(0x40_E0D0, 80)),
+    swatch("coral", fill(0xFF_7F50, 209)),
+    swatch("salmon", fill(0xFA_8072, 210)),
+    swatch("crimson", fill(0xDC_143C, 160)),
+    swatch("lavender", fill(0xE6_E6FA, 189)),
+    swatch("beige", fill(0xF5_F5DC, 230)),
+    swatch("tan", fill(0xD2_B48C, 180)),
+];
+
+const fn fill(hex: u32, index: u8) -> Fill {
+    let [_, red, green, blue] = hex.to_be_bytes();
+    Fill {
+        rgb: Rgb(red, green, blue),
+        index,
+    }
+}
+
+const fn swatch(name: &'static str, fill: Fill) -> Swatch {
+    Swatch {
+        name,
+        dark: fill,
+        light: fill,
+    }
+}
+
+impl Fill {
+    /// Returns this fill in true colour, with the more readable text colour on it.
+    pub(super) fn true_style(self) -> Style {
+        let text = if takes_ink(self.rgb) { INK } else { Rgb::WHITE };
+        Style::new().fg(text.into()).bg(self.rgb.into())
+    }
+
+    /// Returns this fill in 256 colours, with the more readable text colour on it.
+    pub(super) fn indexed_style(self) -> Style {
+        let takes_ink = takes_ink(Rgb::of_index(self.index));
+        let text = if takes_ink { 16 } else { 231 };
+        Style::new()
+            .fg(Color::Indexed(text))
+            .bg(Color::Indexed(self.index))
+    }
+
+    /// Returns the darker shade of a card's footer in true colour.
+    pub(super) fn footer_style(self) -> Style {
+        let percent = if takes_ink(self.rgb) { 12 } else { 20 };
+        let shade = self.rgb.mixed_with(Rgb::BLACK, percent);
+        self.true_style()
+            .bg(shade.into())
+            .add_modifier(Modifier::BOLD)
+    }
+}
+
+fn takes_ink(background: Rgb) -> bool {
+    background.contrast(INK) > background.contrast(Rgb::WHITE)
+}
+
+/// Which value has which colour. A value keeps its colour until another value needs it.
+#[derive(Debug, Clone, Default)]
+pub struct ValueColours {
+    /// The owner of each colour of the palette.
+    owners: [Option<ColourOwner>; PALETTE.len()],
+    /// Values that name a colour outside the palette.
+    named: Vec<(String, &'static Swatch)>,
+    /// The value that is highlighted on a terminal without colours.
+    newest: Option<String>,
+    /// The number of calls of [`Self::assign`].
+    round: u64,
+}
+
+#[derive(Debug, Clone)]
+struct ColourOwner {
+    value: String,
+    /// The last round in which the value was on the screen.
+    last_seen: u64,
+}
+
+impl ValueColours {
+    /// Gives colours to `values`, of which the first ones matter most.
+    ///
+    /// A value without a colour takes the first free one, or else the colour whose value has been
+    /// off the screen longest. Values beyond the size of the palette stay or turn grey.
+    pub fn assign(&mut self, values: impl IntoIterator<Item = String>) {
+        self.round += 1;
+        let mut wanted: Vec<String> = Vec::new();
+        for value in values {
+            if let Some(swatch) = find_swatch(&NAMED_COLOURS, &value) {
+                if self.named.iter().all(|(_, taken)| *taken != swatch) {
+                    self.named.push((value.clone(), swatch));
+                }
+                if self.swatch_of(&value) == Some(swatch) {
+                    continue;
+                }
+            }
+            if wanted.len() < PALETTE.len() && !wanted.contains(&value) {
+                wanted.push(value);
+            }
+        }
+        for owner in self.owners.iter_mut().flatten() {
+            if wanted.contains(&owner.value) {
+                owner.last_seen = self.round;
+            }
+        }
+        for value in &wanted {
+            self.claim_own_colour(value);
+        }
+        for value in wanted {
+            if self.swatch_of(&value).is_none() {
+                self.take_free_colour(value);
+            }
+        }
+    }
+
+    /// Returns each value that has a colour, shortened as on a phone, with that colour for CSS.
+    pub fn css_colours(&self, theme: ThemeKind) -> Vec<(String, String)> {
+        let owners = self.owners.iter().zip(&PALETTE);
+        let owned = owners.filter_map(|(owner, swatch)| Some((&owner.as_ref()?.value, swatch)));
+        let named = self.named.iter().map(|(value, swatch)| (value, *swatch));
+        let mut colours = Vec::new();
+        for (value, swatch) in owned.chain(named) {
+            let fill = if theme == ThemeKind::Light {
+                swatch.light
+            } else {
+                swatch.dark
+            };
+            let Rgb(red, green, blue) = fill.rgb;
+            let colour = format!("#{red:02x}{green:02x}{blue:02x}");
+            colours.push((compact_value(value).into_owned(), colour));
+        }
+        colours
+    }
+
+    /// Marks the value that stands out on terminals without colours.
+    pub fn set_newest(&mut self, value: Option<String>) {
+        self.newest = value;
+    }
+
+    /// Returns the colours outside the palette that values have, in the order of their first use.
+    pub(super) fn named_swatches(&self) -> impl Iterator<Item = &'static Swatch> {
+        self.named.iter().map(|(_, swatch)| *swatch)
+    }
+
+    pub(super) fn is_newest(&self, value: &str) -> bool {
+        self.newest.as_deref() == Some(value)
+    }
+
+    /// Returns the colour of a value; `None` if it is grey.
+    pub(super) fn swatch_of(&self, value: &str) -> Option<&'static Swatch> {
+        for (owner, swatch) in self.owners.iter().zip(&PALETTE) {
+            if owner.as_ref().is_some_and(|owner| owner.value == value) {
+                return Some(swatch);
+            }
+        }
+        let named = self.named.iter().find(|(owner, _)| owner == value);
+        named.map(|(_, swatch)| *swatch)
+    }
+
+    /// Gives a value that names a colour, such as "red", that colour, unless another visible value
+    /// with that name, such as "Red", already has it.
+    fn claim_own_colour(&mut self, value: &str) {
+        let Some(index) = PALETTE
+            .iter()
+            .position(|swatch| names_colour(value, swatch))
+        else {
+            return;
+        };
+        let is_taken = self.owners[index].as_ref().is_some_and(|owner| {
+            owner.last_seen == self.round && names_colour(&owner.value, &PALETTE[index])
+        });
+        if is_taken {
+            return;
+        }
+        for owner in &mut self.owners {
+            owner.take_if(|owner| owner.value == value);
+        }
+        self.owners[index] = Some(ColourOwner {
+            value: value.to_owned(),
+            last_seen: self.round,
+        });
+    }
+
+    fn take_free_colour(&mut self, value: String) {
+        let last_seen =
+            |owner: &Option<ColourOwner>| owner.as_ref().map_or(0, |owner| owner.last_seen);
+        let oldest = self.owners.iter_mut().min_by_key(|owner| last_seen(owner));
+        if let Some(owner) = oldest {
+            *owner = Some(ColourOwner {
+                value,
+                last_seen: self.round,
+            });
+        }
+    }
+}
+
+fn find_swatch(swatches: &'static [Swatch], value: &str) -> Option<&'static Swatch> {
+    let text = compact_value(value);
+    let word = text.trim();
+    swatches
+        .iter()
+        .find(|swatch| swatch.name.eq_ignore_ascii_case(word))
+}
+
+fn names_colour(value: &str, swatch: &Swatch) -> bool {
+    swatch
+        .name
+        .eq_ignore_ascii_case(compact_value(value).trim())
+}
