@@ -8,7 +8,8 @@ use std::slice::from_ref;
 
 use laggard_lab::{
     GoalAttempt, GoalProgress, PauseKind, Snapshot,
-    sentences::{self, Headline, News, split_first_sentence},
+    caption::CaptionKind,
+    sentences::{self, Headline, split_first_sentence},
 };
 use laggard_run::script::LessonPrompt;
 use laggard_term::theme::{ColourRole, Styles};
@@ -58,9 +59,9 @@ impl<'a> Caption<'a> {
             return Self::of_headline(styles, split_first_sentence(&finding));
         }
 
-        let news = snapshot.news();
-        let advice = advice(ui, snapshot, &news);
-        let mut headline = news.headline();
+        let latest = snapshot.caption();
+        let advice = advice(ui, snapshot, latest.kind);
+        let mut headline = Headline::from(latest);
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);
         }
@@ -74,10 +75,10 @@ impl<'a> Caption<'a> {
     /// Returns the state of the picked link, unless an anomaly has happened since the last key.
     fn of_picked_link(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
         let link = ui.selection.link?;
-        if ui.status.has_newer_news(snapshot) && snapshot.news().is_trouble() {
+        if ui.status.has_newer_event(snapshot) && snapshot.caption().kind.is_trouble() {
             return None;
         }
-        let headline = snapshot.news_of_link(link.from, link.to).headline();
+        let headline = snapshot.caption_of_link(link.from, link.to).into();
         let has_choice = ui.awaits_link_end() && snapshot.view.replicas.len() > 2;
         Some(Self {
             advice: has_choice.then(|| "Press a replica's number to choose the other end.".into()),
@@ -100,7 +101,7 @@ impl<'a> Caption<'a> {
     pub(crate) fn of_snapshot(snapshot: &Snapshot, styles: Styles<'a>) -> Self {
         let headline = match &snapshot.script.said {
             Some(said) => split_first_sentence(said.text()),
-            None => snapshot.news().headline(),
+            None => snapshot.caption().into(),
         };
         Self::of_headline(styles, headline)
     }
@@ -197,7 +198,7 @@ pub(super) fn min_height(width: u16) -> u16 {
 }
 
 /// Returns the sentence that suggests what to try next.
-fn advice(ui: &Ui, snapshot: &Snapshot, news: &News) -> Option<String> {
+fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
     if let Some(server) = &ui.options.server {
         return Some(format!("Serving {}", server.join_url(0)));
     }
@@ -208,8 +209,7 @@ fn advice(ui: &Ui, snapshot: &Snapshot, news: &News) -> Option<String> {
     }
     // After an anomaly the caption needs its rows for the cause, and the key line offers the
     // explanation.
-    let is_anomaly = news.is_trouble() && !matches!(news, News::Conflict { .. });
-    if is_anomaly || matches!(news, News::Busy { .. }) {
+    if latest.is_anomaly() || matches!(latest, CaptionKind::Busy { .. }) {
         return None;
     }
     let advice = coach::advice(ui, snapshot)?;

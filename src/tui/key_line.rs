@@ -1,7 +1,7 @@
 //! The bottom row of the screen: up to five keys that are useful at this moment, and the key for
 //! help.
 
-use laggard_lab::{GoalAttempt, GoalProgress, LinkCut, Snapshot, sentences::News};
+use laggard_lab::{GoalAttempt, GoalProgress, LinkCut, Snapshot, caption::CaptionKind};
 use laggard_run::script::LessonPrompt;
 use laggard_term::{
     paint::cells,
@@ -402,11 +402,11 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
 }
 
 fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
-    let news = snapshot.news();
+    let latest = snapshot.caption().kind;
     let has_several_keys = snapshot.view.keys.len() > 1;
     if snapshot.is_busy() {
         hints.add_all(&[Action::PauseOrRun, Action::Explain], snapshot);
-    } else if news.is_trouble() && !snapshot.has_question() {
+    } else if latest.is_trouble() && !snapshot.has_question() {
         hints.add_usual(Action::Explain, snapshot);
     }
     if snapshot.comparison.is_some() {
@@ -437,7 +437,7 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         if !snapshot.is_running() {
             hints.add_usual(Action::PauseOrRun, snapshot);
         }
-        if matches!(news, News::Lost { .. }) {
+        if matches!(latest, CaptionKind::LostWrite(_)) {
             hints.add_all(&[Action::StepBack, Action::Compare], snapshot);
         }
     }

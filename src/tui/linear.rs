@@ -193,7 +193,7 @@ impl Repl {
             let status = &mut self.ui.status.line;
             status.take_if(|line| action != Action::Undo && matches!(line, StatusLine::Done(_)));
             let Headline { lead, rest } =
-                self.snapshot().news_of_link(link.from, link.to).headline();
+                self.snapshot().caption_of_link(link.from, link.to).into();
             say(format!("{lead} {rest}").trim_end());
         } else if selects || (replica != replica_before && !self.is_asking()) {
             say(&format!(

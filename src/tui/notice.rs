@@ -1,7 +1,7 @@
 //! The notice in the status row: the response to the last key, the reason why it was refused, or a
 //! warning. It is never bold, because the caption above it tells what happens in the run.
 
-use laggard_lab::{Snapshot, StatusMessage, sentences::News};
+use laggard_lab::{Snapshot, StatusMessage, caption::CaptionKind};
 use laggard_term::{
     paint::wrap_words,
     theme::{ColourRole, Styles},
@@ -79,11 +79,11 @@ fn response(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
             | StatusMessage::StaleReadReached(_)
             | StatusMessage::LostWrite,
         ) => true,
-        Some(StatusMessage::Anomaly(_)) => snapshot.news().is_trouble(),
-        Some(StatusMessage::Reached(_)) => matches!(snapshot.news(), News::Converged { .. }),
+        Some(StatusMessage::Anomaly(_)) => snapshot.caption().kind.is_trouble(),
+        Some(StatusMessage::Reached(_)) => snapshot.caption().kind == CaptionKind::Converged,
         // These messages arrive in the same step as their command, so that step must not hide them.
         Some(_) => ui.status.is_outdated(snapshot),
-        None => ui.status.is_outdated(snapshot) || ui.status.has_newer_news(snapshot),
+        None => ui.status.is_outdated(snapshot) || ui.status.has_newer_event(snapshot),
     };
     if is_superseded {
         None

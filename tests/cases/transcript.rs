@@ -128,8 +128,8 @@ fn captions(timeline: &mut Timeline) -> String {
 }
 
 fn caption(timeline: &Timeline, key: KeyId) -> String {
-    let headline = paused_snapshot(timeline, key, None).news().headline();
-    let text = format!("    {} {}", headline.lead, headline.rest);
+    let caption = paused_snapshot(timeline, key, None).caption();
+    let text = format!("    {} {}", caption.lead, caption.rest);
     text.trim_end().to_owned()
 }
 

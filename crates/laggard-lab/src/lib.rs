@@ -5,7 +5,7 @@
 //! | to do this | use |
 //! |-|-|
 //! | give commands, pause, rewind and undo | [`Laboratory`], [`LaboratoryRequest`] |
-//! | read the state at one instant | [`Snapshot`], [`chart`] |
+//! | read the state at one instant | [`Snapshot`], [`caption`], [`chart`] |
 //! | run in real time, as a tokio task | [`spawn`], [`ActorHandle`] |
 //! | save and resume a session | [`encode_session`], [`JournalWriter`], [`SavedRun`] |
 //! | export a run | [`export`] |
@@ -67,11 +67,11 @@
 #![warn(missing_docs)]
 
 mod actor;
+pub mod caption;
 pub mod chart;
 pub mod class;
 mod comparison;
 pub mod drawings;
-mod explain;
 pub mod export;
 pub mod grading;
 mod journal;
@@ -86,7 +86,6 @@ pub use class::{
     server_info::{AccessCodes, ClockMode, ServerInfo},
 };
 pub use comparison::CompareWith;
-pub use explain::question_outcome::outcome;
 pub use grading::goal_attempt::{GoalAttempt, GoalProgress, check_goal};
 pub use journal::{
     file::{EndedSession, JOURNAL_ENDING, JournalFile, JournalFolder},
@@ -112,6 +111,7 @@ pub use snapshot::{
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
     paused::{SnapshotSeries, paused_comparison, paused_snapshot},
+    question_outcome::outcome,
     sides::LinkCut,
     step_focus::StepFocus,
     suggested_values::{format_typed, next_value, offers},

@@ -1,4 +1,4 @@
-//! The sentences of a live session: captions, advice, settings and the status line.
+//! The sentences of a live session: advice, settings and the status line.
 //!
 //! This module only turns data into English. Its callers query the simulation and decide which
 //! sentence is true.
@@ -6,10 +6,9 @@
 //! | module | subject |
 //! |-|-|
 //! | `advice` | what to try next |
-//! | `cache_news` | the caption for an event at the cache, and what each strategy does |
 //! | `challenges` | what a challenge allows and forbids |
-//! | `network_news` | the caption for a partition, a single link, or a client that waits |
-//! | `news` | the latest notable event, for the caption |
+//! | `countdown` | the time that a waiting client has left |
+//! | `headline` | a text whose first sentence is shown in bold |
 //! | `protocols` | the options, failover and clocks of a protocol |
 //! | `refusals` | why a key did nothing |
 //! | `reload` | what went wrong when a changed preset was replayed |
@@ -18,33 +17,29 @@
 //! | `status` | the messages of the status line |
 
 mod advice;
-mod cache_news;
 mod challenges;
-mod network_news;
-mod news;
+mod countdown;
+mod headline;
 mod protocols;
 mod refusals;
 mod reload;
 mod requests;
-mod retries;
 mod settings;
 mod status;
 
 pub use advice::{
     Advice, AfterRecovery, GOAL_MISSED, GOAL_NEEDS_TIME, Tip, actions_left_text, goal_reached_text,
 };
-pub use cache_news::{CacheNews, CacheOutlook, CacheTopic, OldUntil, cache_strategy_meaning};
 pub use challenges::{ForbiddenCommand, SAVE_ANSWER, challenge_text};
-pub use network_news::{LinkNews, LinkTopic, SidesNews, UnheardReplica, Writers, countdown_text};
-pub use news::{Contents, Headline, Laggard, MissedWrite, News, Totals, split_first_sentence};
+pub use countdown::countdown_text;
+pub use headline::{Headline, split_first_sentence};
 pub use protocols::{clock_setting, failover_setting, option_meaning};
 pub use refusals::Refusal;
 pub use reload::ReloadProblem;
 pub use requests::CallError;
-pub use retries::{RetryNews, RetryStage};
 pub use settings::{
     ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION,
-    Setting, level_error_text, level_names, overlap_text, setting_meaning,
+    Setting, cache_strategy_meaning, level_error_text, level_names, overlap_text, setting_meaning,
 };
 pub(crate) use status::ANOMALY_SEARCH_LIMIT;
 pub use status::StatusMessage;

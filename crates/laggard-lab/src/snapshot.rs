@@ -11,6 +11,7 @@ pub(crate) mod cached_key;
 pub(crate) mod events;
 pub(crate) mod freshness;
 pub(crate) mod paused;
+pub(crate) mod question_outcome;
 pub(crate) mod related_keys;
 pub(crate) mod replicas;
 pub(crate) mod sides;

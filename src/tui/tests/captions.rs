@@ -3,17 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use laggard_explain::sentences::{CopyState, WriteWords, values_text};
+use laggard_explain::sentences::{CopyState, values_text};
 use laggard_lab::{
-    LinkCut, Snapshot, Wait,
-    sentences::{
-        CacheNews, CacheOutlook, CacheTopic, Contents, Laggard, LinkNews, MissedWrite, News,
-        SidesNews,
-    },
+    LinkCut, Snapshot,
+    caption::{CaptionKind, LaggingReplica, MissedWrite},
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{
-    EventKind, NodeId, OperationOutcome, SimDuration,
+    EventKind, KeyId, NodeId, OperationId, OperationOutcome,
     action::NodeStatus,
     protocol::{MemberNews, ReplicaRole},
 };
@@ -91,7 +88,7 @@ fn the_caption_tells_the_first_minute() {
 }
 
 #[test]
-fn the_answer_to_a_key_gives_way_to_newer_news() {
+fn the_answer_to_a_key_gives_way_to_a_newer_event() {
     let mut stage = favorite_color();
     stage.keys("w+");
     let response = "for messages sent from now on";
@@ -150,7 +147,7 @@ fn two_primaries_are_split_brain_only_once_both_have_taken_a_write() {
     stage.keys("w3w");
     assert_eq!(
         check(&stage, "two primaries"),
-        "TwoLeaders",
+        "SplitBrain",
         "{}",
         caption(&stage)
     );
@@ -184,133 +181,103 @@ fn a_click_on_a_key_of_the_key_line_presses_it() {
     );
 }
 
-/// Checks claims against the state of the replicas and the history, and not against the ledger's records.
-struct Judge<'a>(&'a Snapshot);
-
-/// Returns true if `short` is `name`, or the beginning of `name` followed by an ellipsis.
-fn is_named(name: &str, short: &str) -> bool {
-    match short.strip_suffix('…') {
-        Some(beginning) => name.starts_with(beginning),
-        None => name == short,
-    }
+/// Checks a caption against the state of the replicas and the history, and not against the ledger's
+/// records.
+struct Judge<'a> {
+    snapshot: &'a Snapshot,
+    /// The second sentence of the caption.
+    rest: &'a str,
 }
 
 impl Judge<'_> {
-    fn node(&self, name: &str) -> NodeId {
-        let mut nodes = self.0.node_ids();
-        nodes
-            .find(|node| is_named(self.0.replica_name(*node), name))
-            .expect("a replica")
+    fn operation(&self, op: OperationId) -> &RunOperation {
+        let operation = self.snapshot.operations.operation(op);
+        operation.expect("an operation that the run remembers")
     }
 
-    fn operations_of(&self, client: &str) -> impl Iterator<Item = &RunOperation> {
-        let operations = self.0.operations.operations.iter().rev();
-        operations.filter(move |operation| is_named(&self.0.client_name(operation.client), client))
+    fn is_acknowledged(&self, op: OperationId) -> bool {
+        let answer = self.operation(op).answer.as_ref();
+        answer.is_some_and(OperationOutcome::is_ok)
     }
 
-    fn last_read(&self, client: &str) -> &RunOperation {
-        let reads = self
-            .operations_of(client)
-            .filter(|operation| operation.act.is_read() && operation.returned.is_some());
-        reads.max_by_key(|read| read.returned).expect("a read")
+    fn is_stale(&self, read: OperationId) -> bool {
+        self.operation(read).staleness.is_some()
     }
 
-    fn write(&self, words: &WriteWords) -> &RunOperation {
-        let mut operations = self.operations_of(&words.client);
-        let write = operations.find(|operation| {
-            operation.accepted.as_ref().is_some_and(|accepted| {
-                accepted.version.value.to_string() == words.value
-                    && words
-                        .number
-                        .is_none_or(|number| number == accepted.version.number)
-            })
-        });
-        write.expect("a write")
+    fn holds(&self, node: NodeId, write: OperationId) -> bool {
+        let write = self.operation(write);
+        let held = self.snapshot.run.simulation().held(node, write.key);
+        held.contains(&write.versions()[0])
     }
 
-    fn is_acknowledged(&self, words: &WriteWords) -> bool {
-        self.write(words)
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_ok)
+    fn is_held_without(&self, write: OperationId, other: OperationId) -> bool {
+        let mut nodes = self.snapshot.node_ids();
+        nodes.any(|node| self.holds(node, write) && !self.holds(node, other))
     }
 
-    fn holds(&self, node: NodeId, words: &WriteWords) -> bool {
-        let write = self.write(words);
-        self.0
-            .run
-            .simulation()
-            .held(node, write.key)
-            .contains(&write.versions()[0])
-    }
-
-    fn is_true_of_copy(&self, words: &WriteWords, laggard: &Laggard) -> bool {
-        let node = self.node(&laggard.replica);
-        let view = &self.0.view;
+    fn is_true_of_copy(&self, write: OperationId, lagging: LaggingReplica) -> bool {
+        let snapshot = self.snapshot;
+        let LaggingReplica { node, copy } = lagging;
+        let view = &snapshot.view;
         let mut messages = view.messages.iter().filter(|message| message.to == node);
-        match laggard.copy {
+        match copy {
             CopyState::CaughtUp(at) => at <= Some(view.position.time),
             CopyState::Overridden => true,
-            _ if self.holds(node, words) => false,
+            _ if self.holds(node, write) => false,
             CopyState::InFlight(left) | CopyState::Gossiped(left) => {
-                self.0.is_up(node)
+                snapshot.is_up(node)
                     && messages.any(|message| {
                         message.blocked_by.is_none() && message.arrives == view.position.time + left
                     })
             }
-            CopyState::BehindPartition | CopyState::BehindCutLink => {
-                self.0.node_ids().any(|sender| self.0.blocks(sender, node))
-            }
-            CopyState::ReceiverDown => self.0.replica(node).status == NodeStatus::Crashed,
-            CopyState::ReceiverFrozen => self.0.replica(node).status == NodeStatus::Frozen,
-            CopyState::HeldBack => !self.0.replica(node).held_back.is_empty(),
+            CopyState::BehindPartition | CopyState::BehindCutLink => snapshot
+                .node_ids()
+                .any(|sender| snapshot.blocks(sender, node)),
+            CopyState::ReceiverDown => snapshot.replica(node).status == NodeStatus::Crashed,
+            CopyState::ReceiverFrozen => snapshot.replica(node).status == NodeStatus::Frozen,
+            CopyState::HeldBack => !snapshot.replica(node).held_back.is_empty(),
             _ => true,
         }
     }
 
-    fn is_true_of_cache(&self, news: &CacheNews) -> bool {
-        let simulation = self.0.run.simulation();
-        let holds = |value: &str, is_old: bool| {
-            simulation.key_ids().any(|key| {
-                simulation.cached(key).is_some_and(|held| {
-                    let staleness = self.0.run.ledger().staleness(key, held, simulation);
-                    value.ends_with(&values_text(held)) && staleness.is_some() == is_old
-                })
+    fn is_true_of_cache(&self, key: KeyId) -> bool {
+        let run = &self.snapshot.run;
+        let simulation = run.simulation();
+        let serves = |is_stale: bool| {
+            simulation.cached(key).is_some_and(|held| {
+                let staleness = run.ledger().staleness(key, held, simulation);
+                self.rest.contains(&values_text(held)) && staleness.is_some() == is_stale
             })
         };
-        let is_topic_true = match (&news.topic, &news.client) {
-            (CacheTopic::StaleHit, Some(client)) => self.last_read(client).staleness.is_some(),
-            (CacheTopic::LeftBehind, _) => self.0.convergence.converged(),
-            _ => true,
-        };
-        is_topic_true
-            && match &news.outlook {
-                CacheOutlook::Message { .. } => !self.0.cache_messages().is_empty(),
-                CacheOutlook::Empty => simulation
-                    .key_ids()
-                    .any(|key| simulation.cached(key).is_none()),
-                CacheOutlook::Down => self.0.is_cache_down(),
-                CacheOutlook::Current(value) => holds(value, false),
-                CacheOutlook::Old(value, _) => holds(value, true),
-            }
+        match self.rest {
+            "The cache has no entry." => simulation.cached(key).is_none(),
+            rest if rest.starts_with("The cache is down") => self.snapshot.is_cache_down(),
+            rest if rest.starts_with("Reads get") => serves(false),
+            rest if rest.starts_with("The cache serves the old") => serves(true),
+            _ => !self.snapshot.cache_messages().is_empty(),
+        }
     }
 
     /// Lets a clone of the run go on. The operation must end within its countdown, and exactly at
     /// the end of it if too few replicas are within reach.
-    fn is_true_of_wait(&self, operation: &RunOperation, wait: Wait) -> bool {
+    fn is_true_of_wait(&self, operation: &RunOperation) -> bool {
+        if operation.answer.is_some() {
+            return false;
+        }
+        let wait = self.snapshot.wait_of(operation);
         // For a client that retries, the timeout ends only an attempt.
-        let policy = &self.0.view.clients[operation.client.index()].policy;
+        let policy = &self.snapshot.view.clients[operation.client.index()].policy;
         let Some(left) = wait.time_left.filter(|_| policy.on_timeout.gives_up()) else {
             return true;
         };
-        let deadline = self.0.view.position.time + left;
+        let deadline = self.snapshot.view.position.time + left;
         let mut facts = Vec::new();
-        self.0
+        self.snapshot
             .run
             .simulation()
             .clone()
             .advance_to(deadline, &mut facts);
-        let is_hopeless = wait.answers.is_some_and(|it| it.too_few.is_some());
+        let is_hopeless = wait.answers.is_some_and(|count| count.too_few.is_some());
         facts.iter().any(|fact| match &fact.kind {
             EventKind::Answered { op, outcome } if *op == operation.op => {
                 let has_timed_out = matches!(outcome, OperationOutcome::TimedOut { .. });
@@ -320,221 +287,182 @@ impl Judge<'_> {
         })
     }
 
-    fn is_true_of_link(&self, link: &LinkNews) -> bool {
-        let [from, to] = link.ends.each_ref().map(|name| self.node(name));
-        let is_cut = match link.cut {
+    fn is_true_of_link(&self, [from, to]: [NodeId; 2]) -> bool {
+        let snapshot = self.snapshot;
+        let is_cut = match snapshot.link_cut(from, to) {
             LinkCut::Whole => [false, false],
             LinkCut::Outgoing => [true, false],
             LinkCut::Incoming => [false, true],
             LinkCut::Both => [true, true],
         };
-        let blocked = [self.0.blocks(from, to), self.0.blocks(to, from)];
-        blocked == is_cut.map(|is_cut| is_cut || link.has_wall)
+        let blocked = [snapshot.blocks(from, to), snapshot.blocks(to, from)];
+        blocked == is_cut.map(|is_cut| is_cut || snapshot.has_wall(from, to))
     }
 
-    fn is_true_of_sides(&self, news: &SidesNews) -> bool {
-        let is_blocked =
-            |one: &String, other: &String| self.0.blocks(self.node(one), self.node(other));
-        let are_apart = |(index, side): (usize, &Vec<String>)| {
-            let mut others = news.sides[index + 1..].iter().flatten();
-            others.all(|other| side.iter().all(|one| is_blocked(one, other)))
-        };
-        let is_alone = |name: &String| news.sides.contains(&vec![name.clone()]);
-        news.sides.len() > 1
-            && news.sides.iter().enumerate().all(are_apart)
-            && news.cut_off.as_ref().is_none_or(is_alone)
+    fn is_true_of_sides(&self) -> bool {
+        let snapshot = self.snapshot;
+        let topology = snapshot.run.simulation().topology();
+        let members = snapshot.node_ids().filter(|node| !topology.has_left(*node));
+        let sides = snapshot.divide_by_walls(&members.collect::<Vec<_>>());
+        sides.len() > 1
+            && sides.iter().enumerate().all(|(index, side)| {
+                let mut others = sides[index + 1..].iter().flatten();
+                others.all(|other| side.iter().all(|one| snapshot.blocks(*one, *other)))
+            })
     }
 
-    fn is_leader(&self, name: &str) -> bool {
-        self.0
-            .replica(self.node(name))
-            .role
-            .is_some_and(ReplicaRole::is_leader)
+    fn is_true_of_miss(
+        &self,
+        read: OperationId,
+        missed: OperationId,
+        relation: MissedWrite,
+    ) -> bool {
+        let read = self.operation(read);
+        let write = self.operation(missed);
+        let was_saved = self.is_acknowledged(missed) && write.returned < Some(read.invoked);
+        match relation {
+            MissedWrite::Own => was_saved && write.client == read.client,
+            MissedWrite::Acknowledged => was_saved,
+            MissedWrite::ReadBefore => true,
+        }
     }
 
-    #[expect(clippy::too_many_lines, reason = "one arm for each kind of news")]
-    fn is_true(&self, news: &News) -> bool {
-        let snapshot = self.0;
-        match news {
-            News::Start { value, .. } => value.is_some() == snapshot.convergence.converged(),
-            News::Waiting { client, wait, .. } => self.operations_of(client).any(|operation| {
-                operation.answer.is_none() && self.is_true_of_wait(operation, *wait)
-            }),
-            News::Saved { write, laggard, .. } => {
+    fn is_true_of_loss(&self, write: OperationId) -> bool {
+        let settings = &self.snapshot.view.settings;
+        let rule = settings.conflict_resolution(self.operation(write).key);
+        let names_timestamps = self.rest.contains("timestamp") || self.rest.contains("clock");
+        self.is_acknowledged(write)
+            && self
+                .snapshot
+                .node_ids()
+                .all(|node| !self.holds(node, write))
+            && (rule.uses_timestamps() || !names_timestamps)
+    }
+
+    fn have_converged(&self) -> bool {
+        let simulation = self.snapshot.run.simulation();
+        let key = self.snapshot.focus;
+        let states: Vec<_> = simulation
+            .owners(key)
+            .map(|node| simulation.held(node, key))
+            .collect();
+        states.iter().all(|state| *state == states[0])
+    }
+
+    fn is_leader(&self, node: NodeId) -> bool {
+        let role = self.snapshot.replica(node).role;
+        role.is_some_and(ReplicaRole::is_leader)
+    }
+
+    fn has_anomaly(&self, kind: AnomalyKind) -> bool {
+        self.snapshot.run.ledger().anomalies().of(kind).is_some()
+    }
+
+    fn is_true(&self, kind: CaptionKind) -> bool {
+        let snapshot = self.snapshot;
+        match kind {
+            CaptionKind::Start | CaptionKind::LostUpdate(None) => true,
+            CaptionKind::Waiting(op) => self.is_true_of_wait(self.operation(op)),
+            CaptionKind::Saved { write, lagging } => {
                 self.is_acknowledged(write)
-                    && laggard
-                        .as_ref()
-                        .is_none_or(|laggard| self.is_true_of_copy(write, laggard))
+                    && lagging.is_none_or(|lagging| self.is_true_of_copy(write, lagging))
             }
-            News::NotApplied { write, standby, .. } => {
-                let node = self.node(standby);
-                !self.holds(node, write)
-                    && snapshot
-                        .replica(node)
-                        .sql
-                        .as_ref()
-                        .is_some_and(|sql| !sql.hidden.is_empty())
+            CaptionKind::NotApplied { write, standby } => {
+                let sql = snapshot.replica(standby).sql.as_ref();
+                !self.holds(standby, write) && sql.is_some_and(|sql| !sql.hidden.is_empty())
             }
-            News::Cache(news) => self.is_true_of_cache(news),
-            News::Read { client, .. } => self.last_read(client).staleness.is_none(),
-            News::QuorumRead {
-                client,
-                answered,
-                overlap,
-                ..
-            } => {
-                let read = self.last_read(client);
-                read.staleness.is_none()
-                    && read.answered.len() == answered.len()
-                    && overlap.iter().all(|replica| answered.contains(replica))
+            CaptionKind::Cache(key) => self.is_true_of_cache(key),
+            CaptionKind::StaleCacheHit { read, key } => {
+                self.is_stale(read) && self.is_true_of_cache(key)
             }
-            News::StaleRead {
-                client,
+            CaptionKind::StaleCacheEntry(key) => {
+                self.have_converged() && self.is_true_of_cache(key)
+            }
+            CaptionKind::Read(read) => !self.is_stale(read),
+            CaptionKind::QuorumRead(read) => {
+                !self.is_stale(read) && self.operation(read).answered.len() > 1
+            }
+            CaptionKind::StaleRead {
+                read,
                 missed,
                 relation,
-                laggard,
-                ..
+                lagging,
             } => {
-                let read = self.last_read(client);
-                let write = self.write(missed);
-                let was_saved = self.is_acknowledged(missed) && write.returned < Some(read.invoked);
-                let is_related = match relation {
-                    MissedWrite::Own => was_saved && write.client == read.client,
-                    MissedWrite::Acknowledged => was_saved,
-                    MissedWrite::ReadBefore => true,
-                };
-                is_related && self.is_true_of_copy(missed, laggard)
+                self.is_true_of_miss(read, missed, relation)
+                    && self.is_true_of_copy(missed, lagging)
             }
-            News::StaleReadOfUnknownWrite { client, .. } => {
-                self.last_read(client).staleness.is_some()
+            CaptionKind::StaleReadOfUnknownWrite(read) => {
+                read.is_some_and(|read| self.is_stale(read))
             }
-            News::Failed { client, .. } => self.operations_of(client).any(|operation| {
-                operation
-                    .answer
-                    .as_ref()
-                    .is_some_and(|answer| !answer.is_ok())
-            }),
-            News::Lost {
-                write: Some(write),
-                cause,
-            } => {
-                let has_timestamps = snapshot
-                    .view
-                    .settings
-                    .conflict_resolution(self.write(write).key)
-                    .uses_timestamps();
-                let names_timestamps = cause.contains("timestamp") || cause.contains("clock");
-                self.is_acknowledged(write)
-                    && snapshot.node_ids().all(|node| !self.holds(node, write))
-                    && (has_timestamps || !names_timestamps)
+            CaptionKind::Failed(op) => {
+                self.operation(op).answer.is_some() && !self.is_acknowledged(op)
             }
-            News::Conflict { first, second, .. } => {
-                // A client may have written the same value to another key, too.
-                let holds = |node, words: &WriteWords| {
-                    let held = snapshot.run.simulation().held(node, snapshot.focus);
-                    held.all_versions().iter().any(|version| {
-                        Some(version.number) == words.number
-                            && version.value.to_string() == words.value
-                    })
-                };
-                let is_held_alone = |one, other| {
-                    snapshot
-                        .node_ids()
-                        .any(|node| holds(node, one) && !holds(node, other))
-                };
-                let writes = snapshot.operations.operations.iter();
-                let has_ok = |words: &WriteWords| {
-                    writes.clone().any(|write| {
-                        write.key == snapshot.focus
-                            && write.accepted.as_ref().map(|it| it.version.number) == words.number
-                            && write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
-                    })
-                };
-                is_held_alone(first, second)
-                    && is_held_alone(second, first)
-                    && has_ok(first)
-                    && has_ok(second)
+            CaptionKind::Retry(op) => self.operation(op).attempts.is_some(),
+            CaptionKind::CountedTwice => self.has_anomaly(AnomalyKind::CountedTwice),
+            CaptionKind::LostWrite(Some(write)) => self.is_true_of_loss(write),
+            CaptionKind::LostWrite(None) => !snapshot.lost_writes().is_empty(),
+            CaptionKind::LostUpdate(Some(writes)) => {
+                writes.iter().all(|write| self.is_acknowledged(*write))
             }
-            News::GuaranteeBroken { guarantee, .. } => snapshot
-                .run
-                .ledger()
-                .anomalies()
-                .of(AnomalyKind::Broken(*guarantee))
-                .is_some(),
-            News::Converged { contents, took, .. } => {
-                let simulation = snapshot.run.simulation();
-                let states: Vec<_> = simulation
-                    .owners(snapshot.focus)
-                    .map(|node| simulation.held(node, snapshot.focus))
-                    .collect();
-                let has_contents = match contents {
-                    Contents::Version(number) => states[0].versions()[0].number == *number,
-                    Contents::Siblings(count) => states[0].versions().len() == *count,
-                    Contents::Value(_) => true,
-                };
-                has_contents
-                    && *took > SimDuration::ZERO
-                    && states.iter().all(|state| *state == states[0])
+            CaptionKind::OneAcknowledged {
+                acknowledged,
+                other,
+            } => self.is_acknowledged(acknowledged) && !self.is_acknowledged(other),
+            CaptionKind::Conflict([first, second]) => {
+                self.is_acknowledged(first)
+                    && self.is_acknowledged(second)
+                    && self.is_held_without(first, second)
+                    && self.is_held_without(second, first)
             }
-            News::Retry(retry) => self.operations_of(&retry.client).any(|operation| {
-                let attempts = operation.attempts.as_ref();
-                attempts.is_some_and(|it| (it.count, it.has_key) == (retry.attempt, retry.has_key))
-            }),
-            News::Promoted { replica, .. } => self.is_leader(replica),
-            News::TwoLeaders { first, second, .. } => {
-                self.is_leader(first) && self.is_leader(second)
+            CaptionKind::GuaranteeBroken(guarantee) => {
+                self.has_anomaly(AnomalyKind::Broken(guarantee))
             }
-            News::Fault { replica, fault } => {
-                snapshot.replica(self.node(replica)).status == fault.info().status_after
+            CaptionKind::Converged => self.have_converged(),
+            CaptionKind::Promoted(node) => self.is_leader(node),
+            CaptionKind::TwoLeaders(nodes) | CaptionKind::SplitBrain(nodes) => {
+                nodes.iter().all(|node| self.is_leader(*node))
             }
-            News::Membership { replica, news, .. } => {
-                let has_left = snapshot
-                    .run
-                    .simulation()
-                    .topology()
-                    .has_left(self.node(replica));
-                has_left == matches!(news, MemberNews::Left | MemberNews::Detached)
+            CaptionKind::Fault(node, fault) => {
+                snapshot.replica(node).status == fault.info().status_after
             }
-            News::Link(link) => self.is_true_of_link(link),
-            News::Partitioned(news) => self.is_true_of_sides(news),
-            News::OneConfirmed {
-                saved, unconfirmed, ..
-            } => self.is_acknowledged(saved) && !self.is_acknowledged(unconfirmed),
-            News::Healed { remaining, .. } => *remaining == snapshot.view.partitions.len(),
-            News::LostUpdate {
-                update,
-                overwritten,
-            } => update
-                .iter()
-                .chain(overwritten)
-                .all(|it| self.is_acknowledged(it)),
-            News::Lost { write: None, .. } => !snapshot.lost_writes().is_empty(),
-            News::Busy { totals, .. } => totals.stale_reads <= snapshot.tally.stale_reads,
+            CaptionKind::Membership(node, change) => {
+                let has_left = snapshot.run.simulation().topology().has_left(node);
+                has_left == matches!(change, MemberNews::Left | MemberNews::Detached)
+            }
+            CaptionKind::Link(ends, _) => self.is_true_of_link(ends),
+            CaptionKind::Partitioned => self.is_true_of_sides(),
+            CaptionKind::Healed => {
+                self.rest.contains("other cut") != snapshot.view.partitions.is_empty()
+            }
+            CaptionKind::Busy { has_anomalies } => {
+                !has_anomalies
+                    || snapshot.tally.stale_reads > 0
+                    || self.has_anomaly(AnomalyKind::LostWrite)
+            }
         }
     }
 }
 
-/// Checks the present caption. Returns the kind of its news.
-fn check(stage: &Stage, place: &str) -> String {
+/// Checks the present caption, and returns the name of its kind.
+fn check(stage: &Stage, context: &str) -> &'static str {
     let snapshot = stage.snapshot();
-    let news = snapshot.news();
-    let headline = news.headline();
-    assert!(Judge(&snapshot).is_true(&news), "{place}: {news:?}");
-    for row in [&headline.lead, &headline.rest] {
-        assert!(row.width() <= usize::from(WIDTH), "{place}: {row}");
+    let caption = snapshot.caption();
+    let judge = Judge {
+        snapshot: &snapshot,
+        rest: &caption.rest,
+    };
+    assert!(judge.is_true(caption.kind), "{context}: {caption:?}");
+    for row in [&caption.lead, &caption.rest] {
+        assert!(row.width() <= usize::from(WIDTH), "{context}: {row}");
     }
     assert!(
         KeyLine::new(&stage.ui, &snapshot).hints.len() <= MAX_KEYS,
-        "{place}"
+        "{context}"
     );
     if let Some(cause) = &snapshot.explanation.cause {
-        assert!((1..=4).contains(&cause.steps.len()), "{place}: {cause:?}");
+        assert!((1..=4).contains(&cause.steps.len()), "{context}: {cause:?}");
     }
-    let kind = format!("{news:?}");
-    kind.split(|letter: char| !letter.is_alphabetic())
-        .next()
-        .unwrap_or_default()
-        .to_owned()
+    caption.kind.into()
 }
 
 #[test]
@@ -583,7 +511,7 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
         "Saved",
         "StaleRead",
         "QuorumRead",
-        "Lost",
+        "LostWrite",
         "Conflict",
         "Converged",
         "Failed",
@@ -633,13 +561,13 @@ fn a_confirmation_that_waited_for_the_disk_is_shown_for_its_full_time() {
 fn a_caption_says_how_a_write_got_around_a_slow_or_cut_link() {
     let mut stage = Stage::built_in("favorite-color");
     stage.keys("1l2++++⎋w");
-    let is_told = (0..12).any(|_| {
+    let is_shown = (0..12).any(|_| {
         stage.keys("|·");
         stage
             .text(80, 24)
             .contains("Gossip brings version 2 to lima")
     });
-    assert!(is_told);
+    assert!(is_shown);
 
     let mut stage = Stage::built_in("favorite-color");
     stage.keys("K▼▼►►►⎋1l3o⎋w||||||||||||·");

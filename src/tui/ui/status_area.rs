@@ -60,8 +60,8 @@ impl StatusArea {
 
     /// Returns true if something notable has happened since the last key. A busy run does not
     /// count, because something always happens in it.
-    pub(crate) fn has_newer_news(&self, snapshot: &Snapshot) -> bool {
-        let has_moved_on = snapshot.news_step() > self.asked_at.step;
+    pub(crate) fn has_newer_event(&self, snapshot: &Snapshot) -> bool {
+        let has_moved_on = snapshot.caption_step() > self.asked_at.step;
         has_moved_on && !snapshot.is_busy()
     }
 

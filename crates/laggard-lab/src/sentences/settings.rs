@@ -13,6 +13,7 @@ use laggard_sim::{
         Durability, HintHolder, LevelError, NonPrimaryWrites, ReadConsistency, ReadTargets,
         SpeculationDelay, WritePropagation,
     },
+    cache::CacheStrategy,
     net::DeliveryOrder,
 };
 use laggard_support::text::join;
@@ -366,6 +367,30 @@ pub fn overlap_text(settings: &ClusterSettings, local: Option<ZoneId>) -> String
         (true, true) => "read and write sets overlap within one zone, not between two".into(),
         (false, true) => {
             "read and write sets need not overlap: a read may miss the latest write".into()
+        }
+    }
+}
+
+/// Returns what a strategy does, as a clause for the settings panel.
+pub fn cache_strategy_meaning(strategy: CacheStrategy) -> &'static str {
+    match strategy {
+        CacheStrategy::DeleteFirst => "a writer deletes the cached value before it commits",
+        CacheStrategy::Delete | CacheStrategy::Ttl => {
+            "a miss fills the cache, and a writer deletes the entry after its commit"
+        }
+        CacheStrategy::Set => "a writer stores its value in the cache after its commit",
+        CacheStrategy::SetAndFillIfAbsent => {
+            "a writer stores its value, and a reader's fill never replaces an entry"
+        }
+        CacheStrategy::SecondDelete => "a writer deletes the entry, and again 0.5 s later",
+        CacheStrategy::SingleFlight => "readers that miss the same key share one load",
+        CacheStrategy::Lease => "a fill is refused if a delete has come since its miss",
+        CacheStrategy::LeaseAndPrimary => {
+            "a fill needs a lease, and loads ask the primary for 0.5 s after a write"
+        }
+        CacheStrategy::Versioned => "writers and readers replace an entry only by a newer version",
+        CacheStrategy::LeaseAndWatcher => {
+            "a fill needs a lease, and a watcher deletes the keys that a replica changes"
         }
     }
 }

@@ -1,6 +1,5 @@
 //! Prints every sentence with example data into one snapshot, which a reviewer can read as prose.
 
-mod captions;
 mod events;
 mod explanations;
 

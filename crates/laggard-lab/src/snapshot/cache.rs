@@ -6,7 +6,7 @@ use laggard_run::Timeline;
 use laggard_sim::{KeyId, RunPosition, SimTime};
 
 use super::{events::EventLineCache, freshness::ForecastCache};
-use crate::{chart::ChartCache, drawings::ScalingCache, sentences::News};
+use crate::{caption::Caption, chart::ChartCache, drawings::ScalingCache};
 
 #[derive(Debug, Default)]
 pub(crate) struct SnapshotCache {
@@ -23,16 +23,25 @@ pub(crate) struct AnswerCache {
     pub(crate) forecasts: ForecastCache,
     pub(crate) chart: ChartCache,
     pub(crate) scaling: ScalingCache,
-    pub(crate) busy_news: Option<BusyNews>,
+    pub(crate) busy_caption: Option<BusyCaption>,
 }
 
 /// The caption of a busy run, which stays for a while so that people can read it.
 #[derive(Debug)]
-pub(crate) struct BusyNews {
-    /// The generation of the timeline, the focused key and the last fault.
-    pub(crate) key: (u64, KeyId, Option<RunPosition>),
-    pub(crate) at: SimTime,
-    pub(crate) news: News,
+pub(crate) struct BusyCaption {
+    pub(crate) key: BusyCaptionKey,
+    /// The time at which the caption was made.
+    pub(crate) time: SimTime,
+    pub(crate) caption: Caption,
+}
+
+/// The facts whose change ends a [`BusyCaption`] early.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct BusyCaptionKey {
+    /// The generation of the timeline.
+    pub(crate) generation: u64,
+    pub(crate) focus: KeyId,
+    pub(crate) last_fault: Option<RunPosition>,
 }
 
 /// The number of copies to keep. One is published, a reader may still hold the previous one, and

@@ -1,5 +1,6 @@
 //! How far a waiting operation has come, and how long its client will still wait.
 
+use laggard_explain::cause::RunWords;
 use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::{
     MessageView, NodeId, SimDuration,
@@ -35,7 +36,9 @@ pub struct AnswerCount {
 impl Snapshot {
     /// Returns the state of an operation that has no answer yet.
     pub fn wait_of(&self, operation: &RunOperation) -> Wait {
-        let received = self.quorum_of(operation).len();
+        let received = RunWords::new(&self.run, self.focus)
+            .quorum_of(operation)
+            .len();
         let required = usize::from(operation.required);
         let is_counted =
             self.view.settings.leaderless().is_some() && required > 1 && received < required;

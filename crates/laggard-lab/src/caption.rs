@@ -1,0 +1,213 @@
+//! The caption of a run: its latest notable event, as two sentences. The first says who did what,
+//! and the second says what follows from it.
+//!
+//! Start at [`Snapshot::caption`](crate::Snapshot::caption). Each event has one function that
+//! gathers its facts and words them.
+//!
+//! | module | subject |
+//! |-|-|
+//! | `latest` | which event the caption reports |
+//! | `operations` | a read or a write that waits, succeeds, fails or is retried |
+//! | `anomalies` | stale reads, lost writes and broken guarantees |
+//! | `cluster` | convergence, conflicts, leaders, and replicas that fail, join or leave |
+//! | `network` | partitions and single links |
+//! | `cache` | events at the cache |
+//! | `busy` | the totals of a run with too many events to report each |
+//! | `words` | the names and values that all captions use |
+
+mod anomalies;
+mod busy;
+mod cache;
+mod cluster;
+mod latest;
+mod network;
+mod operations;
+mod words;
+
+use laggard_explain::sentences::CopyState;
+use laggard_sim::{
+    KeyId, NodeId, OperationId,
+    action::{NodeFault, SessionGuarantee},
+    protocol::MemberNews,
+};
+
+use crate::sentences::Headline;
+
+/// One notable event or state. With ordinary names, each sentence fits a row of 78 columns.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Caption {
+    /// What the caption is about. Decide by this field, and never by the sentences.
+    pub kind: CaptionKind,
+    /// What has happened.
+    pub lead: String,
+    /// What follows from it. It may be empty.
+    pub rest: String,
+}
+
+impl Caption {
+    fn new(kind: CaptionKind, lead: impl Into<String>, rest: impl Into<String>) -> Self {
+        Self {
+            kind,
+            lead: lead.into(),
+            rest: rest.into(),
+        }
+    }
+}
+
+impl From<Caption> for Headline {
+    fn from(Caption { lead, rest, .. }: Caption) -> Self {
+        Self { lead, rest }
+    }
+}
+
+/// The event or state that a caption reports, with the operations and replicas that it is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+pub enum CaptionKind {
+    /// Nothing has happened yet.
+    Start,
+    /// The client of this operation waits for an answer.
+    Waiting(OperationId),
+    /// A write was acknowledged.
+    Saved {
+        /// The write.
+        write: OperationId,
+        /// The replica that the caption names because it still lacks the write.
+        lagging: Option<LaggingReplica>,
+    },
+    /// A standby has received a write, but has not applied it.
+    NotApplied {
+        /// The write.
+        write: OperationId,
+        /// The standby.
+        standby: NodeId,
+    },
+    /// One replica answered this read with a fresh value.
+    Read(OperationId),
+    /// Several replicas answered this read with a fresh value.
+    QuorumRead(OperationId),
+    /// A read missed a write.
+    StaleRead {
+        /// The read.
+        read: OperationId,
+        /// The write that it missed.
+        missed: OperationId,
+        /// Why the read should have returned that write.
+        relation: MissedWrite,
+        /// The replica that gave the stale answer.
+        lagging: LaggingReplica,
+    },
+    /// A read missed a write that the run no longer remembers. The read may be forgotten too.
+    StaleReadOfUnknownWrite(Option<OperationId>),
+    /// This operation ended in an error.
+    Failed(OperationId),
+    /// A client repeats this write, or has repeated it.
+    Retry(OperationId),
+    /// A counter includes two attempts of one update.
+    CountedTwice,
+    /// An acknowledged write is lost. It is `None` if the run no longer remembers the write.
+    LostWrite(Option<OperationId>),
+    /// A client has overwritten a write that its read had not returned. The client's write comes
+    /// first, and both are `None` if the run no longer remembers one of them.
+    LostUpdate(Option<[OperationId; 2]>),
+    /// Of two concurrent writes, both were stored and only one was acknowledged.
+    OneAcknowledged {
+        /// The write that was acknowledged.
+        acknowledged: OperationId,
+        /// The write that was not.
+        other: OperationId,
+    },
+    /// These two acknowledged writes are concurrent.
+    Conflict([OperationId; 2]),
+    /// This session guarantee was broken.
+    GuaranteeBroken(SessionGuarantee),
+    /// The replicas agree again.
+    Converged,
+    /// This replica became the leader.
+    Promoted(NodeId),
+    /// These replicas both act as the leader, and at most one has accepted a write.
+    TwoLeaders([NodeId; 2]),
+    /// These replicas both act as the leader, and both have accepted writes.
+    SplitBrain([NodeId; 2]),
+    /// A replica failed or recovered.
+    Fault(NodeId, NodeFault),
+    /// A replica joins or leaves the cluster.
+    Membership(NodeId, MemberNews),
+    /// The link between two replicas was picked, slowed, cut or restored.
+    Link([NodeId; 2], LinkTopic),
+    /// A partition divides the replicas into sides.
+    Partitioned,
+    /// A partition has healed, or the cuts of several links have ended.
+    Healed,
+    /// Something has happened to this key at the cache.
+    Cache(KeyId),
+    /// The cache has answered a read with a stale value.
+    StaleCacheHit {
+        /// The read.
+        read: OperationId,
+        /// Its key.
+        key: KeyId,
+    },
+    /// The replicas have converged on another value of this key than the cache holds.
+    StaleCacheEntry(KeyId),
+    /// Too much happens for each event to get a caption.
+    Busy {
+        /// Whether the run has had a stale read or a lost write.
+        has_anomalies: bool,
+    },
+}
+
+impl CaptionKind {
+    /// Returns true if the event is an anomaly or a conflict, which has an explanation.
+    pub fn is_trouble(self) -> bool {
+        self.is_anomaly() || matches!(self, Self::Conflict(_))
+    }
+
+    /// Returns true if the caption reports an anomaly.
+    pub fn is_anomaly(self) -> bool {
+        matches!(
+            self,
+            Self::StaleRead { .. }
+                | Self::StaleReadOfUnknownWrite(_)
+                | Self::CountedTwice
+                | Self::LostWrite(_)
+                | Self::LostUpdate(_)
+                | Self::GuaranteeBroken(_)
+                | Self::SplitBrain(_)
+                | Self::StaleCacheHit { .. }
+                | Self::Busy {
+                    has_anomalies: true
+                }
+        )
+    }
+}
+
+/// A replica that lacks a write.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LaggingReplica {
+    /// The replica.
+    pub node: NodeId,
+    /// The state of the message that carries the write to it.
+    pub copy: CopyState,
+}
+
+/// How a read relates to the write that it missed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MissedWrite {
+    /// The reader made the write, and it was acknowledged.
+    Own,
+    /// An earlier read of the same client returned it.
+    ReadBefore,
+    /// Another client made it, and it was acknowledged.
+    Acknowledged,
+}
+
+/// The reason why a link is in the caption.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LinkTopic {
+    /// It was picked or cut.
+    State,
+    /// Its latency has changed.
+    Latency,
+    /// A cut of it has ended.
+    Restored,
+}

@@ -1,0 +1,274 @@
+//! The captions for stale reads, lost writes and broken guarantees.
+
+use laggard_explain::{
+    cause::Cause,
+    lagging_replica,
+    sentences::{
+        CopyState, WriteKind, WriteWords, guarantee_text, mid_sentence, possessive, short_duration,
+    },
+};
+use laggard_run::check::{Anomaly, AnomalyKind, run_history::RunOperation};
+use laggard_sim::{
+    OperationId, OperationOutcome,
+    action::SessionGuarantee,
+    data::{KeyState, Version},
+};
+use laggard_support::text::capitalize;
+
+use super::{Caption, CaptionKind, LaggingReplica, MissedWrite, words::written_version};
+use crate::snapshot::Snapshot;
+
+impl Snapshot {
+    pub(super) fn anomaly_caption(&self, anomaly: &Anomaly) -> Caption {
+        match anomaly.kind {
+            AnomalyKind::CountedTwice => self.double_count_caption(anomaly),
+            AnomalyKind::LostWrite => self.lost_write_caption(anomaly),
+            AnomalyKind::LostUpdate => self.lost_update_caption(anomaly),
+            _ => self
+                .stale_hit_caption(anomaly)
+                .or_else(|| self.stale_read_caption(anomaly))
+                .unwrap_or_else(|| self.general_anomaly_caption(anomaly)),
+        }
+    }
+
+    pub(super) fn double_count_caption(&self, anomaly: &Anomaly) -> Caption {
+        let operation = self.operation_of(anomaly);
+        let client = match operation {
+            Some(operation) => self.short_client_name(operation),
+            None => self.client_name(anomaly.client.unwrap_or_default()),
+        };
+        let has_key = match operation.and_then(|operation| operation.attempts.as_ref()) {
+            Some(attempts) => attempts.has_key,
+            // The history has forgotten the operation, but its client probably retries as it did.
+            None => anomaly
+                .client
+                .and_then(|client| self.view.clients.get(client.index()))
+                .and_then(|client| client.policy.on_timeout.retries())
+                .is_some_and(|retries| retries.has_key),
+        };
+        let replica = self.short_replica_name(anomaly.node);
+        let whose = possessive(&client);
+        Caption::new(
+            CaptionKind::CountedTwice,
+            format!("{replica} counts {} update twice.", mid_sentence(&whose)),
+            if has_key {
+                "An attempt reached a replica that had not seen its idempotency key."
+            } else {
+                "It was sent again after a timeout, without an idempotency key."
+            },
+        )
+    }
+
+    fn lost_write_caption(&self, anomaly: &Anomaly) -> Caption {
+        let operation = self.write_of(anomaly);
+        let lead = match operation.and_then(|operation| self.words().write_words(operation)) {
+            Some(write) => format!(
+                "{} {}, and that acknowledged write is lost.",
+                write.client,
+                write.saved()
+            ),
+            None => "An acknowledged write is lost.".into(),
+        };
+        let cause = Cause::summary_of(&self.run, anomaly);
+        let kind = CaptionKind::LostWrite(operation.map(|operation| operation.op));
+        Caption::new(kind, lead, format!("{}.", capitalize(&cause)))
+    }
+
+    fn lost_update_caption(&self, anomaly: &Anomaly) -> Caption {
+        let rest = "The read before it had not returned that write. This is a lost update.";
+        if let Some(update) = self.operation_of(anomaly)
+            && let Some(overwritten) = self.write_of(anomaly)
+            && let Some(own) = self.words().write_words(update)
+            && let Some(other) = self.words().write_words(overwritten)
+        {
+            let lead = format!(
+                "{} {}, which overwrote {} write.",
+                own.client,
+                own.saved(),
+                mid_sentence(&possessive(&other.client))
+            );
+            let kind = CaptionKind::LostUpdate(Some([update.op, overwritten.op]));
+            return Caption::new(kind, lead, rest);
+        }
+        let lead = "A client overwrote the write of another client.";
+        Caption::new(CaptionKind::LostUpdate(None), lead, rest)
+    }
+
+    /// Returns a caption that needs no operation from the history.
+    fn general_anomaly_caption(&self, anomaly: &Anomaly) -> Caption {
+        let client = anomaly
+            .client
+            .map_or_else(String::new, |client| self.client_name(client));
+        let replica = self.short_replica_name(anomaly.node);
+        let AnomalyKind::Broken(guarantee) = anomaly.kind else {
+            return unknown_write_caption(anomaly.op, &client, "a value", &replica);
+        };
+        let whose = possessive(&client);
+        let lead = if guarantee.is_read_guarantee() {
+            let verb = match guarantee {
+                SessionGuarantee::ReadYourWrites => "written",
+                _ => "seen",
+            };
+            let client = mid_sentence(&client);
+            format!("{whose} read at {replica} missed a version that {client} had {verb}.")
+        } else {
+            let whose = mid_sentence(&whose);
+            format!("{replica} showed {whose} write without a write that came before it.")
+        };
+        let rest = format!("This breaks \"{}\".", guarantee_text(guarantee));
+        Caption::new(CaptionKind::GuaranteeBroken(guarantee), lead, rest)
+    }
+
+    /// Returns `None` unless the anomaly is a read that missed a write.
+    fn stale_read_caption(&self, anomaly: &Anomaly) -> Option<Caption> {
+        let read = self.operation_of(anomaly)?;
+        let Some(OperationOutcome::Found(found)) = &read.answer else {
+            return None;
+        };
+        let missed = match anomaly.kind {
+            _ if read.staleness.is_some() => self.missed_acknowledged_write(read),
+            AnomalyKind::Broken(SessionGuarantee::MonotonicReads) => {
+                Some((self.write_of(anomaly)?, MissedWrite::ReadBefore))
+            }
+            _ => return None,
+        };
+        let words = self.words();
+        let node = lagging_replica(&self.run, anomaly);
+        let client = self.short_client_name(read);
+        let replica = self.short_replica_name(node);
+        let mut value = words.held_text(read.key, found);
+        let Some((write, relation)) = missed else {
+            return Some(unknown_write_caption(
+                Some(read.op),
+                &client,
+                &value,
+                &replica,
+            ));
+        };
+        let version = written_version(write)?;
+        let missed = words.write_words(write)?;
+        if value == missed.text {
+            value = format!("an older {value}");
+        }
+
+        let copy = self.steady_copy_state(version, node);
+        let had_write =
+            matches!(copy, CopyState::CaughtUp(Some(time)) if time < anomaly.position.time);
+        let rest = if self.whole_quorum_lacked(read, found, version) {
+            format!(
+                "The read missed it: {} answered without {}.",
+                self.replica_list(words.quorum_of(read)),
+                missed.version()
+            )
+        } else if had_write {
+            // The answer came from another replica, or was sent before the write arrived.
+            return (relation != MissedWrite::ReadBefore).then(|| {
+                unknown_write_caption(Some(read.op), &client, &value, &words.contact(read))
+            });
+        } else {
+            stale_replica_text(&missed, &replica, copy)
+        };
+        let lead = match relation {
+            MissedWrite::Own => format!("{client} {} and then read {value}.", missed.saved()),
+            MissedWrite::ReadBefore => {
+                format!(
+                    "{client} had seen {}, and then read {value}.",
+                    missed.noun()
+                )
+            }
+            MissedWrite::Acknowledged => format!(
+                "{client} read {value} at {replica}, although {} had {}.",
+                mid_sentence(&missed.client),
+                missed.saved()
+            ),
+        };
+        let kind = CaptionKind::StaleRead {
+            read: read.op,
+            missed: write.op,
+            relation,
+            lagging: LaggingReplica { node, copy },
+        };
+        Some(Caption::new(kind, lead, rest))
+    }
+
+    /// Returns the newest write that a stale read missed, preferring those of its own client.
+    /// Returns `None` for the initial value, and once the run has forgotten the write.
+    fn missed_acknowledged_write(
+        &self,
+        read: &RunOperation,
+    ) -> Option<(&RunOperation, MissedWrite)> {
+        let missing = &read.staleness.as_ref()?.missing;
+        let operations = self.operations.operations.iter().rev();
+        let mut writes =
+            operations.filter(|write| write.write().is_some_and(|id| missing.contains(&id)));
+        match writes.clone().find(|write| write.client == read.client) {
+            Some(own) => Some((own, MissedWrite::Own)),
+            None => Some((writes.next()?, MissedWrite::Acknowledged)),
+        }
+    }
+
+    /// Returns true if `read` is stale because several replicas answered and all lacked `missed`.
+    fn whole_quorum_lacked(&self, read: &RunOperation, found: &KeyState, missed: &Version) -> bool {
+        let quorum = self.words().quorum_of(read);
+        let rule = self.view.settings.conflict_resolution(missed.key);
+        let was_outranked = found
+            .versions()
+            .iter()
+            .any(|version| rule.prefers(version, missed));
+        if quorum.len() < 2 || was_outranked {
+            return false;
+        }
+        let Some(record) = self.run.ledger().record(missed.key, missed.id) else {
+            return false;
+        };
+        quorum.iter().all(|node| {
+            let arrival = record.reflected(*node);
+            arrival.is_none_or(|time| time > read.invoked.time())
+        })
+    }
+
+    /// Returns the operation in which an anomaly showed, if the run still remembers it.
+    pub(super) fn operation_of(&self, anomaly: &Anomaly) -> Option<&RunOperation> {
+        self.operations.operation(anomaly.op?)
+    }
+
+    /// Returns the write that an anomaly lost or missed, if the run still remembers it.
+    fn write_of(&self, anomaly: &Anomaly) -> Option<&RunOperation> {
+        self.writing_operation(anomaly.write?)
+    }
+}
+
+/// Returns the caption for a stale read, without a word about the write that it missed.
+pub(super) fn unknown_write_caption(
+    read: Option<OperationId>,
+    client: &str,
+    value: &str,
+    replica: &str,
+) -> Caption {
+    Caption::new(
+        CaptionKind::StaleReadOfUnknownWrite(read),
+        format!("{client} read {value} at {replica}, which was stale."),
+        "The read missed a version that it should have seen.",
+    )
+}
+
+/// Describes the replica that gave a stale answer, and says where the missed write is.
+fn stale_replica_text(missed: &WriteWords, replica: &str, copy: CopyState) -> String {
+    match copy {
+        CopyState::InFlight(left) if missed.kind == WriteKind::Update => format!(
+            "{replica} lacks the update. It arrives there in {}.",
+            short_duration(left)
+        ),
+        CopyState::InFlight(left) => format!(
+            "{replica} is behind. {} arrives there in {}.",
+            capitalize(&missed.version()),
+            short_duration(left)
+        ),
+        CopyState::Gossiped(left) => format!(
+            "{replica} is behind. Gossip brings {} there in {}.",
+            missed.version(),
+            short_duration(left)
+        ),
+        _ => copy.text(missed, replica),
+    }
+}

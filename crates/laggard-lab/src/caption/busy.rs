@@ -1,0 +1,113 @@
+//! The caption of a busy run, which gives totals and stays long enough for people to read it.
+
+use std::{sync::PoisonError, time::Duration};
+
+use laggard_explain::sentences::short_duration;
+use laggard_run::check::AnomalyKind;
+use laggard_sim::{SimDuration, SimTime};
+use laggard_support::text::pluralize;
+
+use super::{Caption, CaptionKind};
+use crate::snapshot::{
+    Snapshot,
+    cache::{BusyCaption, BusyCaptionKey},
+};
+
+/// A run is busy if this many operations began within the last [`BUSY_WINDOW`].
+const BUSY_OPERATIONS: usize = 12;
+const BUSY_WINDOW: SimDuration = SimDuration::secs(2);
+/// The caption stays for this time, and longer if the clock runs fast.
+const BUSY_PERIOD: SimDuration = SimDuration::secs(1);
+/// The caption begins with a fault for this long after the fault.
+const FAULT_LEAD_TIME: SimDuration = SimDuration::secs(3);
+
+impl Snapshot {
+    /// Returns true while the clock runs and too much happens to report each event.
+    pub fn is_busy(&self) -> bool {
+        if !self.is_running() {
+            return false;
+        }
+        if self.run.simulation().workload_running() {
+            return true;
+        }
+        let now = self.run.position().time;
+        let mut newest_first = self.operations.operations.iter().rev();
+        newest_first
+            .nth(BUSY_OPERATIONS - 1)
+            .is_some_and(|operation| now.since(operation.invoked.time()) <= BUSY_WINDOW)
+    }
+
+    /// Returns the same caption for a whole period, unless a fault happens in it.
+    pub(super) fn busy_caption(&self) -> Caption {
+        let now = self.run.position().time;
+        let period = self
+            .speed
+            .virtual_span(Duration::from_secs(1))
+            .max(BUSY_PERIOD);
+        let period_number = |time: SimTime| time.0 / period.0;
+        let key = BusyCaptionKey {
+            generation: self.run.generation(),
+            focus: self.focus,
+            last_fault: self.latest_fault().map(|fault| fault.position.position),
+        };
+        let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(cached) = &answers.busy_caption
+            && cached.key == key
+            && cached.time <= now
+            && period_number(cached.time) == period_number(now)
+        {
+            return cached.caption.clone();
+        }
+        let caption = self.totals_caption(now);
+        answers.busy_caption = Some(BusyCaption {
+            key,
+            time: now,
+            caption: caption.clone(),
+        });
+        caption
+    }
+
+    fn totals_caption(&self, now: SimTime) -> Caption {
+        let tally = self.tally;
+        let failed = tally.refused + tally.timed_out;
+        let losses = self.run.ledger().anomalies().of(AnomalyKind::LostWrite);
+        let lost_writes = losses.map_or(0, |losses| losses.count);
+
+        let mut problems = Vec::new();
+        if tally.stale_reads > 0 {
+            problems.push(pluralize(tally.stale_reads, "stale read"));
+        }
+        if lost_writes > 0 {
+            problems.push(pluralize(lost_writes, "lost write"));
+        }
+        if failed > 0 {
+            problems.push(format!("{failed} failed"));
+        }
+        if problems.is_empty() {
+            problems.push("none stale, lost or failed".into());
+        }
+        let totals = format!(
+            "By {}: {}, {}.",
+            short_duration(now.since(SimTime::ZERO)),
+            pluralize(tally.reads + tally.writes + failed, "operation"),
+            problems.join(", ")
+        );
+        let kind = CaptionKind::Busy {
+            has_anomalies: tally.stale_reads + lost_writes > 0,
+        };
+        Caption::new(kind, self.busy_lead(now), totals)
+    }
+
+    /// Returns the lead of a recent fault, or else that of the latest anomaly.
+    fn busy_lead(&self, now: SimTime) -> String {
+        if let Some(fault) = self.latest_fault()
+            && now.since(fault.position.time()) <= FAULT_LEAD_TIME
+        {
+            return self.fault_caption(fault).lead;
+        }
+        match self.latest_reported_anomaly() {
+            Some(anomaly) => self.anomaly_caption(anomaly).lead,
+            None => "Clients keep the replicas busy.".into(),
+        }
+    }
+}

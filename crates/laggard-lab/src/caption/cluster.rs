@@ -1,0 +1,307 @@
+//! The captions for the state of the cluster: convergence, conflicts, leaders, and replicas that
+//! fail, join or leave.
+
+use laggard_explain::{
+    cause::{Promotion, promotions},
+    sentences::{count_word, member_consequence, member_headline, mid_sentence, short_duration},
+};
+use laggard_run::check::{
+    AnomalyKind,
+    run_history::{Fault, FaultKind, RunOperation},
+};
+use laggard_sim::{
+    NodeId, SimTime,
+    action::{NodeFault, NodeStatus},
+    data::{CausalOrder, KeyState, Version},
+    protocol::{ReplicaRole, primary::PromotionCause, sql::ProcessState},
+};
+use laggard_support::text::capitalize;
+
+use super::{
+    Caption, CaptionKind, LinkTopic,
+    network::slowed_link,
+    words::{MAX_LOOKBACK, first_fitting, is_acknowledged_write, written_version},
+};
+use crate::snapshot::{Snapshot, freshness::ReplicaFreshness};
+
+/// A search for a conflict compares at most this many different states.
+const MAX_COMPARED_STATES: usize = 8;
+
+impl Snapshot {
+    pub(super) fn start_caption(&self) -> Caption {
+        let copies = self.convergence.copies;
+        let lead = match self.convergence.groups.as_slice() {
+            [(held, _)] => {
+                let has_others = copies < self.view.replicas.len();
+                let noun = if has_others { " owners" } else { " replicas" };
+                let value = self.words().held_text(self.focus, held);
+                format!("{} {value}.", capitalize(&all_hold(copies, noun)))
+            }
+            _ => "The replicas hold different values.".into(),
+        };
+        Caption::new(CaptionKind::Start, lead, "")
+    }
+
+    /// Returns `None` unless the replicas have converged later than `after`.
+    pub(super) fn convergence_caption(&self, after: SimTime) -> Option<Caption> {
+        let ledger = self.run.ledger();
+        let since = ledger.converged_since?;
+        let [(held, _)] = self.convergence.groups.as_slice() else {
+            return None;
+        };
+        if since <= after || since <= ledger.disturbed {
+            return None;
+        }
+        let value = || self.words().held_text(self.focus, held);
+        let contents = match held.versions() {
+            _ if self.view.settings.is_crdt(self.focus) => value(),
+            [] => value(),
+            [version] => self
+                .version_number(version.id)
+                .map_or_else(value, |number| format!("version {number}")),
+            siblings => format!("the same {} siblings", siblings.len()),
+        };
+        let all_hold = all_hold(self.convergence.copies, "");
+        Some(Caption::new(
+            CaptionKind::Converged,
+            format!("The replicas have converged: {all_hold} {contents}."),
+            format!(
+                "That took {}.",
+                short_duration(since.since(ledger.disturbed))
+            ),
+        ))
+    }
+
+    pub(super) fn fault_caption(&self, fault: &Fault) -> Caption {
+        match &fault.kind {
+            FaultKind::Node { node, fault, .. } => self.node_fault_caption(*node, *fault),
+            FaultKind::Partition { shape, .. } => self.partition_caption(shape),
+            FaultKind::Healed { .. } => self.heal_caption(fault),
+            FaultKind::Membership { node, news: change } => Caption::new(
+                CaptionKind::Membership(*node, *change),
+                member_headline(&self.short_replica_name(*node), *change),
+                member_consequence(*change, self.view.settings.protocol.has_no_leader()),
+            ),
+            FaultKind::Turned(command) => match slowed_link(command) {
+                Some([from, to]) => self.link_caption(from, to, LinkTopic::Latency),
+                None => self.start_caption(),
+            },
+        }
+    }
+
+    fn node_fault_caption(&self, node: NodeId, fault: NodeFault) -> Caption {
+        const DOWN: &str = "It answers nothing until it restarts.";
+        let (event, rest) = match fault {
+            NodeFault::Crash => ("has crashed", DOWN),
+            NodeFault::Stop => ("was shut down", DOWN),
+            NodeFault::Destroy => ("has lost its disk", DOWN),
+            NodeFault::Restart => ("is up again", ""),
+            NodeFault::Freeze => ("is frozen", "It keeps its data, and messages to it wait."),
+            NodeFault::Thaw => ("has thawed", ""),
+        };
+        let lead = format!("{} {event}.", self.short_replica_name(node));
+        Caption::new(CaptionKind::Fault(node, fault), lead, rest)
+    }
+
+    pub(super) fn promotion_caption(&self, promotion: Promotion) -> Caption {
+        let replica = self.short_replica_name(promotion.node);
+        Caption::new(
+            CaptionKind::Promoted(promotion.node),
+            format!("{replica} is the new {}.", self.words().leader_role()),
+            match promotion.cause {
+                Some(PromotionCause::FailedOver) => "The monitors promoted it.",
+                Some(PromotionCause::Elected) => "The members elected it.",
+                _ => "",
+            },
+        )
+    }
+
+    pub(super) fn two_leaders_caption(&self) -> Option<Caption> {
+        let leaders = self.rival_leaders()?;
+        let [first, second] = leaders.map(|node| self.short_replica_name(node));
+        let role = self.words().leader_role();
+        let lead = format!("{first} and {second} both believe that they are the {role}.");
+        Some(if self.has_split_brain_since_promotion() {
+            let rest = "Both have taken writes. This is split brain.";
+            Caption::new(CaptionKind::SplitBrain(leaders), lead, rest)
+        } else {
+            let rest = "If both take writes, that is split brain.";
+            Caption::new(CaptionKind::TwoLeaders(leaders), lead, rest)
+        })
+    }
+
+    /// Returns two leaders of the same group. Leaders of different regions are normal.
+    fn rival_leaders(&self) -> Option<[NodeId; 2]> {
+        let policy = self.view.settings.primary();
+        let leaders = || self.node_ids().filter(|node| self.is_leader(*node));
+        leaders().find_map(|first| {
+            let group = policy.and_then(|policy| policy.group_of(first));
+            let second = leaders().find(|second| {
+                *second > first && group.is_none_or(|group| group.members.contains(second))
+            })?;
+            Some([first, second])
+        })
+    }
+
+    fn has_split_brain_since_promotion(&self) -> bool {
+        let promoted = promotions(&self.run)
+            .next_back()
+            .map(|promotion| promotion.position);
+        let anomalies = self.run.ledger().anomalies().iter().rev();
+        anomalies.take(MAX_LOOKBACK).any(|anomaly| {
+            anomaly.kind == AnomalyKind::SplitBrain && Some(anomaly.position) >= promoted
+        })
+    }
+
+    pub(super) fn is_leader(&self, node: NodeId) -> bool {
+        let replica = self.replica(node);
+        replica.status == NodeStatus::Up
+            && !self.run.simulation().topology().has_left(node)
+            && replica.role.is_some_and(ReplicaRole::is_leader)
+            && replica
+                .sql
+                .as_ref()
+                .is_none_or(|sql| sql.process == ProcessState::Running)
+    }
+
+    /// Returns `None` unless the acknowledged write `latest` conflicts with another write.
+    pub(super) fn conflict_caption(&self, latest: &RunOperation) -> Option<Caption> {
+        if latest.key != self.focus {
+            return None;
+        }
+        // A client's later write is meant to replace its earlier one.
+        let rule = self.view.settings.conflict_resolution(self.focus);
+        let replaces_own =
+            rule.uses_timestamps() && !self.run.simulation().is_keyboard(latest.client);
+        let [first, second] = self.conflicting_writes_where(|[first, second]| {
+            let is_replacement = replaces_own && first.client == second.client;
+            [first.op, second.op].contains(&latest.op) && !is_replacement
+        })?;
+        let other = if first.op == latest.op { second } else { first };
+        if !is_acknowledged_write(other) {
+            return self.one_acknowledged_caption(latest, other);
+        }
+
+        let words = self.words();
+        let earlier = words.write_words(first)?;
+        let later = words.write_words(second)?;
+        let lead = format!(
+            "{} {} at {}, and {} {} at {}.",
+            earlier.client,
+            earlier.wrote(),
+            earlier.replica,
+            mid_sentence(&later.client),
+            later.wrote(),
+            later.replica
+        );
+        let pair = [written_version(first)?, written_version(second)?];
+        let extent = if self.has_third_concurrent_write(pair) {
+            "A third write conflicts too."
+        } else {
+            "Neither write saw the other."
+        };
+        let rest = format!("{extent} {}", words.conflict_rule(self.focus).text());
+        Some(Caption::new(
+            CaptionKind::Conflict([first.op, second.op]),
+            lead,
+            rest,
+        ))
+    }
+
+    fn one_acknowledged_caption(
+        &self,
+        acknowledged: &RunOperation,
+        other: &RunOperation,
+    ) -> Option<Caption> {
+        let saved = self.words().write_words(acknowledged)?;
+        let stored = self.words().write_words(other)?;
+        let opening = format!("{} {}", saved.client, saved.saved());
+        let other_client = mid_sentence(&stored.client);
+        let lead = first_fitting(
+            format!(
+                "{opening} at {}, but {other_client} got no OK for {}.",
+                saved.replica,
+                stored.noun()
+            ),
+            format!("{opening}, but {other_client} got no OK."),
+        );
+        let rest = self.writable_sides_text().unwrap_or_else(|| {
+            format!(
+                "That write was stored all the same, as {}.",
+                stored.version()
+            )
+        });
+        let kind = CaptionKind::OneAcknowledged {
+            acknowledged: acknowledged.op,
+            other: other.op,
+        };
+        Some(Caption::new(kind, lead, rest))
+    }
+
+    fn has_third_concurrent_write(&self, pair: [&Version; 2]) -> bool {
+        let states = self.convergence.groups.iter();
+        states.flat_map(|(held, _)| held.versions()).any(|third| {
+            pair.iter().all(|version| {
+                version.id != third.id && version.relation(third) == CausalOrder::Concurrent
+            })
+        })
+    }
+
+    /// Returns two concurrent writes of the focused key that different replicas hold and that
+    /// `is_wanted` accepts, the earlier one first.
+    pub(super) fn conflicting_writes_where(
+        &self,
+        is_wanted: impl Fn([&RunOperation; 2]) -> bool,
+    ) -> Option<[&RunOperation; 2]> {
+        let in_conflict =
+            |node: &NodeId| matches!(self.freshness(*node), ReplicaFreshness::InConflict);
+        let groups = self.convergence.groups.iter();
+        let states: Vec<&KeyState> = groups
+            .filter(|(_, nodes)| nodes.iter().any(in_conflict))
+            .map(|(held, _)| held)
+            .take(MAX_COMPARED_STATES)
+            .collect();
+        for here in &states {
+            for there in &states {
+                for [first, second] in concurrent_versions(here, there) {
+                    let pair = [
+                        self.writing_operation(first.id)?,
+                        self.writing_operation(second.id)?,
+                    ];
+                    if is_wanted(pair) {
+                        return Some(pair);
+                    }
+                }
+            }
+        }
+        None
+    }
+}
+
+/// Pairs each version that only `here` holds with a later, concurrent one that only `there` holds.
+fn concurrent_versions<'a>(
+    here: &'a KeyState,
+    there: &'a KeyState,
+) -> impl Iterator<Item = [&'a Version; 2]> {
+    let only_here = here
+        .all_versions()
+        .iter()
+        .filter(|version| !there.contains(version));
+    only_here.filter_map(|first| {
+        let second = there.all_versions().iter().find(|second| {
+            second.id > first.id
+                && !here.contains(second)
+                && first.relation(second) == CausalOrder::Concurrent
+        })?;
+        Some([&**first, &**second])
+    })
+}
+
+/// Returns words such as `all three hold`, with `noun` after the number.
+fn all_hold(copies: usize, noun: &str) -> String {
+    match copies {
+        0 | 1 => "the only copy holds".into(),
+        2 => format!("both{noun} hold"),
+        _ => format!("all {}{noun} hold", count_word(copies)),
+    }
+}

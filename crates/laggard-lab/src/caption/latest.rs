@@ -1,0 +1,188 @@
+//! Chooses the event that the caption reports.
+//!
+//! The event is the newest of the last anomaly, operation, fault and promotion. If it has led to a
+//! notable state, such as a conflict or convergence, that state is reported instead.
+
+use std::sync::Arc;
+
+use laggard_explain::cause::{Promotion, promotions};
+use laggard_run::check::{
+    Anomaly, AnomalyKind,
+    run_history::{Fault, FaultKind, RunOperation},
+};
+use laggard_sim::{NodeId, RunPosition};
+
+use super::{
+    Caption, CaptionKind, LinkTopic,
+    network::slowed_link,
+    words::{MAX_LOOKBACK, is_acknowledged_write},
+};
+use crate::snapshot::Snapshot;
+
+#[derive(Clone, Copy)]
+enum Event<'a> {
+    Anomaly(&'a Anomaly),
+    Operation(&'a RunOperation),
+    Fault(&'a Fault),
+    Promotion(Promotion),
+}
+
+impl Event<'_> {
+    fn position(self) -> RunPosition {
+        match self {
+            Self::Anomaly(anomaly) => anomaly.position,
+            Self::Operation(operation) => match (operation.returned, &operation.attempts) {
+                (Some(returned), _) => returned.position,
+                (None, Some(attempts)) => attempts.changed,
+                (None, None) => operation.invoked.position,
+            },
+            Self::Fault(fault) => fault.position.position,
+            Self::Promotion(promotion) => promotion.position,
+        }
+    }
+}
+
+impl Snapshot {
+    /// Returns the caption for the latest notable event of the run.
+    pub fn caption(&self) -> Caption {
+        if self.is_busy() {
+            return self.busy_caption();
+        }
+        let event = self.latest_event();
+        let of_store = match event {
+            Some(event) => self
+                .state_after(event)
+                .unwrap_or_else(|| self.event_caption(event)),
+            None => self.start_caption(),
+        };
+        let step = event.map_or(0, |event| event.position().step);
+        self.cache_caption(of_store.kind, step).unwrap_or(of_store)
+    }
+
+    /// Returns the step of the event that [`Self::caption`] reports, or 0 if nothing has happened.
+    pub fn caption_step(&self) -> u64 {
+        let of_store = self.latest_event().map(|event| event.position().step);
+        let of_cache = self.latest_cache_event().map(|event| event.position.step);
+        of_store.max(of_cache).unwrap_or(0)
+    }
+
+    /// Returns the caption for one link: its latest change if that is the latest event, and else
+    /// its state.
+    pub fn caption_of_link(&self, from: NodeId, to: NodeId) -> Caption {
+        let topic = match self.caption().kind {
+            CaptionKind::Link(ends, topic) if ends == [from, to] || ends == [to, from] => topic,
+            _ => LinkTopic::State,
+        };
+        self.link_caption(from, to, topic)
+    }
+
+    fn latest_event(&self) -> Option<Event<'_>> {
+        let operations = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
+        let operation = operations
+            .map(Event::Operation)
+            .max_by_key(|event| event.position());
+        let promotion = promotions(&self.run)
+            .next_back()
+            .filter(|promotion| self.is_leader(promotion.node));
+        // If several events share a step, the last one in this list is reported.
+        let events = [
+            operation,
+            self.latest_fault().map(Event::Fault),
+            promotion.map(Event::Promotion),
+            self.latest_reported_anomaly().map(Event::Anomaly),
+        ];
+        events
+            .into_iter()
+            .flatten()
+            .max_by_key(|event| event.position().step)
+    }
+
+    pub(super) fn latest_fault(&self) -> Option<&Fault> {
+        let mut faults = self.operations.faults.iter().rev().take(MAX_LOOKBACK);
+        faults.find(|fault| match &fault.kind {
+            FaultKind::Turned(command) => slowed_link(command).is_some(),
+            _ => true,
+        })
+    }
+
+    /// Returns the latest anomaly to report. Of several in one step, a lost write or a stale read
+    /// is preferred, and then the focused key.
+    pub(super) fn latest_reported_anomaly(&self) -> Option<&Anomaly> {
+        let anomalies = self.run.ledger().anomalies();
+        let mut recent = anomalies.iter().rev().take(MAX_LOOKBACK);
+        let last = recent.find(|anomaly| self.is_reported(anomaly))?;
+        anomalies
+            .in_step(last.position.step)
+            .map(Arc::as_ref)
+            .filter(|anomaly| self.is_reported(anomaly))
+            .max_by_key(|anomaly| {
+                let is_main = matches!(
+                    anomaly.kind,
+                    AnomalyKind::LostWrite | AnomalyKind::StaleRead
+                );
+                (is_main, anomaly.key == self.focus)
+            })
+    }
+
+    fn is_reported(&self, anomaly: &Anomaly) -> bool {
+        match anomaly.kind {
+            // These are reported as a failed operation and as two leaders.
+            AnomalyKind::Unavailable | AnomalyKind::SplitBrain => false,
+            _ => !self.is_unnoticeable(anomaly),
+        }
+    }
+
+    /// Returns true if a replica shows a write without an earlier one of the same key, which the
+    /// write replaces anyway. Only a client that asked for that order has reason to complain.
+    fn is_unnoticeable(&self, anomaly: &Anomaly) -> bool {
+        let (AnomalyKind::Broken(guarantee), Some((earlier_key, _))) =
+            (anomaly.kind, anomaly.dependency)
+        else {
+            return false;
+        };
+        let was_asked = anomaly
+            .client
+            .and_then(|id| self.view.clients.get(id.index()))
+            .is_some_and(|client| client.policy.guarantees.contains(&guarantee));
+        earlier_key == anomaly.key && !was_asked && !self.view.settings.is_crdt(anomaly.key)
+    }
+
+    /// Returns the present state of the cluster, if it says more than the latest event.
+    fn state_after(&self, event: Event<'_>) -> Option<Caption> {
+        let converged = || self.convergence_caption(event.position().time);
+        match event {
+            Event::Anomaly(anomaly) => match anomaly.kind {
+                AnomalyKind::LostWrite | AnomalyKind::LostUpdate | AnomalyKind::CountedTwice => {
+                    None
+                }
+                // With two leaders, writes in the wrong order are only a symptom.
+                AnomalyKind::Broken(guarantee) if !guarantee.is_read_guarantee() => {
+                    self.two_leaders_caption().or_else(converged)
+                }
+                _ => converged(),
+            },
+            Event::Operation(operation) if operation.answer.is_none() => None,
+            Event::Operation(operation) if self.retry_caption(operation).is_some() => None,
+            Event::Operation(operation) if is_acknowledged_write(operation) => self
+                .two_leaders_caption()
+                .filter(|caption| caption.kind.is_anomaly())
+                .or_else(|| self.conflict_caption(operation))
+                .or_else(converged),
+            Event::Fault(Fault {
+                kind: FaultKind::Membership { .. },
+                ..
+            }) if self.view.transfer.is_some() => None,
+            Event::Promotion(_) => self.two_leaders_caption().or_else(converged),
+            Event::Operation(_) | Event::Fault(_) => converged(),
+        }
+    }
+
+    fn event_caption(&self, event: Event<'_>) -> Caption {
+        match event {
+            Event::Anomaly(anomaly) => self.anomaly_caption(anomaly),
+            Event::Operation(operation) => self.operation_caption(operation),
+            Event::Fault(fault) => self.fault_caption(fault),
+            Event::Promotion(promotion) => self.promotion_caption(promotion),
+        }
+    }
+}

@@ -1,0 +1,315 @@
+//! The captions for partitions and single links. They describe the network as it is now, because
+//! one command may end a partition and begin another.
+
+use laggard_explain::{
+    cause::copy_state,
+    sentences::{CopyState, count_word, name_list, short_duration},
+};
+use laggard_run::check::run_history::{Fault, FaultKind};
+use laggard_sim::{
+    DropReason, NodeId, PartitionId,
+    action::Command,
+    data::Version,
+    net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
+};
+use laggard_support::{distinct, text::capitalize};
+
+use super::{
+    Caption, CaptionKind, LinkTopic,
+    words::{first_fitting, is_acknowledged_write, join_sentences},
+};
+use crate::snapshot::{
+    Snapshot,
+    sides::{LinkCut, single_link},
+};
+
+/// With more sides than this, the caption does not say which of them can write.
+const MAX_JUDGED_SIDES: usize = 4;
+/// A side with more replicas than this is counted, and not named.
+const MAX_NAMES: usize = 3;
+
+const NOTHING_CROSSES: &str = "No message crosses it.";
+
+/// Returns the ends of the one link whose latency a command sets.
+pub(super) fn slowed_link(command: &Command) -> Option<[NodeId; 2]> {
+    match command {
+        Command::SetLink {
+            scope: LinkSelector::Between(from, to) | LinkSelector::OneWay { from, to },
+            change: LinkChange::Delay(_),
+        } => Some([*from, *to]),
+        _ => None,
+    }
+}
+
+impl Snapshot {
+    pub(super) fn link_caption(&self, from: NodeId, to: NodeId, topic: LinkTopic) -> Caption {
+        let cut = self.link_cut(from, to);
+        let state = match (topic, cut) {
+            (LinkTopic::Latency, _) => format!("now takes {}", self.latency_text(from, to)),
+            (LinkTopic::Restored, LinkCut::Whole) => "is no longer cut".into(),
+            (LinkTopic::State, LinkCut::Whole) => format!("takes {}", self.latency_text(from, to)),
+            (_, LinkCut::Both) => "is cut".into(),
+            (_, LinkCut::Outgoing | LinkCut::Incoming) => "is cut one way".into(),
+        };
+        let [one, other] = [from, to].map(|node| self.short_replica_name(node));
+        let lead = first_fitting(
+            format!("The link between {one} and {other} {state}."),
+            format!("The link {one}–{other} {state}."),
+        );
+
+        let other_cuts = self.other_cuts_text(cut);
+        let rest = match cut {
+            _ if self.has_wall(from, to) => {
+                join_sentences("A partition separates the two.", &other_cuts)
+            }
+            LinkCut::Whole => first_fitting(
+                join_sentences(&self.round_trip_warning(from, to), &other_cuts),
+                other_cuts,
+            ),
+            LinkCut::Both => join_sentences(NOTHING_CROSSES, &other_cuts),
+            LinkCut::Outgoing => self.one_way_text(from, to, &other_cuts),
+            LinkCut::Incoming => self.one_way_text(to, from, &other_cuts),
+        };
+        Caption::new(CaptionKind::Link([from, to], topic), lead, rest)
+    }
+
+    fn latency_text(&self, from: NodeId, to: NodeId) -> String {
+        let about = if self.has_fixed_latency(from, to) {
+            ""
+        } else {
+            "about "
+        };
+        let out = short_duration(self.link_latency(from, to));
+        let back = short_duration(self.link_latency(to, from));
+        if out == back {
+            format!("{about}{out}")
+        } else {
+            format!("{about}{out}, and {back} back")
+        }
+    }
+
+    /// Returns true if the latency is the same for each message, in both directions.
+    fn has_fixed_latency(&self, one: NodeId, other: NodeId) -> bool {
+        let network = self.run.simulation().network();
+        [network.profile(one, other), network.profile(other, one)]
+            .iter()
+            .all(|profile| matches!(profile.delay, LatencyDistribution::Fixed(_)))
+    }
+
+    /// Warns if no answer can come back over the link in time. Otherwise the text is empty.
+    fn round_trip_warning(&self, from: NodeId, to: NodeId) -> String {
+        let timeout = self.view.settings.timeout;
+        let out = self.link_latency(from, to);
+        let back = self.link_latency(to, from);
+        if !self.has_fixed_latency(from, to) || out.0.saturating_add(back.0) <= timeout.0 {
+            return String::new();
+        }
+        let timeout = short_duration(timeout);
+        format!("A round trip takes longer than the timeout of {timeout}.")
+    }
+
+    /// Says what passes a link that is cut from `from` to `to`, and leaves room for `other_cuts`.
+    fn one_way_text(&self, from: NodeId, to: NodeId, other_cuts: &str) -> String {
+        let partitions = self.run.simulation().partitions();
+        let is_stalled = partitions.blocks(from, to) && partitions.blocks(to, from);
+        let [from, to] = [from, to].map(|node| self.short_replica_name(node));
+        let (long, short) = if is_stalled {
+            (
+                format!("Nothing from {from} reaches {to}, so TCP stalls in both directions."),
+                "TCP stalls in both directions.".to_owned(),
+            )
+        } else {
+            (
+                format!("Nothing from {from} reaches {to}. The other direction works."),
+                format!("Only {to} → {from} works."),
+            )
+        };
+        first_fitting(
+            join_sentences(&long, other_cuts),
+            join_sentences(&short, other_cuts),
+        )
+    }
+
+    /// Counts the cut links apart from the caption's own, whose state is `own`.
+    fn other_cuts_text(&self, own: LinkCut) -> String {
+        let partitions = self.view.partitions.iter();
+        let cut_links = distinct(partitions.filter_map(|partition| single_link(&partition.shape)));
+        let is_cut = own != LinkCut::Whole;
+        let too = if is_cut { " too" } else { "" };
+        match cut_links.len() - usize::from(is_cut) {
+            0 => String::new(),
+            1 => format!("One other link is cut{too}."),
+            count => format!(
+                "{} other links are cut{too}.",
+                capitalize(&count_word(count))
+            ),
+        }
+    }
+
+    pub(super) fn partition_caption(&self, shape: &PartitionShape) -> Caption {
+        let lead = match *shape {
+            PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => {
+                return self.link_caption(from, to, LinkTopic::State);
+            }
+            PartitionShape::Isolate(node) => {
+                format!("A partition cuts {} off.", self.short_replica_name(node))
+            }
+            PartitionShape::Groups(_) => self.sides_text(),
+        };
+        let rest = self
+            .writable_sides_text()
+            .unwrap_or_else(|| NOTHING_CROSSES.into());
+        Caption::new(CaptionKind::Partitioned, lead, rest)
+    }
+
+    fn sides_text(&self) -> String {
+        match &self.member_sides()[..] {
+            [] | [_] => "A partition divides the replicas.".into(),
+            [one, other] if one.len() <= other.len() => self.two_sides_text(one, other),
+            [one, other] => self.two_sides_text(other, one),
+            sides if sides.iter().all(|side| side.len() == 1) => {
+                "A partition cuts every replica off from the others.".into()
+            }
+            sides @ [_, _, _] => {
+                let sizes: Vec<_> = sides.iter().map(|side| side.len().to_string()).collect();
+                format!(
+                    "The partition has three sides, of {} replicas.",
+                    name_list(&sizes)
+                )
+            }
+            sides => format!("The partition has {} sides.", count_word(sides.len())),
+        }
+    }
+
+    /// Names the replicas on two sides, or counts them if they are many.
+    fn two_sides_text(&self, smaller: &[NodeId], larger: &[NodeId]) -> String {
+        let counted = format!(
+            "A partition divides the replicas, {} against {}.",
+            count_word(smaller.len()),
+            count_word(larger.len())
+        );
+        if smaller.len() > MAX_NAMES {
+            return counted;
+        }
+        let others = if larger.len() > MAX_NAMES {
+            format!("the other {}", count_word(larger.len()))
+        } else {
+            self.replica_list(larger)
+        };
+        let named = format!(
+            "A partition separates {} from {others}.",
+            self.replica_list(smaller)
+        );
+        first_fitting(named, counted)
+    }
+
+    /// Says which side of the partition can acknowledge a write. Returns `None` if several can, or
+    /// if it is uncertain which can.
+    pub(super) fn writable_sides_text(&self) -> Option<String> {
+        let sides = self.member_sides();
+        if !(2..=MAX_JUDGED_SIDES).contains(&sides.len()) {
+            return None;
+        }
+        let mut writable = Vec::new();
+        for side in &sides {
+            if self.side_availability(side)?.can_write {
+                writable.push(side);
+            }
+        }
+        let side = match writable[..] {
+            [] => return Some("No side can acknowledge a write.".into()),
+            [side] => side,
+            _ => return None,
+        };
+        let leader = side.iter().find(|node| self.is_leader(**node));
+        let has_unique_size = sides
+            .iter()
+            .filter(|other| other.len() == side.len())
+            .count()
+            == 1;
+        let which = match leader {
+            None if side.len() > 1 && has_unique_size => {
+                format!("with {} replicas", count_word(side.len()))
+            }
+            _ => format!(
+                "of {}",
+                self.short_replica_name(*leader.unwrap_or(&side[0]))
+            ),
+        };
+        Some(format!("Only the side {which} can acknowledge a write."))
+    }
+
+    /// Returns the sides that walls form among the replicas that have not left.
+    fn member_sides(&self) -> Vec<Vec<NodeId>> {
+        let topology = self.run.simulation().topology();
+        let members = self.node_ids().filter(|node| !topology.has_left(*node));
+        self.divide_by_walls(&members.collect::<Vec<_>>())
+    }
+
+    /// Returns the caption for the end of a partition, and of those that ended in the same step.
+    pub(super) fn heal_caption(&self, latest: &Fault) -> Caption {
+        let step_of = |fault: &Fault| fault.position.position.step;
+        let faults = self.operations.faults.iter().rev();
+        let until_then = faults.skip_while(|fault| fault.position > latest.position);
+        let healed = until_then.map_while(|fault| match fault.kind {
+            FaultKind::Healed { id, .. } if step_of(fault) == step_of(latest) => Some(id),
+            _ => None,
+        });
+        let links: Option<Vec<_>> = healed.map(|id| self.link_of_partition(id)).collect();
+        let lead = match &distinct(links.unwrap_or_default())[..] {
+            [] => "The partition has healed.".into(),
+            [(from, to)] => return self.link_caption(*from, *to, LinkTopic::Restored),
+            links => format!("The {} links are no longer cut.", count_word(links.len())),
+        };
+        let rest = match self.view.partitions.len() {
+            0 => self.divergence_text(),
+            1 => "One other cut remains.".into(),
+            count => format!("{} other cuts remain.", capitalize(&count_word(count))),
+        };
+        Caption::new(CaptionKind::Healed, lead, rest)
+    }
+
+    /// Says how the replicas differ. The text is empty if they agree.
+    fn divergence_text(&self) -> String {
+        let conflict =
+            self.conflicting_writes_where(|writes| writes.into_iter().all(is_acknowledged_write));
+        if conflict.is_some() {
+            let rule = self.words().conflict_rule(self.focus);
+            format!("Two writes conflict. {}", rule.text())
+        } else if self.convergence.converged() {
+            String::new()
+        } else {
+            "The replicas still differ.".into()
+        }
+    }
+
+    /// Returns the link that a partition cut, if it cut only one and the run remembers it.
+    fn link_of_partition(&self, wanted: PartitionId) -> Option<(NodeId, NodeId)> {
+        let mut faults = self.operations.faults.iter().rev();
+        let shape = faults.find_map(|fault| match &fault.kind {
+            FaultKind::Partition { id, shape, .. } if *id == wanted => Some(shape),
+            _ => None,
+        });
+        single_link(shape?)
+    }
+
+    /// Like [`copy_state`], but it stays the same while a cut drops one copy after another, and it
+    /// distinguishes a cut link from a partition.
+    pub(super) fn steady_copy_state(&self, version: &Version, node: NodeId) -> CopyState {
+        let state = copy_state(&self.run, version, node);
+        let is_blocked = match state {
+            CopyState::BehindPartition => true,
+            CopyState::Dropped(DropReason::Partition(id), _) => {
+                self.view.partitions.iter().any(|cut| cut.id == id)
+            }
+            _ => false,
+        };
+        if !is_blocked {
+            state
+        } else if self.walls().next().is_some() {
+            CopyState::BehindPartition
+        } else {
+            CopyState::BehindCutLink
+        }
+    }
+}

@@ -1,0 +1,276 @@
+//! The captions for a read or a write that waits, succeeds, fails or is retried.
+
+use laggard_explain::sentences::{outcome_text, possessive};
+use laggard_run::check::{AnomalyKind, run_history::RunOperation};
+use laggard_sim::{NodeId, OperationOutcome, SimTime, data::KeyState};
+
+use super::{
+    Caption, CaptionKind, LaggingReplica,
+    anomalies::unknown_write_caption,
+    words::{first_fitting, is_acknowledged_write, join_sentences, written_version},
+};
+use crate::{
+    sentences::countdown_text,
+    snapshot::{Snapshot, wait::AnswerCount},
+};
+
+/// If a key has more copies than this, a caption counts the replicas instead of naming one.
+const MAX_NAMED_COPIES: usize = 9;
+
+const FRESH_READ: &str = "That read was fresh.";
+
+impl Snapshot {
+    pub(super) fn operation_caption(&self, operation: &RunOperation) -> Caption {
+        if let Some(caption) = self.retry_caption(operation) {
+            return caption;
+        }
+        match &operation.answer {
+            None => self.waiting_caption(operation),
+            Some(OperationOutcome::Found(found)) => self.read_caption(operation, found),
+            Some(outcome) if outcome.is_ok() => self
+                .write_caption(operation)
+                .unwrap_or_else(|| self.start_caption()),
+            Some(outcome) => self.failure_caption(operation, outcome),
+        }
+    }
+
+    fn waiting_caption(&self, operation: &RunOperation) -> Caption {
+        let subject = self.operation_subject(operation);
+        let replica = self.words().contact(operation);
+        let wait = self.wait_of(operation);
+        let time_left = wait.time_left.map(countdown_text);
+        let kind = CaptionKind::Waiting(operation.op);
+        if let Some(AnswerCount {
+            required,
+            too_few: Some(reachable),
+            ..
+        }) = wait.answers
+        {
+            let only = if reachable == 0 { "" } else { "only " };
+            let lead = format!(
+                "{subject} needs {required} replicas, and {replica} can reach {only}{reachable}."
+            );
+            let timeout =
+                time_left.map_or_else(String::new, |left| format!("It times out in {left}."));
+            return Caption::new(
+                kind,
+                lead,
+                self.with_missing_acknowledgement(timeout, operation),
+            );
+        }
+
+        let progress = wait.answers.map_or_else(String::new, |count| {
+            format!(
+                "It needs {} replicas, and has {} so far.",
+                count.required, count.received
+            )
+        });
+        let timeout =
+            time_left.map_or_else(String::new, |left| format!("Its timeout is in {left}."));
+        let rest = join_sentences(&progress, &timeout);
+        Caption::new(
+            kind,
+            format!("{subject} at {replica} waits for an answer."),
+            self.with_missing_acknowledgement(rest, operation),
+        )
+    }
+
+    fn read_caption(&self, read: &RunOperation, found: &KeyState) -> Caption {
+        let words = self.words();
+        let client = self.short_client_name(read);
+        let value = words.held_text(read.key, found);
+        let replica = words.contact(read);
+        if read.staleness.is_some() {
+            return unknown_write_caption(Some(read.op), &client, &value, &replica);
+        }
+        let quorum = words.quorum_of(read);
+        if quorum.len() < 2 {
+            let lead = format!("{client} read {value} at {replica}.");
+            return Caption::new(CaptionKind::Read(read.op), lead, FRESH_READ);
+        }
+
+        let write_quorum = found
+            .single_write()
+            .and_then(|write| self.writing_operation(write))
+            .filter(|write| is_acknowledged_write(write))
+            .map_or(&[][..], |write| words.quorum_of(write));
+        let mut overlap = quorum.to_vec();
+        overlap.retain(|node| write_quorum.contains(node));
+        let answered = self.replica_list(quorum);
+        let lead = format!("{client} read {value}, after answers from {answered}.");
+        let rest = if overlap.is_empty() {
+            FRESH_READ.to_owned()
+        } else {
+            let overlap = self.replica_list(&overlap);
+            format!("The quorums overlap: {overlap} also acknowledged the write.")
+        };
+        Caption::new(CaptionKind::QuorumRead(read.op), lead, rest)
+    }
+
+    /// Returns `None` if no replica has accepted the write.
+    fn write_caption(&self, operation: &RunOperation) -> Option<Caption> {
+        let version = written_version(operation)?;
+        let write = self.words().write_words(operation)?;
+        let simulation = self.run.simulation();
+        let record = self.run.ledger().record(version.key, version.id);
+        let owner_count = simulation.owners(version.key).count();
+        let lacking: Vec<NodeId> = simulation
+            .owners(version.key)
+            .filter(|node| record.is_some_and(|record| record.reflected(*node).is_none()))
+            .collect();
+        let saved = |lagging, rest: String| {
+            let lead = format!("{} {} at {}.", write.client, write.saved(), write.replica);
+            Caption::new(
+                CaptionKind::Saved {
+                    write: operation.op,
+                    lagging,
+                },
+                lead,
+                rest,
+            )
+        };
+
+        let Some(&node) = lacking.iter().min() else {
+            return Some(saved(None, String::new()));
+        };
+        if owner_count > MAX_NAMED_COPIES {
+            let reached = owner_count - lacking.len();
+            let rest = format!("It has reached {reached} of {owner_count} replicas.");
+            return Some(saved(None, rest));
+        }
+        let mut hiding = simulation.hiding(version);
+        if let Some(standby) = hiding.find(|node| lacking.contains(node) && self.is_up(*node)) {
+            let held = simulation.held(standby, version.key);
+            let shown = self.words().held_text(version.key, held);
+            return Some(Caption::new(
+                CaptionKind::NotApplied {
+                    write: operation.op,
+                    standby,
+                },
+                format!(
+                    "{} has received {}, but has not applied it yet.",
+                    self.short_replica_name(standby),
+                    write.noun()
+                ),
+                format!("Until then it holds {shown}."),
+            ));
+        }
+        let copy = self.steady_copy_state(version, node);
+        let rest = copy.text(&write, &self.short_replica_name(node));
+        Some(saved(Some(LaggingReplica { node, copy }), rest))
+    }
+
+    fn failure_caption(&self, operation: &RunOperation, outcome: &OperationOutcome) -> Caption {
+        let subject = self.operation_subject(operation);
+        let lead = if operation.act.is_read() {
+            format!("{subject} failed.")
+        } else if outcome.is_refusal() {
+            format!("{subject} was refused, and nothing was written.")
+        } else {
+            format!("{subject} ended in an error, but it may have happened.")
+        };
+        let replica = self.words().contact(operation);
+        let text = outcome_text(outcome, &replica, operation.act.kind(), &self.view.names);
+        let reason = format!("{}.", text.reason);
+        let rest = self.with_missing_acknowledgement(reason, operation);
+        Caption::new(CaptionKind::Failed(operation.op), lead, rest)
+    }
+
+    /// Returns the caption of a repeated write, or `None` if the usual caption says enough.
+    pub(super) fn retry_caption(&self, operation: &RunOperation) -> Option<Caption> {
+        let attempts = operation.attempts.as_ref()?;
+        let attempt = attempts.count;
+        let whose = possessive(&self.short_client_name(operation));
+        let replica = self.words().contact(operation);
+        let kind = CaptionKind::Retry(operation.op);
+        match &operation.answer {
+            None if attempts.paused_after.is_some() => Some(Caption::new(
+                kind,
+                format!("{whose} write at {replica} got no OK, and will be sent again."),
+                "The client cannot know whether it has happened.",
+            )),
+            None => Some(Caption::new(
+                kind,
+                format!("{whose} write goes to {replica} as attempt {attempt}."),
+                if attempts.has_key {
+                    "All attempts carry the same idempotency key."
+                } else {
+                    "Without an idempotency key, it looks like a new write."
+                },
+            )),
+            Some(_) if self.run.ledger().is_counted_twice(operation.op) => {
+                let mut anomalies = self.run.ledger().anomalies().iter().rev();
+                let anomaly = anomalies.find(|anomaly| {
+                    anomaly.kind == AnomalyKind::CountedTwice && anomaly.op == Some(operation.op)
+                })?;
+                Some(self.double_count_caption(anomaly))
+            }
+            Some(outcome) if outcome.is_ok() => {
+                let replica = self.short_replica_name(attempts.recognised_by?);
+                Some(Caption::new(
+                    kind,
+                    format!("{whose} write got an OK at attempt {attempt}."),
+                    format!("{replica} knew its idempotency key, and did not apply it again."),
+                ))
+            }
+            Some(_) => None,
+        }
+    }
+
+    /// Returns words such as `Ann's write`.
+    fn operation_subject(&self, operation: &RunOperation) -> String {
+        let noun = if operation.act.is_read() {
+            "read"
+        } else {
+            "write"
+        };
+        format!("{} {noun}", possessive(&self.short_client_name(operation)))
+    }
+
+    /// Returns `text`, followed by the reason for a missing acknowledgement if that fits the row.
+    fn with_missing_acknowledgement(&self, text: String, operation: &RunOperation) -> String {
+        match self.missing_acknowledgement_text(operation) {
+            Some(reason) => first_fitting(join_sentences(&text, &reason), text),
+            None => text,
+        }
+    }
+
+    /// Describes a replica that holds the write of `operation`, has not acknowledged it, and is cut
+    /// off from the coordinator in at least one direction.
+    fn missing_acknowledgement_text(&self, operation: &RunOperation) -> Option<String> {
+        let simulation = self.run.simulation();
+        let write = operation.write()?;
+        let coordinator = operation.coordinator?;
+        if !self.view.settings.protocol.has_no_leader() {
+            return None;
+        }
+        let mut silent_holders = simulation.owners(operation.key).filter(|node| {
+            simulation.held(*node, operation.key).contains_id(write)
+                && !operation.answered.contains(node)
+        });
+        silent_holders.find_map(|node| {
+            let name = self.short_replica_name(node);
+            if self.is_blocked_since(coordinator, node, operation.invoked.time()) {
+                Some(format!("{name} got it indirectly, and sent no OK."))
+            } else if self.blocks(node, coordinator) && !self.has_passing_message(node, coordinator)
+            {
+                Some(format!("{name} has it, but no OK can get back."))
+            } else {
+                None
+            }
+        })
+    }
+
+    /// Returns true if one partition has blocked the messages from `from` to `to` ever since `time`.
+    fn is_blocked_since(&self, from: NodeId, to: NodeId, time: SimTime) -> bool {
+        let mut partitions = self.view.partitions.iter();
+        partitions.any(|partition| partition.shape.blocks(from, to) && partition.since <= time)
+    }
+
+    /// Returns true if a message from `from` to `to` is in flight, and no partition will stop it.
+    fn has_passing_message(&self, from: NodeId, to: NodeId) -> bool {
+        let mut messages = self.view.messages.iter();
+        messages
+            .any(|message| message.from == from && message.to == to && message.blocked_by.is_none())
+    }
+}

@@ -1,0 +1,71 @@
+//! The names, values and look-ups that all captions use.
+
+use laggard_explain::{
+    cause::{RunWords, short_name},
+    sentences::name_list,
+};
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{NodeId, OperationOutcome, WriteId, data::Version};
+use unicode_width::UnicodeWidthStr;
+
+use crate::snapshot::Snapshot;
+
+/// The limit for each search backwards, which keeps a caption cheap.
+pub(super) const MAX_LOOKBACK: usize = 64;
+/// The columns of a caption on a screen of 80.
+const ROW_WIDTH: usize = 78;
+
+/// Returns the long text if it fits a row, and else the short one.
+pub(super) fn first_fitting(long: String, short: String) -> String {
+    if long.width() <= ROW_WIDTH {
+        long
+    } else {
+        short
+    }
+}
+
+/// Joins two sentences, either of which may be empty.
+pub(super) fn join_sentences(first: &str, second: &str) -> String {
+    let space = if first.is_empty() || second.is_empty() {
+        ""
+    } else {
+        " "
+    };
+    format!("{first}{space}{second}")
+}
+
+/// Returns the version that an operation wrote.
+pub(super) fn written_version(operation: &RunOperation) -> Option<&Version> {
+    Some(&operation.accepted.as_ref()?.version)
+}
+
+pub(super) fn is_acknowledged_write(operation: &RunOperation) -> bool {
+    let answer = operation.answer.as_ref();
+    !operation.act.is_read() && answer.is_some_and(OperationOutcome::is_ok)
+}
+
+impl Snapshot {
+    pub(super) fn words(&self) -> RunWords<'_> {
+        RunWords::new(&self.run, self.focus)
+    }
+
+    pub(super) fn short_replica_name(&self, node: NodeId) -> String {
+        short_name(self.replica_name(node))
+    }
+
+    /// Returns words such as `oslo and lima`.
+    pub(super) fn replica_list(&self, nodes: &[NodeId]) -> String {
+        let names = nodes.iter().map(|node| self.short_replica_name(*node));
+        name_list(&names.collect::<Vec<_>>())
+    }
+
+    pub(super) fn short_client_name(&self, operation: &RunOperation) -> String {
+        short_name(&self.client_name(operation.client))
+    }
+
+    /// Returns the operation that made `write`, if the run still remembers it.
+    pub(super) fn writing_operation(&self, write: WriteId) -> Option<&RunOperation> {
+        let mut operations = self.operations.operations.iter().rev();
+        operations.find(|operation| operation.write() == Some(write))
+    }
+}
