@@ -1,5 +1,4 @@
-//! Chooses what the user could try next, for the caption and the key line. `sentences::Advice` has
-//! the wording.
+//! Chooses what the user could try next, for the caption and the key line.
 //!
 //! A user who follows the advice in a new cluster presses these keys:
 //!
@@ -8,34 +7,25 @@
 //!   ─► P ─► g ─► a write is lost ─► , ─► a command in the past ─► B
 //! ```
 
+mod advice;
 mod partition;
 mod replication;
 mod sql;
 
 use laggard_explain::{EventCategory, diagnosis::RepairPlan};
-use laggard_lab::{
-    Snapshot,
-    sentences::{
-        Advice,
-        Tip::{
-            self, BeginLesson, ContinueScript, ExplainStaleRead, FindLoss, FirstWrite,
-            InspectFalseBelief, Isolate, ReadBeforeCatchUp, ReadRouted, Run, RunUntilAgreed,
-            SwitchBranch, TryFaults, WriteAgain, WriteAlone, WriteInPast,
-        },
-    },
-};
+use laggard_lab::Snapshot;
 use laggard_run::check::Loss;
 use laggard_sim::{NodeId, action::KeyOperation, data::CrdtUpdate};
-use laggard_support::text::clip;
+use laggard_support::text::{clip, pluralize};
 
 use super::{
     members::{present_replicas, waits_for_copy},
-    registry::{self, Action, KeymapLayer},
+    registry::Action,
     sql_status::SqlStatus,
     ui::{SidePanel, Ui, next_write},
 };
-use replication::{about_repair, advise, advise_at, clip_name, name};
 
+use self::advice::{Advice, NAME_WIDTH, clip_name, name, repair, run_until_converged};
 /// Returns advice about one topic, or `None` if the topic does not apply at this moment.
 type Topic = fn(&Ui, &Snapshot) -> Option<Advice>;
 
@@ -56,13 +46,7 @@ const TOPICS: [Topic; 11] = [
 
 /// Returns the advice as a sentence, or `None` if the user should only wait.
 pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
-    let mut advice = choose_advice(ui, snapshot)?;
-    if matches!(advice.tip, Tip::Heal) && snapshot.walls().next().is_none() {
-        advice.tip = Tip::RestoreLinks;
-    }
-    let key = registry::named(advice.command())
-        .and_then(|action| registry::key_in(KeymapLayer::Main, action));
-    Some(advice.text(&key.unwrap_or_default().replace("space", "Space")))
+    Some(choose_advice(ui, snapshot)?.text(snapshot))
 }
 
 fn is_applying(snapshot: &Snapshot) -> bool {
@@ -72,10 +56,7 @@ fn is_applying(snapshot: &Snapshot) -> bool {
 /// Returns the action that the advice names, or `None` if another replica must be selected first.
 pub(super) fn advised_action(ui: &Ui, snapshot: &Snapshot) -> Option<Action> {
     let advice = choose_advice(ui, snapshot)?;
-    if advice.select.is_some() {
-        return None;
-    }
-    registry::named(advice.command())
+    advice.select.is_none().then_some(advice.action)
 }
 
 fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
@@ -85,33 +66,32 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if let Some(lesson) = &snapshot.scenario.lesson
         && is_before_script(snapshot)
     {
-        return Some(advise(BeginLesson {
-            minutes: lesson.minutes,
-        }));
+        let length = pluralize(u64::from(lesson.minutes), "minute");
+        let purpose = format!("begin the lesson, which takes {length}");
+        return Some(Advice::new(Action::TellOn, purpose));
     }
     if snapshot.is_in_past() {
-        return Some(advise(WriteInPast));
+        return Some(Advice::new(
+            Action::Write,
+            "write in the past, which begins a branch",
+        ));
     }
     let mut advice = TOPICS
         .iter()
         .find_map(|topic| topic(ui, snapshot))
-        .unwrap_or_else(|| advise(about_agreement(ui, snapshot)));
+        .unwrap_or_else(|| about_agreement(ui, snapshot));
     // Do not ask the user to select a replica that is already selected.
-    advice
-        .select
-        .take_if(|(index, _)| *index == ui.selection.replica.index());
+    advice.select.take_if(|node| *node == ui.selection.replica);
     (!is_under_way(&advice, ui, snapshot)).then_some(advice)
 }
 
 /// Returns true if the advice asks the selected client for an operation, while that client still
 /// waits for its last one.
 fn is_under_way(advice: &Advice, ui: &Ui, snapshot: &Snapshot) -> bool {
-    let action = registry::named(advice.command());
     let stays_on_side = advice
         .select
-        .as_ref()
-        .is_none_or(|(index, _)| snapshot.share_side(NodeId::at(*index), ui.selection.replica));
-    matches!(action, Some(Action::Write | Action::Read))
+        .is_none_or(|node| snapshot.share_side(node, ui.selection.replica));
+    matches!(advice.action, Action::Write | Action::Read)
         && stays_on_side
         && snapshot.run.simulation().is_waiting(ui.selection.client)
 }
@@ -125,12 +105,12 @@ fn about_stale_read(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let is_stale = snapshot.is_stale(ui.selection.replica);
     let is_open = ui.side_panel == SidePanel::Explanation;
     let applies = !snapshot.is_running() && is_newest && is_stale && !is_open;
-    applies.then(|| advise(ExplainStaleRead))
+    applies.then(|| Advice::new(Action::Explain, "see why that read was stale"))
 }
 
 /// Suggests the next step of a script that has begun.
 fn about_script(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    is_within_script(snapshot).then(|| advise(ContinueScript))
+    is_within_script(snapshot).then(|| Advice::new(Action::TellOn, "continue the script"))
 }
 
 /// Returns true if the preset has a script, and nothing has happened yet.
@@ -146,15 +126,19 @@ pub(super) fn is_within_script(snapshot: &Snapshot) -> bool {
 /// Suggests bringing the selected replica back up.
 fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let recovery = snapshot.run.simulation().recovery(ui.selection.replica)?;
-    Some(about_repair(&recovery, snapshot))
+    Some(repair(&recovery, snapshot))
 }
 
 /// Suggests a read while the client's route, rather than the selection, chooses the replica.
 fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let client = snapshot.view.clients.get(ui.selection.client.index())?;
-    ui.selection
-        .is_routed
-        .then(|| advise(ReadRouted(clip_name(&client.name))))
+    ui.selection.is_routed.then(|| {
+        let client = clip_name(&client.name);
+        Advice::new(
+            Action::Read,
+            format!("read at the next replica on the route of {client}"),
+        )
+    })
 }
 
 /// Suggests bringing a replica back up if the last operation has failed, because the next one would
@@ -167,7 +151,7 @@ fn about_failure(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let simulation = snapshot.run.simulation();
     let mut replicas = present_replicas(snapshot).into_iter();
     let recovery = replicas.find_map(|node| simulation.recovery(node))?;
-    Some(about_repair(&recovery, snapshot))
+    Some(repair(&recovery, snapshot))
 }
 
 /// Suggests inspecting a replica that wrongly believes another to be down, although there is no
@@ -177,21 +161,16 @@ fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return None;
     }
     let is_up = |node: &NodeId| snapshot.is_up(*node) && !waits_for_copy(snapshot, *node);
-    let false_belief = |by: NodeId| {
-        let about = snapshot
-            .replica(by)
-            .believes_down
-            .iter()
-            .copied()
-            .find(is_up)?;
-        Some((by, about))
-    };
-    let (by, about) = snapshot.node_ids().filter(is_up).find_map(false_belief)?;
-    let tip = InspectFalseBelief {
-        by: name(snapshot, by),
-        about: name(snapshot, about),
-    };
-    Some(advise_at(by, tip, snapshot))
+    snapshot.node_ids().filter(is_up).find_map(|observer| {
+        let believed_down = &snapshot.replica(observer).believes_down;
+        let suspect = believed_down.iter().copied().find(is_up)?;
+        let purpose = format!(
+            "see that {} wrongly believes {} is down",
+            name(snapshot, observer),
+            name(snapshot, suspect)
+        );
+        Some(Advice::new(Action::Inspect, purpose).at(observer))
+    })
 }
 
 /// Returns the advice for replicas that differ although there is no partition.
@@ -200,9 +179,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return None;
     }
     if let Some(RepairPlan::Commands(commands, _)) = &snapshot.convergence_plan {
-        return commands
-            .first()
-            .map(|command| about_repair(command, snapshot));
+        return commands.first().map(|command| repair(command, snapshot));
     }
 
     let is_stale = |node: &NodeId| snapshot.is_stale(*node) && !waits_for_copy(snapshot, *node);
@@ -219,58 +196,73 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         && snapshot.tally.reads == 0
         && let Some(node) = stale
     {
-        let tip = ReadBeforeCatchUp(name(snapshot, node));
-        return Some(advise_at(node, tip, snapshot));
+        let purpose = format!("read at {} before it catches up", name(snapshot, node));
+        return Some(Advice::new(Action::Read, purpose).at(node));
     }
 
-    let is_hopeless = matches!(snapshot.convergence_plan, Some(RepairPlan::Nothing));
-    Some(advise(if is_hopeless {
-        WriteAgain
-    } else {
-        RunUntilAgreed
-    }))
+    if matches!(snapshot.convergence_plan, Some(RepairPlan::Nothing)) {
+        let purpose = "write again; nothing else that was tried makes them agree";
+        return Some(Advice::new(Action::Write, purpose));
+    }
+    Some(run_until_converged())
 }
 
-/// Returns the tip for a cluster in which all replicas agree and there is no partition.
-fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
+/// Returns the advice for a cluster in which all replicas agree and there is no partition.
+fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Advice {
     let selected = name(snapshot, ui.selection.replica);
     let tally = &snapshot.tally;
+    let is_alone = snapshot.view.replicas.len() == 1;
+    let is_worth_reading = tally.reads == 0 || tally.writes > 0;
     if !snapshot.run.branches().is_empty() {
-        SwitchBranch
+        Advice::new(Action::Branches, "return to the branch that you left")
     } else if let Some(loss) = snapshot.losses.last() {
-        FindLoss(lost_value(snapshot, loss, 9))
-    } else if snapshot.has_cache()
-        && snapshot.view.replicas.len() == 1
-        && (tally.reads == 0 || tally.writes > 0)
-    {
-        Tip::ReadThroughCache
+        let value = lost_value(snapshot, loss);
+        Advice::new(
+            Action::StepBack,
+            format!("step back and see how {value} was lost"),
+        )
+    } else if snapshot.has_cache() && is_alone && is_worth_reading {
+        Advice::new(Action::Read, "read through the cache")
     } else if tally.writes == 0 {
-        let write = match next_write(snapshot) {
-            KeyOperation::Write { value, .. } => format!("write {}", clip_name(&value.to_string())),
-            KeyOperation::Update(CrdtUpdate::Increment(amount)) => format!("add {amount}"),
-            KeyOperation::Update(update) => clip_name(&update.to_string()),
-            KeyOperation::Read => "read".to_owned(),
-        };
-        FirstWrite(write, selected)
-    } else if snapshot.view.replicas.len() == 1 {
-        WriteAlone
+        let write = next_write_text(snapshot);
+        Advice::new(Action::Write, format!("{write} at {selected}"))
+    } else if is_alone {
+        Advice::new(
+            Action::Write,
+            "write again; one replica alone never disagrees",
+        )
     } else if tally.partition == 0 && snapshot.view.settings.sql().is_some() {
-        Tip::IsolateAndWatch(selected)
+        let purpose = format!("cut {selected} off, then write and watch its lag");
+        Advice::new(Action::Isolate, purpose)
     } else if tally.partition == 0 {
-        Isolate(selected)
+        let purpose = format!("cut {selected} off, then write on both sides");
+        Advice::new(Action::Isolate, purpose)
     } else if snapshot.is_running() {
-        TryFaults(selected)
+        Advice::new(
+            Action::Crash,
+            format!("crash {selected}, then write elsewhere"),
+        )
     } else {
-        Run
+        Advice::new(Action::PauseOrRun, "let time run")
     }
 }
 
-/// Returns a lost value, with its key unless that is the shown key. Both are clipped to `width`
-/// columns.
-fn lost_value(snapshot: &Snapshot, loss: &Loss, width: usize) -> String {
-    let value = clip(&loss.value, width, "~");
+/// Returns words such as `write green` or `add 1`.
+fn next_write_text(snapshot: &Snapshot) -> String {
+    match next_write(snapshot) {
+        KeyOperation::Write { value, .. } => format!("write {}", clip_name(&value.to_string())),
+        KeyOperation::Update(CrdtUpdate::Increment(amount)) => format!("add {amount}"),
+        KeyOperation::Update(update) => clip_name(&update.to_string()),
+        KeyOperation::Read => "read".to_owned(),
+    }
+}
+
+/// Returns a lost value, with its key unless that is the shown key.
+fn lost_value(snapshot: &Snapshot, loss: &Loss) -> String {
+    let value = clip(&loss.value, NAME_WIDTH, "~");
     if loss.key == snapshot.focus {
         return value;
     }
-    format!("{}={value}", clip(snapshot.key_name(loss.key), width, "~"))
+    let key = clip(snapshot.key_name(loss.key), NAME_WIDTH, "~");
+    format!("{key}={value}")
 }

@@ -1,13 +1,13 @@
-//! The sentences of a live session: advice, settings and the status line.
+//! The sentences of a live session: goals, settings and the status line.
 //!
 //! This module only turns data into English. Its callers query the simulation and decide which
 //! sentence is true.
 //!
 //! | module | subject |
 //! |-|-|
-//! | `advice` | what to try next |
 //! | `challenges` | what a challenge allows and forbids |
 //! | `countdown` | the time that a waiting client has left |
+//! | `goal` | how far the user has come with the goal of a lesson |
 //! | `headline` | a text whose first sentence is shown in bold |
 //! | `protocols` | the options, failover and clocks of a protocol |
 //! | `refusals` | why a key did nothing |
@@ -16,9 +16,9 @@
 //! | `settings` | a setting of the cluster, and what its value means |
 //! | `status` | the messages of the status line |
 
-mod advice;
 mod challenges;
 mod countdown;
+mod goal;
 mod headline;
 mod protocols;
 mod refusals;
@@ -27,11 +27,9 @@ mod requests;
 mod settings;
 mod status;
 
-pub use advice::{
-    Advice, AfterRecovery, GOAL_MISSED, GOAL_NEEDS_TIME, Tip, actions_left_text, goal_reached_text,
-};
 pub use challenges::{ForbiddenCommand, SAVE_ANSWER, challenge_text};
 pub use countdown::countdown_text;
+pub use goal::{GOAL_MISSED, GOAL_NEEDS_TIME, actions_left_text, goal_reached_text};
 pub use headline::{Headline, split_first_sentence};
 pub use protocols::{clock_setting, failover_setting, option_meaning};
 pub use refusals::Refusal;

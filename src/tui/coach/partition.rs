@@ -1,15 +1,12 @@
 //! Advice during a partition: write on each side, then heal. The advice depends only on where
 //! clients have written, so it does not change while messages travel.
 
-use laggard_lab::{
-    Snapshot,
-    sentences::{Advice, Tip},
-};
+use laggard_lab::Snapshot;
 use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::{NodeId, OperationOutcome};
 
-use super::replication::{advise, advise_at, name};
-use crate::tui::ui::Ui;
+use super::advice::{Advice, heal, name};
+use crate::tui::{registry::Action, ui::Ui};
 
 /// The number of recent operations that are searched for writes.
 const SEARCHED_OPERATIONS: usize = 64;
@@ -19,40 +16,37 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if view.partitions.is_empty() {
         return None;
     }
+    let writes = writes_in_partition(snapshot);
     if snapshot.walls().next().is_none() {
-        let has_written = !writes_in_partition(snapshot).is_empty();
-        return Some(advise(if has_written {
-            Tip::Heal
+        return Some(if writes.is_empty() {
+            Advice::new(Action::Heal, "heal, or write and see who gets it")
         } else {
-            Tip::HealOrWrite
-        }));
+            heal(snapshot)
+        });
     }
 
-    let selected = ui.selection.replica;
-    let writes = writes_in_partition(snapshot);
-    // A client that has crossed the wall replaces its own write, so that write does not count.
-    let has_write = |node: NodeId| {
-        let is_here = |place: NodeId| !snapshot.has_wall(place, node);
-        writes.iter().any(|write| {
-            let has_stayed = snapshot.run.simulation().is_keyboard(write.client)
-                || snapshot.place_of(write.client).is_some_and(is_here);
-            has_stayed && write.contacts.last().copied().is_some_and(is_here)
-        })
+    let selected = name(snapshot, ui.selection.replica);
+    let has_write = |node| {
+        writes
+            .iter()
+            .any(|write| counts_for_side(write, node, snapshot))
     };
     if writes.is_empty() {
-        return Some(advise(Tip::WriteInPartition(name(snapshot, selected))));
+        let purpose = format!("write at {selected} during the partition");
+        return Some(Advice::new(Action::Write, purpose));
     }
-    if !has_write(selected) {
-        return Some(advise(Tip::WriteOnThisSide(name(snapshot, selected))));
+    if !has_write(ui.selection.replica) {
+        let purpose = format!("write on this side too, at {selected}");
+        return Some(Advice::new(Action::Write, purpose));
     }
 
     let clients = view.active_clients();
-    let places = clients.filter_map(|(client, _)| snapshot.place_of(client));
-    let mut candidates = places.chain(snapshot.node_ids());
+    let client_nodes = clients.filter_map(|(client, _)| snapshot.place_of(client));
+    let mut candidates = client_nodes.chain(snapshot.node_ids());
     if let Some(node) = candidates.find(|node| snapshot.is_up(*node) && !has_write(*node)) {
-        return Some(advise_at(node, Tip::WriteAcross, snapshot));
+        return Some(Advice::new(Action::Write, "write on that side too").at(node));
     }
-    let all_confirmed = writes.iter().all(|write| {
+    let all_acknowledged = writes.iter().all(|write| {
         let answer = write.answer.as_ref();
         answer.is_some_and(OperationOutcome::is_ok)
     });
@@ -61,11 +55,20 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         || settings
             .conflict_resolution(snapshot.focus)
             .keeps_siblings();
-    Some(advise(if all_confirmed && !keeps_both {
-        Tip::HealAndCompare
+    Some(if all_acknowledged && !keeps_both {
+        Advice::new(Action::Heal, "heal, and see which write survives")
     } else {
-        Tip::Heal
-    }))
+        heal(snapshot)
+    })
+}
+
+/// Returns true if `write` was made on the side of `node`. A client that has crossed the wall
+/// replaces its own write, so that write does not count.
+fn counts_for_side(write: &RunOperation, node: NodeId, snapshot: &Snapshot) -> bool {
+    let is_on_side = |other: NodeId| !snapshot.has_wall(other, node);
+    let has_stayed = snapshot.run.simulation().is_keyboard(write.client)
+        || snapshot.place_of(write.client).is_some_and(is_on_side);
+    has_stayed && write.contacts.last().copied().is_some_and(is_on_side)
 }
 
 /// Returns the writes of the shown key since the newest wall was set, or else the newest link cut.

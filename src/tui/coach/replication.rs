@@ -2,22 +2,22 @@
 //! says which replica can take writes now, and what a region guarantees to its readers.
 
 use laggard_explain::{EventCategory, diagnosis::RepairPlan};
-use laggard_lab::{
-    Snapshot,
-    sentences::{Advice, AfterRecovery, Tip},
-};
+use laggard_lab::Snapshot;
 use laggard_sim::{
-    NodeId, NodeStatus,
+    NodeId,
     action::{
-        Command, FailoverMode, MemberChange, NodeFault, NonPrimaryWrites, PrimaryPolicy,
-        ReadConsistency, RegionPolicy, SingleWriteRegion,
+        FailoverMode, NonPrimaryWrites, PrimaryPolicy, ReadConsistency, RegionPolicy,
+        SingleWriteRegion,
     },
-    data::KeyState,
     protocol::primary::MemberRole,
 };
-use laggard_support::text::clip;
+use laggard_support::text::pluralize;
 
-use crate::tui::ui::Ui;
+use super::advice::{
+    Advice, clip_name, heal, is_untouched, promote, promote_beyond, repair, run_until_converged,
+    write_at_isolated, write_with_majority,
+};
+use crate::tui::{registry::Action, ui::Ui};
 
 /// Returns advice if the selected replica's set has no primary, an isolated one, or several.
 pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
@@ -28,10 +28,10 @@ pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         (None, _) => Some(about_missing_primary(policy, members, snapshot)),
         (Some(_), Some(_)) => Some(match &snapshot.convergence_plan {
             Some(RepairPlan::Commands(commands, _)) if !commands.is_empty() => {
-                about_repair(&commands[0], snapshot)
+                repair(&commands[0], snapshot)
             }
-            _ if snapshot.view.partitions.is_empty() => advise(Tip::RunUntilAgreed),
-            _ => advise(Tip::Heal),
+            _ if snapshot.view.partitions.is_empty() => run_until_converged(),
+            _ => heal(snapshot),
         }),
         (Some(&primary), None) => {
             if let Some(advice) = about_isolated_primary(policy, primary, snapshot) {
@@ -40,7 +40,9 @@ pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
             let refuses = policy.writes_elsewhere == NonPrimaryWrites::Refuse;
             let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
             let applies = refuses && is_idle && ui.selection.replica != primary;
-            applies.then(|| advise_at(primary, Tip::WriteAtPrimary, snapshot))
+            applies.then(|| {
+                Advice::new(Action::Write, "write at the primary; a replica refuses").at(primary)
+            })
         }
     }
 }
@@ -50,27 +52,22 @@ fn is_leader(node: NodeId, snapshot: &Snapshot) -> bool {
     snapshot.is_up(node) && member.is_some_and(|member| member.role == MemberRole::Primary)
 }
 
-/// Returns true if nothing has been written and there is no partition.
-pub(super) fn is_untouched(snapshot: &Snapshot) -> bool {
-    snapshot.view.partitions.is_empty() && snapshot.tally.writes == 0
-}
-
 fn about_missing_primary(
     policy: &PrimaryPolicy,
     members: &[NodeId],
     snapshot: &Snapshot,
 ) -> Advice {
     let first_up = members.iter().find(|node| snapshot.is_up(**node));
-    let by_election = match (&policy.failover, first_up) {
-        (FailoverMode::Manual, Some(up)) => return advise_at(*up, Tip::Promote, snapshot),
-        (FailoverMode::Manual, None) => return advise(Tip::RestartOne),
-        (FailoverMode::Monitors(_), _) => false,
-        (FailoverMode::Members { .. }, _) => true,
+    let failover = match (&policy.failover, first_up) {
+        (FailoverMode::Manual, Some(up)) => return promote(*up),
+        (FailoverMode::Manual, None) => {
+            return Advice::new(Action::Restart, "restart a replica; all are down");
+        }
+        (FailoverMode::Monitors(_), _) => "the monitors may promote",
+        (FailoverMode::Members { .. }, _) => "the members may elect",
     };
-    advise(Tip::AwaitFailover {
-        role: policy.leader_name(),
-        by_election,
-    })
+    let purpose = format!("keep running; {failover} a new {}", policy.leader_name());
+    Advice::new(Action::RunUntilConverged, purpose)
 }
 
 /// Returns advice if a partition separates the primary from some of its replicas.
@@ -90,24 +87,19 @@ fn about_isolated_primary(
         .filter(|member| side.contains(member))
         .count();
     let beyond = *members.iter().find(|member| !side.contains(member))?;
-    let primary_name = name(snapshot, primary);
 
     let has_majority = reachable * 2 > members.len();
     let has_written = snapshot.is_stale(beyond);
     Some(if has_majority && has_written {
-        advise(Tip::Heal)
+        heal(snapshot)
     } else if has_majority {
-        let tip = Tip::WriteWithMajority {
-            primary: primary_name,
-            far: name(snapshot, beyond),
-        };
-        advise_at(primary, tip, snapshot)
+        write_with_majority(primary, beyond, snapshot)
     } else if matches!(policy.failover, FailoverMode::Manual) {
-        advise_at(beyond, Tip::PromoteBeyond(primary_name), snapshot)
+        promote_beyond(beyond, primary, snapshot)
     } else if has_written {
         about_missing_primary(policy, members, snapshot)
     } else {
-        advise_at(primary, Tip::WriteAtIsolated(primary_name), snapshot)
+        write_at_isolated(primary, snapshot)
     })
 }
 
@@ -137,16 +129,20 @@ pub(super) fn about_regions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     };
     let log = regions.one_log.as_ref();
     if let Some(log) = log
-        && let Some(tip) = advisor.about_partition(log)
+        && let Some(advice) = advisor.about_partition(log)
     {
-        return Some(advise(tip));
+        return Some(advice);
     }
     if let Some(advice) = advisor.about_stale_region(log) {
         return Some(advice);
     }
     let write_region = log?.write_region;
     let applies = write_region != home && is_untouched(snapshot);
-    applies.then(|| advise(Tip::WriteForwarded(advisor.name(write_region))))
+    applies.then(|| {
+        let region = advisor.name(write_region);
+        let purpose = format!("write here; {region} takes all writes, and gets it first");
+        Advice::new(Action::Write, purpose)
+    })
 }
 
 impl RegionAdvisor<'_> {
@@ -170,8 +166,8 @@ impl RegionAdvisor<'_> {
         !self.snapshot.blocks(one, other) && !self.snapshot.blocks(other, one)
     }
 
-    /// Returns a tip if a partition separates the region that takes the writes from another region.
-    fn about_partition(&self, log: &SingleWriteRegion) -> Option<Tip> {
+    /// Returns advice if a partition separates the region that takes the writes from another region.
+    fn about_partition(&self, log: &SingleWriteRegion) -> Option<Advice> {
         if self.snapshot.view.partitions.is_empty() {
             return None;
         }
@@ -179,14 +175,26 @@ impl RegionAdvisor<'_> {
             *region != log.write_region && !self.connected(*region, log.write_region)
         };
         if self.home != log.write_region {
-            return is_far(&self.home).then(|| Tip::ReachWriteRegion(self.name(log.write_region)));
+            let write_region = self.name(log.write_region);
+            let purpose =
+                format!("heal; a write here goes to {write_region}, behind the partition");
+            return is_far(&self.home).then(|| Advice::new(Action::Heal, purpose));
         }
         let far = self.name((0..self.policy.groups.len()).find(is_far)?);
         Some(match log.level {
-            ReadConsistency::Strong => Tip::HealForStrong(far),
-            ReadConsistency::Bounded => Tip::WriteToBound(far),
+            ReadConsistency::Strong => Advice::new(
+                Action::Heal,
+                format!("heal; no strong write succeeds while {far} is cut off"),
+            ),
+            ReadConsistency::Bounded => Advice::new(
+                Action::Write,
+                format!("write until {far} is as far behind as allowed"),
+            ),
             ReadConsistency::Session | ReadConsistency::Prefix | ReadConsistency::Eventual => {
-                Tip::WriteBeforeHeal(far)
+                Advice::new(
+                    Action::Write,
+                    format!("write; {far} gets it after the partition"),
+                )
             }
         })
     }
@@ -207,85 +215,35 @@ impl RegionAdvisor<'_> {
         let mut regions = std::iter::once(self.home).chain(0..self.policy.groups.len());
         let (region, leader) = regions.find_map(stale_leader)?;
         let level = snapshot.view.settings.read_level.freshness();
-        let tip = Tip::ReadInRegion {
-            region: self.name(region),
-            level: level.unwrap_or_else(|| self.regions.default_level()),
-            bound: log.map(|log| (log.bound.versions, log.bound.time)),
-        };
+        let level = level.unwrap_or_else(|| self.regions.default_level());
+        let purpose = format!(
+            "read; {} {}",
+            self.name(region),
+            stale_region_text(level, log)
+        );
+        let advice = Advice::new(Action::Read, purpose);
         Some(if region == self.home {
-            advise(tip)
+            advice
         } else {
-            advise_at(leader, tip, snapshot)
+            advice.at(leader)
         })
     }
 }
 
-/// Returns advice that applies to the selected replica.
-pub(super) fn advise(tip: Tip) -> Advice {
-    Advice { select: None, tip }
-}
-
-/// Returns advice that asks the user to select `node` first.
-pub(super) fn advise_at(node: NodeId, tip: Tip, snapshot: &Snapshot) -> Advice {
-    Advice {
-        select: Some((node.index(), name(snapshot, node))),
-        tip,
-    }
-}
-
-pub(super) fn name(snapshot: &Snapshot, node: NodeId) -> String {
-    clip_name(snapshot.replica_name(node))
-}
-
-/// Shortens a name or a value so that every sentence of advice fits its line.
-pub(super) fn clip_name(text: &str) -> String {
-    clip(text, 9, "…")
-}
-
-/// Returns the tip to bring a replica up again, which also says what the replica will do then.
-fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Tip {
-    let hints = |holder: NodeId| {
-        let hints = snapshot
-            .replica(holder)
-            .hints
-            .iter()
-            .filter(|hint| hint.target == node);
-        let can_send = snapshot.is_up(holder) && !snapshot.blocks(holder, node);
-        if can_send { hints.count() } else { 0 }
-    };
-    let replica = snapshot.replica(node);
-    let then = if replica.status != NodeStatus::Crashed {
-        AfterRecovery::HandlesQueue
-    } else if let Some(holder) = snapshot.node_ids().find(|holder| hints(*holder) > 0) {
-        AfterRecovery::GetsHints {
-            holder: name(snapshot, holder),
-            one: hints(holder) == 1,
-        }
-    } else if replica.held.iter().all(KeyState::is_empty) {
-        AfterRecovery::IsEmpty
-    } else {
-        AfterRecovery::KeepsDisk
-    };
-    Tip::Recover {
-        fault,
-        replica: name(snapshot, node),
-        then,
-    }
-}
-
-/// Suggests `repair`, which is the first command of a plan that makes all replicas agree.
-pub(super) fn about_repair(repair: &Command, snapshot: &Snapshot) -> Advice {
-    match repair {
-        Command::Fault(fault, node) => advise_at(*node, recover(*fault, *node, snapshot), snapshot),
-        Command::Repair(Some(node)) | Command::Admin(node, _) => {
-            advise_at(*node, Tip::Repair(name(snapshot, *node)), snapshot)
-        }
-        Command::Members(MemberChange::Replace(node)) => {
-            advise_at(*node, Tip::ReplaceMachine(name(snapshot, *node)), snapshot)
-        }
-        Command::Promote(node, _) => advise_at(*node, Tip::Promote, snapshot),
-        Command::Message { .. } => advise(Tip::DeliverHeldMessage),
-        Command::SetLink { .. } => advise(Tip::StopLoss),
-        _ => advise(Tip::Heal),
+/// Says what a read at `level` is guaranteed in a region that is behind. `log` is `None` unless all
+/// regions follow one log.
+fn stale_region_text(level: ReadConsistency, log: Option<&SingleWriteRegion>) -> String {
+    match (log, level) {
+        (None, ReadConsistency::Strong) => "lacks a write, and strong holds per region".into(),
+        (None, _) => "lacks an acknowledged write".into(),
+        (_, ReadConsistency::Strong) => "lacks a write; a strong read must not miss it".into(),
+        (Some(log), ReadConsistency::Bounded) => format!(
+            "may be behind by {} or {} at most",
+            pluralize(log.bound.versions, "version"),
+            log.bound.time
+        ),
+        (_, ReadConsistency::Session) => "lacks a write; its own writer still sees it".into(),
+        (_, ReadConsistency::Prefix) => "is behind, but shows the writes in their order".into(),
+        (_, ReadConsistency::Eventual) => "is behind, and eventual promises nothing".into(),
     }
 }

@@ -1,17 +1,20 @@
 //! Advice for the SQL databases: a database that is down, a missing primary, a commit that
 //! waits, a standby that follows the wrong server.
 
-use laggard_lab::{
-    Snapshot,
-    sentences::{Advice, Tip},
-};
-use laggard_sim::protocol::sql::{
-    ProcessState, ReplicationFault, ServerPool, SqlRole,
-    policy::{EtcdReach, SqlPolicy},
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    NodeId,
+    protocol::sql::{
+        ProcessState, ReplicationFault, ServerPool, SqlRole,
+        policy::{EtcdReach, SqlPolicy},
+    },
 };
 
-use super::replication::{advise, advise_at, is_untouched, name};
-use crate::tui::{members::waits_for_copy, sql_status::SqlStatus, ui::Ui};
+use super::advice::{
+    Advice, heal, is_untouched, name, promote, promote_beyond, run_until_converged,
+    write_at_isolated, write_with_majority,
+};
+use crate::tui::{members::waits_for_copy, registry::Action, sql_status::SqlStatus, ui::Ui};
 
 pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.sql()?;
@@ -22,8 +25,9 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     );
     // The database of a new server starts by itself once it has its copy.
     if is_down && policy.patroni.is_none() && !waits_for_copy(snapshot, selected.node) {
-        let tip = Tip::AdministerDatabase(name(snapshot, selected.node));
-        return Some(advise(tip));
+        let server = name(snapshot, selected.node);
+        let purpose = format!("administer the database on {server}, which is down");
+        return Some(Advice::new(Action::RepairNow, purpose));
     }
     let primaries =
         SqlStatus::all(snapshot).filter(|server| server.is_running_as(SqlRole::Primary));
@@ -32,10 +36,10 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let Some(primary) = primaries.max_by_key(|server| offered.contains(&server.node)) else {
         return Some(about_missing_primary(policy, snapshot));
     };
-    let at_primary = |tip| advise_at(primary.node, tip, snapshot);
     let primary_name = name(snapshot, primary.node);
     if primary.view.waiting_commits > 0 && policy.dialect.traits().can_interrupt_commits {
-        return Some(at_primary(Tip::CancelCommit(primary_name)));
+        let purpose = format!("cancel the commit that waits at {primary_name}");
+        return Some(Advice::new(Action::RepairNow, purpose).at(primary.node));
     }
     if let Some(advice) = about_partition(policy, primary, snapshot) {
         return Some(advice);
@@ -49,7 +53,10 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 
     let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
     let applies = is_idle && selected.node != primary.node;
-    applies.then(|| at_primary(Tip::WriteThenRead(primary_name)))
+    applies.then(|| {
+        let purpose = format!("write at {primary_name}, the primary; then read elsewhere");
+        Advice::new(Action::Write, purpose).at(primary.node)
+    })
 }
 
 fn about_missing_primary(policy: &SqlPolicy, snapshot: &Snapshot) -> Advice {
@@ -59,11 +66,12 @@ fn about_missing_primary(policy: &SqlPolicy, snapshot: &Snapshot) -> Advice {
         SqlRole::Standby => false,
     };
     match best_standby(SqlStatus::all(snapshot)) {
-        _ if policy.patroni.is_some() => advise(Tip::AwaitPatroni),
-        Some(best) if !SqlStatus::all(snapshot).any(is_coming) => {
-            advise_at(best.node, Tip::Promote, snapshot)
-        }
-        _ => advise(Tip::RunUntilAgreed),
+        _ if policy.patroni.is_some() => Advice::new(
+            Action::Faster,
+            "run faster; Patroni may start or promote a primary",
+        ),
+        Some(best) if !SqlStatus::all(snapshot).any(is_coming) => promote(best.node),
+        _ => run_until_converged(),
     }
 }
 
@@ -86,53 +94,46 @@ fn about_partition(
         .iter()
         .find(|side| side.contains(&primary.node))?;
     let beyond = || SqlStatus::all(snapshot).filter(|server| !side.contains(&server.node));
-    let far = name(snapshot, beyond().next()?.node);
+    let far = beyond().next()?.node;
     if beyond().any(|server| server.view.role != SqlRole::Standby)
         || !snapshot.convergence.converged()
     {
-        return Some(advise(Tip::Heal));
+        return Some(heal(snapshot));
     }
-    let old = name(snapshot, primary.node);
     let is_alone = side.len() == 1 && beyond().nth(1).is_some();
     let successor = if is_alone {
         best_standby(beyond())
     } else {
         None
     };
-    let (node, tip) = match (policy.patroni, successor) {
-        (None, Some(best)) => (best.node, Tip::PromoteBeyond(old)),
+    Some(match (policy.patroni, successor) {
+        (None, Some(best)) => promote_beyond(best.node, primary.node, snapshot),
         (Some(rules), Some(_)) if rules.etcd == EtcdReach::MajoritySide => {
-            (primary.node, Tip::WriteAtIsolated(old))
+            write_at_isolated(primary.node, snapshot)
         }
-        _ => (primary.node, Tip::WriteWithMajority { primary: old, far }),
-    };
-    Some(advise_at(node, tip, snapshot))
+        _ => write_with_majority(primary.node, far, snapshot),
+    })
 }
 
 /// Returns advice about a running server that does not or cannot follow the primary. The selected
 /// server comes first.
 fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    let is_astray = |server: &SqlStatus<'_>| {
-        server.node != primary.node
-            && server.is_running()
-            && !matches!(server.view.role, SqlRole::Promoting(_))
-            && (server.view.follows != Some(primary.node) || server.view.fault.is_some())
-    };
-    let astray = SqlStatus::all(snapshot).filter(is_astray);
+    let astray = SqlStatus::all(snapshot).filter(|server| is_astray(*server, primary.node));
     let server = astray.min_by_key(|server| server.node != ui.selection.replica)?;
     let follows_primary = server.view.follows == Some(primary.node);
     let own = name(snapshot, server.node);
     let primary = name(snapshot, primary.node);
-    let tip = match server.view.fault {
-        Some(ReplicationFault::GaveUp) if follows_primary => Tip::Reconnect(own),
-        Some(ReplicationFault::GaveUp) | None => Tip::Follow {
-            server: own,
-            primary,
-        },
-        Some(_) => Tip::ReplaceData {
-            server: own,
-            primary,
-        },
+    let purpose = match server.view.fault {
+        Some(ReplicationFault::GaveUp) if follows_primary => format!("tell {own} to connect again"),
+        Some(ReplicationFault::GaveUp) | None => format!("tell {own} to follow {primary}"),
+        Some(_) => format!("give {own} the data of {primary}; it is stuck"),
     };
-    Some(advise_at(server.node, tip, snapshot))
+    Some(Advice::new(Action::RepairNow, purpose).at(server.node))
+}
+
+/// Returns true if `server` runs, and does not or cannot follow `primary`.
+fn is_astray(server: SqlStatus<'_>, primary: NodeId) -> bool {
+    let is_following = server.view.follows == Some(primary) && server.view.fault.is_none();
+    let is_promoting = matches!(server.view.role, SqlRole::Promoting(_));
+    server.node != primary && server.is_running() && !is_promoting && !is_following
 }

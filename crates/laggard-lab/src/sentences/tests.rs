@@ -268,108 +268,6 @@ fn settings() -> Vec<Setting> {
     settings
 }
 
-fn tips() -> Vec<Tip> {
-    let [ams, lon, nyc, eu] = ["ams", "lon", "nyc", "eu"].map(str::to_owned);
-    let recover = |then| Tip::Recover {
-        fault: NodeFault::Restart,
-        replica: "nyc".into(),
-        then,
-    };
-    let region = |level, bound| Tip::ReadInRegion {
-        region: "eu".into(),
-        level,
-        bound,
-    };
-    let bound = Some((5, SECOND));
-    vec![
-        Tip::BeginLesson { minutes: 5 },
-        Tip::ContinueScript,
-        Tip::WriteInPast,
-        Tip::ExplainStaleRead,
-        recover(AfterRecovery::HandlesQueue),
-        recover(AfterRecovery::GetsHints {
-            holder: ams.clone(),
-            one: true,
-        }),
-        recover(AfterRecovery::GetsHints {
-            holder: ams.clone(),
-            one: false,
-        }),
-        recover(AfterRecovery::IsEmpty),
-        recover(AfterRecovery::KeepsDisk),
-        Tip::ReadRouted("alice".into()),
-        Tip::InspectFalseBelief {
-            by: ams.clone(),
-            about: nyc.clone(),
-        },
-        Tip::HealOrWrite,
-        Tip::HealAndCompare,
-        Tip::WriteOnThisSide(ams.clone()),
-        Tip::WriteInPartition(ams.clone()),
-        Tip::WriteAcross,
-        Tip::Repair(nyc.clone()),
-        Tip::DeliverHeldMessage,
-        Tip::StopLoss,
-        Tip::Heal,
-        Tip::RestoreLinks,
-        Tip::ReadBeforeCatchUp(nyc.clone()),
-        Tip::WriteAgain,
-        Tip::RunUntilAgreed,
-        Tip::SwitchBranch,
-        Tip::FindLoss("jam".into()),
-        Tip::FirstWrite("write jam".into(), ams.clone()),
-        Tip::ReadThroughCache,
-        Tip::WriteAlone,
-        Tip::Isolate(nyc.clone()),
-        Tip::Run,
-        Tip::TryFaults(nyc.clone()),
-        Tip::Promote,
-        Tip::PromoteBeyond(ams.clone()),
-        Tip::RestartOne,
-        Tip::AwaitFailover {
-            role: "primary",
-            by_election: false,
-        },
-        Tip::AwaitFailover {
-            role: "primary",
-            by_election: true,
-        },
-        Tip::WriteThenRead(ams.clone()),
-        Tip::IsolateAndWatch(nyc.clone()),
-        Tip::AdministerDatabase(nyc.clone()),
-        Tip::AwaitPatroni,
-        Tip::CancelCommit(ams.clone()),
-        Tip::Reconnect(nyc.clone()),
-        Tip::Follow {
-            server: nyc.clone(),
-            primary: ams.clone(),
-        },
-        Tip::ReplaceData {
-            server: nyc.clone(),
-            primary: ams.clone(),
-        },
-        Tip::WriteWithMajority {
-            primary: ams,
-            far: nyc,
-        },
-        Tip::WriteAtIsolated(lon),
-        Tip::WriteAtPrimary,
-        Tip::ReachWriteRegion(eu.clone()),
-        Tip::HealForStrong(eu.clone()),
-        Tip::ReplaceMachine(eu.clone()),
-        Tip::WriteToBound(eu.clone()),
-        Tip::WriteBeforeHeal(eu.clone()),
-        Tip::WriteForwarded(eu),
-        region(ReadConsistency::Strong, None),
-        region(ReadConsistency::Eventual, None),
-        region(ReadConsistency::Strong, bound),
-        region(ReadConsistency::Bounded, bound),
-        region(ReadConsistency::Session, bound),
-        region(ReadConsistency::Prefix, bound),
-        region(ReadConsistency::Eventual, bound),
-    ]
-}
-
 fn status_messages() -> Vec<StatusMessage> {
     use StatusMessage as S;
     let write = || "write by alice".to_owned();
@@ -588,22 +486,6 @@ fn setting_lines() -> Vec<String> {
     lines
 }
 
-fn advice_lines() -> Vec<String> {
-    let line = |tip| Advice { select: None, tip }.text("k");
-    let mut lines: Vec<String> = tips().into_iter().map(line).collect();
-    for index in [1, 11] {
-        let advice = Advice {
-            select: Some((index, "lon".into())),
-            tip: Tip::WriteAcross,
-        };
-        lines.push(advice.text("w"));
-    }
-    lines.extend([goal_reached_text(3, 3), goal_reached_text(4, 3)]);
-    lines.push(actions_left_text(1));
-    lines.extend([GOAL_NEEDS_TIME, GOAL_MISSED].map(str::to_owned));
-    lines
-}
-
 #[test]
 fn every_sentence() {
     let status_lines = status_messages().iter().map(ToString::to_string).collect();
@@ -637,7 +519,6 @@ fn every_sentence() {
         ("What became of a write", write_findings()),
         ("What a message would do now", deliveries()),
         ("Settings", setting_lines()),
-        ("What to try next", advice_lines()),
         ("What the laboratory answers", status_lines),
         ("What an HTTP client receives", http_lines),
     ];
