@@ -1,4 +1,5 @@
-//! Prints every sentence with example data into one snapshot, which a reviewer can read as prose.
+//! Prints the sentences that no case and no screen test shows, with example data, into one snapshot.
+//! A sentence that stored output already shows does not belong here.
 
 mod events;
 mod explanations;
@@ -6,38 +7,28 @@ mod explanations;
 use std::{fmt::Write as _, sync::Arc};
 
 use laggard_explain::sentences::*;
-use laggard_run::{
-    CannotTravel, Timeline,
-    check::{DeliveryObstacle, FinishedOperation, MissingWriteTrace, Staleness, WriteOutcome},
-    script::AwaitedEvent,
-};
+use laggard_run::{CannotTravel, Timeline, check::WriteOutcome, script::AwaitedEvent};
 use laggard_sim::{
     ClientId, CommandError, DisplayNames, DropReason, EventKind, KeyId, NodeId, OperationId,
     OperationOutcome, PartitionId, Probability, Seed, SimDuration, SimTime, WriteId,
     action::{
-        AntiEntropyMode, CausalContext, ClientChange, ClientSpec, Command, ConsistencyLevel,
-        DigestKind, Durability, GuaranteeFallback, HealTarget, HintHolder, HintRules, KeyOperation,
-        LevelError, MessageFault, NodeFault, NodeStatus, NonPrimaryWrites, OperationKind,
-        ReadConsistency, ReadTargets, ReplicationFactor, SessionGuarantee, SessionMechanism,
-        SettingChange, SpeculationDelay, WorkloadSwitch,
+        AntiEntropyMode, ClientChange, ClientSpec, Command, ConsistencyLevel, DigestKind,
+        Durability, GuaranteeFallback, HealTarget, HintHolder, HintRules, LevelError, MessageFault,
+        NodeFault, NonPrimaryWrites, OperationKind, ReadConsistency, ReadTargets, SessionGuarantee,
+        SessionMechanism, SettingChange, SpeculationDelay, WorkloadSwitch,
     },
-    data::{
-        CausalOrder, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version,
-        VersionName, VersionVector,
-    },
-    net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
+    data::{Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionName, VersionVector},
+    net::{DeliveryOrder, LinkChange, LinkSelector, PartitionShape},
     protocol::{
-        CoordinatorAction, Liveness, MessageKind,
-        primary::{DiscardReason, PromotionCause, ReplicationEvent, ReplicationId, Resync},
+        CoordinatorAction, MessageKind,
+        primary::{DiscardReason, ReplicationEvent, Resync},
     },
     scenario::Scenario,
 };
 
 use self::{
-    events::{
-        config_commands, fault_events, hint_and_discard_events, replication_events, write_events,
-    },
-    explanations::{deliveries, findings, missing_writes, repairs, write_findings},
+    events::{change_lines, event_lines},
+    explanations::{deliveries, findings, repairs, write_findings},
 };
 use super::*;
 
@@ -47,6 +38,8 @@ const NYC: NodeId = NodeId(2);
 const X: KeyId = KeyId(0);
 const ALICE: ClientId = ClientId(0);
 const OP: OperationId = OperationId(0);
+const JAM: WriteId = WriteId(1);
+const FIG: WriteId = WriteId(2);
 const SECOND: SimDuration = SimDuration::secs(1);
 
 const PRESET: &str = "
@@ -58,9 +51,6 @@ script:
   - until: settled
   - until: {converged: {within: 2s}}
   - until: {not: converged}
-  - until: {replica: lon, key: x, holds: jam}
-  - until: {replica: lon, key: y, siblings: [jam, fig]}
-  - until: {replica: lon, key: x, siblings: []}
   - until: {timed_out: 1}
   - until: {refused: {at_least: 2}}
   - until: {in_flight: 0}
@@ -77,16 +67,16 @@ fn names() -> DisplayNames {
     Timeline::new(scenario(), Seed(1)).simulation().names()
 }
 
-fn version(id: u32, value: Value) -> Arc<Version> {
+fn version(id: WriteId, value: Value) -> Arc<Version> {
     Arc::new(Version {
-        id: WriteId(id),
+        id,
         key: X,
-        number: id + 1,
+        number: id.0 + 1,
         value,
         stamp: Timestamp::at(0),
         dot: Dot {
             node: AMS,
-            counter: id,
+            counter: id.0,
         },
         context: VersionVector::default(),
         revisions: RevisionPath::NONE,
@@ -96,7 +86,7 @@ fn version(id: u32, value: Value) -> Arc<Version> {
 }
 
 fn jam() -> KeyState {
-    KeyState::One(version(1, Value::text("jam")))
+    KeyState::One(version(JAM, Value::text("jam")))
 }
 
 fn outcomes() -> Vec<OperationOutcome> {
@@ -141,52 +131,6 @@ fn outcomes() -> Vec<OperationOutcome> {
         O::ReadOnly { primary: LON },
         O::ClientLeft,
     ]
-}
-
-fn answered(act: KeyOperation, staleness: Option<Staleness>) -> FinishedOperation {
-    let at = SimTime(0);
-    let answered = SimTime(1);
-    let staleness = staleness.map(Arc::new);
-    FinishedOperation {
-        cached: None,
-        op: OP,
-        client: ALICE,
-        node: AMS,
-        source: AMS,
-        key: X,
-        failed_action: Some(act.into()),
-        at,
-        answered,
-        staleness,
-    }
-}
-
-fn event(kind: &EventKind, operation: &FinishedOperation, overwrite: Option<&str>) -> String {
-    let value = |write: WriteId| match write.0 {
-        1 => Some(Value::text("jam")),
-        2 => Some(Value::text("fig")),
-        3 => Some(Value::Update(Arc::new(CrdtUpdate::Increment(2)))),
-        _ => None,
-    };
-    let shape = PartitionShape::Groups(vec![vec![AMS, LON]]);
-    let context = EventContext {
-        names: &names(),
-        value: &value,
-        version: &|write| {
-            Some(VersionName {
-                key: X,
-                number: write.0 + 1,
-            })
-        },
-        client: Some(ALICE),
-        operation: Some(operation),
-        overwrite: overwrite.map(str::to_owned),
-        merges_writes: false,
-        partition: partition_text(PartitionId(0), Some("atlantic"), &shape, &names()),
-        leader: "primary",
-        others: "the primary",
-    };
-    event_text(kind, &context)
 }
 
 fn settings() -> Vec<Setting> {
@@ -385,77 +329,6 @@ fn write_outcome_lines() -> Vec<String> {
         .into()
 }
 
-fn finished_write() -> FinishedOperation {
-    let write = KeyOperation::Write {
-        value: Value::text("jam"),
-        context: CausalContext::Last,
-        stamp: None,
-        ttl: None,
-    };
-    answered(write, None)
-}
-
-fn event_lines(events: &[EventKind]) -> Vec<String> {
-    let write = finished_write();
-    events
-        .iter()
-        .map(|kind| event(kind, &write, None))
-        .collect()
-}
-
-/// Returns the event lines of a fresh read, of a stale read, and of each outcome of a write.
-fn answer_lines() -> Vec<String> {
-    let answer = |outcome| EventKind::Answered { op: OP, outcome };
-    let stale = Staleness {
-        versions: 1,
-        since: SimTime(0),
-        missing: vec![WriteId(2)],
-    };
-
-    let mut lines = Vec::new();
-    for staleness in [None, Some(stale)] {
-        let read = answered(KeyOperation::Read, staleness);
-        let found = answer(OperationOutcome::Found(jam()));
-        lines.push(event(&found, &read, None));
-    }
-    let write_answers: Vec<EventKind> = outcomes()
-        .into_iter()
-        .filter(|outcome| !matches!(outcome, OperationOutcome::Found(_)))
-        .map(answer)
-        .collect();
-    lines.extend(event_lines(&write_answers));
-    lines
-}
-
-fn conflict_lines() -> Vec<String> {
-    let stored = EventKind::Stored {
-        node: LON,
-        key: X,
-        write: WriteId(2),
-        content: 0,
-        over: Some((WriteId(1), CausalOrder::Concurrent)),
-    };
-    let rejected = EventKind::Rejected {
-        node: NYC,
-        key: X,
-        write: WriteId(1),
-        winner: WriteId(2),
-        relation: CausalOrder::Concurrent,
-    };
-
-    let write = finished_write();
-    let reason = Some("concurrent, last write wins");
-    Vec::from([stored, rejected].map(|kind| event(&kind, &write, reason)))
-}
-
-fn config_lines() -> Vec<String> {
-    let names = names();
-    config_commands()
-        .iter()
-        .map(|command| config_text(command, &names))
-        .collect()
-}
-
 fn step_lines() -> Vec<String> {
     let names = names();
     scenario()
@@ -487,7 +360,7 @@ fn setting_lines() -> Vec<String> {
 }
 
 #[test]
-fn every_sentence() {
+fn sentences_that_no_case_shows() {
     let status_lines = status_messages().iter().map(ToString::to_string).collect();
     let http_lines = call_errors()
         .iter()
@@ -499,19 +372,10 @@ fn every_sentence() {
             outcome_lines(),
         ),
         ("What became of a write", write_outcome_lines()),
-        ("Events: writes", event_lines(&write_events())),
-        (
-            "Events: hints and discarded writes",
-            event_lines(&hint_and_discard_events()),
-        ),
-        ("Events: answers", answer_lines()),
-        ("Events: conflicts", conflict_lines()),
-        ("Events: faults", event_lines(&fault_events())),
-        ("Events: replication", event_lines(&replication_events())),
-        ("Events: changes", config_lines()),
+        ("Events", event_lines()),
+        ("Events: changes", change_lines()),
         ("Steps and conditions", step_lines()),
         ("Why a replica shows what it shows", findings()),
-        ("Where the copy of a missing write is", missing_writes()),
         (
             "What repairs a replica, and what would have prevented it",
             repairs(),

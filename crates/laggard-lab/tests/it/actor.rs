@@ -23,4 +23,4 @@ mod idle;
 mod journal;
 mod lesson;
 mod purpose;
-mod stories;
+mod scripts;

@@ -1,242 +1,112 @@
-//! An example of each event and of each change of a running cluster.
+//! Events and changes of a running cluster that no case prints.
 
 use super::*;
 
-pub(super) fn write_events() -> Vec<EventKind> {
-    use EventKind as E;
-    let accepted = |version| E::Accepted {
-        op: OP,
-        node: AMS,
-        version,
+pub(super) fn event_lines() -> Vec<String> {
+    let names = names();
+    let value = |write: WriteId| Some(Value::text(if write == JAM { "jam" } else { "fig" }));
+    let shape = PartitionShape::Groups(vec![vec![AMS, LON]]);
+    let context = EventContext {
+        names: &names,
+        value: &value,
+        version: &|write| {
+            Some(VersionName {
+                key: X,
+                number: write.0 + 1,
+            })
+        },
+        client: Some(ALICE),
+        operation: None,
+        overwrite: None,
+        merges_writes: false,
+        partition: partition_text(PartitionId(0), Some("atlantic"), &shape, &names),
+        leader: "primary",
+        others: "the primary",
     };
-    let update = |update| accepted(version(3, Value::Update(Arc::new(update))));
-    let acted = |effort| E::CoordinatorActed {
-        op: OP,
-        node: AMS,
-        key: X,
-        effort,
-    };
-    let node = LON;
-    let from = LON;
-    let to = NYC;
-    let guarantee = SessionGuarantee::ReadYourWrites;
-    let key = X;
-    let write = WriteId(1);
-    vec![
-        accepted(version(1, Value::text("jam"))),
-        accepted(version(1, Value::Tombstone)),
-        update(CrdtUpdate::Increment(2)),
-        update(CrdtUpdate::Decrement(2)),
-        update(CrdtUpdate::Add(Value::text("tea"))),
-        update(CrdtUpdate::Remove(Value::text("tea"))),
-        E::Stored {
-            node,
-            key,
-            write,
-            content: 0,
-            over: None,
-        },
-        E::Stored {
-            node,
-            key,
-            write: WriteId(3),
-            content: 0,
-            over: None,
-        },
-        E::HeldBack {
-            node,
-            key,
-            write: WriteId(2),
-            waits_for: write,
-        },
-        E::Redirected {
-            op: OP,
-            from,
-            to,
-            guarantee: Some(guarantee),
-        },
-        E::Deferred {
-            op: OP,
-            node,
-            guarantee,
-        },
-        E::SessionMoved {
-            client: ALICE,
-            from,
-            to,
-        },
-        acted(CoordinatorAction::Forwarded { to }),
-        acted(CoordinatorAction::DigestsDiffered),
-        acted(CoordinatorAction::Speculated { to }),
-        acted(CoordinatorAction::Repaired { to, write }),
-        acted(CoordinatorAction::StoodIn {
-            node: LON,
-            instead_of: NYC,
-        }),
-    ]
+    let events = [write_events(), fault_events(), replication_events()].concat();
+    events
+        .iter()
+        .map(|kind| event_text(kind, &context))
+        .collect()
 }
 
-pub(super) fn hint_and_discard_events() -> Vec<EventKind> {
-    use EventKind as E;
-    let node = LON;
-    let holder = AMS;
-    let target = NYC;
-    let key = X;
-    let write = WriteId(1);
-    let discarded = |why, instead| E::Discarded {
-        node,
-        key,
-        write,
+fn write_events() -> Vec<EventKind> {
+    let discarded = |why| EventKind::Discarded {
+        node: LON,
+        key: X,
+        write: JAM,
         why,
         content: 0,
-        instead,
+        instead: Some(FIG),
     };
     vec![
-        E::HintStored {
-            holder,
-            target,
-            key,
-            write,
-            over: None,
+        EventKind::Redirected {
+            op: OP,
+            from: LON,
+            to: NYC,
+            guarantee: Some(SessionGuarantee::ReadYourWrites),
         },
-        E::HintDelivered {
-            holder,
-            target,
-            key,
-            write,
+        EventKind::CoordinatorActed {
+            op: OP,
+            node: AMS,
+            key: X,
+            effort: CoordinatorAction::Forwarded { to: NYC },
         },
-        E::HintExpired {
-            holder,
-            target,
-            key,
-            write,
-        },
-        E::Purged { node, key, write },
-        discarded(DiscardReason::Resynced, Some(WriteId(2))),
-        discarded(DiscardReason::RolledBack, Some(WriteId(2))),
-        discarded(DiscardReason::Crashed, None),
+        discarded(DiscardReason::Resynced),
+        discarded(DiscardReason::RolledBack),
     ]
 }
 
-pub(super) fn fault_events() -> Vec<EventKind> {
-    use EventKind as E;
-    let from = AMS;
-    let to = NYC;
-    let id = PartitionId(0);
-    let dropped = |kind, carries, reason| E::Dropped {
-        message: laggard_sim::MessageId(0),
-        from,
-        to,
+fn fault_events() -> Vec<EventKind> {
+    let message = laggard_sim::MessageId(0);
+    let dropped = |kind, carries, reason| EventKind::Dropped {
+        message,
+        from: AMS,
+        to: NYC,
         kind,
         carries,
         reason,
     };
-    let write = Some(WriteId(1));
-    let message = laggard_sim::MessageId(0);
-    let mut events = vec![
-        E::PartitionStarted { id },
-        E::PartitionHealed { id, dropped: 1 },
-        dropped(MessageKind::Write, write, DropReason::Partition(id)),
-        dropped(MessageKind::WriteAck, None, DropReason::Lost),
-        dropped(MessageKind::Hint, write, DropReason::Down),
-        dropped(MessageKind::Repair, write, DropReason::InboxFull),
-        dropped(MessageKind::Write, write, DropReason::Expired),
-        E::JobWaits {
-            between: [AMS, NYC],
-            wait: SECOND,
-        },
-        E::LivenessChanged {
-            by: AMS,
-            about: NYC,
-            belief: Liveness::Down,
-        },
-        E::LivenessChanged {
-            by: AMS,
-            about: NYC,
-            belief: Liveness::Up,
-        },
-    ];
-    events.extend(NodeFault::ALL.map(|fault| E::NodeFault {
-        node: NYC,
-        fault,
-        count: 2,
-    }));
-    let faults = [
-        MessageFault::Deliver,
-        MessageFault::Drop,
-        MessageFault::Duplicate,
-        MessageFault::Hold,
-        MessageFault::Delay(SECOND),
-    ];
-    events.extend(faults.map(|fault| E::MessageFault {
+    let message_fault = |fault| EventKind::MessageFault {
         message,
-        from,
-        to,
+        from: AMS,
+        to: NYC,
         fault,
-    }));
-    events
+    };
+    vec![
+        EventKind::PartitionStarted { id: PartitionId(0) },
+        dropped(MessageKind::WriteAck, None, DropReason::Lost),
+        dropped(MessageKind::Hint, Some(JAM), DropReason::Down),
+        dropped(MessageKind::Repair, Some(JAM), DropReason::InboxFull),
+        EventKind::NodeFault {
+            node: NYC,
+            fault: NodeFault::Crash,
+            count: 2,
+        },
+        message_fault(MessageFault::Deliver),
+        message_fault(MessageFault::Duplicate),
+        message_fault(MessageFault::Hold),
+    ]
 }
 
-pub(super) fn replication_events() -> Vec<EventKind> {
-    use ReplicationEvent as R;
-    let term = 3;
-    let offset = 400;
-    let from = AMS;
-    let node = AMS;
-    let became = |how| R::BecamePrimary {
-        term,
-        replid: ReplicationId(0),
-        offset,
+fn replication_events() -> Vec<EventKind> {
+    let region = |how| ReplicationEvent::RegionResynced {
+        from: AMS,
         how,
+        offset: 400,
     };
-    let resynced = |how| R::Resynced {
-        from,
-        how,
-        replid: ReplicationId(0),
-        offset,
-    };
-    let region = |how| R::RegionResynced { from, how, offset };
-    let resyncs = [
-        Resync::Full,
-        Resync::Partial { missed: 0 },
-        Resync::Partial { missed: 128 },
+    let events = [
+        region(Resync::Full),
+        region(Resync::Partial { missed: 0 }),
+        ReplicationEvent::NoCandidate { term: 3 },
     ];
-    let causes = [
-        PromotionCause::Promoted,
-        PromotionCause::FailedOver,
-        PromotionCause::TookOver,
-        PromotionCause::Elected,
-        PromotionCause::Restarted,
-    ];
-    let mut news: Vec<R> = causes.map(became).into();
-    news.extend([
-        R::BecameReplica {
-            of: Some(AMS),
-            term,
-        },
-        R::BecameReplica { of: None, term },
-    ]);
-    news.extend(resyncs.map(resynced));
-    news.extend(resyncs.map(region));
-    news.extend([
-        R::Suspected { node },
-        R::Trusted { node },
-        R::AgreedDown { node, agreeing: 2 },
-        R::Authorised { term, votes: 2 },
-        R::NoCandidate { term },
-        R::StartedElection { term },
-        R::Saved { offset },
-        R::StartedFullResync {
-            replica: AMS,
-            duration: SECOND,
-        },
-    ]);
-    news.into_iter()
-        .map(|news| EventKind::Replication { node: LON, news })
-        .collect()
+    Vec::from(events.map(|event| EventKind::Replication {
+        node: LON,
+        news: event,
+    }))
 }
 
-pub(super) fn config_commands() -> Vec<Command> {
+pub(super) fn change_lines() -> Vec<String> {
     let link = |scope, change| Command::SetLink { scope, change };
     let rules = ClientChange {
         node: Some(NYC),
@@ -246,31 +116,7 @@ pub(super) fn config_commands() -> Vec<Command> {
         route: None,
         on_timeout: None,
     };
-    let settings = [
-        SettingChange::LatencyPercent(150),
-        SettingChange::Copies(ReplicationFactor::InAll(2)),
-        SettingChange::WriteLevel(ConsistencyLevel::Quorum),
-        SettingChange::ReadLevel(ConsistencyLevel::One),
-        SettingChange::AntiEntropy(None),
-        SettingChange::Timeout(SECOND),
-        SettingChange::MinReplicas(1),
-        SettingChange::MaxLag(SECOND),
-        SettingChange::Hints(None),
-        SettingChange::Hints(Some(HintRules::default())),
-    ];
-    let mut commands = vec![
-        Command::Skew {
-            node: NYC,
-            offset: 2_000_000_000,
-        },
-        link(
-            LinkSelector::All,
-            LinkChange::Delay(LatencyDistribution::Fixed(SECOND)),
-        ),
-        link(
-            LinkSelector::Between(AMS, NYC),
-            LinkChange::Loss(Probability::percent(5)),
-        ),
+    let commands = [
         link(
             LinkSelector::OneWay { from: AMS, to: NYC },
             LinkChange::Duplicate(Probability::percent(1)),
@@ -281,14 +127,16 @@ pub(super) fn config_commands() -> Vec<Command> {
             LinkChange::Order(DeliveryOrder::Unordered),
         ),
         Command::Join(ClientSpec::new("ben", LON)),
-        Command::Leave(ALICE),
         Command::SetClient {
             client: ALICE,
             change: rules,
         },
         Command::Workload(WorkloadSwitch::Start),
         Command::Workload(WorkloadSwitch::Stop),
+        Command::Set(SettingChange::MaxLag(SECOND)),
+        Command::Set(SettingChange::Hints(None)),
+        Command::Set(SettingChange::Hints(Some(HintRules::default()))),
     ];
-    commands.extend(settings.map(Command::Set));
-    commands
+    let names = names();
+    Vec::from(commands.map(|command| config_text(&command, &names)))
 }

@@ -15,9 +15,8 @@ fn start(preset: &str) -> TestActor {
 
 #[tokio::test(start_paused = true)]
 async fn a_duration_holds_although_the_clock_ran_before_the_first_step() {
-    let mut actor = start(include_str!(
-        "../../../../../tests/cases/scripts/since-a-step.yaml"
-    ));
+    let case = laggard_testkit::repository().join("tests/cases/scripts/since-a-step.yaml");
+    let mut actor = start(&std::fs::read_to_string(case).expect("the case exists"));
 
     // A script normally restarts the run at time 0. It does not if the user has changed only
     // settings.
