@@ -137,7 +137,7 @@ impl PresetWatcher {
             Ok(scenario) => scenario,
             Err(errors) => {
                 ui.status.clear();
-                ui.watch_notice = Some(WatchNotice::Mistake(errors.to_string()));
+                ui.watch_notice = Some(WatchNotice::Mistake(errors.report_lines()));
                 return Some(WatchEvent::Redraw);
             }
         };

@@ -234,8 +234,6 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
             "set" => "{latency: 100ms, loss: 1%}",
             _ => "the name of a replica",
         };
-        // Remove the position in the generated script, which means nothing to the caller.
-        let why = why.split(" in `script").next().unwrap_or(why);
         let advice = format!("Send what a preset would have after the colon: {example}.");
         HttpError::bad_request(format!("That is not a valid {step_name}: {why}."), advice)
     };
@@ -252,13 +250,9 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
         // A challenge may have no script. The laboratory applies its rules to the commands.
         settings.insert(0, "play=~".into());
     }
-    let changed = scenario.with_changes(&settings).map_err(|error| {
-        let why = error.headline();
-        let in_script = why
-            .strip_prefix("`script=")
-            .and_then(|why| why.split_once("`: "));
-        refused(in_script.map_or(why.as_str(), |(_, why)| why))
-    })?;
+    let changed = scenario
+        .with_changes(&settings)
+        .map_err(|error| refused(&error.reason()))?;
 
     let is_alone = step_name == "set" || changed.script.len() == before.len() + 1;
     let command = |step: ScriptStep| match (step.action, step.timing, step.claim) {

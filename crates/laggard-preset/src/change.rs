@@ -202,11 +202,22 @@ pub enum ChangeProblem {
 }
 
 impl ChangeError {
-    /// Returns the first line of the message, without its `error: ` prefix.
+    /// Returns the error in one line, without an excerpt of the preset.
     pub fn headline(&self) -> String {
-        let message = self.to_string();
-        let first_line = message.lines().next().unwrap_or_default();
-        first_line.trim_start_matches("error: ").to_owned()
+        match self {
+            Self::InvalidPreset(errors) => errors.list()[0].message.clone(),
+            Self::Inapplicable { .. } | Self::Conversion { .. } => self.to_string(),
+        }
+    }
+
+    /// Returns what is wrong, without the change or the path. This suits a caller that has generated
+    /// the change, so that its user has never seen it.
+    pub fn reason(&self) -> String {
+        match self {
+            Self::Inapplicable { problem, .. } => problem.to_string(),
+            Self::InvalidPreset(errors) => errors.list()[0].reason().to_owned(),
+            Self::Conversion { reason } => reason.clone(),
+        }
     }
 
     fn conversion(error: impl std::error::Error) -> Self {

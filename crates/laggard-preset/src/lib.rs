@@ -69,6 +69,8 @@ mod validate;
 pub use change::{
     ChangeError, ChangeProblem, CommandChange, Placement, WithChanges, written_entries,
 };
-pub use problem::{DocumentError, DocumentErrors, RenderStyle, SourceFile, SourceRange};
+pub use problem::{
+    DocumentError, DocumentErrors, RenderStyle, ReportLine, SourceFile, SourceRange,
+};
 pub use resolve::{load, parse};
 pub use script_encoder::{ScriptEncoder, as_step};

@@ -15,5 +15,5 @@ pub use document_error::{
 pub(crate) use document_error::{MAX_PROBLEMS, suggestion};
 pub use laggard_sim::units::nearest;
 pub(crate) use laggard_sim::units::normalized;
-pub use render::RenderStyle;
+pub use render::{RenderStyle, ReportLine};
 pub use report::ErrorCollector;

@@ -206,9 +206,9 @@ impl<'a> SchemaValidator<'a, '_> {
         let required = form.schema.get("required").and_then(Json::as_array);
         for name in required.into_iter().flatten().filter_map(Json::as_str) {
             if !present.contains(&name) {
-                let message = format!("{} is missing{}", quoted(name), location_suffix(path));
+                let message = format!("{} is missing", quoted(name));
                 let help = description(&form.schema["properties"][name]);
-                self.report.add_at_key(path, message).help =
+                self.report.add_in(path, message).help =
                     help.map(|text| format!("{}: {text}", quoted(name)));
             }
         }
@@ -219,8 +219,7 @@ impl<'a> SchemaValidator<'a, '_> {
             .unwrap_or(0);
         if (present.len() as u64) < min {
             let names: Vec<String> = setting_names(form.schema).map(quoted).collect();
-            let message = format!("a setting is missing{}", location_suffix(path));
-            self.report.add_at_key(path, message).help =
+            self.report.add_in(path, "a setting is missing").help =
                 Some(format!("give at least one of {}", names.join(", ")));
         }
     }
@@ -442,16 +441,6 @@ impl<'a> SchemaValidator<'a, '_> {
 fn description(schema: &Json) -> Option<String> {
     let text = schema.get("description")?.as_str()?;
     Some(text.split("\n\n").next().unwrap_or(text).replace('\n', " "))
-}
-
-/// Returns the words "in PATH" for the end of a message, or nothing for the root.
-fn location_suffix(path: PathRef) -> String {
-    let path = path.path().to_string();
-    if path.is_empty() {
-        path
-    } else {
-        format!(" in {}", quoted(&path))
-    }
 }
 
 fn join_with_or(of: &[&str]) -> String {

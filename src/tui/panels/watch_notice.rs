@@ -1,5 +1,6 @@
 //! The panel that shows the errors in a watched preset, or the problems of its run.
 
+use laggard_preset::ReportLine;
 use laggard_term::{
     paint::{cells, wrap_words},
     theme::{ColourRole, Styles},
@@ -43,19 +44,16 @@ impl<'a> WatchNoticePanel<'a> {
 
         let mut lines = Vec::new();
         let (title, more) = match notice {
-            WatchNotice::Mistake(text) => {
-                for line in text.lines() {
-                    match line.trim_start() {
-                        "" | "|" => {}
-                        // A quoted line and the marks below it must keep their columns.
-                        rest if is_quoted(rest) => lines.push(Line::from(format!("  {line}"))),
-                        rest if rest.starts_with("error") => {
-                            lines.extend(wrapped("× ", rest, ColourRole::Trouble));
+            WatchNotice::Mistake(report) => {
+                for line in report {
+                    match line {
+                        ReportLine::Title(text) => {
+                            lines.extend(wrapped("× ", text, ColourRole::Trouble));
                         }
-                        rest => {
-                            let indent = " ".repeat(2 + line.len() - rest.len());
-                            lines.extend(wrapped(&indent, rest, ColourRole::Text));
+                        ReportLine::Note { indent, text } => {
+                            lines.extend(wrapped(&" ".repeat(2 + indent), text, ColourRole::Text));
                         }
+                        ReportLine::Excerpt(text) => lines.push(Line::from(format!("  {text}"))),
                     }
                 }
                 (
@@ -98,11 +96,4 @@ impl Widget for WatchNoticePanel<'_> {
             );
         Paragraph::new(self.lines).block(block).render(area, buffer);
     }
-}
-
-/// Returns true for a quoted source line, such as `12 | text`, and for the marks below it, such as
-/// `| ^^^`.
-fn is_quoted(line: &str) -> bool {
-    line.trim_start_matches(|c: char| c.is_ascii_digit() || c == ' ')
-        .starts_with('|')
 }

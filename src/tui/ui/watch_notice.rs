@@ -1,11 +1,12 @@
 //! What the screen says about the last save of a watched preset.
 
 use laggard_lab::ReloadReport;
+use laggard_preset::ReportLine;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum WatchNotice {
     /// The errors of the file, as `laggard check` prints them. They stay until the next good save.
-    Mistake(String),
+    Mistake(Vec<ReportLine>),
     /// The claims that failed, and the parts of the old run that the new run does not repeat. The
     /// user may close this notice.
     Problems(Vec<String>),

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use laggard_explain::{
+    EventCategory, EventLine, Narrator, anomaly_lines, conflicting_write, sentences::guarantee_text,
+};
 use laggard_run::{Timeline, check::AnomalyKind};
-use laggard_sim::{EventKind, Fact};
-
-use laggard_explain::conflicting_write;
-use laggard_explain::{EventCategory, EventLine, Narrator, anomaly_lines};
+use laggard_sim::{EventKind, Fact, OperationId};
 
 /// The largest number of event lines in a snapshot.
 pub const MAX_EVENTS: usize = 200;
@@ -43,11 +43,12 @@ pub(crate) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLi
         .rev()
         .take_while(|fact| fact.position.step > after_step);
     // The anomalies of a step are listed above its facts.
-    let mut step = u64::MAX;
+    let mut last_step = None;
     let lines = facts.flat_map(|fact| {
-        let is_new_step = std::mem::replace(&mut step, fact.position.step) != fact.position.step;
+        let step = fact.position.step;
+        let is_new_step = last_step.replace(step) != Some(step);
         let anomalies = if is_new_step {
-            anomaly_lines(timeline, fact.position.step)
+            anomaly_lines(timeline, step)
         } else {
             Vec::new()
         };
@@ -61,36 +62,37 @@ pub(crate) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLi
 /// Returns the line for a fact. It mentions a conflict that a write caused, and guarantees that an
 /// answer broke.
 fn event_line(narrator: Narrator, fact: &Fact) -> Option<EventLine> {
+    let timeline = narrator.timeline;
     let mut line = narrator.line(fact)?;
-    if let EventKind::Accepted { version, .. } = &fact.kind
-        && let Some(other) = conflicting_write(narrator.timeline, version)
-    {
-        let timeline = narrator.timeline;
-        let other = timeline.ledger().version_text(other, timeline.simulation());
-        line.text = format!("{}  IN CONFLICT with {other}", line.text);
-    }
-    let EventKind::Answered { op, .. } = &fact.kind else {
-        return Some(line);
-    };
-    for anomaly in narrator
-        .timeline
-        .ledger()
-        .anomalies()
-        .in_step(fact.position.step)
-    {
-        if let AnomalyKind::Broken(guarantee) = anomaly.kind
-            && anomaly.op == Some(*op)
-        {
-            line.text += if line.text.contains("breaks") {
-                " and "
-            } else {
-                "; breaks "
-            };
-            line.text += &guarantee.name().replace('_', " ");
-            if line.category == EventCategory::Read {
-                line.category = EventCategory::Anomaly;
+    match &fact.kind {
+        EventKind::Accepted { version, .. } => {
+            if let Some(other) = conflicting_write(timeline, version) {
+                let other = timeline.ledger().version_text(other, timeline.simulation());
+                line.text = format!("{}  IN CONFLICT with {other}", line.text);
             }
         }
+        EventKind::Answered { op, .. } => {
+            let broken = broken_guarantees(timeline, *op, fact.position.step);
+            if !broken.is_empty() {
+                line.text = format!("{}; breaks {}", line.text, broken.join(" and "));
+                if line.category == EventCategory::Read {
+                    line.category = EventCategory::Anomaly;
+                }
+            }
+        }
+        _ => {}
     }
     Some(line)
+}
+
+/// Returns the names of the guarantees that `op` broke in `step`.
+fn broken_guarantees(timeline: &Timeline, op: OperationId, step: u64) -> Vec<String> {
+    let anomalies = timeline.ledger().anomalies().in_step(step);
+    anomalies
+        .filter(|anomaly| anomaly.op == Some(op))
+        .filter_map(|anomaly| match anomaly.kind {
+            AnomalyKind::Broken(guarantee) => Some(guarantee_text(guarantee)),
+            _ => None,
+        })
+        .collect()
 }

@@ -71,6 +71,8 @@ pub struct DocumentError {
     pub path: DocumentPath,
     /// What is wrong, in one line without a full stop.
     pub message: String,
+    /// The message without the path, if [`Self::message`] ends in it.
+    pub(crate) message_without_path: Option<String>,
     /// The expected value, or a thing to try.
     pub help: Option<String>,
     /// The position of the mistake, or `None` if it concerns the file as a whole.
@@ -87,6 +89,7 @@ impl DocumentError {
         Self {
             path,
             message: message.into(),
+            message_without_path: None,
             help: None,
             range: None,
             related: None,
@@ -97,6 +100,11 @@ impl DocumentError {
     /// Creates an error that concerns no particular setting.
     pub fn general(message: impl Into<String>) -> Self {
         Self::new(DocumentPath::root(), message)
+    }
+
+    /// Returns what is wrong, for a reader who has never seen the file.
+    pub fn reason(&self) -> &str {
+        self.message_without_path.as_ref().unwrap_or(&self.message)
     }
 
     /// Sets the help to the most likely of the `corrections`, and keeps them all for a later trial.

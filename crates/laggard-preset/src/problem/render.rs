@@ -21,7 +21,31 @@ pub enum RenderStyle {
     Styled,
 }
 
+/// One line of a report of errors, for a screen that wraps and colours it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ReportLine {
+    /// The first line of an error, which says what is wrong.
+    Title(String),
+    /// The position of an error, or its help.
+    Note {
+        /// The number of spaces that align the note with the excerpt.
+        indent: usize,
+        /// The text after these spaces.
+        text: String,
+    },
+    /// A line of the file, or the marks below it. It must keep its columns.
+    Excerpt(String),
+}
+
 impl DocumentErrors {
+    /// Returns the lines of the errors that [`Self::render`] shows in full, without blank lines.
+    pub fn report_lines(&self) -> Vec<ReportLine> {
+        let shown = self.list.iter().take(MAX_SHOWN);
+        shown
+            .flat_map(|problem| report_lines(&self.source, problem))
+            .collect()
+    }
+
     /// Formats the errors for a terminal. The text ends with a newline.
     pub fn render(&self, style: RenderStyle) -> String {
         let Self {
@@ -56,6 +80,31 @@ impl DocumentErrors {
         }
         blocks.join("\n\n") + "\n"
     }
+}
+
+fn report_lines(source: &SourceFile, problem: &DocumentError) -> Vec<ReportLine> {
+    let renderer = Renderer::plain().term_width(WIDTH);
+    let block = renderer.render(&[group(source, problem)]);
+    let lines: Vec<&str> = block.trim_end().lines().collect();
+    // The renderer puts the title and the position before the excerpt, and the help after it.
+    let start = problem.message.lines().count() + usize::from(problem.range.is_some());
+    let help_length = problem.help.as_ref().map_or(0, |help| help.lines().count());
+    let excerpt = start..lines.len().saturating_sub(help_length);
+
+    let mut report = Vec::new();
+    for (index, line) in lines.into_iter().enumerate() {
+        let text = line.trim_start();
+        report.push(match text {
+            "" | "|" => continue,
+            _ if index == 0 => ReportLine::Title(text.to_owned()),
+            _ if excerpt.contains(&index) => ReportLine::Excerpt(line.to_owned()),
+            _ => ReportLine::Note {
+                indent: line.len() - text.len(),
+                text: text.to_owned(),
+            },
+        });
+    }
+    report
 }
 
 fn group<'a>(source: &'a SourceFile, problem: &'a DocumentError) -> Group<'a> {

@@ -1,6 +1,6 @@
 //! Collects errors while a file is checked.
 
-use super::document_error::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceRange};
+use super::document_error::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceRange, quoted};
 use crate::document::{DocumentPath, DocumentTree};
 
 /// Collects the errors of a document, so that all of them can be reported at once.
@@ -41,6 +41,23 @@ impl<'a> ErrorCollector<'a> {
         let path = path.into();
         let range = self.document.key_range(&path);
         self.add(path, message.into(), range)
+    }
+
+    /// Like [`Self::add_at_key`], but the message ends in the words "in PATH", except at the root.
+    pub(crate) fn add_in(
+        &mut self,
+        path: impl Into<DocumentPath>,
+        message: impl Into<String>,
+    ) -> &mut DocumentError {
+        let path = path.into();
+        let message = message.into();
+        let location = path.to_string();
+        if location.is_empty() {
+            return self.add_at_key(path, message);
+        }
+        let error = self.add_at_key(path, format!("{message} in {}", quoted(&location)));
+        error.message_without_path = Some(message);
+        error
     }
 
     fn add(
