@@ -13,6 +13,8 @@
 //!
 //! The `tracing` events of the actor name the kind of each request. They leave out its contents, which may be secret.
 
+pub(crate) mod journal_writer;
+
 use std::{sync::Arc, time::Duration};
 
 use laggard_preset::io::describe_io_error;

@@ -11,6 +11,5 @@
 //! ```
 
 pub(crate) mod file;
-mod json_patch;
+pub(crate) mod json_patch;
 pub(crate) mod record;
-pub(crate) mod writer;

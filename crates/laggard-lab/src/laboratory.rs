@@ -16,14 +16,13 @@ mod diagnoses;
 mod external_calls;
 mod invitation;
 mod lesson;
-pub(crate) mod notification;
 #[cfg(feature = "reload")]
 mod reload;
-pub(crate) mod reload_report;
+#[cfg(feature = "reload")]
+mod reload_plan;
 mod replay;
 pub(crate) mod request;
 pub(crate) mod restart;
-pub(crate) mod speed;
 mod state;
 mod told_read;
 mod travel;

@@ -76,11 +76,15 @@ pub mod export;
 pub mod grading;
 mod journal;
 mod laboratory;
+mod notification;
+mod paused;
+mod reload_report;
 pub mod saved;
 pub mod sentences;
 mod snapshot;
+mod speed;
 
-pub use actor::{ActorHandle, spawn, spawn_with_journal};
+pub use actor::{ActorHandle, journal_writer::JournalWriter, spawn, spawn_with_journal};
 pub use class::{
     copy::{CopyCall, CopyOperation},
     server_info::{AccessCodes, ClockMode, ServerInfo},
@@ -90,18 +94,17 @@ pub use grading::goal_attempt::{GoalAttempt, GoalProgress, check_goal};
 pub use journal::{
     file::{EndedSession, JOURNAL_ENDING, JournalFile, JournalFolder},
     record::{JournalReadError, SavedRun, StatePart, VERSION, encode_journal},
-    writer::JournalWriter,
 };
 pub use laboratory::{
     CallerKind, ExternalCall, Laboratory, LaboratoryOptions, PausedClockPolicy, RequestResult,
     StaleReadAction,
-    notification::{Notification, StatusMessage},
-    reload_report::ReloadReport,
     request::LaboratoryRequest,
     restart::{NewRun, RestartsView},
-    speed::Speed,
 };
 pub use laggard_run::check::TimePrecision;
+pub use notification::{Notification, StatusMessage};
+pub use paused::{SnapshotSeries, paused_comparison, paused_snapshot};
+pub use reload_report::ReloadReport;
 pub use saved::{EncodeSessionError, encode_session};
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
@@ -110,12 +113,12 @@ pub use snapshot::{
     cached_key::{TraceProgress, TraceSide, TraceStep, TraceTarget},
     events::MAX_EVENTS,
     freshness::ReplicaFreshness,
-    paused::{SnapshotSeries, paused_comparison, paused_snapshot},
     question_outcome::outcome,
     sides::LinkCut,
     step_focus::StepFocus,
     suggested_values::{format_typed, next_value, offers},
     wait::{AnswerCount, Wait},
 };
+pub use speed::Speed;
 
 pub use sentences::CallError;

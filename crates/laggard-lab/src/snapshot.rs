@@ -10,7 +10,6 @@ pub(crate) mod cache;
 pub(crate) mod cached_key;
 pub(crate) mod events;
 pub(crate) mod freshness;
-pub(crate) mod paused;
 pub(crate) mod question_outcome;
 pub(crate) mod related_keys;
 pub(crate) mod replicas;

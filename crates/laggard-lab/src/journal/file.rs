@@ -105,7 +105,7 @@ impl JournalFolder {
     }
 
     /// Creates a journal that begins with `text`. On an error no file is left behind.
-    pub(super) fn create(&self, text: &str) -> io::Result<JournalFile> {
+    pub(crate) fn create(&self, text: &str) -> io::Result<JournalFile> {
         fs::create_dir_all(&self.0)?;
         let older = self.journals();
         let mut number = older.iter().map(|(number, _)| *number).max().unwrap_or(0);
@@ -187,7 +187,7 @@ impl EndedSession {
 impl JournalFile {
     /// Appends `text`. After an error, the next call must begin with the same text, because a part
     /// of it may already be in the file.
-    pub(super) fn append(&mut self, text: &str) -> io::Result<()> {
+    pub(crate) fn append(&mut self, text: &str) -> io::Result<()> {
         self.write_at(self.length, text.as_bytes())?;
         self.length += text.len() as u64;
         self.reserved = self.reserved.max(self.length);
@@ -196,7 +196,7 @@ impl JournalFile {
 
     /// Pads the file with spaces until `bytes` more fit, so that writing them cannot fail on a full
     /// disk.
-    pub(super) fn reserve(&mut self, bytes: u64) -> io::Result<()> {
+    pub(crate) fn reserve(&mut self, bytes: u64) -> io::Result<()> {
         let missing = (self.length + bytes).saturating_sub(self.reserved);
         if missing > 0 {
             let blanks = missing.next_multiple_of(RESERVE_STEP);
@@ -210,7 +210,7 @@ impl JournalFile {
     }
 
     /// Closes the file and removes it.
-    pub(super) fn remove(mut self) {
+    pub(crate) fn remove(mut self) {
         self.length = 0;
     }
 

@@ -4,10 +4,10 @@
 use serde_json::Value as Json;
 
 /// The path of a value (names of fields, and indexes as text), and its new content.
-pub(super) type JsonChange = (Vec<String>, Json);
+pub(crate) type JsonChange = (Vec<String>, Json);
 
 /// Adds the changes that turn `old` into `new`. An object or a list that has lost something is replaced as a whole.
-pub(super) fn diff(
+pub(crate) fn diff(
     old: Option<&Json>,
     new: &Json,
     path: &mut Vec<String>,

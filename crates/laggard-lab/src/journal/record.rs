@@ -26,7 +26,7 @@ pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum JournalRecord {
+pub(crate) enum JournalRecord {
     /// The first line.
     Start(JournalHeader),
     Command(LoggedCommand),
@@ -39,7 +39,7 @@ pub(super) enum JournalRecord {
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct JournalHeader {
+pub(crate) struct JournalHeader {
     version: String,
     pub(super) title: String,
     /// The whole text of the preset, because its file may change.
@@ -76,7 +76,7 @@ pub struct SavedRun {
     pub(crate) commands: Vec<LoggedCommand>,
     pub(crate) end: RunPosition,
     /// An object with a field for each [`StatePart`].
-    pub(super) state: Json,
+    pub(crate) state: Json,
     /// The number of bytes in the valid lines.
     pub(super) length: u64,
     /// The number of the first damaged line, from 1. The run ends before it. An incomplete last
@@ -102,7 +102,7 @@ pub enum JournalReadError {
 }
 
 impl JournalRecord {
-    pub(super) fn start(scenario: &Scenario, seed: Seed) -> Self {
+    pub(crate) fn start(scenario: &Scenario, seed: Seed) -> Self {
         let title = scenario.title.clone();
         let preset = Arc::clone(&scenario.text);
         Self::Start(JournalHeader {
@@ -113,7 +113,7 @@ impl JournalRecord {
         })
     }
 
-    pub(super) fn append_to(&self, text: &mut String) {
+    pub(crate) fn append_to(&self, text: &mut String) {
         // Serializing cannot fail, because all map keys are strings.
         let json = serde_json::to_string(self).unwrap_or_default();
         text.extend([&checksum(json.as_bytes()), " ", &json, "\n"]);

@@ -2,7 +2,6 @@
 //! repeated. A fresh laboratory does this, and the current one stays unchanged until the replay is
 //! complete.
 
-mod plan;
 mod script_alignment;
 
 use std::{collections::BTreeSet, sync::Arc};
@@ -13,12 +12,11 @@ use laggard_run::{
     script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner, StepResult, step_command},
 };
 use laggard_sim::{RunPosition, Seed, scenario::Scenario};
-pub(super) use plan::ReloadPlan;
-use plan::{Anchor, Waypoint, WaypointAction};
 use script_alignment::align_scripts;
 
 use super::{
     lesson::is_by_user,
+    reload_plan::{Anchor, ReloadPlan, Waypoint, WaypointAction},
     state::{Breakpoint, Laboratory, PendingReplay, PerformedStep, ReplaySource, ScriptAdvance},
 };
 use crate::{

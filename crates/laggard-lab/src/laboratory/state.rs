@@ -115,7 +115,7 @@ pub(super) enum ReplaySource {
     Journal(JournalReplay),
     /// A replay of the current run with a changed preset.
     #[cfg(feature = "reload")]
-    Reload(Box<super::reload::ReloadPlan>),
+    Reload(Box<super::reload_plan::ReloadPlan>),
 }
 
 #[derive(Debug)]

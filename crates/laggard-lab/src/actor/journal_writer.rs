@@ -12,14 +12,14 @@ use laggard_sim::{OperationId, RunPosition, SimDuration, action::Command};
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use super::{
-    file::{JournalFile, JournalFolder},
-    json_patch,
-    record::{JournalRecord, SavedRun, StatePart},
-};
 use crate::{
     Laboratory,
     class::participants::{ClassState, Classroom},
+    journal::{
+        file::{JournalFile, JournalFolder},
+        json_patch,
+        record::{JournalRecord, SavedRun, StatePart},
+    },
     laboratory::ScriptProgress,
 };
 
