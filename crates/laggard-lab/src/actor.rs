@@ -33,9 +33,19 @@ use tokio::{
 use tracing::{debug, info, warn};
 
 use crate::{
-    CallError, ClockState, CopyCall, CopyOperation, ExternalCall, JournalFile, JournalWriter,
-    Laboratory, LaboratoryOptions, LaboratoryRequest, SavedRun, Snapshot, Speed, StatePart,
-    laboratory::{COUNTDOWN_STEP, PendingCall},
+    actor::journal_writer::JournalWriter,
+    class::copy::{CopyCall, CopyOperation},
+    journal::{
+        file::JournalFile,
+        record::{SavedRun, StatePart},
+    },
+    laboratory::{
+        COUNTDOWN_STEP, ExternalCall, Laboratory, LaboratoryOptions, PendingCall,
+        request::LaboratoryRequest,
+    },
+    sentences::CallError,
+    snapshot::{ClockState, Snapshot},
+    speed::Speed,
 };
 
 /// A handle for sending requests to the actor and receiving its snapshots. The actor stops when all

@@ -22,8 +22,8 @@ use laggard_sim::{
 use thiserror::Error;
 
 use crate::{
-    ClockState, Snapshot, StatusMessage,
-    snapshot::{Comparison, ComparisonKind, cache::SnapshotCache},
+    sentences::StatusMessage,
+    snapshot::{ClockState, Comparison, ComparisonKind, Snapshot, cache::SnapshotCache},
 };
 use laggard_explain::{
     is_quiescent,

@@ -15,5 +15,6 @@ mod rounds;
 pub use clocks::{ClockedEvent, EventAction, clocked_events};
 pub use exchange::Exchange;
 pub use merge::Merge;
-pub(crate) use rounds::ScalingCache;
-pub use rounds::{ClusterRounds, Spread};
+pub use rounds::Spread;
+
+pub use crate::snapshot::gossip_scaling::ClusterRounds;

@@ -22,7 +22,7 @@ mod reload;
 mod reload_plan;
 mod replay;
 pub(crate) mod request;
-pub(crate) mod restart;
+mod restart;
 mod state;
 mod told_read;
 mod travel;
@@ -45,8 +45,12 @@ use state::{Breakpoint, RunUntil, ScriptAdvance};
 pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
 
 use crate::{
-    ClockState, CompareWith, LaboratoryRequest, Snapshot, Speed, StatusMessage,
-    comparison::ComparisonRun, saved::check_texts, snapshot::events::events_since,
+    comparison::{CompareWith, ComparisonRun},
+    laboratory::request::LaboratoryRequest,
+    saved::check_texts,
+    sentences::StatusMessage,
+    snapshot::{ClockState, Snapshot, events::events_since},
+    speed::Speed,
 };
 use laggard_explain::{EventLine, is_quiescent};
 

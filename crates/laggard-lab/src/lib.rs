@@ -98,17 +98,17 @@ pub use journal::{
 pub use laboratory::{
     CallerKind, ExternalCall, Laboratory, LaboratoryOptions, PausedClockPolicy, RequestResult,
     StaleReadAction,
-    request::LaboratoryRequest,
-    restart::{NewRun, RestartsView},
+    request::{LaboratoryRequest, NewRun},
 };
 pub use laggard_run::check::TimePrecision;
-pub use notification::{Notification, StatusMessage};
+pub use notification::Notification;
 pub use paused::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use reload_report::ReloadReport;
 pub use saved::{EncodeSessionError, encode_session};
+pub use sentences::{CallError, StatusMessage};
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
-    DroppedMessage, PauseKind, Playhead, PlayheadCount, ScriptView, Snapshot,
+    DroppedMessage, PauseKind, Playhead, PlayheadCount, RestartsView, ScriptView, Snapshot,
     availability::SideAvailability,
     cached_key::{TraceProgress, TraceSide, TraceStep, TraceTarget},
     events::MAX_EVENTS,
@@ -120,5 +120,3 @@ pub use snapshot::{
     wait::{AnswerCount, Wait},
 };
 pub use speed::Speed;
-
-pub use sentences::CallError;

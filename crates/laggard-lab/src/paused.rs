@@ -4,8 +4,8 @@ use laggard_run::{Timeline, script::LessonPrompt};
 use laggard_sim::{KeyId, scenario::PresetChange};
 
 use crate::{
-    ClockState, CompareWith, Comparison, Snapshot, StepFocus, comparison::ComparisonRun,
-    snapshot::cache::SnapshotCache,
+    comparison::{CompareWith, ComparisonRun},
+    snapshot::{ClockState, Comparison, Snapshot, cache::SnapshotCache, step_focus::StepFocus},
 };
 
 /// Takes many snapshots of one timeline, more cheaply than [`paused_snapshot`] does.

@@ -10,6 +10,7 @@ pub(crate) mod cache;
 pub(crate) mod cached_key;
 pub(crate) mod events;
 pub(crate) mod freshness;
+pub(crate) mod gossip_scaling;
 pub(crate) mod question_outcome;
 pub(crate) mod related_keys;
 pub(crate) mod replicas;
@@ -29,7 +30,7 @@ use laggard_run::{
     CannotTravel, LoggedCommand, Timeline,
     check::{
         AnomalyKind, CacheStep, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict,
-        Staleness, Tally, WriteOutcome,
+        Staleness, Tally, TimePrecision, WriteOutcome,
         run_history::{RunHistory, RunOperation},
     },
     script::LessonPrompt,
@@ -44,15 +45,17 @@ use laggard_sim::{
 };
 
 use crate::{
-    GoalAttempt, Notification, ReloadReport, ReplicaFreshness, RestartsView, Speed, StepFocus,
-    TimePrecision,
     chart::{Detail, KeyChart},
-    drawings::ClusterRounds,
+    grading::goal_attempt::GoalAttempt,
+    notification::Notification,
+    reload_report::ReloadReport,
     snapshot::{
         cache::{AnswerCache, SnapshotCache},
-        freshness::{staleness, unconfirmed},
-        step_focus::answering_step,
+        freshness::{ReplicaFreshness, staleness, unconfirmed},
+        gossip_scaling::ClusterRounds,
+        step_focus::{StepFocus, answering_step},
     },
+    speed::Speed,
 };
 use laggard_explain::{
     EventLine, Explanation, ShownProblem, ToldRead,
@@ -150,6 +153,17 @@ pub struct Snapshot {
     pub notification: Notification,
     /// Another run at the same instant, if a request asked for it.
     pub comparison: Option<Arc<Comparison>>,
+}
+
+/// What a snapshot says about the restarts that led to its run.
+#[derive(Debug, Clone, Default)]
+pub struct RestartsView {
+    /// The preset before the first restart, or `None` if there was no restart.
+    pub first_scenario: Option<Arc<Scenario>>,
+    /// True if the next undo returns to the run before the last restart.
+    pub is_next_to_undo: bool,
+    /// True if the next redo returns to the run after an undone restart.
+    pub is_next_to_redo: bool,
 }
 
 /// The anomalies at which a breakpoint stops the clock.

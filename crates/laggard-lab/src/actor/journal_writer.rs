@@ -13,14 +13,13 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use crate::{
-    Laboratory,
     class::participants::{ClassState, Classroom},
     journal::{
         file::{JournalFile, JournalFolder},
         json_patch,
         record::{JournalRecord, SavedRun, StatePart},
     },
-    laboratory::ScriptProgress,
+    laboratory::{Laboratory, ScriptProgress},
 };
 
 /// An upper bound for the bytes that the records of one request need.

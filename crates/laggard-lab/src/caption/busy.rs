@@ -8,9 +8,12 @@ use laggard_sim::{SimDuration, SimTime};
 use laggard_support::text::pluralize;
 
 use super::{Caption, CaptionKind};
-use crate::snapshot::{
-    Snapshot,
-    cache::{BusyCaption, BusyCaptionKey},
+use crate::{
+    sentences::Headline,
+    snapshot::{
+        Snapshot,
+        cache::{BusyCaption, BusyCaptionKey},
+    },
 };
 
 /// A run is busy if this many operations began within the last [`BUSY_WINDOW`].
@@ -56,13 +59,16 @@ impl Snapshot {
             && cached.time <= now
             && period_number(cached.time) == period_number(now)
         {
-            return cached.caption.clone();
+            let Headline { lead, rest } = cached.headline.clone();
+            let has_anomalies = cached.has_anomalies;
+            return Caption::new(CaptionKind::Busy { has_anomalies }, lead, rest);
         }
         let caption = self.totals_caption(now);
         answers.busy_caption = Some(BusyCaption {
             key,
             time: now,
-            caption: caption.clone(),
+            headline: caption.clone().into(),
+            has_anomalies: caption.kind.is_anomaly(),
         });
         caption
     }

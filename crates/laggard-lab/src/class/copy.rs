@@ -19,8 +19,8 @@ use laggard_sim::{
 };
 
 use crate::{
-    CallError,
     class::participants::{ClassState, Participant},
+    sentences::CallError,
 };
 
 /// An operation that leaves no trace in the run. The ids in its answer are those of a copy.

@@ -7,7 +7,7 @@ use laggard_sim::{
     protocol::leaderless::{ExchangeMessage, TreeNodes},
 };
 
-use crate::Snapshot;
+use crate::snapshot::Snapshot;
 
 /// The search for an exchange gives up after this many steps.
 const MAX_STEPS: usize = 20_000;

@@ -2,7 +2,7 @@
 
 use laggard_sim::{EventKind, Fact, NodeId, RunPosition, data::KeyState, protocol::MessageKind};
 
-use crate::{Snapshot, chart::KeyChart};
+use crate::{chart::KeyChart, snapshot::Snapshot};
 
 /// The number of recent deliveries among which a merge is sought.
 const MAX_DELIVERIES: usize = 256;

@@ -1,22 +1,10 @@
-//! How many rounds gossip needs, in this run and in clusters of other sizes.
+//! How many rounds gossip needs in this run.
 
 use std::sync::Arc;
 
-use laggard_sim::{
-    ClientId, EventKind, Fact, KeyId, Seed, SimDuration, SimTime, Simulation,
-    action::{AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, KeyOperation},
-    data::{Value, Version},
-    scenario::Scenario,
-};
+use laggard_sim::{SimDuration, SimTime, data::Version};
 
-use crate::Snapshot;
-
-/// The sizes of the clusters that are tried. Each is four times the one before it.
-const SIZES: [usize; 4] = [4, 16, 64, 256];
-/// The number of runs of each size.
-const SCALING_RUNS: u32 = 10;
-/// The number of rounds after which a write is no longer followed.
-const MAX_ROUNDS: u64 = 40;
+use crate::snapshot::{Snapshot, gossip_scaling::MAX_ROUNDS};
 
 /// How the newest write of a key has spread.
 #[derive(Debug, Clone, PartialEq)]
@@ -58,107 +46,5 @@ impl Spread {
             copies: arrivals.len(),
             counts,
         })
-    }
-}
-
-/// The rounds that a write needs to reach a whole cluster.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub struct ClusterRounds {
-    /// The size of the cluster.
-    pub replicas: usize,
-    /// The mean number of rounds over ten runs.
-    pub rounds: f64,
-}
-
-/// The settings that the other clusters take from the run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Gossip {
-    settings: AntiEntropy,
-    latency: SimDuration,
-}
-
-/// The rounds of all sizes, for the settings that were asked about last.
-#[derive(Debug, Default)]
-pub(crate) struct ScalingCache(Option<(Gossip, Vec<ClusterRounds>)>);
-
-impl ScalingCache {
-    /// Returns the rounds for each size at which every run has reached all replicas.
-    pub(crate) fn of(&mut self, settings: AntiEntropy, latency: SimDuration) -> Vec<ClusterRounds> {
-        let gossip = Gossip { settings, latency };
-        self.0.take_if(|(known, _)| *known != gossip);
-        let (_, rounds) = self.0.get_or_insert_with(|| {
-            let measured = SIZES.iter().filter_map(|size| gossip.measure(*size));
-            (gossip, measured.collect())
-        });
-        rounds.clone()
-    }
-}
-
-impl Gossip {
-    fn measure(self, replicas: usize) -> Option<ClusterRounds> {
-        let scenario = Arc::new(self.scenario(replicas)?);
-        let mut total = 0;
-        for seed in 0..SCALING_RUNS {
-            let simulation = Simulation::new(Arc::clone(&scenario), Seed(seed.into()));
-            total += self.rounds(simulation, replicas)?;
-        }
-        Some(ClusterRounds {
-            replicas,
-            rounds: f64::from(total) / f64::from(SCALING_RUNS),
-        })
-    }
-
-    /// Returns a cluster without faults in which only gossip spreads a write.
-    fn scenario(self, replicas: usize) -> Option<Scenario> {
-        let style = match self.settings.style {
-            AntiEntropyMode::Push => "push",
-            AntiEntropyMode::Pull => "pull",
-            AntiEntropyMode::PushPull => "push_pull",
-        };
-        let every = self.settings.every.0;
-        let fan_out = usize::from(self.settings.fan_out).min(replicas - 1);
-        let latency = self.latency.0;
-        let text = format!(
-            "{{title: Gossip, data: {{x: 0}}, network: {{latency: {latency}ns}}, \
-             cluster: {{replicas: {replicas}, replication: {{leaderless: \
-             {{n: all, write: one, replicate: gossip, \
-             anti_entropy: {{every: {every}ns, style: {style}, fan_out: {fan_out}}}}}}}}}}}"
-        );
-        laggard_preset::parse("gossip", text.as_bytes()).ok()
-    }
-
-    /// Writes once, and returns the round in which the last replica stores the write.
-    fn rounds(self, mut simulation: Simulation, replicas: usize) -> Option<u32> {
-        let mut facts = Vec::new();
-        let write = ClientOperation {
-            client: ClientId(0),
-            node: None,
-            key: KeyId(0),
-            action: KeyOperation::Write {
-                value: Value::Number(1),
-                context: CausalContext::Last,
-                stamp: None,
-                ttl: None,
-            },
-            level: None,
-            wait: None,
-        };
-        simulation.apply(&Command::Submit(write), &mut facts).ok()?;
-        let mut reached = 0;
-        loop {
-            let is_stored = |fact: &Fact| matches!(fact.kind, EventKind::Stored { .. });
-            reached += facts.drain(..).filter(is_stored).count();
-            let round = simulation
-                .position()
-                .time
-                .as_nanos()
-                .div_ceil(self.settings.every.0);
-            if reached >= replicas {
-                return u32::try_from(round).ok();
-            }
-            if round > MAX_ROUNDS || !simulation.step(&mut facts) {
-                return None;
-            }
-        }
     }
 }

@@ -14,7 +14,7 @@ use laggard_sim::{
 };
 
 use super::state::Laboratory;
-use crate::{ClockState, PauseKind};
+use crate::snapshot::{ClockState, PauseKind};
 
 /// The wall time by which [`Laboratory::count_down`] shortens a hold.
 pub(crate) const COUNTDOWN_STEP: Duration = Duration::from_secs(1);

@@ -3,7 +3,7 @@
 use laggard_run::Timeline;
 use laggard_sim::{KeyId, NodeId, OperationId, RunPosition};
 
-use crate::ClockState;
+use crate::snapshot::ClockState;
 use laggard_explain::{
     Explanation, Narrator, ShownProblem, ToldRead,
     cause::{Cause, StepKind},

@@ -17,8 +17,11 @@ use laggard_sim::{
 
 use super::state::Laboratory;
 use crate::{
-    ClockState, CopyCall, GoalAttempt, StatusMessage, class::participants::ParticipantClients,
-    saved::check_texts, sentences::CallError,
+    class::{copy::CopyCall, participants::ParticipantClients},
+    grading::goal_attempt::GoalAttempt,
+    saved::check_texts,
+    sentences::{CallError, StatusMessage},
+    snapshot::ClockState,
 };
 
 /// A client operation that is submitted from outside, for example over HTTP.

@@ -8,7 +8,7 @@ use laggard_run::CommandSource;
 use laggard_sim::{KeyId, SimDuration, SimTime, action::Command};
 
 use super::state::{Laboratory, StaleReadAction};
-use crate::{Speed, snapshot::freshness::staleness};
+use crate::{snapshot::freshness::staleness, speed::Speed};
 
 /// The length of the hold in wall time. It allows five seconds for each of the two keys that select
 /// another replica and read there.

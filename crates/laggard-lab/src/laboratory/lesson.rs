@@ -18,8 +18,10 @@ use laggard_sim::{
 
 use super::state::{Laboratory, PerformedStep, RunUntil, ScriptAdvance, StaleReadAction};
 use crate::{
-    ClaimResult, ClockState, CompareWith, PlayheadCount, ScriptView, StatusMessage, StepFocus,
     class::participants::NAME_PREFIX,
+    comparison::CompareWith,
+    sentences::StatusMessage,
+    snapshot::{ClaimResult, ClockState, PlayheadCount, ScriptView, step_focus::StepFocus},
 };
 use laggard_explain::{describe_failure, sentences::step_text};
 

@@ -20,8 +20,10 @@ use super::{
     state::{Breakpoint, Laboratory, PendingReplay, PerformedStep, ReplaySource, ScriptAdvance},
 };
 use crate::{
-    ClockState, ReloadReport, ScriptView, StatusMessage, comparison::ComparisonRun,
-    sentences::ReloadProblem,
+    comparison::ComparisonRun,
+    reload_report::ReloadReport,
+    sentences::{ReloadProblem, StatusMessage},
+    snapshot::{ClockState, ScriptView},
 };
 use laggard_explain::describe_failure;
 

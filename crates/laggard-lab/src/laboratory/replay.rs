@@ -16,7 +16,10 @@ use super::state::{
     StaleReadAction,
 };
 use crate::{
-    ClockState, GoalAttempt, SavedRun, StatePart, StatusMessage, snapshot::sides::single_link,
+    grading::goal_attempt::GoalAttempt,
+    journal::record::{SavedRun, StatePart},
+    sentences::StatusMessage,
+    snapshot::{ClockState, sides::single_link},
 };
 
 impl Laboratory {

@@ -10,7 +10,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use crate::{CompareWith, NewRun, Speed};
+use crate::{comparison::CompareWith, speed::Speed};
 
 /// A request for [`Laboratory::handle`](crate::Laboratory::handle).
 #[derive(Debug, Clone, strum::IntoStaticStr)]
@@ -103,6 +103,19 @@ pub enum LaboratoryRequest {
     /// Replays the run with a changed preset, up to the same script step or the same time.
     /// Without the feature `reload`, this request is ignored.
     Reload(Arc<Scenario>, Seed),
+}
+
+/// A new run from a changed preset.
+#[derive(Debug, Clone)]
+pub struct NewRun {
+    /// The changed preset, with the seed of the run.
+    pub scenario: Arc<Scenario>,
+    /// The commands that reapply the settings that were changed in the old run.
+    pub commands: Vec<Command>,
+    /// The source of these commands.
+    pub source: CommandSource,
+    /// What differs from the old run, such as `5 replicas`.
+    pub change: String,
 }
 
 impl LaboratoryRequest {

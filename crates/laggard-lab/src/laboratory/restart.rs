@@ -1,58 +1,18 @@
 //! Begins a new run from a changed preset. The old run is kept, so that undo can return to it.
 
-use std::{collections::VecDeque, mem, sync::Arc};
+use std::{mem, sync::Arc};
 
-use laggard_run::CommandSource;
-use laggard_sim::{action::Command, scenario::Scenario};
-
-use super::state::{Laboratory, LaboratoryOptions};
-use crate::{ClockState, StatusMessage};
+use super::{
+    request::NewRun,
+    state::{KeptRun, Laboratory, LaboratoryOptions},
+};
+use crate::{
+    sentences::StatusMessage,
+    snapshot::{ClockState, RestartsView},
+};
 
 /// Undo can return through this many restarts.
 const MAX_EARLIER_RUNS: usize = 16;
-
-/// A new run from a changed preset.
-#[derive(Debug, Clone)]
-pub struct NewRun {
-    /// The changed preset, with the seed of the run.
-    pub scenario: Arc<Scenario>,
-    /// The commands that reapply the settings that were changed in the old run.
-    pub commands: Vec<Command>,
-    /// The source of these commands.
-    pub source: CommandSource,
-    /// What differs from the old run, such as `5 replicas`.
-    pub change: String,
-}
-
-/// What a snapshot says about the restarts that led to its run.
-#[derive(Debug, Clone, Default)]
-pub struct RestartsView {
-    /// The preset before the first restart, or `None` if there was no restart.
-    pub first_scenario: Option<Arc<Scenario>>,
-    /// True if the next undo returns to the run before the last restart.
-    pub is_next_to_undo: bool,
-    /// True if the next redo returns to the run after an undone restart.
-    pub is_next_to_redo: bool,
-}
-
-/// The runs before and after the present one.
-#[derive(Debug, Default)]
-pub(super) struct Restarts {
-    first_scenario: Option<Arc<Scenario>>,
-    /// The runs that undo returns to, the oldest first.
-    earlier: VecDeque<KeptRun>,
-    /// The runs that redo returns to, the next one last.
-    later: Vec<KeptRun>,
-}
-
-/// A run on the other side of a restart.
-#[derive(Debug)]
-struct KeptRun {
-    laboratory: Laboratory,
-    change: String,
-    /// The number of commands that the run on this side has at the restart.
-    commands: usize,
-}
 
 impl Laboratory {
     pub(super) fn restart(&mut self, run: NewRun) {

@@ -1,6 +1,6 @@
 //! The state of a laboratory, and the basic operations that all its modules share.
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::VecDeque, sync::Arc, time::Duration};
 
 use laggard_run::{
     Timeline, TimelineRewrite,
@@ -13,11 +13,18 @@ use laggard_sim::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{diagnoses::ActiveDiagnoses, restart::Restarts};
+use super::diagnoses::ActiveDiagnoses;
 use crate::{
-    BreakpointTarget, ClockState, GoalAttempt, LaboratoryRequest, Notification, ReloadReport,
-    SavedRun, ScriptView, Speed, StatusMessage, class::copy::ClassCopy, comparison::ComparisonRun,
-    snapshot::cache::SnapshotCache,
+    class::copy::ClassCopy,
+    comparison::ComparisonRun,
+    grading::goal_attempt::GoalAttempt,
+    journal::record::SavedRun,
+    laboratory::request::LaboratoryRequest,
+    notification::Notification,
+    reload_report::ReloadReport,
+    sentences::StatusMessage,
+    snapshot::{BreakpointTarget, ClockState, ScriptView, cache::SnapshotCache},
+    speed::Speed,
 };
 
 /// What the first stale read does to the clock. With any action but `Ignore`, a lost write stops
@@ -213,6 +220,25 @@ pub(super) struct AutomaticStops {
     pub(super) seen_losses: u64,
     /// The time at which the clock will be held to invite the user to make a stale read.
     pub(super) invitation_at: Option<SimTime>,
+}
+
+/// The runs before and after the present one.
+#[derive(Debug, Default)]
+pub(super) struct Restarts {
+    pub(super) first_scenario: Option<Arc<Scenario>>,
+    /// The runs that undo returns to, the oldest first.
+    pub(super) earlier: VecDeque<KeptRun>,
+    /// The runs that redo returns to, the next one last.
+    pub(super) later: Vec<KeptRun>,
+}
+
+/// A run on the other side of a restart.
+#[derive(Debug)]
+pub(super) struct KeptRun {
+    pub(super) laboratory: Laboratory,
+    pub(super) change: String,
+    /// The number of commands that the run on this side has at the restart.
+    pub(super) commands: usize,
 }
 
 /// The number of steps in one slice of a replay, which take a few hundredths of a second.

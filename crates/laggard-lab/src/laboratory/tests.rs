@@ -12,7 +12,7 @@ use laggard_sim::{
 };
 
 use super::*;
-use crate::{CallError, encode_session};
+use crate::{saved::encode_session, sentences::CallError};
 
 fn start() -> LaboratoryOptions {
     LaboratoryOptions {

@@ -11,7 +11,9 @@ use laggard_sim::{KeyId, RunPosition, SimTime, action::Condition};
 
 use super::state::{Breakpoint, Laboratory, RunUntil, ScriptAdvance, StaleReadAction};
 use crate::{
-    ClockState, StatusMessage, comparison::ComparisonRun, sentences::ANOMALY_SEARCH_LIMIT,
+    comparison::ComparisonRun,
+    sentences::{ANOMALY_SEARCH_LIMIT, StatusMessage},
+    snapshot::ClockState,
 };
 use laggard_explain::{is_quiescent, sentences::condition_text, why_never};
 

@@ -105,6 +105,34 @@ pub enum StatusMessage {
     NoComparison(String),
 }
 
+impl StatusMessage {
+    /// Returns true if the message says why a request was not carried out.
+    pub fn is_error(&self) -> bool {
+        !matches!(
+            self,
+            Self::NewBranch
+                | Self::StoryRestarted
+                | Self::SavedSession
+                | Self::Resumed(_)
+                | Self::Reloaded(_)
+                | Self::Undone(_)
+                | Self::UndoneInThePast(_)
+                | Self::DoneAgain(_)
+                | Self::ReplayCancelled
+                | Self::Anomaly(_)
+                | Self::BreakpointSet(_)
+                | Self::BreakpointCleared
+                | Self::Already(_)
+                | Self::AlreadyHappened(_)
+                | Self::Reached(_)
+                | Self::RunsDiffer(_)
+                | Self::StaleRead
+                | Self::StaleReadReached(_)
+                | Self::LostWrite
+        )
+    }
+}
+
 impl From<EndlessWait> for StatusMessage {
     fn from(wait: EndlessWait) -> Self {
         match wait {

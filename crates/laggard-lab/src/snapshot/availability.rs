@@ -17,7 +17,7 @@ use laggard_sim::{
     },
 };
 
-use crate::Snapshot;
+use crate::snapshot::Snapshot;
 
 /// The work grows with the square of the number of copies, so larger clusters get no answer.
 const MAX_COPIES: usize = 128;

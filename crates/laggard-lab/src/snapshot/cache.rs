@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex};
 use laggard_run::Timeline;
 use laggard_sim::{KeyId, RunPosition, SimTime};
 
-use super::{events::EventLineCache, freshness::ForecastCache};
-use crate::{caption::Caption, chart::ChartCache, drawings::ScalingCache};
+use super::{events::EventLineCache, freshness::ForecastCache, gossip_scaling::ScalingCache};
+use crate::{chart::ChartCache, sentences::Headline};
 
 #[derive(Debug, Default)]
 pub(crate) struct SnapshotCache {
@@ -32,7 +32,8 @@ pub(crate) struct BusyCaption {
     pub(crate) key: BusyCaptionKey,
     /// The time at which the caption was made.
     pub(crate) time: SimTime,
-    pub(crate) caption: Caption,
+    pub(crate) headline: Headline,
+    pub(crate) has_anomalies: bool,
 }
 
 /// The facts whose change ends a [`BusyCaption`] early.
@@ -83,7 +84,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::Snapshot;
+    use crate::snapshot::Snapshot;
 
     fn write(timeline: &mut Timeline, value: &str) {
         let ask = ClientOperation {

@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 
 use super::step_focus::answering_step;
-use crate::Snapshot;
+use crate::snapshot::Snapshot;
 use laggard_explain::sentences::cache_message_noun;
 
 /// A trace has at most this many steps at the cache for the readers, and as many for the writers.

@@ -6,7 +6,10 @@ use laggard_sim::{
     scenario::{PredictionChoice, StepAction},
 };
 
-use crate::{Snapshot, class::participants::AnswerState, snapshot::step_focus::answering_step};
+use crate::{
+    class::participants::AnswerState,
+    snapshot::{Snapshot, step_focus::answering_step},
+};
 
 /// Returns the correct answer to the question just before script step `after`, or `None` until the
 /// operation has ended. An answer that equals one of the choices has that choice's wording.

@@ -8,7 +8,7 @@ use laggard_sim::{
 use laggard_support::text::capitalize;
 
 use super::related_keys::related_key;
-use crate::Snapshot;
+use crate::snapshot::Snapshot;
 
 impl Snapshot {
     /// Returns the keys that get a row of cards each.

@@ -6,7 +6,7 @@ use laggard_sim::{
     net::{Partition, PartitionShape},
 };
 
-use crate::Snapshot;
+use crate::snapshot::Snapshot;
 
 /// The number of recent operations that are searched for a client's last one.
 const SEARCHED_OPERATIONS: usize = 256;

@@ -12,7 +12,7 @@ use laggard_sim::{
 use laggard_support::{distinct, text::compact_value};
 use serde_json::{Map, Value as Json};
 
-use crate::Snapshot;
+use crate::snapshot::Snapshot;
 
 /// The names of colours in the palette. Yellow and orange would look like faults.
 const COLOURS: [&str; 5] = ["green", "red", "lilac", "plum", "blue"];

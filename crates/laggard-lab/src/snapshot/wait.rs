@@ -7,7 +7,7 @@ use laggard_sim::{
     action::{Command, ConsistencyLevel, SettingChange},
 };
 
-use crate::Snapshot;
+use crate::snapshot::Snapshot;
 
 /// A wait counts as long once this percentage of the timeout has passed.
 const LATE_PERCENT: u32 = 60;
