@@ -11,7 +11,8 @@
 //! had when it was sent, so a change of settings affects only later messages. Every command is
 //! written to the journal before a snapshot or an answer shows its effect.
 //!
-//! The `tracing` events of the actor name the kind of each request. They leave out its contents, which may be secret.
+//! The `tracing` events of the actor name the kind of each request. They leave out its contents,
+//! which may be secret.
 
 pub(crate) mod journal_writer;
 
@@ -242,8 +243,15 @@ pub fn spawn_with_journal(
 #[derive(Debug, Clone, Copy)]
 struct VirtualClock {
     wall: Instant,
-    at: SimTime,
+    time: SimTime,
     speed: Speed,
+}
+
+/// One moment on both clocks.
+#[derive(Debug, Clone, Copy)]
+struct ClockReading {
+    wall: Instant,
+    time: SimTime,
 }
 
 #[derive(Debug)]
@@ -256,8 +264,8 @@ struct Actor {
     /// True if there is more work than fits into a slice, so that virtual time lags behind wall
     /// time.
     behind: bool,
-    /// The wall time and the virtual time at which the current measurement of the speed began.
-    speed_measured_from: (Instant, SimTime),
+    /// The moment at which the current measurement of the speed began.
+    speed_measured_from: ClockReading,
     actual_speed: Option<f64>,
     pending_calls: Vec<(PendingCall, Responder<RunOperation>)>,
     /// Results wait here until the snapshot is published, because a caller may read it at once.
@@ -295,7 +303,7 @@ const MAX_WAIT: Duration = Duration::from_millis(500);
 
 #[expect(
     clippy::disallowed_methods,
-    reason = "the one place that reads the wall clock"
+    reason = "the one function that reads the wall clock"
 )]
 fn wall() -> Instant {
     Instant::now()
@@ -303,19 +311,19 @@ fn wall() -> Instant {
 
 impl Actor {
     fn new(mut laboratory: Laboratory, journal: JournalWriter) -> Self {
-        let (at, speed) = laboratory.take_clock_change().unwrap_or_default();
+        let (time, speed) = laboratory.take_clock_change().unwrap_or_default();
         let now = wall();
         Self {
             laboratory,
             journal,
             clock: VirtualClock {
                 wall: now,
-                at,
+                time,
                 speed,
             },
             woke: now,
             behind: false,
-            speed_measured_from: (now, at),
+            speed_measured_from: ClockReading { wall: now, time },
             actual_speed: None,
             pending_calls: Vec::new(),
             answers: Vec::new(),
@@ -345,31 +353,32 @@ impl Actor {
                 }
             };
             let must_publish = tokio::select! {
-                biased;
-                request = requests.recv() => {
-                    let Some(request) = request else {
-                        info!("actor stopped");
-                        return;
-                    };
-                    self.catch_up_fully();
-                    let mut must_publish = self.handle(request);
-                    while let Ok(request) = requests.try_recv() {
-                        must_publish |= self.handle(request);
-                    }
-                    must_publish
-                }
-                Some(message) = messages.recv() => self.receive_all(message, &mut messages, &mut requests),
-                Ok(()) = class.changed() => {
-                    self.journal.append(&mut self.laboratory);
-                    continue;
-                }
-                () = asleep => {
-                    self.woke = wall();
-                    self.catch_up();
-                    let is_due = self.publish_due.is_none_or(|at| at <= self.woke);
-                    is_due && !(self.behind && self.expects_frame())
-                }
-            };
+                            biased;
+                            request = requests.recv() => {
+                                let Some(request) = request else {
+                                    info!("actor stopped");
+                                    return;
+                                };
+                                self.catch_up_fully();
+                                let mut must_publish = self.handle(request);
+                                while let Ok(request) = requests.try_recv() {
+                                    must_publish |= self.handle(request);
+                                }
+                                must_publish
+                            }
+                            Some(message) = messages.recv() => self.receive_all(message, &mut messages, &mut requests),
+                            Ok(()) = class.changed() => {
+                                self.journal.append(&mut self.laboratory);
+                                continue;
+                            }
+                            () = asleep => {
+                                self.woke = wall();
+                                self.catch_up();
+                                let is_due = self.publish_due.is_none_or(|at| at <= self.woke);
+            let waits_for_frame = self.behind && self.expects_frame();
+            is_due && !waits_for_frame
+                            }
+                        };
 
             self.run_for_callers();
             let failure = self.journal.failure.clone();
@@ -608,10 +617,10 @@ impl Actor {
     }
 
     fn apply_clock_change(&mut self) {
-        if let Some((at, speed)) = self.laboratory.take_clock_change() {
+        if let Some((time, speed)) = self.laboratory.take_clock_change() {
             self.behind = false;
             self.actual_speed = None;
-            self.speed_measured_from = (wall(), at);
+            self.speed_measured_from = ClockReading { wall: wall(), time };
             self.countdown_due = if self.laboratory.is_holding() {
                 self.countdown_due.or(Some(wall() + COUNTDOWN_STEP))
             } else {
@@ -619,7 +628,7 @@ impl Actor {
             };
             self.clock = VirtualClock {
                 wall: wall(),
-                at,
+                time,
                 speed,
             };
         }
@@ -627,24 +636,27 @@ impl Actor {
 
     /// Measures the actual speed while the simulation lags behind the wall clock.
     fn measure_speed(&mut self) {
-        let (since, from) = self.speed_measured_from;
-        let now = wall();
-        let at = self.laboratory.timeline().position().time;
+        let start = self.speed_measured_from;
+        let now = ClockReading {
+            wall: wall(),
+            time: self.laboratory.timeline().position().time,
+        };
+        let elapsed = now.wall - start.wall;
         if !self.behind {
             if self.actual_speed.is_some() {
                 info!("the simulation has caught up with the wall clock");
             }
-            self.speed_measured_from = (now, at);
+            self.speed_measured_from = now;
             self.actual_speed = None;
-        } else if now - since >= SPEED_WINDOW {
-            let speed = at.since(from).as_secs_f64() / (now - since).as_secs_f64();
+        } else if elapsed >= SPEED_WINDOW {
+            let speed = now.time.since(start.time).as_secs_f64() / elapsed.as_secs_f64();
             if self.actual_speed.is_none() {
                 warn!(
                     actual_speed = speed,
                     "the simulation is falling behind the wall clock"
                 );
             }
-            self.speed_measured_from = (now, at);
+            self.speed_measured_from = now;
             self.actual_speed = Some(speed);
         }
     }
@@ -669,8 +681,8 @@ impl Actor {
             earliest = earliest.max(frame);
         }
 
-        let VirtualClock { wall, at, speed } = self.clock;
-        let next = next.map(|next| (wall + speed.wall_duration(next.since(at))).max(earliest));
+        let VirtualClock { wall, time, speed } = self.clock;
+        let next = next.map(|next| (wall + speed.wall_duration(next.since(time))).max(earliest));
         let candidates = [next, self.publish_due, self.countdown_due];
         candidates.into_iter().flatten().min()
     }
@@ -710,7 +722,7 @@ impl Actor {
         self.fast_forward();
         if self.laboratory.is_running() {
             let passed = self.clock.speed.virtual_span(wall() - self.clock.wall);
-            self.behind = self.advance(self.clock.at + passed);
+            self.behind = self.advance(self.clock.time + passed);
         }
     }
 

@@ -37,8 +37,8 @@ use laggard_explain::{
 pub enum CompareWith {
     /// A branch, by its index.
     Branch(usize),
-    /// The same seed and commands, with this setting from the beginning. Commands that change the same setting are left
-    /// out.
+    /// The same seed and commands, with this setting from the beginning. Commands that change the
+    /// same setting are left out.
     Setting(SettingChange),
     /// The same seed and commands, with this change of the preset from the beginning.
     Change(PresetChange),
@@ -230,7 +230,7 @@ impl ComparisonRun {
     /// Returns a sentence if a client has just received a different answer in the two runs for the
     /// first time.
     pub(crate) fn new_difference(&mut self, main_run: &Timeline) -> Option<String> {
-        self.differences.look(main_run, &self.replay.run)
+        self.differences.check(main_run, &self.replay.run)
     }
 
     /// Returns how far the other run has come towards the playhead, in percent.

@@ -30,8 +30,7 @@ use laggard_run::{
     CannotTravel, LoggedCommand, Timeline,
     check::{
         AnomalyKind, CacheStep, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict,
-        Staleness, Tally, TimePrecision, WriteOutcome,
-        run_history::{RunHistory, RunOperation},
+        Staleness, Tally, TimePrecision, WriteOutcome, run_history::RunHistory,
     },
     script::LessonPrompt,
 };
@@ -590,7 +589,8 @@ impl Snapshot {
         }
 
         let next = self.script.next;
-        let (step, read, _) = answering_step(&self.scenario.script, next)?;
+        let answer = answering_step(&self.scenario.script, next)?;
+        let read = answer.operation;
         let client = self.scenario.client(read.client)?;
         let settings = &self.view.settings;
         let level = read
@@ -602,8 +602,10 @@ impl Snapshot {
         let asks_one = settings.protocol.read_targets().is_none()
             || settings.block_for(level, self.zone_of(node)).count <= 1;
         let reads_focus = read.action == KeyOperation::Read && read.key == self.focus;
-        (client.policy.route == RoutingPolicy::Fixed && (asks_one || step > next) && reads_focus)
-            .then_some(node)
+        if client.policy.route != RoutingPolicy::Fixed || !reads_focus {
+            return None;
+        }
+        (asks_one || answer.index > next).then_some(node)
     }
 
     /// Returns the same instant as if the run ended at the playhead.
@@ -663,7 +665,8 @@ impl Snapshot {
         if node.index() < names.replicas().len() {
             names.node(node)
         } else {
-            names.node(names.actors().replica_of(node).0)
+            let (replica, _) = names.actors().replica_of(node);
+            names.node(replica)
         }
     }
 
@@ -717,22 +720,29 @@ fn write_outcomes(timeline: &Timeline) -> BTreeMap<OperationId, WriteOutcome> {
         .iter()
         .rev()
         .take(MAX_WRITE_OUTCOMES);
-    let outcome = |operation: &RunOperation| {
-        let write = operation.write()?;
-        let outcome =
-            timeline
-                .ledger()
-                .write_outcome(operation.key, write, timeline.simulation())?;
-        Some((operation.op, outcome))
-    };
-    recent.filter_map(outcome).collect()
+    recent
+        .filter_map(|operation| {
+            let ledger = timeline.ledger();
+            let outcome =
+                ledger.write_outcome(operation.key, operation.write()?, timeline.simulation())?;
+            Some((operation.op, outcome))
+        })
+        .collect()
 }
 
 fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
     let now = timeline.position().time;
     let facts = timeline.fact_log().facts().rev();
     let recent = facts.take_while(|fact| now.since(fact.position.time) <= DROP_VISIBLE_TIME);
-    let dropped = |fact: &Fact| match fact.kind {
+    recent
+        .filter_map(shown_drop)
+        .take(MAX_DROPPED_MESSAGES)
+        .collect()
+}
+
+/// Returns the message that a fact has dropped, unless it is gossip that carries no write.
+fn shown_drop(fact: &Fact) -> Option<DroppedMessage> {
+    match fact.kind {
         EventKind::Dropped {
             from,
             to,
@@ -749,9 +759,5 @@ fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
             reason,
         }),
         _ => None,
-    };
-    recent
-        .filter_map(dropped)
-        .take(MAX_DROPPED_MESSAGES)
-        .collect()
+    }
 }

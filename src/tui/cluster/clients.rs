@@ -149,7 +149,7 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
     for (client, view) in snapshot.view.active_clients() {
         if !active.contains(&client)
             && !is_balanced(view)
-            && let Some(node) = snapshot.place_of(client)
+            && let Some(node) = snapshot.replica_of_client(client)
             && lines.iter().all(|line| line.node != node)
         {
             let name = clip(&snapshot.client_name(client), MAX_NAME_WIDTH, "…");
@@ -181,7 +181,7 @@ fn is_left_behind(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     let places = operation
         .contacts
         .last()
-        .zip(snapshot.place_of(operation.client));
+        .zip(snapshot.replica_of_client(operation.client));
     let is_lost = |loss: &Loss| Some(loss.write) == operation.write();
     places.is_some_and(|(then, now)| snapshot.has_wall(*then, now))
         && operation.answer.is_some()

@@ -41,7 +41,7 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     }
 
     let clients = view.active_clients();
-    let client_nodes = clients.filter_map(|(client, _)| snapshot.place_of(client));
+    let client_nodes = clients.filter_map(|(client, _)| snapshot.replica_of_client(client));
     let mut candidates = client_nodes.chain(snapshot.node_ids());
     if let Some(node) = candidates.find(|node| snapshot.is_up(*node) && !has_write(*node)) {
         return Some(Advice::new(Action::Write, "write on that side too").at(node));
@@ -67,7 +67,9 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 fn counts_for_side(write: &RunOperation, node: NodeId, snapshot: &Snapshot) -> bool {
     let is_on_side = |other: NodeId| !snapshot.has_wall(other, node);
     let has_stayed = snapshot.run.simulation().is_keyboard(write.client)
-        || snapshot.place_of(write.client).is_some_and(is_on_side);
+        || snapshot
+            .replica_of_client(write.client)
+            .is_some_and(is_on_side);
     has_stayed && write.contacts.last().copied().is_some_and(is_on_side)
 }
 

@@ -337,7 +337,7 @@ fn press_and_check(stage: &mut Stage, key: char) -> Result<(), TestCaseError> {
     let given = &after.run.log()[before.commands.total..];
     for logged in given {
         if let Command::Submit(operation) = &logged.command
-            && let Some(place) = before.place_of(operation.client)
+            && let Some(place) = before.replica_of_client(operation.client)
         {
             prop_assert!(
                 operation

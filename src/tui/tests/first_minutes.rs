@@ -65,7 +65,7 @@ fn a_script_begins_anew_after_a_write_at_its_beginning_but_keeps_changed_setting
     assert!(stage.snapshot().convergence.converged());
     assert_eq!(
         stage.snapshot().notification.message,
-        Some(StatusMessage::StoryRestarted)
+        Some(StatusMessage::ScriptRestarted)
     );
     let mut stage = Stage::new(preset("favorite-color", 1));
     stage.keys("=n");

@@ -28,7 +28,7 @@ pub(super) fn has_sided_clients(snapshot: &Snapshot) -> bool {
 pub(super) fn is_beside(client: ClientId, node: NodeId, snapshot: &Snapshot) -> bool {
     snapshot.view.sides.len() < 2
         || snapshot
-            .place_of(client)
+            .replica_of_client(client)
             .is_some_and(|place| snapshot.share_side(place, node))
 }
 
@@ -40,7 +40,7 @@ pub(super) fn client_beside(node: NodeId, snapshot: &Snapshot) -> Option<ClientI
     clients
         .filter(|client| is_beside(*client, node, snapshot))
         .min_by_key(|client| {
-            let is_elsewhere = snapshot.place_of(*client) != Some(node);
+            let is_elsewhere = snapshot.replica_of_client(*client) != Some(node);
             (simulation.is_waiting(*client), is_elsewhere)
         })
 }
@@ -57,7 +57,7 @@ pub(super) fn newcomers(
     }
     let clients = snapshot.view.active_clients();
     let places: Vec<NodeId> = clients
-        .filter_map(|(client, _)| snapshot.place_of(client))
+        .filter_map(|(client, _)| snapshot.replica_of_client(client))
         .collect();
     let empty_sides = sides
         .iter()

@@ -62,9 +62,11 @@ struct RunJournal {
     unanswered: Vec<OperationId>,
     state: Json,
     script: ScriptProgress,
-    /// The last recorded class and number of clients. The number matters because a participant can
-    /// get a client without any change to the class.
-    class: Option<(Arc<ClassState>, usize)>,
+    /// The class that was recorded last.
+    class: Option<Arc<ClassState>>,
+    /// The number of clients at that time. It matters because a participant can get a client without
+    /// any change to the class.
+    clients: usize,
 }
 
 impl JournalWriter {
@@ -219,26 +221,27 @@ impl JournalWriter {
         let end = timeline.end();
         let was_answered = journal.take_answers(timeline);
         let is_due = !laboratory.is_running() || end.time >= journal.end.time + END_INTERVAL;
-        if has_changed_past || end != journal.end && (was_answered || is_due) {
+        let is_worth_recording = was_answered || is_due;
+        let has_new_end = end != journal.end && is_worth_recording;
+        if has_changed_past || has_new_end {
             journal.end = end;
             journal.push(&JournalRecord::End(end));
         }
 
         let script = laboratory.script_progress();
         if script != journal.script {
-            journal.set_state(StatePart::Story, &script);
+            journal.set_state(StatePart::Script, &script);
             journal.script = script;
         }
 
         let class = self.class.state();
         let clients = timeline.simulation().clients().len();
-        if journal
-            .class
-            .as_ref()
-            .is_none_or(|(old, count)| !Arc::ptr_eq(old, &class) || *count != clients)
-        {
+        let recorded = journal.class.as_ref();
+        let is_same_class = recorded.is_some_and(|recorded| Arc::ptr_eq(recorded, &class));
+        if !is_same_class || journal.clients != clients {
             journal.set_state(StatePart::Class, &class);
-            journal.class = Some((class, clients));
+            journal.class = Some(class);
+            journal.clients = clients;
         }
     }
 

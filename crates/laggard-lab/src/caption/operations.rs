@@ -266,11 +266,4 @@ impl Snapshot {
         let mut partitions = self.view.partitions.iter();
         partitions.any(|partition| partition.shape.blocks(from, to) && partition.since <= time)
     }
-
-    /// Returns true if a message from `from` to `to` is in flight, and no partition will stop it.
-    fn has_passing_message(&self, from: NodeId, to: NodeId) -> bool {
-        let mut messages = self.view.messages.iter();
-        messages
-            .any(|message| message.from == from && message.to == to && message.blocked_by.is_none())
-    }
 }

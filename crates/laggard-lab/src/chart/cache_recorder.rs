@@ -112,7 +112,10 @@ impl CacheRecorder {
     /// Returns the wires of the fills and sets that are in flight.
     pub(super) fn in_flight(&self, simulation: &Simulation) -> Vec<Wire> {
         let cache = simulation.cache_view().unwrap_or_default();
-        let messages = cache.messages.iter().filter(|it| it.value.is_some());
+        let messages = cache
+            .messages
+            .iter()
+            .filter(|message| message.value.is_some());
         messages
             .filter_map(|message| {
                 let source = self.sources.get(&message.op?)?;

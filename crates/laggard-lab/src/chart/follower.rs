@@ -10,7 +10,7 @@ use laggard_sim::{
     RunPosition, Seed, SimTime, Simulation, WriteId,
     action::{Membership, NodeStatus, OperationKind},
     cache::{CacheEvent, CacheEventKind},
-    data::{KeyState, Version},
+    data::Version,
     protocol::MessageKind,
 };
 
@@ -270,19 +270,19 @@ impl Follower {
         }
     }
 
-    /// Records an event of the cache, and moves its request to the place that will answer it.
+    /// Records an event of the cache, and moves its request to the cache or replica that answers.
     fn record_cache_event(&mut self, event: &CacheEvent, at: RunPosition, chart: &mut KeyChart) {
         if event.key != Some(self.key) {
             return;
         }
         self.cache.record(event, at, chart);
-        let place = match event.kind {
+        let responder = match event.kind {
             CacheEventKind::Hit(_) | CacheEventKind::SharedLoad(_) => KeyChart::CACHE,
             CacheEventKind::AskedStore { node, .. } => node,
             _ => return,
         };
         if let Some(request) = event.op.and_then(|op| self.requests.get_mut(&op)) {
-            request.node = place;
+            request.node = responder;
         }
     }
 
@@ -300,14 +300,13 @@ impl Follower {
         let held = self.simulation.held(node, self.key);
         let status = self.simulation.status(node);
         let has_left = self.simulation.membership(node) == Membership::Left;
-        let is_same = |last: &Holding| {
-            let is_same_state =
-                |old: &KeyState| old == held && old.is_expired() == held.is_expired();
-            last.held.as_ref().is_some_and(is_same_state)
-                && last.status == status
-                && last.has_left == has_left
-        };
-        if holdings.last().is_some_and(is_same) {
+        if let Some(last) = holdings.last()
+            && let Some(old) = &last.held
+            && old == held
+            && old.is_expired() == held.is_expired()
+            && last.status == status
+            && last.has_left == has_left
+        {
             return false;
         }
         let holding = Holding {
@@ -534,13 +533,14 @@ impl Follower {
             MessageKind::ReadReply | MessageKind::ForwardReply | MessageKind::Digest
         );
         let held = self.simulation.held(flight.to, self.key);
-        let is_known = held.contains(version)
-            || (held.as_crdt().is_none()
+        let is_superseded = || {
+            held.as_crdt().is_none()
                 && held
                     .all_versions()
                     .iter()
-                    .any(|known| known.covers(version)));
-        if is_answer || is_known {
+                    .any(|known| known.covers(version))
+        };
+        if is_answer || held.contains(version) || is_superseded() {
             return None;
         }
         Some(flight.wire(Arc::clone(version)))

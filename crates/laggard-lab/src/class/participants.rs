@@ -38,7 +38,7 @@ pub struct ClassState {
     /// The number of participants who have ever joined, including those who left.
     joined: u32,
     /// The participants in the order of joining. Removed ones stay, so that their phones can be
-    /// told.
+    /// informed.
     participants: Vec<Participant>,
     /// The number in the name of the last session. No name is used twice, even after an undo.
     last_session: u32,
@@ -368,7 +368,7 @@ impl Classroom {
         self.change_for_phones(|class| class.revealed.replace(now) != Some(now));
     }
 
-    /// Tells the phones what the screen shows now.
+    /// Publishes to the phones what the screen shows now.
     pub fn show(&self, screen: ScreenSummary) {
         if self.state().screen != screen {
             self.change_for_phones(|class| {
@@ -610,19 +610,19 @@ mod tests {
     fn followers_are_notified_of_changes_only() {
         let class = Classroom::default();
         let mut follower = class.follow();
-        let mut has_news = || {
-            let has_news = follower.has_changed().expect("a class");
+        let mut has_changed = || {
+            let has_changed = follower.has_changed().expect("a class");
             follower.mark_unchanged();
-            has_news
+            has_changed
         };
         class.join(None, "ada", "secret").expect("a place");
-        assert!(has_news());
+        assert!(has_changed());
         class.take_out("@ben");
         class.withdraw();
         class.show(ScreenSummary::default());
-        assert!(!has_news());
+        assert!(!has_changed());
         class.take_out("@ada");
-        assert!(has_news());
+        assert!(has_changed());
         assert_eq!(
             class.state().by_token("secret").map(|person| person.status),
             Some(ParticipantStatus::Removed)

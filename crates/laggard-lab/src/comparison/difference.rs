@@ -10,20 +10,29 @@ use laggard_support::text::capitalize;
 /// Follows the answers of two runs. Operations are paired in the order of their invocation.
 #[derive(Debug, Default)]
 pub(super) struct DifferenceWatch {
-    /// The playhead and the generation of the main run at the last check.
-    last_look: Option<(RunPosition, u64)>,
+    last_check: Option<Check>,
     /// The number of operations at the start of both runs that have the same answers.
     alike: usize,
     differs: bool,
 }
 
+/// The playhead and the generation of the main run at one check.
+#[derive(Debug, Clone, Copy)]
+struct Check {
+    position: RunPosition,
+    generation: u64,
+}
+
 impl DifferenceWatch {
     /// Returns a sentence about the first difference, if it has appeared since the last check.
-    pub(super) fn look(&mut self, this: &Timeline, other: &Timeline) -> Option<String> {
-        let last_look = self.last_look.replace((this.position(), this.generation()));
-        let has_gone_on = last_look.is_some_and(|(position, generation)| {
-            position <= this.position() && generation == this.generation()
-        });
+    pub(super) fn check(&mut self, this: &Timeline, other: &Timeline) -> Option<String> {
+        let now = Check {
+            position: this.position(),
+            generation: this.generation(),
+        };
+        let last = self.last_check.replace(now);
+        let has_gone_on = last
+            .is_some_and(|last| last.position <= now.position && last.generation == now.generation);
         if !has_gone_on {
             self.alike = 0;
             self.differs = false;
@@ -49,8 +58,8 @@ impl DifferenceWatch {
                 return Some(format!(
                     "Here the two runs first differ. {owner} {} {} in this run, and {} in the other.",
                     one.act.verb(),
-                    describe(one),
-                    describe(two)
+                    Answer::of(one).text(),
+                    Answer::of(two).text()
                 ));
             }
             if number == self.alike && one.answer.is_some() && two.answer.is_some() {
@@ -75,27 +84,52 @@ fn differ(one: &RunOperation, two: &RunOperation) -> bool {
         return false;
     }
     match (&one.answer, &two.answer) {
-        (Some(_), Some(_)) => describe(one) != describe(two),
+        (Some(_), Some(_)) => Answer::of(one) != Answer::of(two),
         (Some(answer), None) => one.staleness.is_some() || !answer.is_ok(),
         (None, Some(answer)) => two.staleness.is_some() || !answer.is_ok(),
         (None, None) => false,
     }
 }
 
-/// Returns what became of an operation, as the predicate of a sentence.
-fn describe(operation: &RunOperation) -> String {
-    match &operation.answer {
-        None => "still waits".to_owned(),
-        Some(OperationOutcome::Found(state)) if state.is_empty() => "returns nothing".to_owned(),
-        Some(OperationOutcome::Found(state)) => {
-            let versions = state.versions().iter();
-            let mut values: Vec<String> =
-                versions.map(|version| version.value.to_string()).collect();
-            values.sort_unstable();
-            format!("returns {}", values.join(" and "))
+/// What became of an operation, as far as its client can distinguish it.
+#[derive(PartialEq, Eq)]
+enum Answer {
+    Pending,
+    Nothing,
+    /// The values that a read returned, sorted.
+    Values(Vec<String>),
+    Success,
+    Unknown,
+    Refusal,
+}
+
+impl Answer {
+    fn of(operation: &RunOperation) -> Self {
+        match &operation.answer {
+            None => Self::Pending,
+            Some(OperationOutcome::Found(state)) if state.is_empty() => Self::Nothing,
+            Some(OperationOutcome::Found(state)) => {
+                let versions = state.versions().iter();
+                let mut values: Vec<String> =
+                    versions.map(|version| version.value.to_string()).collect();
+                values.sort_unstable();
+                Self::Values(values)
+            }
+            Some(answer) if answer.is_ok() => Self::Success,
+            Some(answer) if answer.is_uncertain() => Self::Unknown,
+            Some(_) => Self::Refusal,
         }
-        Some(answer) if answer.is_ok() => "succeeds".to_owned(),
-        Some(answer) if answer.is_uncertain() => "has an unknown outcome".to_owned(),
-        Some(_) => "is refused".to_owned(),
+    }
+
+    /// Returns the predicate of a sentence about the operation.
+    fn text(&self) -> String {
+        match self {
+            Self::Pending => "still waits".to_owned(),
+            Self::Nothing => "returns nothing".to_owned(),
+            Self::Values(values) => format!("returns {}", values.join(" and ")),
+            Self::Success => "succeeds".to_owned(),
+            Self::Unknown => "has an unknown outcome".to_owned(),
+            Self::Refusal => "is refused".to_owned(),
+        }
     }
 }

@@ -38,9 +38,9 @@ pub(crate) fn diff(
 
 /// Applies a change, or returns `None` if its path does not exist.
 pub(super) fn apply(document: &mut Json, (path, value): JsonChange) -> Option<()> {
-    let mut place = document;
+    let mut target = document;
     for name in path {
-        place = match place {
+        target = match target {
             Json::Object(fields) => fields.entry(name).or_insert(Json::Null),
             Json::Array(items) => {
                 let index: usize = name.parse().ok()?;
@@ -52,7 +52,7 @@ pub(super) fn apply(document: &mut Json, (path, value): JsonChange) -> Option<()
             _ => return None,
         };
     }
-    *place = value;
+    *target = value;
     Some(())
 }
 

@@ -52,7 +52,8 @@ pub(crate) struct JournalHeader {
 #[strum(serialize_all = "kebab-case")]
 pub enum StatePart {
     /// The steps that the script has performed.
-    Story,
+    #[strum(serialize = "story")]
+    Script,
     /// Participants, their secrets and their votes.
     Class,
     /// The progress in the course, and the votes that were counted by hand.
@@ -273,25 +274,28 @@ impl SavedRun {
             .commands
             .into_iter()
             .map(|given| (given.position, StepAction::Do(given.command)));
-        let step = |(index, (at, action))| {
-            let timing = StepTiming::AtPosition(at);
-            ScriptStep {
-                timing,
-                after_answer_to: Vec::new(),
-                entry: index,
-                action,
-                claim: None,
-                note: None,
-                show: None,
-                line: index + 1,
-                text: String::new(),
-            }
-        };
 
         let last = (self.end, StepAction::Pause(SimDuration::ZERO));
+        let steps = commands.chain([last]).enumerate();
+        let script = steps.map(|(index, (position, action))| session_step(index, position, action));
         Ok(Scenario {
-            script: commands.chain([last]).enumerate().map(step).collect(),
+            script: script.collect(),
             ..world
         })
+    }
+}
+
+/// Returns the step with this index of a session's script.
+fn session_step(index: usize, position: RunPosition, action: StepAction) -> ScriptStep {
+    ScriptStep {
+        timing: StepTiming::AtPosition(position),
+        after_answer_to: Vec::new(),
+        entry: index,
+        action,
+        claim: None,
+        note: None,
+        show: None,
+        line: index + 1,
+        text: String::new(),
     }
 }

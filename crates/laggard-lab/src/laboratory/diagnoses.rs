@@ -30,12 +30,28 @@ impl Moment {
         }
     }
 
+    /// Returns true if a plan that was made at `earlier` still applies. While the clock runs and
+    /// nobody gives a command, it does.
+    fn keeps_plan_of(self, earlier: Self, clock: ClockState) -> bool {
+        match clock {
+            ClockState::Running => self == earlier || self.continues(earlier),
+            ClockState::Stopped => self == earlier,
+        }
+    }
+
     /// Returns true if only time has passed since `earlier`, without a command or a rewind.
     fn continues(self, earlier: Self) -> bool {
         self.generation == earlier.generation
             && self.applied_commands == earlier.applied_commands
             && self.position > earlier.position
     }
+}
+
+/// What the user has asked about.
+struct Question {
+    subject: DiagnosisSubject,
+    /// The read, if the question is about its answer.
+    read: Option<OperationId>,
 }
 
 /// The diagnosis of the replica or the anomaly that the user asked about.
@@ -90,18 +106,20 @@ impl ActiveDiagnoses {
     }
 
     fn subject(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
-        self.question(timeline).map(|(subject, _)| subject)
+        self.question(timeline).map(|question| question.subject)
     }
 
-    /// Returns what the user asked about, and the read if the question is about its answer. Returns
-    /// `None` if the run has no such replica or key.
-    fn question(&self, timeline: &Timeline) -> Option<(DiagnosisSubject, Option<OperationId>)> {
+    /// Returns what the user asked about, or `None` if the run has no such replica or key.
+    fn question(&self, timeline: &Timeline) -> Option<Question> {
         let (node, key) = self.explained?;
         let shown = || ShownProblem::of(timeline, self.told_read);
         if self.explains_latest
             && let Some(problem) = self.kept_problem.clone().or_else(shown)
         {
-            return Some((problem.subject, problem.read));
+            return Some(Question {
+                subject: problem.subject,
+                read: problem.read,
+            });
         }
 
         let simulation = timeline.simulation();
@@ -109,8 +127,14 @@ impl ActiveDiagnoses {
             return None;
         }
         Some(match self.explained_read() {
-            Some(read) => (read.subject(timeline), Some(read.op)),
-            None => (DiagnosisSubject::at(timeline, node, key), None),
+            Some(read) => Question {
+                subject: read.subject(timeline),
+                read: Some(read.op),
+            },
+            None => Question {
+                subject: DiagnosisSubject::at(timeline, node, key),
+                read: None,
+            },
         })
     }
 
@@ -127,13 +151,9 @@ impl ActiveDiagnoses {
             return;
         }
 
-        // While the clock runs and nobody gives a command, the result stays valid.
         let now = Moment::of(timeline);
-        let is_valid = |started: Moment| {
-            started == now || (clock == ClockState::Running && now.continues(started))
-        };
         let mut active = match self.convergence.take() {
-            Some(active) if is_valid(active.started) => active,
+            Some(active) if now.keeps_plan_of(active.started, clock) => active,
             _ => ConvergenceDiagnosis {
                 started: now,
                 diagnosis: Diagnosis::for_convergence(timeline),
@@ -209,8 +229,11 @@ impl ActiveDiagnoses {
         let is_past =
             clock == ClockState::Running && matches!(subject, DiagnosisSubject::Anomaly(_));
         self.cause.take_if(|known| {
-            let is_valid =
-                known.found == now || is_past && known.found.generation == now.generation;
+            let is_valid = if is_past {
+                known.found.generation == now.generation
+            } else {
+                known.found == now
+            };
             !is_valid || known.subject != *subject || known.read != read
         });
         let known = self.cause.get_or_insert_with(|| KnownCause {
@@ -231,7 +254,7 @@ impl ActiveDiagnoses {
     }
 
     pub(super) fn explanation(&mut self, timeline: &Timeline, clock: ClockState) -> Explanation {
-        let Some((subject, read)) = self.question(timeline) else {
+        let Some(Question { subject, read }) = self.question(timeline) else {
             return Explanation::default();
         };
         let cause = self.cause(timeline, clock, &subject, read);

@@ -89,7 +89,8 @@ impl Laboratory {
         // The user may have rewound to the beginning of the script, and given commands there.
         let is_own_run =
             self.script.next == 0 && !applied.is_empty() && applied.iter().all(is_by_user);
-        (self.runner.next() == 0 || is_own_run)
+        let is_at_start = self.runner.next() == 0 || is_own_run;
+        is_at_start
             && self.awaited_by_script().is_none()
             && !self.scenario.script.is_empty()
             && self.goal_attempt.is_none()
@@ -111,7 +112,7 @@ impl Laboratory {
         self.timeline.seek(RunPosition::default());
         if has_commands {
             self.timeline.branch_off(RunPosition::default());
-            self.notify(StatusMessage::StoryRestarted);
+            self.notify(StatusMessage::ScriptRestarted);
         } else {
             self.timeline.truncate_future();
         }
@@ -196,7 +197,7 @@ impl Laboratory {
     pub(super) fn repeat_next_step(&mut self) -> bool {
         let index = self.steps_before_playhead;
         let Some(PerformedStep {
-            position: at,
+            position,
             generation,
             view,
             ..
@@ -205,9 +206,9 @@ impl Laboratory {
             return false;
         };
         if generation == self.timeline.generation() {
-            self.timeline.seek(at);
+            self.timeline.seek(position);
         } else {
-            self.timeline.seek_time(at.time);
+            self.timeline.seek_time(position.time);
         }
         self.finish_travel();
         self.steps_before_playhead = index + 1;
@@ -398,16 +399,12 @@ impl Laboratory {
     /// Returns true if the script reaches a prompt before any time passes. The prompt will stop the
     /// clock.
     pub(super) fn is_prompt_imminent(&self) -> bool {
-        let is_immediate = |step: &&ScriptStep| {
-            matches!(step.timing, StepTiming::Next)
-                && !matches!(step.action, StepAction::Pause(_) | StepAction::Until(..))
-        };
         let mut upcoming = self
             .scenario
             .script
             .iter()
             .skip(self.runner.next())
-            .take_while(is_immediate);
+            .take_while(|step| is_immediate(step));
         self.script_advance == ScriptAdvance::Sentence && upcoming.any(is_prompt)
     }
 
@@ -449,11 +446,11 @@ impl Laboratory {
     /// goal.
     pub(super) fn phone_access(&self) -> PhoneAccess {
         let has_begun = self.runner.next() > 0 || self.awaited_by_script().is_some();
-        let goes_on = self.runner.next() < self.scenario.script.len()
-            || self.shows_prompt()
-            || (self.scenario.lesson.is_some() && !self.scenario.is_saved_session());
-        let is_scripted = (has_begun && goes_on) || self.goal_attempt.is_some();
-        if is_scripted {
+        let is_lesson = self.scenario.lesson.is_some() && !self.scenario.is_saved_session();
+        let goes_on =
+            self.runner.next() < self.scenario.script.len() || self.shows_prompt() || is_lesson;
+        let is_playing = has_begun && goes_on;
+        if is_playing || self.goal_attempt.is_some() {
             self.scenario.phones
         } else {
             PhoneAccess::Shared
@@ -469,10 +466,18 @@ impl Laboratory {
         view.waits_for = self
             .awaited_by_script()
             .map(|run_until| run_until.description.clone());
-        let is_change = |logged: &LoggedCommand| is_by_user(logged) && !is_read(&logged.command);
-        view.changed_by_user = view.said.is_some()
-            && (self.timeline.pruned().is_some() || self.timeline.log().iter().any(is_change));
+        view.changed_by_user = view.said.is_some() && self.is_changed_by_user();
         view
+    }
+
+    /// Returns true if the user has done more than read, or if the log is too short to rule that out.
+    fn is_changed_by_user(&self) -> bool {
+        let mut by_user = self
+            .timeline
+            .log()
+            .iter()
+            .filter(|logged| is_by_user(logged));
+        self.timeline.pruned().is_some() || by_user.any(|logged| !is_read(&logged.command))
     }
 
     /// Returns true if the script's last prompt is on the screen.
@@ -530,6 +535,12 @@ pub(super) fn is_by_user(logged: &LoggedCommand) -> bool {
     !matches!(logged.cause, CommandSource::Script(_))
 }
 
+/// Returns true if a step is performed without any time passing.
+fn is_immediate(step: &ScriptStep) -> bool {
+    matches!(step.timing, StepTiming::Next)
+        && !matches!(step.action, StepAction::Pause(_) | StepAction::Until(..))
+}
+
 fn is_read(command: &Command) -> bool {
     matches!(command, Command::Submit(operation) if operation.action == KeyOperation::Read)
 }
@@ -543,6 +554,7 @@ fn is_prepared(log: &[LoggedCommand], phones: PhoneAccess) -> bool {
         |command: &Command| matches!(command, Set(_) | SetLink { .. } | SetClient { .. });
     let is_phone =
         |command: &Command| matches!(command, Join(client) if client.name.starts_with(NAME_PREFIX));
-    (!log.is_empty() && commands().all(is_setting))
-        || (phones == PhoneAccess::Shared && commands().any(is_phone))
+    let has_only_settings = !log.is_empty() && commands().all(is_setting);
+    let is_shared = phones == PhoneAccess::Shared && commands().any(is_phone);
+    has_only_settings || is_shared
 }

@@ -67,7 +67,7 @@ impl Laboratory {
         vec![
             Waypoint::new(
                 RunPosition::default(),
-                WaypointAction::BeginStep(new.script.len()),
+                WaypointAction::BeginStep(Some(new.script.len())),
             ),
             Waypoint::new(self.timeline.position(), WaypointAction::Playhead),
             Waypoint::new(self.timeline.end(), WaypointAction::End),
@@ -83,11 +83,7 @@ impl Laboratory {
         }
 
         let counterparts = align_scripts(&self.scenario.script, &new.script);
-        let begin = |step: usize| match counterparts[step] {
-            Some(index) => BeginStep(index + 1),
-            // The new script no longer has this step.
-            None => BeginStep(0),
-        };
+        let begin = |step: usize| BeginStep(counterparts[step].map(|index| index + 1));
         let mut waypoints = Vec::new();
         for performed in steps {
             waypoints.push(Waypoint::new(performed.began, begin(performed.step)));
@@ -152,11 +148,8 @@ impl Laboratory {
             Some(RunnerPoll::Finished) | None => None,
         };
 
-        let Waypoint {
-            position: at,
-            action,
-        } = &plan.waypoints[plan.passed];
-        let moment = plan.shifted(*at);
+        let Waypoint { position, action } = &plan.waypoints[plan.passed];
+        let moment = plan.shifted(*position);
         let waypoint = RunTarget::Moment(moment);
         // Advance to the script's target if it comes first or if the waypoint ends the step.
         // Otherwise advance to the waypoint.
@@ -184,17 +177,14 @@ impl Laboratory {
     }
 
     fn pass_waypoint(&mut self, plan: &mut ReloadPlan) {
-        let Waypoint {
-            position: at,
-            action,
-        } = &plan.waypoints[plan.passed];
+        let Waypoint { position, action } = &plan.waypoints[plan.passed];
         let here = self.timeline.position();
         plan.passed += 1;
         match action {
-            WaypointAction::BeginStep(end) => plan.script_end = plan.script_end.max(*end),
+            WaypointAction::BeginStep(Some(end)) => plan.script_end = plan.script_end.max(*end),
             WaypointAction::FinishStep => {
                 plan.anchor = Anchor {
-                    old: *at,
+                    old: *position,
                     new: here,
                 };
             }
@@ -202,7 +192,7 @@ impl Laboratory {
                 plan.playhead = here;
                 plan.steps_before_playhead = self.performed_steps.len();
             }
-            WaypointAction::End => {}
+            WaypointAction::BeginStep(None) | WaypointAction::End => {}
         }
     }
 

@@ -26,19 +26,16 @@ pub(crate) struct Waypoint {
 }
 
 impl Waypoint {
-    pub(crate) fn new(at: RunPosition, action: WaypointAction) -> Self {
-        Self {
-            position: at,
-            action,
-        }
+    pub(crate) fn new(position: RunPosition, action: WaypointAction) -> Self {
+        Self { position, action }
     }
 }
 
 #[derive(Debug, Clone)]
 pub(crate) enum WaypointAction {
-    /// Lets the new script run until the step with this index is next. The index is 0 if the old
-    /// step was deleted.
-    BeginStep(usize),
+    /// Lets the new script run until the step with this index is next. It is `None` if the new
+    /// script no longer has the old step.
+    BeginStep(Option<usize>),
     /// The run waits for the script, however long that takes now.
     FinishStep,
     Playhead,

@@ -177,10 +177,8 @@ impl Laboratory {
         };
         let has_just_stopped = self.notification.message == Some(StatusMessage::StaleRead);
         let is_scripted = self.run_until.as_ref().is_some_and(|until| until.by_script);
-        if (self.clock == ClockState::Running || has_just_stopped)
-            && !is_scripted
-            && self.fast_forward_to.is_none()
-        {
+        let was_running = self.is_running() || has_just_stopped;
+        if was_running && !is_scripted && self.fast_forward_to.is_none() {
             self.stop();
             self.notify(StatusMessage::RunsDiffer(sentence));
         }
@@ -268,7 +266,7 @@ impl Laboratory {
             RewriteKind::Redone(redone) => {
                 self.runner.redo_step(&redone);
                 self.refresh_script_view();
-                self.notify(StatusMessage::DoneAgain(self.command_text(&redone.command)));
+                self.notify(StatusMessage::Redone(self.command_text(&redone.command)));
             }
             RewriteKind::Switched { .. } => self.finish_travel(),
         }
@@ -333,7 +331,7 @@ impl Laboratory {
 
     /// Replays a journal to its end, and stops the clock there. The script continues where it was.
     pub(crate) fn resume(&mut self, run: Arc<SavedRun>) {
-        let script: ScriptProgress = run.state(StatePart::Story).unwrap_or_default();
+        let script: ScriptProgress = run.state(StatePart::Script).unwrap_or_default();
         let mut fresh = Self::for_replay(Arc::clone(&run.scenario), run.scenario.seed);
         if script.is_attempt {
             fresh.begin_goal_attempt();

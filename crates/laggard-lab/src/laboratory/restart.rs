@@ -59,7 +59,7 @@ impl Laboratory {
             && let Some(later) = self.restarts.later.pop()
         {
             let earlier = self.cross_restart(later);
-            self.notify(StatusMessage::DoneAgain(earlier.name()));
+            self.notify(StatusMessage::Redone(earlier.name()));
             self.restarts.earlier.push_back(earlier);
         } else {
             self.start_rewrite(self.timeline.prepare_redo());

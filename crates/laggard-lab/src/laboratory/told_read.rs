@@ -6,7 +6,7 @@ use laggard_run::{
 };
 use laggard_sim::{
     action::{Condition, KeyOperation},
-    scenario::StepAction,
+    scenario::{ScriptStep, StepAction},
 };
 
 use super::state::{Laboratory, PerformedStep};
@@ -52,17 +52,8 @@ impl Laboratory {
                 .rev()
                 .take_while(|performed| !is_prompt(step(performed)))
         };
-        let is_answer = |performed: &&PerformedStep| {
-            matches!(
-                step(performed).action,
-                StepAction::Request {
-                    returns: Some(_),
-                    ..
-                }
-            )
-        };
 
-        let Some(answer) = recent().find(is_answer) else {
+        let Some(answer) = recent().find(|performed| expects_answer(step(performed))) else {
             let claims = recent()
                 .chain([sentence])
                 .filter_map(|performed| step(performed).claim.as_ref());
@@ -90,4 +81,14 @@ impl Laboratory {
             })?;
         ToldRead::of(&self.timeline, read.op)
     }
+}
+
+fn expects_answer(step: &ScriptStep) -> bool {
+    matches!(
+        step.action,
+        StepAction::Request {
+            returns: Some(_),
+            ..
+        }
+    )
 }

@@ -96,8 +96,8 @@ impl Laboratory {
     pub(super) fn next_anomaly(&mut self) {
         let here = self.timeline.position().step;
         if let Some(next) = self.timeline.known_anomalies().after(here) {
-            let at = next.position;
-            return self.seek_anomaly(at);
+            let position = next.position;
+            return self.seek_anomaly(position);
         }
         self.seek(self.timeline.end());
         if is_quiescent(&self.timeline) {
@@ -140,27 +140,27 @@ impl Laboratory {
             .before(here)
             .map(|anomaly| anomaly.position)
         {
-            Some(at) => self.seek_anomaly(at),
+            Some(position) => self.seek_anomaly(position),
             None => self.notify(StatusMessage::NoEarlierAnomaly),
         }
     }
 
-    pub(super) fn seek_anomaly(&mut self, at: RunPosition) {
-        self.seek(at);
-        if self.timeline.check_reachable(at).is_ok() {
-            self.report_anomalies_at(at);
+    pub(super) fn seek_anomaly(&mut self, position: RunPosition) {
+        self.seek(position);
+        if self.timeline.check_reachable(position).is_ok() {
+            self.report_anomalies_at(position);
         }
     }
 
     /// Describes the anomalies of the step that ended at this position.
-    fn report_anomalies_at(&mut self, at: RunPosition) {
+    fn report_anomalies_at(&mut self, position: RunPosition) {
         // The user has now seen a stale read, so the clock need not stop for the first one.
         if self.timeline.ledger().tally.stale_reads > 0 {
             self.stops.stale_read_awaited = StaleReadAction::Ignore;
         }
         self.notification.number += 1;
         self.notification.message =
-            anomalies_text(&self.timeline, at.step).map(StatusMessage::Anomaly);
+            anomalies_text(&self.timeline, position.step).map(StatusMessage::Anomaly);
     }
 
     pub(super) fn set_breakpoint(&mut self, kind: Option<AnomalyKind>) {
@@ -187,7 +187,7 @@ impl Laboratory {
         };
         // After a step back, later anomalies are new again.
         *count = anomalies.count().min(*count);
-        let Some(at) = anomalies
+        let Some(position) = anomalies
             .since(*count, *kind)
             .map(|anomaly| anomaly.position)
         else {
@@ -195,7 +195,7 @@ impl Laboratory {
         };
         self.stops.breakpoint = None;
         self.stop();
-        self.report_anomalies_at(at);
+        self.report_anomalies_at(position);
         true
     }
 
@@ -392,7 +392,7 @@ impl Laboratory {
                 .since(count, kind)
                 .map(|anomaly| anomaly.position)
             {
-                Some(at) => self.report_anomalies_at(at),
+                Some(position) => self.report_anomalies_at(position),
                 None => self.notify(StatusMessage::NoAnomalyInTime),
             }
             return;

@@ -19,7 +19,7 @@ pub enum StatusMessage {
     #[error("a new branch starts here; the old future is kept (:branches)")]
     NewBranch,
     #[error("the script starts again; your own run is kept (:branches)")]
-    StoryRestarted,
+    ScriptRestarted,
     #[error("this saved session plays again by itself; End goes to its end")]
     SavedSession,
     #[error("the session is back, paused at {0}")]
@@ -33,7 +33,7 @@ pub enum StatusMessage {
     #[error("undone, and the old future kept as a branch (:branches): {0}")]
     UndoneInThePast(String),
     #[error("redone: {0}")]
-    DoneAgain(String),
+    Redone(String),
     #[error("stopped: everything is as it was before")]
     ReplayCancelled,
     #[error("{0}")]
@@ -111,13 +111,13 @@ impl StatusMessage {
         !matches!(
             self,
             Self::NewBranch
-                | Self::StoryRestarted
+                | Self::ScriptRestarted
                 | Self::SavedSession
                 | Self::Resumed(_)
                 | Self::Reloaded(_)
                 | Self::Undone(_)
                 | Self::UndoneInThePast(_)
-                | Self::DoneAgain(_)
+                | Self::Redone(_)
                 | Self::ReplayCancelled
                 | Self::Anomaly(_)
                 | Self::BreakpointSet(_)

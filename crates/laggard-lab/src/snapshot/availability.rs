@@ -164,23 +164,10 @@ impl Snapshot {
         let round_trips = 1 + u64::from(asks_few) + u64::from(repairs);
 
         let is_met = |least: Reach| {
-            let answer = |owner: &&NodeId| self.reach(node, **owner, round_trips) >= least;
-            let in_zone = |zone: usize| {
-                let is_local =
-                    |owner: &&NodeId| self.zone_of(**owner).is_some_and(|id| id.index() == zone);
-                owners.iter().filter(is_local).filter(answer).count()
-            };
-            match required.counted {
-                CountedReplicas::All | CountedReplicas::AllAndHints => {
-                    let count = usize::from(required.count);
-                    owners.iter().filter(answer).take(count).count() == count
-                }
-                CountedReplicas::Zone(zone) => in_zone(zone.index()) >= required.count.into(),
-                CountedReplicas::EachZone => {
-                    let mut zones = settings.per_zone.iter().enumerate();
-                    zones.all(|(zone, n)| *n == 0 || in_zone(zone) >= quorum(*n).into())
-                }
-            }
+            let answering = owners.iter().copied();
+            let answering =
+                answering.filter(|owner| self.reach(node, *owner, round_trips) >= least);
+            self.are_enough(answering, required.counted, required.count.into())
         };
         if !is_met(Reach::Perhaps) {
             let others_count =
@@ -188,18 +175,50 @@ impl Snapshot {
             return (!others_count).then_some(false);
         }
 
-        // A read that asks only as many replicas as it needs may choose one that cannot answer.
-        let may_ask_in_vain = || {
-            owners.iter().any(|owner| {
-                self.run.simulation().believes_up(node, *owner)
-                    && self.reach(node, *owner, round_trips) != Reach::Surely
-            })
+        if !owners.contains(&node) {
+            return None;
+        }
+        if required.count > 1 {
+            let is_gossiped = !is_read && settings.propagation == WritePropagation::Gossip;
+            // A read that asks only as many replicas as it needs may choose one that cannot answer.
+            let may_ask_in_vain =
+                asks_few && self.trusts_doubtful_replica(node, owners, round_trips);
+            if is_gossiped || may_ask_in_vain {
+                return None;
+            }
+        }
+        is_met(Reach::Surely).then_some(true)
+    }
+
+    /// Returns true if `answering` includes `count` of the replicas that a level counts.
+    fn are_enough(
+        &self,
+        answering: impl Iterator<Item = NodeId> + Clone,
+        counted: CountedReplicas,
+        count: usize,
+    ) -> bool {
+        let in_zone = |zone: usize| {
+            let zones = answering.clone().filter_map(|node| self.zone_of(node));
+            zones.filter(|id| id.index() == zone).count()
         };
-        let needs_others = required.count > 1;
-        let is_gossiped = !is_read && settings.propagation == WritePropagation::Gossip;
-        let is_uncertain = !owners.contains(&node)
-            || needs_others && (is_gossiped || asks_few && may_ask_in_vain());
-        (!is_uncertain && is_met(Reach::Surely)).then_some(true)
+        match counted {
+            CountedReplicas::All | CountedReplicas::AllAndHints => {
+                answering.take(count).count() == count
+            }
+            CountedReplicas::Zone(zone) => in_zone(zone.index()) >= count,
+            CountedReplicas::EachZone => {
+                let mut zones = self.view.settings.per_zone.iter().enumerate();
+                zones.all(|(zone, copies)| *copies == 0 || in_zone(zone) >= quorum(*copies).into())
+            }
+        }
+    }
+
+    /// Returns true if `asker` believes one of `owners` to be up that may not answer in time.
+    fn trusts_doubtful_replica(&self, asker: NodeId, owners: &[NodeId], round_trips: u64) -> bool {
+        owners.iter().any(|owner| {
+            self.run.simulation().believes_up(asker, *owner)
+                && self.reach(asker, *owner, round_trips) != Reach::Surely
+        })
     }
 
     fn replica_set_availability(
@@ -221,13 +240,7 @@ impl Snapshot {
             });
         }
 
-        let has_data = |node: &NodeId| {
-            self.replica(*node).member.as_ref().is_some_and(|member| {
-                let may_be_loading = matches!(member.link, ConnectionState::Connecting { .. })
-                    && policy.sync_duration > SimDuration::ZERO;
-                member.state == MemberState::Ready && !may_be_loading
-            })
-        };
+        let has_data = |node: &NodeId| has_loaded_data(self.replica(*node), policy);
         let can_read = match (policy.reads_from, policy.cut_off) {
             (ReadPreference::Primary, _) => false,
             (ReadPreference::Any, DisconnectedReads::Answer) if running.iter().any(has_data) => {
@@ -260,34 +273,27 @@ impl Snapshot {
         }
 
         let needed = usize::from(settings.block_for(settings.write_level, None).count);
-        let may_confirm = |node: &NodeId| {
+        let may_acknowledge = |node: &NodeId| {
             !settings.arbiters().contains(node) && self.reach(primary, *node, 1) > Reach::Never
         };
         let has_cut_links = self.view.partitions.len() > self.walls().count();
-        if self.node_ids().filter(may_confirm).count() < needed {
+        if self.node_ids().filter(may_acknowledge).count() < needed {
             // Members may pass the log on around a cut link.
             return (!has_cut_links).then_some(false);
         }
-        let confirms = |node: &&NodeId| {
-            let is_current = self.replica(**node).member.as_ref().is_some_and(|member| {
-                member.behind == Some(0) && matches!(member.link, ConnectionState::Up { .. })
-            });
-            is_current && may_confirm(node) && self.reach(primary, **node, 2) == Reach::Surely
+        let acknowledges = |node: &&NodeId| {
+            is_caught_up(self.replica(**node))
+                && may_acknowledge(node)
+                && self.reach(primary, **node, 2) == Reach::Surely
         };
         let is_sure = online.iter().filter(is_good).count() >= min_replicas
-            && 1 + online.iter().filter(confirms).count() >= needed;
+            && 1 + online.iter().filter(acknowledges).count() >= needed;
         is_sure.then_some(true)
     }
 
     fn sql_availability(&self, policy: &SqlPolicy, running: &[NodeId]) -> Option<SideAvailability> {
-        let is_running = |node: &NodeId| {
-            let server = self.replica(*node).sql.as_ref();
-            server.is_some_and(|server| server.process == ProcessState::Running)
-        };
-        let is_standby = |node: &NodeId| {
-            let server = self.replica(*node).sql.as_ref();
-            server.is_some_and(|server| server.role == SqlRole::Standby)
-        };
+        let is_running = |node: &NodeId| is_database_running(self.replica(*node));
+        let is_standby = |node: &NodeId| is_sql_standby(self.replica(*node));
         // The application would send these reads to a server on another side.
         let reads_elsewhere = policy.reads_from == ReadPreference::Primary;
         if reads_elsewhere || !running.iter().all(is_running) {
@@ -324,30 +330,30 @@ impl Snapshot {
         let has_no_standbys = names.count == 0 && server.synchronous.is_empty();
         if let Some(patroni) = policy.patroni {
             // Patroni changes the synchronous standbys by itself.
-            return (is_local
-                || patroni.synchronous_mode == PatroniSyncMode::Off && has_no_standbys)
-                .then_some(true);
+            let is_asynchronous =
+                patroni.synchronous_mode == PatroniSyncMode::Off && has_no_standbys;
+            return (is_local || is_asynchronous).then_some(true);
         }
         if is_local || has_no_standbys {
             return Some(true);
         }
 
-        let may_confirm = |node: &NodeId| {
+        let may_acknowledge = |node: &NodeId| {
             *node != primary
                 && names.rank(*node).is_some()
                 && self.reach(primary, *node, 1) > Reach::Never
         };
         let needed = usize::from(names.count);
-        if self.node_ids().filter(may_confirm).count() < needed {
+        if self.node_ids().filter(may_acknowledge).count() < needed {
             return Some(false);
         }
-        let confirms = |node: &&NodeId| {
+        let acknowledges = |node: &&NodeId| {
             is_streaming(self.replica(**node)) && self.reach(primary, **node, 2) == Reach::Surely
         };
         let waits_for_apply = policy.synchronous_commit == SynchronousCommit::RemoteApply;
         let is_sure = !waits_for_apply
             && server.waiting_commits == 0
-            && server.synchronous.iter().filter(confirms).count() >= needed;
+            && server.synchronous.iter().filter(acknowledges).count() >= needed;
         is_sure.then_some(true)
     }
 
@@ -379,6 +385,32 @@ impl Snapshot {
             Reach::Perhaps
         }
     }
+}
+
+/// Returns true if a member of a replica set is ready, and cannot be loading a full copy.
+fn has_loaded_data(replica: &ReplicaView, policy: &PrimaryPolicy) -> bool {
+    replica.member.as_ref().is_some_and(|member| {
+        let may_be_loading = matches!(member.link, ConnectionState::Connecting { .. })
+            && policy.sync_duration > SimDuration::ZERO;
+        member.state == MemberState::Ready && !may_be_loading
+    })
+}
+
+/// Returns true if a member of a replica set is connected to its primary, and has its whole log.
+fn is_caught_up(replica: &ReplicaView) -> bool {
+    replica.member.as_ref().is_some_and(|member| {
+        member.behind == Some(0) && matches!(member.link, ConnectionState::Up { .. })
+    })
+}
+
+fn is_database_running(replica: &ReplicaView) -> bool {
+    let server = replica.sql.as_ref();
+    server.is_some_and(|server| server.process == ProcessState::Running)
+}
+
+fn is_sql_standby(replica: &ReplicaView) -> bool {
+    let server = replica.sql.as_ref();
+    server.is_some_and(|server| server.role == SqlRole::Standby)
 }
 
 fn is_streaming(replica: &ReplicaView) -> bool {

@@ -21,7 +21,7 @@ const SEARCHED_OPERATIONS: usize = 64;
 /// One step of a read or a write that uses the cache, such as a miss or a fill.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TraceStep {
-    /// The place of the step in its trace, from 1.
+    /// The position of the step in its trace, from 1.
     pub number: usize,
     /// Whether a reader or a writer takes the step.
     pub side: TraceSide,
@@ -155,10 +155,20 @@ impl TraceStep {
     }
 }
 
-/// A step with the simulation's step at which it happened. A message in flight comes last.
+/// A step of a trace, with the moment at which it happened.
 struct DatedStep {
-    at: u64,
+    date: StepDate,
     step: TraceStep,
+    /// True if the cache has answered a read from its entry.
+    is_hit: bool,
+}
+
+/// The order of the steps of a trace, in which a message in flight comes last.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum StepDate {
+    /// The step of the simulation.
+    Past(u64),
+    Pending,
 }
 
 impl Snapshot {
@@ -246,9 +256,10 @@ impl Snapshot {
         if !self.has_question() {
             return None;
         }
-        let (step, read, _) = answering_step(&self.scenario.script, self.script.next)?;
+        let answer = answering_step(&self.scenario.script, self.script.next)?;
+        let read = answer.operation;
         let reads_focus = read.action == KeyOperation::Read && read.key == self.focus;
-        (step == self.script.next && reads_focus).then_some(read)
+        (answer.index == self.script.next && reads_focus).then_some(read)
     }
 
     /// Returns the last read or the last write of the focused key.
@@ -262,7 +273,7 @@ impl Snapshot {
     /// Returns the steps that explain what the cache holds for the focused key, in their order.
     ///
     /// They are those of the last read that missed, of the last write, and of the operations that
-    /// have come since or are still under way. An eviction ends a story, so the first step after it
+    /// have come since or are still under way. An eviction ends a trace, so the first step after it
     /// has the number 1.
     pub fn cache_trace(&self) -> Vec<TraceStep> {
         let mut steps = self.past_steps();
@@ -273,12 +284,12 @@ impl Snapshot {
         }
         for side in [TraceSide::Reader, TraceSide::Writer] {
             keep_latest_operations(&mut steps, side);
-            let is_at_cache =
-                |step: &TraceStep| step.side == side && step.target == TraceTarget::Cache;
-            let is_at_store = |step: &TraceStep| step.side == side && !is_at_cache(step);
-            let is_hit = |step: &TraceStep| is_at_cache(step) && step.word == "hit";
+            let is_at_cache = |dated: &DatedStep| {
+                dated.step.side == side && dated.step.target == TraceTarget::Cache
+            };
+            let is_at_store = |dated: &DatedStep| dated.step.side == side && !is_at_cache(dated);
             keep_last(&mut steps, 1, is_at_store);
-            keep_last(&mut steps, 1, is_hit);
+            keep_last(&mut steps, 1, |dated| is_at_cache(dated) && dated.is_hit);
             keep_last(&mut steps, MAX_STEPS_AT_CACHE, is_at_cache);
         }
         let numbered = (1..).zip(steps);
@@ -291,26 +302,26 @@ impl Snapshot {
     }
 
     /// Returns the step of the run at which the focused key was last evicted.
-    fn last_eviction(&self) -> Option<u64> {
+    fn last_eviction(&self) -> Option<StepDate> {
         let mut events = self.cache_events(self.focus).rev();
         let eviction = events.find(|step| matches!(step.event.kind, CacheEventKind::Evicted(_)))?;
-        Some(eviction.position.step)
+        Some(StepDate::Past(eviction.position.step))
     }
 
     fn past_steps(&self) -> Vec<DatedStep> {
         let mut steps = Vec::new();
-        for CacheStep {
-            position: at,
-            event,
-        } in self.cache_events(self.focus)
-        {
+        for CacheStep { position, event } in self.cache_events(self.focus) {
             if let Some(step) = self.step_of_event(&event.kind, event.op) {
                 let step = TraceStep {
                     op: event.op,
                     client: event.client,
                     ..step
                 };
-                steps.push(DatedStep { at: at.step, step });
+                steps.push(DatedStep {
+                    date: StepDate::Past(position.step),
+                    step,
+                    is_hit: matches!(event.kind, CacheEventKind::Hit(_)),
+                });
             }
         }
         steps
@@ -393,34 +404,45 @@ impl Snapshot {
             progress: self.progress_at_store(op),
             ..TraceStep::at_store(CacheMessageKind::Commit, *write.contacts.last()?)
         };
-        let at = write.invoked.position.step;
-        Some(DatedStep { at, step })
+        Some(DatedStep {
+            date: StepDate::Past(write.invoked.position.step),
+            step,
+            is_hit: false,
+        })
     }
 
     fn steps_in_flight(&self) -> Vec<DatedStep> {
         let mut messages: Vec<&CacheMessage> = self.cache_messages().iter().collect();
         messages.retain(|message| message.key == self.focus);
         messages.shared_sort_by_key(|message| (message.is_held, message.arrives));
-        let dated = |message: &CacheMessage| {
-            let progress = if message.is_held {
-                TraceProgress::Held
-            } else {
-                TraceProgress::InFlight {
-                    sent: message.sent,
-                    arrives: message.arrives,
-                    is_delayed: self.was_delayed(message),
-                }
-            };
-            let step = TraceStep {
-                op: message.op,
-                client: message.client,
-                value: message.value.clone(),
-                progress,
-                ..TraceStep::of_message(message.kind, message.value.is_some())
-            };
-            DatedStep { at: u64::MAX, step }
+        messages
+            .into_iter()
+            .map(|message| self.step_in_flight(message))
+            .collect()
+    }
+
+    fn step_in_flight(&self, message: &CacheMessage) -> DatedStep {
+        let progress = if message.is_held {
+            TraceProgress::Held
+        } else {
+            TraceProgress::InFlight {
+                sent: message.sent,
+                arrives: message.arrives,
+                is_delayed: self.was_delayed(message),
+            }
         };
-        messages.into_iter().map(dated).collect()
+        let step = TraceStep {
+            op: message.op,
+            client: message.client,
+            value: message.value.clone(),
+            progress,
+            ..TraceStep::of_message(message.kind, message.value.is_some())
+        };
+        DatedStep {
+            date: StepDate::Pending,
+            step,
+            is_hit: false,
+        }
     }
 
     fn was_delayed(&self, message: &CacheMessage) -> bool {
@@ -440,42 +462,48 @@ impl Snapshot {
     }
 }
 
-/// Removes the operations that were over at the step `since`, unless nothing has happened after it.
-fn keep_operations_after(steps: &mut Vec<DatedStep>, since: u64) {
-    let later = steps.iter().filter(|dated| dated.at > since);
-    let recent: Vec<Option<OperationId>> = later.map(|dated| dated.step.op).collect();
-    if !recent.is_empty() {
-        steps.retain(|DatedStep { at, step }| {
-            *at > since || (step.op.is_some() && recent.contains(&step.op))
-        });
+impl DatedStep {
+    fn belongs_to(&self, operations: &[OperationId]) -> bool {
+        self.step.op.is_some_and(|op| operations.contains(&op))
     }
+}
+
+/// Removes the operations that were over at `since`, unless nothing has happened after it.
+fn keep_operations_after(steps: &mut Vec<DatedStep>, since: StepDate) {
+    let later = || steps.iter().filter(|dated| dated.date > since);
+    if later().next().is_none() {
+        return;
+    }
+    let recent: Vec<OperationId> = later().filter_map(|dated| dated.step.op).collect();
+    steps.retain(|dated| dated.date > since || dated.belongs_to(&recent));
 }
 
 /// Removes the operations of a side that were over before its last miss, or its last write, began.
 fn keep_latest_operations(steps: &mut Vec<DatedStep>, side: TraceSide) {
-    steps.shared_sort_by_key(|dated| dated.at);
+    steps.shared_sort_by_key(|dated| dated.date);
     let of_side = || steps.iter().filter(|dated| dated.step.side == side);
-    let uses_store = |dated: &&DatedStep| dated.step.target != TraceTarget::Cache;
-    let latest = match side {
-        TraceSide::Reader => of_side().filter(uses_store).map(|it| it.step.op).max(),
-        TraceSide::Writer => of_side().map(|dated| dated.step.op).max(),
+    let latest = of_side()
+        .filter(|dated| side == TraceSide::Writer || dated.step.target != TraceTarget::Cache)
+        .map(|dated| dated.step.op)
+        .max();
+    let Some(first) = of_side().find(|dated| Some(dated.step.op) == latest) else {
+        return;
     };
-    let first = of_side().find(|dated| Some(dated.step.op) == latest);
-    let since = first.map_or(0, |first| first.at);
+    let since = first.date;
     let recent: Vec<OperationId> = of_side()
-        .filter(|dated| dated.at >= since)
+        .filter(|dated| dated.date >= since)
         .filter_map(|dated| dated.step.op)
         .collect();
-    steps.retain(|DatedStep { at, step }| {
-        step.side != side || *at >= since || step.op.is_some_and(|op| recent.contains(&op))
+    steps.retain(|dated| {
+        dated.step.side != side || dated.date >= since || dated.belongs_to(&recent)
     });
 }
 
 /// Removes all but the last `count` of the steps that `is_counted` selects.
-fn keep_last(steps: &mut Vec<DatedStep>, count: usize, is_counted: impl Fn(&TraceStep) -> bool) {
-    let mut left = steps.iter().filter(|it| is_counted(&it.step)).count();
+fn keep_last(steps: &mut Vec<DatedStep>, count: usize, is_counted: impl Fn(&DatedStep) -> bool) {
+    let mut left = steps.iter().filter(|dated| is_counted(dated)).count();
     steps.retain(|dated| {
-        if !is_counted(&dated.step) {
+        if !is_counted(dated) {
             return true;
         }
         left -= 1;

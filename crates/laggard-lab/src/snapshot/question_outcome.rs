@@ -8,7 +8,10 @@ use laggard_sim::{
 
 use crate::{
     class::participants::AnswerState,
-    snapshot::{Snapshot, step_focus::answering_step},
+    snapshot::{
+        Snapshot,
+        step_focus::{AnsweringStep, answering_step},
+    },
 };
 
 /// Returns the correct answer to the question just before script step `after`, or `None` until the
@@ -25,7 +28,12 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
             .then(|| AnswerState::Known(choice.clone()));
     }
 
-    let Some((index, read, expected)) = answering_step(&snapshot.scenario.script, after) else {
+    let Some(AnsweringStep {
+        index,
+        operation: read,
+        expected,
+    }) = answering_step(&snapshot.scenario.script, after)
+    else {
         return Some(AnswerState::Unspecified);
     };
     if snapshot.script.next <= index {
@@ -37,7 +45,8 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
         .iter()
         .rev()
         .find(|operation| {
-            (operation.client, operation.key) == (read.client, read.key)
+            operation.client == read.client
+                && operation.key == read.key
                 && *operation.act == read.action
         })?;
 

@@ -19,7 +19,7 @@ impl Snapshot {
         keys
     }
 
-    /// Returns the place of a write among the versions of its key. The initial value is version 1.
+    /// Returns the number of a write among the versions of its key. The initial value is version 1.
     ///
     /// Code that has the version itself reads [`Version::number`](laggard_sim::data::Version::number).
     pub fn version_number(&self, write: WriteId) -> Option<u32> {
@@ -86,5 +86,12 @@ impl Snapshot {
             .partitions
             .iter()
             .any(|partition| partition.shape.blocks(from, to))
+    }
+
+    /// Returns true if a message from `from` to `to` is in flight, and no partition will stop it.
+    pub(crate) fn has_passing_message(&self, from: NodeId, to: NodeId) -> bool {
+        let mut messages = self.view.messages.iter();
+        messages
+            .any(|message| message.from == from && message.to == to && message.blocked_by.is_none())
     }
 }

@@ -98,7 +98,7 @@ impl Snapshot {
 
     /// Returns the replica at which a client is. That is the one which it asked last, or else its
     /// own.
-    pub fn place_of(&self, client: ClientId) -> Option<NodeId> {
+    pub fn replica_of_client(&self, client: ClientId) -> Option<NodeId> {
         let home = self.view.clients.get(client.index())?.node;
         let recent = self.operations.operations.iter().rev();
         let last = recent

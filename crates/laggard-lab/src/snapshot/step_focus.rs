@@ -41,57 +41,9 @@ impl StepFocus {
         let Some(this) = script.get(step) else {
             return Self::default();
         };
-        let before = || {
-            script[..step]
-                .iter()
-                .rev()
-                .find_map(|other| request(scenario, other))
-        };
-        let after = || {
-            script[step..]
-                .iter()
-                .find_map(|other| request(scenario, other))
-        };
-
-        let mut awaited = None;
-        let mut comparison = None;
-        let (key, endpoints) = match &this.action {
-            StepAction::Do(_) | StepAction::Request { .. } => request(scenario, this).unzip(),
-            StepAction::Predict { .. } if judges(script.get(step + 1)).is_some() => {
-                before().unzip()
-            }
-            StepAction::Predict { .. } => after().or_else(before).unzip(),
-            StepAction::Say(_) => (before().or_else(after).map(|(key, _)| key), None),
-            StepAction::Until(condition, _) => {
-                awaited = Some(condition);
-                (None, None)
-            }
-            StepAction::Pause(_) | StepAction::Judge { .. } | StepAction::Compare(_) => {
-                (None, None)
-            }
-        };
-
-        if is_prompt(this) {
-            let mut since_prompt = script[..step]
-                .iter()
-                .rev()
-                .take_while(|step| !is_prompt(step));
-            comparison = since_prompt.find_map(|step| match &step.action {
-                StepAction::Compare(change) => Some(change.clone()),
-                _ => None,
-            });
-        }
-
-        let key_of = |condition: &Condition| match condition {
-            Condition::Replica { key, .. } | Condition::Cached { key, .. } => Some(*key),
-            _ => None,
-        };
-        let named = this
-            .claim
-            .iter()
-            .chain(awaited)
-            .flat_map(simple_conditions)
-            .find_map(key_of);
+        let request = focused_request(scenario, step);
+        let is_sentence = matches!(this.action, StepAction::Say(_));
+        let endpoints = request.filter(|_| !is_sentence);
         let drawing = if is_about_history(script, step) {
             this.show.or(Some(Drawing::Operations))
         } else {
@@ -99,12 +51,59 @@ impl StepFocus {
         };
         Self {
             step,
-            key: asked_key(script, step).or(named).or(key),
-            endpoints,
-            comparison,
+            key: asked_key(script, step)
+                .or_else(|| named_key(this))
+                .or(request.map(|request| request.key)),
+            endpoints: endpoints.map(|request| (request.client, request.node)),
+            comparison: comparison_at(script, step),
             drawing: drawing.unwrap_or_default(),
         }
     }
+}
+
+/// Returns the operation that a step performs, asks about or describes.
+fn focused_request(scenario: &Scenario, step: usize) -> Option<Request> {
+    let script = &scenario.script;
+    let request = |step| Request::of(scenario, step);
+    let before = || script[..step].iter().rev().find_map(request);
+    let after = || script[step..].iter().find_map(request);
+    match &script[step].action {
+        StepAction::Do(_) | StepAction::Request { .. } => request(&script[step]),
+        StepAction::Predict { .. } if judges(script.get(step + 1)).is_some() => before(),
+        StepAction::Predict { .. } => after().or_else(before),
+        StepAction::Say(_) => before().or_else(after),
+        StepAction::Until(..)
+        | StepAction::Pause(_)
+        | StepAction::Judge { .. }
+        | StepAction::Compare(_) => None,
+    }
+}
+
+/// Returns the first key that the claim or the awaited condition of a step names.
+fn named_key(step: &ScriptStep) -> Option<KeyId> {
+    let awaited = match &step.action {
+        StepAction::Until(condition, _) => Some(condition),
+        _ => None,
+    };
+    let mut conditions = step.claim.iter().chain(awaited).flat_map(simple_conditions);
+    conditions.find_map(|condition| match condition {
+        Condition::Replica { key, .. } | Condition::Cached { key, .. } => Some(*key),
+        _ => None,
+    })
+}
+
+/// Returns the change of a `compare` step, if `step` is the first prompt after it.
+fn comparison_at(script: &[ScriptStep], step: usize) -> Option<PresetChange> {
+    if !is_prompt(&script[step]) {
+        return None;
+    }
+    let earlier = script[..step].iter().rev();
+    earlier
+        .take_while(|step| !is_prompt(step))
+        .find_map(|step| match &step.action {
+            StepAction::Compare(change) => Some(change.clone()),
+            _ => None,
+        })
 }
 
 /// Returns the key of the operation that answers a question, if `step` is that question or the first
@@ -113,10 +112,10 @@ fn asked_key(script: &[ScriptStep], step: usize) -> Option<KeyId> {
     let question = script[..=step]
         .iter()
         .rposition(|other| matches!(other.action, StepAction::Predict { .. }))?;
-    let (answer, operation, expected) = answering_step(script, question + 1)?;
-    let explanation = (answer..script.len()).find(|index| is_prompt(&script[*index]));
+    let answer = answering_step(script, question + 1)?;
+    let explanation = (answer.index..script.len()).find(|index| is_prompt(&script[*index]));
     let is_about_question = step == question || Some(step) == explanation;
-    (is_about_question && expected.is_some()).then_some(operation.key)
+    (is_about_question && answer.expected.is_some()).then_some(answer.operation.key)
 }
 
 /// Returns the conditions of a `judge` step, or `None` for any other step.
@@ -139,26 +138,48 @@ fn is_about_history(script: &[ScriptStep], step: usize) -> bool {
         .is_some_and(|mut all| all.any(|condition| matches!(condition, Condition::History(_))))
 }
 
-/// Returns the key of a step's operation, with its client and the replica that it contacts.
-fn request(scenario: &Scenario, step: &ScriptStep) -> Option<(KeyId, (ClientId, NodeId))> {
-    let operation = submitted(step)?;
-    let home = scenario.client(operation.client).map(|client| client.node);
-    Some((operation.key, (operation.client, operation.node.or(home)?)))
+/// The key of a step's operation, its client, and the replica that it contacts.
+#[derive(Clone, Copy)]
+struct Request {
+    key: KeyId,
+    client: ClientId,
+    node: NodeId,
 }
 
-/// Finds the step that answers the question before step `after`, and returns its index, its
-/// operation and its expected values. The answering step is the first operation with an expected
-/// answer, or else the operation that directly follows the question.
-pub(crate) fn answering_step(
-    script: &[ScriptStep],
-    after: usize,
-) -> Option<(usize, &ClientOperation, Option<&[Value]>)> {
+impl Request {
+    fn of(scenario: &Scenario, step: &ScriptStep) -> Option<Self> {
+        let operation = submitted(step)?;
+        let home = scenario.client(operation.client).map(|client| client.node);
+        Some(Self {
+            key: operation.key,
+            client: operation.client,
+            node: operation.node.or(home)?,
+        })
+    }
+}
+
+/// The step of a script that answers a question.
+#[derive(Clone, Copy)]
+pub(crate) struct AnsweringStep<'a> {
+    pub(crate) index: usize,
+    pub(crate) operation: &'a ClientOperation,
+    /// The values that the script expects the operation to return.
+    pub(crate) expected: Option<&'a [Value]>,
+}
+
+/// Finds the step that answers the question before step `after`. It is the first operation with an
+/// expected answer, or else the operation that directly follows the question.
+pub(crate) fn answering_step(script: &[ScriptStep], after: usize) -> Option<AnsweringStep<'_>> {
     let steps = script.iter().enumerate().skip(after);
     let steps = steps.take_while(|(_, step)| !matches!(step.action, StepAction::Predict { .. }));
     let mut requests = steps.filter_map(|(index, step)| match &step.action {
-        StepAction::Request { returns, .. } => Some((index, submitted(step)?, returns.as_deref())),
+        StepAction::Request { returns, .. } => Some(AnsweringStep {
+            index,
+            operation: submitted(step)?,
+            expected: returns.as_deref(),
+        }),
         _ => None,
     });
-    let expecting = requests.clone().find(|(.., returns)| returns.is_some());
-    expecting.or_else(|| requests.find(|(index, ..)| *index == after))
+    let expecting = requests.clone().find(|request| request.expected.is_some());
+    expecting.or_else(|| requests.find(|request| request.index == after))
 }

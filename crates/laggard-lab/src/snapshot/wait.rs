@@ -56,14 +56,12 @@ impl Snapshot {
             |message: &MessageView| message.blocked_by.is_none() && !message.kind.is_gossip();
         let is_stuck = answers.is_some_and(|answers| answers.too_few.is_some())
             || !self.view.messages.iter().any(may_help);
-        let is_late = |timeout: &SimDuration| waited >= timeout.scaled(LATE_PERCENT);
-        let timeout = self.timeout_of(operation);
-        Wait {
-            answers,
-            time_left: timeout
-                .filter(|timeout| (is_stuck || is_late(timeout)) && !self.has_question())
-                .map(|timeout| (operation.invoked.time() + timeout).since(self.view.position.time)),
-        }
+        let time_left = self
+            .timeout_of(operation)
+            .filter(|_| !self.has_question())
+            .filter(|timeout| is_stuck || waited >= timeout.scaled(LATE_PERCENT))
+            .map(|timeout| (operation.invoked.time() + timeout).since(self.view.position.time));
+        Wait { answers, time_left }
     }
 
     /// Counts the replicas of the key that have answered the coordinator or can still do so.
@@ -77,15 +75,13 @@ impl Snapshot {
         if others_count || operation.coordinator != Some(node) || !self.is_up(node) {
             return None;
         }
-        let is_answering = |owner: NodeId| {
-            let mut messages = self.view.messages.iter();
-            messages.any(|it| (it.from, it.to, it.blocked_by) == (owner, node, None))
-        };
+        let is_connected =
+            |owner| simulation.can_reach(node, owner) && simulation.can_reach(owner, node);
         let counts = |owner: &NodeId| {
             *owner == node
                 || operation.answered.contains(owner)
-                || simulation.can_reach(node, *owner) && simulation.can_reach(*owner, node)
-                || is_answering(*owner)
+                || is_connected(*owner)
+                || self.has_passing_message(*owner, node)
         };
         Some(simulation.owners(operation.key).filter(counts).count())
     }

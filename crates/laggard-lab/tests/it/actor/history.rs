@@ -200,7 +200,7 @@ async fn undo_is_as_if_it_had_never_been_asked_and_redo_puts_it_back() {
         (all_held(&redone), redone.view.position.time),
         ("jam jam jam".into(), ms(1_000))
     );
-    assert_status!(redone, StatusMessage::DoneAgain(_));
+    assert_status!(redone, StatusMessage::Redone(_));
 
     let number = redone.notification.number;
     for (request, message) in [

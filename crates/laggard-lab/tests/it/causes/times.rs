@@ -50,6 +50,6 @@ script:
     let run = runs(scenario(&preset("1s"))).next().expect("a run");
     let history = WriteHistory::of(&run, WriteId(0)).expect("a write");
     let names = run.simulation().names();
-    let story = WriteFinding::texts(&history.findings, &history.version, &names).join(" ");
-    assert!(story.contains("a (5.000s), b (5.004s)"), "{story}");
+    let text = WriteFinding::texts(&history.findings, &history.version, &names).join(" ");
+    assert!(text.contains("a (5.000s), b (5.004s)"), "{text}");
 }

@@ -1,4 +1,4 @@
-//! The history of a write is told in the order of time.
+//! The history of a write is listed in the order of time.
 
 use laggard_explain::{diagnosis::WriteHistory, sentences::WriteFinding};
 use laggard_sim::WriteId;
