@@ -7,15 +7,17 @@
 //! | module | subject |
 //! |-|-|
 //! | `stale_read`, `write_order` | a read or a replica that misses a write, and writes out of order |
-//! | `missing_write`, `copy` | why a replica lacks a write, and where its copy is |
+//! | `absence`, `copy` | why a replica lacks a write, and where its copy is |
 //! | `lost_write`, `lost_update` | an acknowledged write that has no effect any more |
 //! | `tiebreak`, `fork` | which of two writes the replicas keep |
 //! | `failover`, `standby` | primaries that lack a write, and standbys that do not follow |
 //! | `members`, `tombstone` | replicas that join or lose their data, and deleted values that return |
 //! | `cache` | an old value in the cache |
 //! | `retry`, `unavailable` | an update that counts twice, and an operation that fails |
+//! | `missing_write`, `loss`, `origin` | what the rules know about a missing or a lost write |
 //! | `faults`, `experiment` | the partitions and outages of a run, and the test of their effect |
 
+mod absence;
 mod cache;
 mod copy;
 mod draft;
@@ -24,10 +26,12 @@ mod failover;
 mod faults;
 mod fork;
 mod kind;
+mod loss;
 mod lost_update;
 mod lost_write;
 mod members;
 mod missing_write;
+mod origin;
 mod retry;
 mod stale_read;
 mod standby;
@@ -49,14 +53,14 @@ use draft::{Draft, Role};
 pub use failover::{Promotion, promotions};
 pub use fork::Conflict;
 pub use kind::CauseKind;
-pub(crate) use lost_write::loss_of;
+pub(crate) use loss::loss_of;
 pub(crate) use stale_read::question as read_question;
 pub use step::{CauseStep, StepKind, StepPart};
 pub(crate) use tiebreak::overwrite_clause;
 pub(crate) use unavailable::is_failure;
 pub use words::{RunWords, short_name, short_value};
 
-use crate::{diagnosis::DiagnosisSubject, sentences::guarantee_text};
+use crate::{sentences::guarantee_text, subject::DiagnosisSubject};
 
 /// Going back to an earlier moment may replay this many steps. Beyond that, the rules use what the
 /// run still remembers at the playhead.

@@ -24,14 +24,12 @@ use std::{
 
 use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{DisplayNames, MessageId, NodeId, SimDuration, action::Command};
-pub use repair_attempt::DiagnosisSubject;
 use repair_attempt::{
     AttemptOutcome, LOOK_AHEAD, MissingWrites, PATIENCE, RepairAttempt, RepairGoal, SimulationFork,
 };
 pub use repair_options::effect;
 pub use write_history::WriteHistory;
 
-pub use crate::sentences::RepairPlan;
 use crate::{
     cached_read::{cached_read, last_load_sources},
     conflicts::find_conflicts,
@@ -39,6 +37,7 @@ use crate::{
     lagging_replica::lagging_replica,
     sentences::{repair_text, short_duration},
 };
+pub use crate::{sentences::RepairPlan, subject::DiagnosisSubject};
 
 /// For each message in flight, a description of what it would do if it arrived now.
 pub type DeliveryPreviews = BTreeMap<MessageId, String>;

@@ -15,13 +15,14 @@ use laggard_sim::{
 use crate::{
     EndlessWait,
     conflicts::{VersionConflict, find_conflicts},
-    diagnosis::{DeliveryPreviews, DiagnosisResult, DiagnosisSubject, RepairPlan, effect},
+    diagnosis::{DeliveryPreviews, DiagnosisResult, RepairPlan, effect},
     fixes::{FixReport, SearchState},
     sentences::{
         FRESH_EMPTY_READ, FRESH_READ, OutlivedBy, ReplicaFinding, commands_text, delivery_text,
         endless_wait_text, missing_write_text, monitoring_text, outlived_text, race_rule_text,
         read_text, standby_lines, stranded_text,
     },
+    subject::DiagnosisSubject,
 };
 use crate::{
     cached_read::cached_read,

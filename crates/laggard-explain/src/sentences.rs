@@ -29,6 +29,7 @@ mod explanations;
 mod members;
 mod mongodb;
 mod operations;
+mod outcome_parts;
 mod outcomes;
 mod partitions;
 mod sql;
@@ -52,10 +53,8 @@ pub use explanations::{
 pub(crate) use explanations::{FRESH_EMPTY_READ, OutlivedBy, outlived_text};
 pub use members::{member_consequence, member_headline};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
-pub use outcomes::{
-    OutcomeText, effect_text, outcome_name, outcome_text, unknown_outcome_advice,
-    write_outcome_text,
-};
+pub use outcome_parts::{OutcomeText, unknown_outcome_advice};
+pub use outcomes::{effect_text, outcome_name, outcome_text, write_outcome_text};
 pub use partitions::{partition_name, partition_text};
 pub use sql::{fault_text, stranded_text};
 pub(crate) use sql::{monitoring_text, standby_lines};

@@ -9,7 +9,7 @@ use laggard_run::{
 use laggard_sim::{KeyId, NodeId, OperationId, action::Command};
 
 use crate::{
-    ToldRead, cause::is_failure, diagnosis::DiagnosisSubject, find_conflicts, told_read::root_cause,
+    ToldRead, cause::is_failure, find_conflicts, subject::DiagnosisSubject, told_read::root_cause,
 };
 
 /// The number of recent operations in which newer ones than the latest anomaly are looked for.

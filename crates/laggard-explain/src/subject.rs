@@ -8,8 +8,6 @@ use laggard_run::{
 };
 use laggard_sim::{KeyId, NodeId, action::SessionGuarantee};
 
-use crate::diagnosis::DiagnosisSubject;
-
 /// The kinds of anomaly that harm data, the most serious first. Those in one group rank equally.
 const RANKS: [&[AnomalyKind]; 6] = [
     &[AnomalyKind::LostWrite],
@@ -27,7 +25,48 @@ const RANKS: [&[AnomalyKind]; 6] = [
     &[AnomalyKind::SplitBrain],
 ];
 
+/// What a diagnosis explains.
+#[derive(Debug, Clone, PartialEq)]
+pub enum DiagnosisSubject {
+    /// The state of a key at a replica.
+    Replica(NodeId, KeyId),
+    /// An anomaly that the checker has found.
+    Anomaly(Arc<Anomaly>),
+    /// An entry of the cache that differs from replicas which agree.
+    CacheEntry(KeyId),
+}
+
 impl DiagnosisSubject {
+    /// Chooses the subject at the playhead. In order of preference, it is an anomaly at `node` in
+    /// this step, a lost write or split brain anywhere in this instant, or the state of `key`.
+    pub fn at(timeline: &Timeline, node: NodeId, key: KeyId) -> Self {
+        let log = timeline.ledger().anomalies();
+        let now = timeline.position();
+        let concerns_all = |anomaly: &Arc<Anomaly>| {
+            matches!(
+                anomaly.kind,
+                AnomalyKind::LostWrite
+                    | AnomalyKind::LostUpdate
+                    | AnomalyKind::SplitBrain
+                    | AnomalyKind::CountedTwice
+            )
+        };
+        let in_step = log
+            .in_step(now.step)
+            .filter(|anomaly| anomaly.node == node || concerns_all(anomaly))
+            .last();
+        let in_instant = || {
+            log.iter()
+                .rev()
+                .take_while(|anomaly| anomaly.position.time == now.time)
+                .find(|anomaly| concerns_all(anomaly))
+        };
+        let anomaly = in_step.or_else(in_instant);
+        anomaly.map_or(Self::Replica(node, key), |anomaly| {
+            Self::Anomaly(Arc::clone(anomaly))
+        })
+    }
+
     /// Returns the worst problem of a finished run, or `None` if nothing went wrong.
     ///
     /// That is the first anomaly of the most serious kind, or of stale reads the stalest. Without

@@ -12,7 +12,7 @@ use laggard_sim::{
     data::{ConflictResolution, KeyState},
 };
 
-use crate::{cause::loss_of, diagnosis::DiagnosisSubject};
+use crate::{cause::loss_of, subject::DiagnosisSubject};
 
 /// The read that was reported to the user last, and that a question may refer to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

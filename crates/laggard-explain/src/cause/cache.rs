@@ -12,15 +12,16 @@ use laggard_sim::{
 use laggard_support::text::capitalize;
 
 use super::{
-    CauseKind, RunWords,
+    CauseKind, RunWords, absence,
     draft::{Draft, Role},
     faults::{episodes, last_command},
+    loss::loss_of,
     lost_write,
-    missing_write::{self, Lack, add_origin},
+    missing_write::Lack,
+    origin::add_origin,
     rewound,
-    stale_read::found_by,
     step::Sentence,
-    words::Write,
+    words::{Write, found_by},
 };
 use crate::{
     cached_read::{latest_event, load_sources},
@@ -103,7 +104,7 @@ fn lost_in_store(run: RunWords<'_>, cached: &KeyState) -> Draft {
     let summary = "the store has lost the write that the cache has";
     let mut draft = Draft::new(CauseKind::MissingInvalidation, summary);
     let loss = cached.versions().iter().find_map(|version| {
-        let loss = lost_write::loss_of(run.timeline, version.id)?;
+        let loss = loss_of(run.timeline, version.id)?;
         lost_write::of(run, version.id, loss.position)
     });
     if let Some(loss) = loss {
@@ -186,7 +187,7 @@ impl OldEntry<'_> {
             shown: self.value,
             read: run.timeline.history().operation(op),
         };
-        let in_store = missing_write::of(lack);
+        let in_store = absence::of(lack);
 
         let client = self.client_of(Some(op));
         let source = match sources[..] {

@@ -17,8 +17,9 @@ use super::{
     CauseKind, RunWords,
     draft::{Draft, Role},
     faults::{Episode, episodes, last_command, obstacles},
-    lost_write::Loss,
-    missing_write::{Lack, add_origin, obstacles_of},
+    loss::Loss,
+    missing_write::Lack,
+    origin::add_origin,
     step::Sentence,
     words::Write,
 };
@@ -174,7 +175,7 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
     );
     let mut draft = Draft::new(CauseKind::TwoPrimaries, summary);
     add_rival(run, promotion, lack.replica, &mut draft);
-    draft.episodes = obstacles_of(lack);
+    draft.episodes = lack.obstacles();
     Some(draft)
 }
 

@@ -7,6 +7,7 @@ use super::{
     draft::{Draft, Role},
     retry, stale_read,
     step::Sentence,
+    words::found_by,
 };
 use crate::sentences::{mid_sentence, possessive};
 
@@ -17,13 +18,13 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let overwritten = run.write(anomaly.key, anomaly.write?)?;
     let is_basis = |read: &&RunOperation| {
         (read.client, read.key) == (operation.client, operation.key)
-            && stale_read::found_by(read).is_some()
+            && found_by(read).is_some()
             && read
                 .returned
                 .is_some_and(|returned| returned < operation.invoked)
     };
     let read = history.operations.iter().rev().find(is_basis)?;
-    let found = stale_read::found_by(read)?;
+    let found = found_by(read)?;
 
     let client = run.client(operation.client);
     let noun = overwritten.words.noun();

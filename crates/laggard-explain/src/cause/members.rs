@@ -10,8 +10,8 @@ use super::{
     CauseKind, RunWords,
     draft::{Draft, Role},
     faults::{episodes, last_command},
-    lost_write::{Loss, Removal},
-    missing_write::{Lack, obstacles_of},
+    loss::{Loss, Removal},
+    missing_write::Lack,
 };
 use crate::sentences::absence_clause;
 
@@ -97,7 +97,7 @@ fn departure(lack: Lack<'_>) -> Option<Draft> {
         .add(Role::Decisive, command, sentence)
         .blame([command]);
     if kind == CauseKind::MissedWrite {
-        draft.episodes = obstacles_of(lack);
+        draft.episodes = lack.obstacles();
     }
     Some(draft)
 }

@@ -4,15 +4,16 @@ use laggard_run::{
     Timeline,
     check::{Anomaly, run_history::RunOperation},
 };
-use laggard_sim::{NodeId, OperationId, OperationOutcome, WriteId, data::KeyState};
+use laggard_sim::{NodeId, OperationId, WriteId};
 
 use super::{
-    RunWords, cache,
+    RunWords, absence, cache,
     draft::{Draft, Role},
-    missing_write::{self, Lack},
+    missing_write::Lack,
     rewound,
     step::Sentence,
     tiebreak,
+    words::found_by,
 };
 use crate::{
     find_conflicts, lagging_replica,
@@ -37,9 +38,9 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
             shown: found,
             read: Some(read),
         };
-        let mut draft = missing_write::of(lack);
+        let mut draft = absence::of(lack);
         let opening = read_text(run, read, anomaly.node, !draft.has_decisive_step());
-        missing_write::add_copy(lack, now, "The write", &mut draft);
+        absence::add_copy(lack, now, "The write", &mut draft);
         let sentence = Sentence::new(opening).parts(run.chips(read.key, found));
         draft.add(Role::Trouble, anomaly.position, sentence);
         draft
@@ -71,14 +72,14 @@ pub(super) fn of_replica(run: RunWords<'_>, node: NodeId) -> Option<Draft> {
         shown: held,
         read: None,
     };
-    let mut draft = missing_write::of(lack);
+    let mut draft = absence::of(lack);
     let replica = run.replica(node);
     let has = if draft.has_decisive_step() {
         "has"
     } else {
         "still has"
     };
-    missing_write::add_copy(lack, run, "The write", &mut draft);
+    absence::add_copy(lack, run, "The write", &mut draft);
     let sentence = Sentence::new(format!("{replica} {has}")).parts(run.chips(run.key, held));
     draft.add(Role::Trouble, run.now(), sentence);
     draft.question = format!("Why is {replica} behind?");
@@ -92,13 +93,6 @@ pub(crate) fn question(timeline: &Timeline, read: OperationId) -> Option<String>
     let value = run.held_text(read.key, found_by(read)?);
     let client = run.client(read.client);
     Some(format!("Why did {} read {value}?", mid_sentence(&client)))
-}
-
-pub(super) fn found_by(read: &RunOperation) -> Option<&KeyState> {
-    match &read.answer {
-        Some(OperationOutcome::Found(found)) => Some(found),
-        _ => None,
-    }
 }
 
 /// Returns the write to explain among those that a stale read missed. It is the newest, unless a

@@ -13,7 +13,7 @@ use super::{
     draft::{Draft, Role},
     failover,
     faults::{Episode, last_command, obstacles},
-    lost_write::Loss,
+    loss::Loss,
     missing_write::Lack,
     step::Sentence,
     words::Write,

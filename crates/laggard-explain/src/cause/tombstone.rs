@@ -7,9 +7,10 @@ use super::{
     CauseKind,
     draft::{Draft, Role},
     faults::obstacles,
-    lost_write::Loss,
+    loss::Loss,
     members::add_former_owner,
-    missing_write::{Lack, add_origin, obstacles_of},
+    missing_write::Lack,
+    origin::add_origin,
 };
 use crate::sentences::short_duration;
 
@@ -72,7 +73,7 @@ fn withheld(lack: Lack<'_>) -> Option<Draft> {
         short_duration(grace)
     );
     draft.add(Role::Decisive, read.invoked.position, text);
-    draft.episodes = obstacles_of(lack);
+    draft.episodes = lack.obstacles();
     Some(draft)
 }
 

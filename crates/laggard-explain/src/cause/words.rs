@@ -5,7 +5,7 @@ use laggard_run::{
     check::{Ledger, WriteRecord, run_history::RunOperation},
 };
 use laggard_sim::{
-    ClientId, KeyId, NodeId, RunPosition, Simulation, WriteId,
+    ClientId, KeyId, NodeId, OperationOutcome, RunPosition, Simulation, WriteId,
     action::KeyOperation,
     data::{KeyState, Value, Version},
 };
@@ -250,5 +250,13 @@ impl<'a> RunWords<'a> {
         }
         let name = clip(&self.simulation().keys()[key.index()], KEY_WIDTH, "…");
         short_value(&format!("{name}={value}"))
+    }
+}
+
+/// Returns the answer to `read`, or `None` if it failed or is still open.
+pub(super) fn found_by(read: &RunOperation) -> Option<&KeyState> {
+    match &read.answer {
+        Some(OperationOutcome::Found(found)) => Some(found),
+        _ => None,
     }
 }

@@ -5,9 +5,9 @@ use laggard_run::check::{Anomaly, AnomalyKind};
 use laggard_sim::action::SessionGuarantee;
 
 use super::{
-    CauseKind, RunWords,
+    CauseKind, RunWords, absence,
     draft::{Draft, Role},
-    missing_write::{self, Lack},
+    missing_write::Lack,
     rewound,
     step::Sentence,
     tiebreak,
@@ -29,7 +29,7 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
         shown: run.simulation().held(anomaly.node, key),
         read: None,
     };
-    let mut draft = missing_write::of(lack);
+    let mut draft = absence::of(lack);
     if matches!(
         draft.kinds.first(),
         Some(CauseKind::Lag | CauseKind::MissedWrite)
@@ -38,7 +38,7 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     } else {
         draft.also(CauseKind::Reordering);
     }
-    missing_write::add_copy(lack, now, "The earlier write", &mut draft);
+    absence::add_copy(lack, now, "The earlier write", &mut draft);
 
     let had = if anomaly.kind == AnomalyKind::Broken(SessionGuarantee::WritesFollowReads) {
         "read"

@@ -6,8 +6,6 @@ use laggard_sim::{
     protocol::sql::{ApplyState, ReceiverState, ReplicationFault, SqlRole},
 };
 
-use super::repair_options::best_successor;
-
 /// Returns sets of orders to try, the mildest first: for `node` alone, then for all servers. The
 /// list is empty if the cluster takes no such orders.
 pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec<Command>> {
@@ -130,5 +128,18 @@ fn best_standby(simulation: &Simulation) -> Option<NodeId> {
     let standbys = views.filter(|(view, _)| view.role == SqlRole::Standby);
     standbys
         .max_by_key(|(view, _)| view.received)
+        .map(|(_, node)| node)
+}
+
+/// Returns the running replica with the longest log, if no primary runs.
+pub(super) fn best_successor(simulation: &Simulation) -> Option<NodeId> {
+    if simulation.primaries().next().is_some() {
+        return None;
+    }
+    let replicas = simulation.node_ids().zip(simulation.view().replicas);
+    let running = replicas.filter(|(_, replica)| replica.status == NodeStatus::Up);
+    running
+        .filter_map(|(node, replica)| Some((replica.member?.offset, node)))
+        .max()
         .map(|(_, node)| node)
 }

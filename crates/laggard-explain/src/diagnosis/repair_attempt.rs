@@ -1,11 +1,11 @@
 //! Tests on a copy of the run whether a replica receives the writes it misses, or whether all
 //! replicas converge, either by themselves or after some commands.
 
-use std::{sync::Arc, task::Poll};
+use std::task::Poll;
 
 use laggard_run::{
     Timeline,
-    check::{Anomaly, AnomalyKind, Ledger},
+    check::{AnomalyKind, Ledger},
 };
 use laggard_sim::{
     EventKind, Fact, KeyId, NodeId, SimDuration, SimTime, Simulation, WriteId,
@@ -15,49 +15,6 @@ use laggard_sim::{
 };
 
 use crate::conflicts::conflicts_in;
-
-/// What a diagnosis explains.
-#[derive(Debug, Clone, PartialEq)]
-pub enum DiagnosisSubject {
-    /// The state of a key at a replica.
-    Replica(NodeId, KeyId),
-    /// An anomaly that the checker has found.
-    Anomaly(Arc<Anomaly>),
-    /// An entry of the cache that differs from replicas which agree.
-    CacheEntry(KeyId),
-}
-
-impl DiagnosisSubject {
-    /// Chooses the subject at the playhead. In order of preference, it is an anomaly at `node` in
-    /// this step, a lost write or split brain anywhere in this instant, or the state of `key`.
-    pub fn at(timeline: &Timeline, node: NodeId, key: KeyId) -> Self {
-        let log = timeline.ledger().anomalies();
-        let now = timeline.position();
-        let concerns_all = |anomaly: &Arc<Anomaly>| {
-            matches!(
-                anomaly.kind,
-                AnomalyKind::LostWrite
-                    | AnomalyKind::LostUpdate
-                    | AnomalyKind::SplitBrain
-                    | AnomalyKind::CountedTwice
-            )
-        };
-        let in_step = log
-            .in_step(now.step)
-            .filter(|anomaly| anomaly.node == node || concerns_all(anomaly))
-            .last();
-        let in_instant = || {
-            log.iter()
-                .rev()
-                .take_while(|anomaly| anomaly.position.time == now.time)
-                .find(|anomaly| concerns_all(anomaly))
-        };
-        let anomaly = in_step.or_else(in_instant);
-        anomaly.map_or(Self::Replica(node, key), |anomaly| {
-            Self::Anomaly(Arc::clone(anomaly))
-        })
-    }
-}
 
 /// A copy of a run for experiments.
 #[derive(Debug, Clone)]

@@ -6,14 +6,14 @@ use laggard_run::Timeline;
 use laggard_sim::{
     BlockedBy, DropReason, EventKind, KeyId, MessageId, NodeId, Probability, SharedSort,
     Simulation,
-    action::{AdminTask, Command, HealTarget, MessageFault, NodeStatus, PromotionMethod},
+    action::{AdminTask, Command, HealTarget, MessageFault, PromotionMethod},
     cache::{CacheCommand, CacheFault},
     net::{LinkChange, LinkSelector},
 };
 use laggard_support::distinct;
 
 use super::{
-    admin_options::admin_candidates,
+    admin_options::{admin_candidates, best_successor},
     repair_attempt::{RepairGoal, SimulationFork},
 };
 use crate::sentences::{DeliveryEffect, values_text};
@@ -125,19 +125,6 @@ fn cache_repairs(simulation: &Simulation, key: KeyId) -> VecDeque<Vec<Command>> 
     }
     candidates.push_back(vec![Command::Cache(CacheCommand::Evict(key))]);
     candidates
-}
-
-/// The running replica with the longest log, if no primary runs.
-pub(super) fn best_successor(simulation: &Simulation) -> Option<NodeId> {
-    if simulation.primaries().next().is_some() {
-        return None;
-    }
-    let replicas = simulation.node_ids().zip(simulation.view().replicas);
-    let running = replicas.filter(|(_, replica)| replica.status == NodeStatus::Up);
-    running
-        .filter_map(|(node, replica)| Some((replica.member?.offset, node)))
-        .max()
-        .map(|(_, node)| node)
 }
 
 /// The visible state of a run, as far as one message can change it.

@@ -12,8 +12,8 @@ use laggard_sim::{
     protocol::{CoordinatorAction, MemberNews},
 };
 
-use super::repair_attempt::DiagnosisSubject;
 use crate::sentences::{WriteEnding, WriteFinding};
+use crate::subject::DiagnosisSubject;
 
 /// What happened to one write, from its request up to the playhead.
 #[derive(Debug)]

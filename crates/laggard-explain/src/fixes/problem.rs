@@ -15,8 +15,8 @@ use laggard_sim::{
 use crate::{
     cached_read::{cached_read, last_load_sources},
     conflicts::find_conflicts,
-    diagnosis::DiagnosisSubject,
     lagging_replica::lagging_replica,
+    subject::DiagnosisSubject,
 };
 
 #[derive(Debug, Clone)]

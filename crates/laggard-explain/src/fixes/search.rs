@@ -14,7 +14,7 @@ use super::{
     table::Uptake,
     trial::{self, Trial},
 };
-use crate::{cause::CauseKind, diagnosis::DiagnosisSubject};
+use crate::{cause::CauseKind, subject::DiagnosisSubject};
 
 /// The number of fixes that are named.
 const MAX_NAMED: usize = 3;

@@ -6,7 +6,7 @@ use laggard_sim::{
     protocol::primary::{MemberState, MongoError},
 };
 
-use super::outcomes::{OutcomeText, text, unknown_outcome_advice};
+use super::outcome_parts::{OutcomeText, text, unknown_outcome_advice};
 
 /// Describes an error that only MongoDB has, without its code.
 pub(super) fn mongo_error_text(

@@ -1,0 +1,274 @@
+//! Why a replica lacks a write. Stale reads, stale replicas, refills of the cache and writes out of
+//! order all ask this.
+
+use laggard_run::check::{AbsenceCause, DiscardKind, first_arrival};
+use laggard_sim::{
+    DropReason, NodeId, SimDuration,
+    action::{ConsistencyLevel, Membership, Quorum},
+};
+
+use super::{
+    CauseKind, CauseStep, RunWords, StepKind,
+    copy::{copy_state, copy_step},
+    draft::{Draft, Role},
+    failover,
+    faults::{Episode, EpisodeKind, episodes},
+    loss::loss_of,
+    lost_write, members,
+    missing_write::Lack,
+    origin::add_origin,
+    standby, tiebreak, tombstone,
+};
+use crate::sentences::{CopyState, short_duration};
+
+/// Replication may need this long to resume after a partition or an outage has ended.
+const RECOVERY_TIME: SimDuration = SimDuration::secs(60);
+
+/// The rules for the events that keep a write from a replica. The first that applies is used.
+const RULES: [fn(Lack<'_>) -> Option<Draft>; 6] = [
+    tombstone::of_lack,
+    members::of_lack,
+    uncommitted,
+    failover::of_lack,
+    standby::of_lack,
+    missing_hint,
+];
+
+/// Returns the steps up to the moment at which the write was found to be missing.
+pub(super) fn of(lack: Lack<'_>) -> Draft {
+    let Lack { run, write, .. } = lack;
+    let loss = loss_of(run.timeline, write.version.id);
+    let of_loss = loss.and_then(|loss| lost_write::of(run, write.version.id, loss.position));
+    let mut draft = Draft::default();
+    if let Some(mut earlier) = of_loss.or_else(|| tiebreak::of_lack(lack)) {
+        draft.summary = std::mem::take(&mut earlier.summary);
+        draft.include(earlier);
+    } else {
+        let decided = RULES.iter().find_map(|rule| rule(lack));
+        draft = decided.unwrap_or_else(|| delayed(lack));
+        add_origin(run, write, &mut draft);
+        add_stand_ins(lack, &mut draft);
+    }
+    draft.write = Some(write.version.id);
+    draft
+}
+
+/// Adds where the copy is at the playhead of `now`, unless a step of `draft` has explained that.
+/// `subject` names the write at the beginning of a sentence.
+pub(super) fn add_copy(lack: Lack<'_>, now: RunWords<'_>, subject: &str, draft: &mut Draft) {
+    let Lack { write, replica, .. } = lack;
+    let noticed = lack.run.now().time;
+    let state = match copy_state(now.timeline, write.version, replica) {
+        _ if draft.kinds.contains(&CauseKind::NotCommitted) => return,
+        CopyState::CaughtUp(Some(at)) if at < noticed => {
+            // A replica that caught up before the read began explains nothing.
+            if lack.read.is_none_or(|read| at < read.invoked.time()) {
+                return;
+            }
+            CopyState::TooLate(at)
+        }
+        state @ (CopyState::InFlight(_) | CopyState::Gossiped(_) | CopyState::CaughtUp(_)) => state,
+        _ if draft.has_decisive_step() => return,
+        CopyState::BehindPartition | CopyState::Dropped(DropReason::Partition(_), _)
+            if is_behind_cut_link(lack) =>
+        {
+            CopyState::BehindCutLink
+        }
+        state => state,
+    };
+    if let CopyState::InFlight(left) | CopyState::Gossiped(left) = state
+        && !now.simulation().workload_running()
+        && let Some(at) = first_arrival(write.version, replica, now.simulation())
+        && at < now.now().time + left
+    {
+        let text = format!(
+            "Another message overtakes the copy, and {} catches up.",
+            now.replica(replica)
+        );
+        draft.add_step(
+            Role::Detail,
+            CauseStep::plain(Some(at), StepKind::Future, text),
+        );
+        return;
+    }
+    let step = copy_step(
+        now.timeline,
+        subject,
+        &write.words,
+        &now.replica(replica),
+        state,
+    );
+    draft.add_step(Role::Detail, step);
+}
+
+fn is_behind_cut_link(lack: Lack<'_>) -> bool {
+    let mut cuts = lack.obstacles();
+    cuts.retain(|episode| matches!(episode.kind, EpisodeKind::Partition(..)));
+    !cuts.is_empty()
+        && cuts.iter().all(Episode::is_cut_link)
+        && cuts.iter().any(|it| it.ended.is_none())
+}
+
+/// The replica had the write, but a majority read may only return what is known to be committed.
+fn uncommitted(lack: Lack<'_>) -> Option<Draft> {
+    let Lack { run, write, .. } = lack;
+    let read = lack.read?;
+    let settings = run.simulation().settings();
+    let needs_commit = settings.primary().is_some()
+        && (read.level == ConsistencyLevel::Majority || settings.regions().is_some());
+    let arrived = write.record?.reflected(lack.replica)?;
+    if !needs_commit || arrived > read.invoked.time() {
+        return None;
+    }
+    let replica = run.replica(lack.replica);
+    let summary = format!("{replica} did not know that a majority has the write");
+    let mut draft = Draft::new(CauseKind::NotCommitted, summary);
+    let text = CopyState::NotCommitted.text(&write.words, &replica);
+    draft.add(Role::Decisive, read.invoked.position, text);
+    draft.episodes = episodes(run.timeline);
+    let period = write.accepted..=run.now();
+    draft.episodes.retain(|episode| episode.overlaps(&period));
+    Some(draft)
+}
+
+/// The replica was out of reach for longer than the others keep hints for it.
+fn missing_hint(lack: Lack<'_>) -> Option<Draft> {
+    let Lack { run, write, .. } = lack;
+    let simulation = run.simulation();
+    let window = simulation.settings().protocol.hints()?.window;
+    let state = copy_state(run.timeline, write.version, lack.replica);
+    let has_hint = |holder| {
+        let mut hints = simulation.hints(holder);
+        hints.any(|hint| hint.target == lack.replica && hint.write == write.version.id)
+    };
+    if matches!(state, CopyState::InFlight(_) | CopyState::CaughtUp(_))
+        || simulation.node_ids().any(has_hint)
+    {
+        return None;
+    }
+
+    let replica = run.replica(lack.replica);
+    let episodes = lack.obstacles();
+    let mut discards = write.record?.discards().iter();
+    let expired =
+        discards.find(|it| it.node == lack.replica && it.kind == DiscardKind::HintExpired);
+    let outlasts_window = |episode: &Episode| {
+        episode.began.time + window < write.accepted.time
+            && (episode.stops(lack.replica) || !matches!(episode.kind, EpisodeKind::Outage(..)))
+    };
+    let (at, text) = match expired {
+        Some(expired) => (
+            expired.position.time,
+            format!("The hint for {replica} expired."),
+        ),
+        None if episodes.iter().any(outlasts_window) => {
+            let window = short_duration(window);
+            let text = format!(
+                "{replica} was away longer than the hint window of {window}, so it got no hint."
+            );
+            (write.accepted.time, text)
+        }
+        None => return None,
+    };
+    let summary = format!("{replica} was away for longer than hints are kept");
+    let mut draft = Draft::new(CauseKind::HintExpired, summary);
+    draft.also(CauseKind::MissedWrite);
+    draft.add_step(
+        Role::Decisive,
+        CauseStep::plain(Some(at), StepKind::Past, text),
+    );
+    draft.episodes = episodes;
+    Some(draft)
+}
+
+/// No single event decided it: the copy is late, or a fault has stopped it.
+fn delayed(lack: Lack<'_>) -> Draft {
+    let Lack { run, write, .. } = lack;
+    let replica = run.replica(lack.replica);
+    let state = copy_state(run.timeline, write.version, lack.replica);
+    let mut episodes = lack.obstacles();
+    if episodes.is_empty() && awaits_recovery(state) {
+        episodes.extend(recent_obstacle(lack));
+    }
+
+    let is_dropped = matches!(state, CopyState::Dropped(..) | CopyState::WillBeLost);
+    let mut draft = match episodes.first() {
+        Some(episode) => {
+            let summary = format!("{} kept the write from {replica}", episode.noun());
+            Draft::new(CauseKind::MissedWrite, summary)
+        }
+        None if is_dropped => Draft::new(
+            CauseKind::MissedWrite,
+            format!("the copy for {replica} was lost"),
+        ),
+        None if state == CopyState::NotApplied => Draft::new(
+            CauseKind::Lag,
+            format!("{replica} had not applied the write yet"),
+        ),
+        None => Draft::new(
+            CauseKind::Lag,
+            format!("the write had not reached {replica} yet"),
+        ),
+    };
+    if !is_dropped {
+        draft.also(CauseKind::Lag);
+    }
+    draft.episodes = episodes;
+    draft
+}
+
+/// Returns true if no copy is sent, perhaps because the sender has not noticed the end of a fault.
+fn awaits_recovery(state: CopyState) -> bool {
+    use AbsenceCause::{AwaitsLog, Hinted, NeverSent};
+    matches!(
+        state,
+        CopyState::JobWaits(_) | CopyState::Absent(AwaitsLog | Hinted | NeverSent)
+    )
+}
+
+/// Returns the latest obstacle that ended shortly before the write.
+fn recent_obstacle(lack: Lack<'_>) -> Option<Episode> {
+    let from = lack.write.coordinator?;
+    episodes(lack.run.timeline).into_iter().rfind(|episode| {
+        let is_recent = episode
+            .ended
+            .is_some_and(|ended| ended.time + RECOVERY_TIME > lack.write.accepted.time);
+        is_recent && episode.hinders(from, lack.replica)
+    })
+}
+
+/// Adds the stand-ins that counted towards the quorum of the read, or else of the write.
+fn add_stand_ins(lack: Lack<'_>, draft: &mut Draft) {
+    let Lack { run, write, .. } = lack;
+    let simulation = run.simulation();
+    let key = write.version.key;
+    let policy = simulation.settings().leaderless();
+    if policy.is_none_or(|policy| policy.quorum != Quorum::Sloppy) {
+        return;
+    }
+    let is_stand_in = |node: &NodeId| {
+        !simulation.is_owner(*node, key)
+            && simulation.membership(*node) != Membership::Left
+            && run.ledger().disowned_at(*node, key).is_none()
+    };
+    for (operation, noun) in [(lack.read, "read"), (write.operation, "write")] {
+        let Some(operation) = operation else { continue };
+        let mut stand_ins = run.quorum_of(operation).to_vec();
+        stand_ins.retain(is_stand_in);
+        if stand_ins.is_empty() {
+            continue;
+        }
+        let clause = format!(
+            "{} stood in for an owner of the key in the {noun}'s quorum",
+            run.replicas(&stand_ins)
+        );
+        let at = operation.returned.unwrap_or(operation.invoked).position;
+        draft.add(Role::Decisive, at, format!("{clause}."));
+        draft.summary = clause;
+        draft.lead_with(CauseKind::SloppyQuorum);
+        let mut outages = episodes(run.timeline);
+        outages.retain(|episode| episode.overlaps(&(at..=at)));
+        draft.episodes.extend(outages);
+        return;
+    }
+}

@@ -1,0 +1,171 @@
+//! A lost write, and the events by which replicas gave it up. The rules of `lost_write` explain it.
+
+use std::sync::Arc;
+
+use laggard_run::{
+    Timeline,
+    check::{Anomaly, AnomalyKind, Discard, DiscardKind, GapKind},
+};
+use laggard_sim::{NodeId, RunPosition, WriteId, action::NodeFault};
+
+use super::{
+    draft::{Draft, Role},
+    faults::{Episode, EpisodeKind, command_at, episodes, obstacles},
+    step::Sentence,
+    words::{RunWords, Write},
+};
+
+/// The number of replicas without the write whose obstacles are looked for.
+const MAX_LACKING: usize = 8;
+
+/// A write that was found to be lost at `position`.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Loss<'a> {
+    pub(super) run: RunWords<'a>,
+    pub(super) write: &'a Write<'a>,
+    pub(super) position: RunPosition,
+}
+
+/// The faults or changes by which replicas gave up a write.
+#[derive(Debug)]
+pub(super) struct Removal {
+    /// When the last of them happened.
+    pub(super) position: RunPosition,
+    /// What happened, for the middle of a sentence.
+    pub(super) clause: String,
+    /// What happened, as a step of its own.
+    pub(super) sentence: String,
+    pub(super) commands: Vec<RunPosition>,
+}
+
+impl Removal {
+    pub(super) fn add_to(self, draft: &mut Draft) {
+        draft
+            .add(Role::Decisive, self.position, self.sentence)
+            .blame(self.commands);
+    }
+}
+
+/// Returns the anomaly that reports the loss of `write`, while the log remembers it.
+pub(crate) fn loss_of(timeline: &Timeline, write: WriteId) -> Option<&Arc<Anomaly>> {
+    let anomalies = timeline.ledger().anomalies();
+    let first = &anomalies.of(AnomalyKind::LostWrite)?.first;
+    let mut candidates = anomalies.iter().rev().chain([first]);
+    candidates.find(|it| it.kind == AnomalyKind::LostWrite && it.write == Some(write))
+}
+
+impl Loss<'_> {
+    /// Returns the last step of a loss: `reason`, and that the write is therefore lost.
+    pub(super) fn conclusion(self, reason: &str) -> Sentence {
+        Sentence::new(format!("{reason}, so"))
+            .write(&self.write.words)
+            .text("is lost.")
+    }
+
+    /// Returns the events of these `kinds` by which replicas gave the write up, oldest first.
+    pub(super) fn discards(self, kinds: &[DiscardKind]) -> Vec<Discard> {
+        let mut discards = match self.write.record {
+            Some(record) => record.discards().to_vec(),
+            None => self.gaps(),
+        };
+        discards
+            .retain(|discard| discard.position <= self.position && kinds.contains(&discard.kind));
+        discards
+    }
+
+    /// An initial value has no record, so the latest gap of each replica stands for its discard.
+    fn gaps(self) -> Vec<Discard> {
+        let key = self.write.version.key;
+        let discard = |node| {
+            let gap = self.run.ledger().last_gap(node, key)?;
+            let kind = match gap.kind {
+                GapKind::DiskLost => DiscardKind::DiskLost,
+                GapKind::MemoryLost => DiscardKind::MemoryLost,
+                GapKind::RolledBack => DiscardKind::RolledBack,
+                GapKind::CleanedUp => DiscardKind::CleanedUp,
+                _ => return None,
+            };
+            let at = gap.position;
+            Some(Discard {
+                node,
+                position: at,
+                kind,
+            })
+        };
+        let mut discards: Vec<_> = self
+            .run
+            .simulation()
+            .node_ids()
+            .filter_map(discard)
+            .collect();
+        discards.sort_by_key(|discard| discard.position);
+        discards
+    }
+
+    /// Returns how replicas lost the write with their memory or their disk, or `None` if none did.
+    pub(super) fn storage_faults(self) -> Option<Removal> {
+        let discards = self.discards(&[DiscardKind::MemoryLost, DiscardKind::DiskLost]);
+        let mut at = discards.last()?.position;
+        let outages = episodes(self.run.timeline);
+        let mut crashed = Vec::new();
+        let mut destroyed = Vec::new();
+        let mut commands = Vec::new();
+        for discard in &discards {
+            // A database may notice what it has lost only when it starts again.
+            let is_its = |it: &&Episode| it.stops(discard.node) && it.began <= discard.position;
+            let outage = outages.iter().rfind(is_its);
+            let began = outage.map_or(discard.position, |outage| outage.began);
+            commands.extend(command_at(self.run.timeline, began));
+            at = began;
+            let kind = outage.map(|outage| &outage.kind);
+            let group = if matches!(kind, Some(EpisodeKind::Outage(_, NodeFault::Destroy))) {
+                &mut destroyed
+            } else {
+                &mut crashed
+            };
+            if !group.contains(&discard.node) {
+                group.push(discard.node);
+            }
+        }
+
+        let names = |nodes: &[NodeId]| self.run.replicas(nodes);
+        let disks = match destroyed[..] {
+            [_] => format!("{} lost its disk", names(&destroyed)),
+            _ => format!("{} lost their disks", names(&destroyed)),
+        };
+        let crash = format!("{} crashed", names(&crashed));
+        let (clause, sentence) = match (&crashed[..], &destroyed[..]) {
+            ([], _) => (disks.clone(), format!("{disks}.")),
+            (_, []) => {
+                let they = if crashed.len() == 1 { "it" } else { "they" };
+                let sentence = format!("{crash}, and lost what {they} had only in memory.");
+                (crash, sentence)
+            }
+            _ => (
+                format!("{crash} and {disks}"),
+                format!("{disks}, and {crash} with the write only in memory."),
+            ),
+        };
+        Some(Removal {
+            position: at,
+            clause,
+            sentence,
+            commands,
+        })
+    }
+
+    /// Returns the partitions and outages that kept the write from replicas which never had it.
+    pub(super) fn obstacles(self) -> Vec<Episode> {
+        let (Some(from), Some(record)) = (self.write.coordinator, self.write.record) else {
+            return Vec::new();
+        };
+        let had_it = |node: &NodeId| record.discards().iter().any(|it| it.node == *node);
+        let period = self.write.accepted..=self.position;
+        let owners = self.run.simulation().owners(self.write.version.key);
+        // One replica that received the write would have saved it, so a few of them suffice.
+        let lacking = owners.filter(|node| !had_it(node)).take(MAX_LACKING);
+        lacking
+            .flat_map(|node| obstacles(self.run, from, node, &period))
+            .collect()
+    }
+}
