@@ -15,7 +15,7 @@ use super::{
     faults::{Episode, EpisodeKind, episodes},
     loss::loss_of,
     lost_write, members,
-    missing_write::Lack,
+    missing_write::MissingWrite,
     origin::add_origin,
     standby, tiebreak, tombstone,
 };
@@ -25,29 +25,29 @@ use crate::sentences::{CopyState, short_duration};
 const RECOVERY_TIME: SimDuration = SimDuration::secs(60);
 
 /// The rules for the events that keep a write from a replica. The first that applies is used.
-const RULES: [fn(Lack<'_>) -> Option<Draft>; 6] = [
-    tombstone::of_lack,
-    members::of_lack,
+const RULES: [fn(MissingWrite<'_>) -> Option<Draft>; 6] = [
+    tombstone::of_missing_write,
+    members::of_missing_write,
     uncommitted,
-    failover::of_lack,
-    standby::of_lack,
+    failover::of_missing_write,
+    standby::of_missing_write,
     missing_hint,
 ];
 
 /// Returns the steps up to the moment at which the write was found to be missing.
-pub(super) fn of(lack: Lack<'_>) -> Draft {
-    let Lack { run, write, .. } = lack;
+pub(super) fn of(missing: MissingWrite<'_>) -> Draft {
+    let MissingWrite { run, write, .. } = missing;
     let loss = loss_of(run.timeline, write.version.id);
     let of_loss = loss.and_then(|loss| lost_write::of(run, write.version.id, loss.position));
     let mut draft = Draft::default();
-    if let Some(mut earlier) = of_loss.or_else(|| tiebreak::of_lack(lack)) {
+    if let Some(mut earlier) = of_loss.or_else(|| tiebreak::of_missing_write(missing)) {
         draft.summary = std::mem::take(&mut earlier.summary);
         draft.include(earlier);
     } else {
-        let decided = RULES.iter().find_map(|rule| rule(lack));
-        draft = decided.unwrap_or_else(|| delayed(lack));
+        let decided = RULES.iter().find_map(|rule| rule(missing));
+        draft = decided.unwrap_or_else(|| delayed(missing));
         add_origin(run, write, &mut draft);
-        add_stand_ins(lack, &mut draft);
+        add_stand_ins(missing, &mut draft);
     }
     draft.write = Some(write.version.id);
     draft
@@ -55,14 +55,19 @@ pub(super) fn of(lack: Lack<'_>) -> Draft {
 
 /// Adds where the copy is at the playhead of `now`, unless a step of `draft` has explained that.
 /// `subject` names the write at the beginning of a sentence.
-pub(super) fn add_copy(lack: Lack<'_>, now: RunWords<'_>, subject: &str, draft: &mut Draft) {
-    let Lack { write, replica, .. } = lack;
-    let noticed = lack.run.now().time;
+pub(super) fn add_copy(
+    missing: MissingWrite<'_>,
+    now: RunWords<'_>,
+    subject: &str,
+    draft: &mut Draft,
+) {
+    let MissingWrite { write, replica, .. } = missing;
+    let noticed = missing.run.now().time;
     let state = match copy_state(now.timeline, write.version, replica) {
         _ if draft.kinds.contains(&CauseKind::NotCommitted) => return,
         CopyState::CaughtUp(Some(at)) if at < noticed => {
             // A replica that caught up before the read began explains nothing.
-            if lack.read.is_none_or(|read| at < read.invoked.time()) {
+            if missing.read.is_none_or(|read| at < read.invoked.time()) {
                 return;
             }
             CopyState::TooLate(at)
@@ -70,7 +75,7 @@ pub(super) fn add_copy(lack: Lack<'_>, now: RunWords<'_>, subject: &str, draft: 
         state @ (CopyState::InFlight(_) | CopyState::Gossiped(_) | CopyState::CaughtUp(_)) => state,
         _ if draft.has_decisive_step() => return,
         CopyState::BehindPartition | CopyState::Dropped(DropReason::Partition(_), _)
-            if is_behind_cut_link(lack) =>
+            if is_behind_cut_link(missing) =>
         {
             CopyState::BehindCutLink
         }
@@ -101,8 +106,8 @@ pub(super) fn add_copy(lack: Lack<'_>, now: RunWords<'_>, subject: &str, draft: 
     draft.add_step(Role::Detail, step);
 }
 
-fn is_behind_cut_link(lack: Lack<'_>) -> bool {
-    let mut cuts = lack.obstacles();
+fn is_behind_cut_link(missing: MissingWrite<'_>) -> bool {
+    let mut cuts = missing.obstacles();
     cuts.retain(|episode| matches!(episode.kind, EpisodeKind::Partition(..)));
     !cuts.is_empty()
         && cuts.iter().all(Episode::is_cut_link)
@@ -110,17 +115,17 @@ fn is_behind_cut_link(lack: Lack<'_>) -> bool {
 }
 
 /// The replica had the write, but a majority read may only return what is known to be committed.
-fn uncommitted(lack: Lack<'_>) -> Option<Draft> {
-    let Lack { run, write, .. } = lack;
-    let read = lack.read?;
+fn uncommitted(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
+    let read = missing.read?;
     let settings = run.simulation().settings();
     let needs_commit = settings.primary().is_some()
         && (read.level == ConsistencyLevel::Majority || settings.regions().is_some());
-    let arrived = write.record?.reflected(lack.replica)?;
+    let arrived = write.record?.reflected(missing.replica)?;
     if !needs_commit || arrived > read.invoked.time() {
         return None;
     }
-    let replica = run.replica(lack.replica);
+    let replica = run.replica(missing.replica);
     let summary = format!("{replica} did not know that a majority has the write");
     let mut draft = Draft::new(CauseKind::NotCommitted, summary);
     let text = CopyState::NotCommitted.text(&write.words, &replica);
@@ -132,14 +137,14 @@ fn uncommitted(lack: Lack<'_>) -> Option<Draft> {
 }
 
 /// The replica was out of reach for longer than the others keep hints for it.
-fn missing_hint(lack: Lack<'_>) -> Option<Draft> {
-    let Lack { run, write, .. } = lack;
+fn missing_hint(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
     let simulation = run.simulation();
     let window = simulation.settings().protocol.hints()?.window;
-    let state = copy_state(run.timeline, write.version, lack.replica);
+    let state = copy_state(run.timeline, write.version, missing.replica);
     let has_hint = |holder| {
         let mut hints = simulation.hints(holder);
-        hints.any(|hint| hint.target == lack.replica && hint.write == write.version.id)
+        hints.any(|hint| hint.target == missing.replica && hint.write == write.version.id)
     };
     if matches!(state, CopyState::InFlight(_) | CopyState::CaughtUp(_))
         || simulation.node_ids().any(has_hint)
@@ -147,14 +152,14 @@ fn missing_hint(lack: Lack<'_>) -> Option<Draft> {
         return None;
     }
 
-    let replica = run.replica(lack.replica);
-    let episodes = lack.obstacles();
+    let replica = run.replica(missing.replica);
+    let episodes = missing.obstacles();
     let mut discards = write.record?.discards().iter();
     let expired =
-        discards.find(|it| it.node == lack.replica && it.kind == DiscardKind::HintExpired);
+        discards.find(|it| it.node == missing.replica && it.kind == DiscardKind::HintExpired);
     let outlasts_window = |episode: &Episode| {
         episode.began.time + window < write.accepted.time
-            && (episode.stops(lack.replica) || !matches!(episode.kind, EpisodeKind::Outage(..)))
+            && (episode.stops(missing.replica) || !matches!(episode.kind, EpisodeKind::Outage(..)))
     };
     let (at, text) = match expired {
         Some(expired) => (
@@ -182,13 +187,13 @@ fn missing_hint(lack: Lack<'_>) -> Option<Draft> {
 }
 
 /// No single event decided it: the copy is late, or a fault has stopped it.
-fn delayed(lack: Lack<'_>) -> Draft {
-    let Lack { run, write, .. } = lack;
-    let replica = run.replica(lack.replica);
-    let state = copy_state(run.timeline, write.version, lack.replica);
-    let mut episodes = lack.obstacles();
+fn delayed(missing: MissingWrite<'_>) -> Draft {
+    let MissingWrite { run, write, .. } = missing;
+    let replica = run.replica(missing.replica);
+    let state = copy_state(run.timeline, write.version, missing.replica);
+    let mut episodes = missing.obstacles();
     if episodes.is_empty() && awaits_recovery(state) {
-        episodes.extend(recent_obstacle(lack));
+        episodes.extend(recent_obstacle(missing));
     }
 
     let is_dropped = matches!(state, CopyState::Dropped(..) | CopyState::WillBeLost);
@@ -227,19 +232,19 @@ fn awaits_recovery(state: CopyState) -> bool {
 }
 
 /// Returns the latest obstacle that ended shortly before the write.
-fn recent_obstacle(lack: Lack<'_>) -> Option<Episode> {
-    let from = lack.write.coordinator?;
-    episodes(lack.run.timeline).into_iter().rfind(|episode| {
+fn recent_obstacle(missing: MissingWrite<'_>) -> Option<Episode> {
+    let from = missing.write.coordinator?;
+    episodes(missing.run.timeline).into_iter().rfind(|episode| {
         let is_recent = episode
             .ended
-            .is_some_and(|ended| ended.time + RECOVERY_TIME > lack.write.accepted.time);
-        is_recent && episode.hinders(from, lack.replica)
+            .is_some_and(|ended| ended.time + RECOVERY_TIME > missing.write.accepted.time);
+        is_recent && episode.hinders(from, missing.replica)
     })
 }
 
 /// Adds the stand-ins that counted towards the quorum of the read, or else of the write.
-fn add_stand_ins(lack: Lack<'_>, draft: &mut Draft) {
-    let Lack { run, write, .. } = lack;
+fn add_stand_ins(missing: MissingWrite<'_>, draft: &mut Draft) {
+    let MissingWrite { run, write, .. } = missing;
     let simulation = run.simulation();
     let key = write.version.key;
     let policy = simulation.settings().leaderless();
@@ -251,7 +256,7 @@ fn add_stand_ins(lack: Lack<'_>, draft: &mut Draft) {
             && simulation.membership(*node) != Membership::Left
             && run.ledger().disowned_at(*node, key).is_none()
     };
-    for (operation, noun) in [(lack.read, "read"), (write.operation, "write")] {
+    for (operation, noun) in [(missing.read, "read"), (write.operation, "write")] {
         let Some(operation) = operation else { continue };
         let mut stand_ins = run.quorum_of(operation).to_vec();
         stand_ins.retain(is_stand_in);

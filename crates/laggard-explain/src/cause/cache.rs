@@ -17,7 +17,7 @@ use super::{
     faults::{episodes, last_command},
     loss::loss_of,
     lost_write,
-    missing_write::Lack,
+    missing_write::MissingWrite,
     origin::add_origin,
     rewound,
     step::Sentence,
@@ -180,14 +180,14 @@ impl OldEntry<'_> {
         let run = RunWords::new(earlier.as_ref().unwrap_or(self.run.timeline), key);
         let op = event.op?;
         let sources = load_sources(self.run.timeline, op);
-        let lack = Lack {
+        let missing = MissingWrite {
             run,
             write: &run.write(key, self.write.version.id)?,
             replica: sources.first().copied().or(event.kind.node())?,
             shown: self.value,
             read: run.timeline.history().operation(op),
         };
-        let in_store = absence::of(lack);
+        let in_store = absence::of(missing);
 
         let client = self.client_of(Some(op));
         let source = match sources[..] {

@@ -18,7 +18,7 @@ use super::{
     draft::{Draft, Role},
     faults::{Episode, episodes, last_command, obstacles},
     loss::Loss,
-    missing_write::Lack,
+    missing_write::MissingWrite,
     origin::add_origin,
     step::Sentence,
     words::Write,
@@ -138,8 +138,8 @@ fn add_undone_promotion(loss: Loss<'_>, draft: &mut Draft) -> Option<()> {
 }
 
 /// Explains a replica that lacks a write because another primary has it, or had it.
-pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
-    let Lack { run, write, .. } = lack;
+pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
     let simulation = run.simulation();
     let stranded = Loss {
         run,
@@ -161,9 +161,9 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
     }
 
     let coordinator = write.coordinator?;
-    if coordinator == lack.replica
-        || !simulation.is_primary(lack.replica)
-        || !are_in_one_set(run, coordinator, lack.replica)
+    if coordinator == missing.replica
+        || !simulation.is_primary(missing.replica)
+        || !are_in_one_set(run, coordinator, missing.replica)
     {
         return None;
     }
@@ -171,11 +171,11 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
     let role = run.leader_role();
     let summary = format!(
         "{} was no longer the only {role}",
-        run.replica(lack.replica)
+        run.replica(missing.replica)
     );
     let mut draft = Draft::new(CauseKind::TwoPrimaries, summary);
-    add_rival(run, promotion, lack.replica, &mut draft);
-    draft.episodes = lack.obstacles();
+    add_rival(run, promotion, missing.replica, &mut draft);
+    draft.episodes = missing.obstacles();
     Some(draft)
 }
 

@@ -11,7 +11,7 @@ use super::{
     draft::{Draft, Role},
     faults::{episodes, last_command},
     loss::{Loss, Removal},
-    missing_write::Lack,
+    missing_write::MissingWrite,
 };
 use crate::sentences::absence_clause;
 
@@ -23,21 +23,21 @@ pub(super) fn changes_members(command: &Command) -> bool {
     }
 }
 
-pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
-    former_owner(lack)
-        .or_else(|| departure(lack))
-        .or_else(|| gap(lack))
+pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
+    former_owner(missing)
+        .or_else(|| departure(missing))
+        .or_else(|| gap(missing))
 }
 
 /// The replica kept its copy while it did not own the key, and so it missed the write.
-fn former_owner(lack: Lack<'_>) -> Option<Draft> {
-    let Lack { run, write, .. } = lack;
-    let name = run.replica(lack.replica);
+fn former_owner(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
+    let name = run.replica(missing.replica);
     let summary = format!("{name} owned the key again, with its old copy");
     let mut draft = Draft::new(CauseKind::FormerOwner, summary);
     add_former_owner(
         run,
-        lack.replica,
+        missing.replica,
         write.version.key,
         write.accepted,
         &mut draft,
@@ -72,12 +72,12 @@ pub(super) fn add_former_owner(
 }
 
 /// The replica, or those with the write, no longer belong to the key.
-fn departure(lack: Lack<'_>) -> Option<Draft> {
-    let Lack { run, write, .. } = lack;
+fn departure(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
     let version = write.version;
     let trace = trace_write(
         version.id,
-        lack.replica,
+        missing.replica,
         version.key,
         run.simulation(),
         run.ledger(),
@@ -90,22 +90,22 @@ fn departure(lack: Lack<'_>) -> Option<Draft> {
         _ => return None,
     };
     let command = last_command(run.timeline, run.now(), changes_members)?;
-    let clause = absence_clause(absence, &run.replica(lack.replica));
+    let clause = absence_clause(absence, &run.replica(missing.replica));
     let sentence = format!("{clause}.");
     let mut draft = Draft::new(kind, clause);
     draft
         .add(Role::Decisive, command, sentence)
         .blame([command]);
     if kind == CauseKind::MissedWrite {
-        draft.episodes = lack.obstacles();
+        draft.episodes = missing.obstacles();
     }
     Some(draft)
 }
 
 /// The replica lost its data, or got the key, after the write was made.
-fn gap(lack: Lack<'_>) -> Option<Draft> {
-    let Lack { run, write, .. } = lack;
-    let gap = run.ledger().last_gap(lack.replica, write.version.key)?;
+fn gap(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
+    let gap = run.ledger().last_gap(missing.replica, write.version.key)?;
     if gap.position < write.accepted || gap.kind == GapKind::RolledBack {
         return None;
     }
@@ -113,7 +113,7 @@ fn gap(lack: Lack<'_>) -> Option<Draft> {
     let mut commands = Vec::new();
     if has_lost_data || gap.kind == GapKind::Replaced {
         let mut outages = episodes(run.timeline).into_iter();
-        let outage = outages.rfind(|it| it.stops(lack.replica) && it.began <= gap.position);
+        let outage = outages.rfind(|it| it.stops(missing.replica) && it.began <= gap.position);
         commands.extend(outage.and_then(|outage| outage.command));
     }
     if !has_lost_data {
@@ -126,14 +126,14 @@ fn gap(lack: Lack<'_>) -> Option<Draft> {
 
     let clause = absence_clause(
         AbsenceCause::Gap(gap.kind, gap.position.time),
-        &run.replica(lack.replica),
+        &run.replica(missing.replica),
     );
     let sentence = format!("{clause}.");
     let mut draft = Draft::new(CauseKind::EmptyReplica, clause);
     draft
         .add(Role::Decisive, gap.position, sentence)
         .blame(commands);
-    if has_lost_data && run.simulation().is_primary(lack.replica) {
+    if has_lost_data && run.simulation().is_primary(missing.replica) {
         draft.lead_with(CauseKind::RestartedPrimary);
     }
     Some(draft)

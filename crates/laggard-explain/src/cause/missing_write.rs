@@ -10,7 +10,7 @@ use super::{
 
 /// A write that a replica lacks at the playhead of `run`.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Lack<'a> {
+pub(super) struct MissingWrite<'a> {
     pub(super) run: RunWords<'a>,
     pub(super) write: &'a Write<'a>,
     pub(super) replica: NodeId,
@@ -20,7 +20,7 @@ pub(super) struct Lack<'a> {
     pub(super) read: Option<&'a RunOperation>,
 }
 
-impl Lack<'_> {
+impl MissingWrite<'_> {
     /// Returns the partitions and outages that lay in the write's way between its acceptance and
     /// the playhead.
     pub(super) fn obstacles(self) -> Vec<Episode> {

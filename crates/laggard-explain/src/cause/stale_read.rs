@@ -9,7 +9,7 @@ use laggard_sim::{NodeId, OperationId, WriteId};
 use super::{
     RunWords, absence, cache,
     draft::{Draft, Role},
-    missing_write::Lack,
+    missing_write::MissingWrite,
     rewound,
     step::Sentence,
     tiebreak,
@@ -31,16 +31,16 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let mut draft = if read.cached.is_some() {
         cache::of_hit(now, anomaly, read, &write)?
     } else {
-        let lack = Lack {
+        let missing = MissingWrite {
             run,
             write: &write,
             replica: lagging_replica(run.timeline, anomaly),
             shown: found,
             read: Some(read),
         };
-        let mut draft = absence::of(lack);
+        let mut draft = absence::of(missing);
         let opening = read_text(run, read, anomaly.node, !draft.has_decisive_step());
-        absence::add_copy(lack, now, "The write", &mut draft);
+        absence::add_copy(missing, now, "The write", &mut draft);
         let sentence = Sentence::new(opening).parts(run.chips(read.key, found));
         draft.add(Role::Trouble, anomaly.position, sentence);
         draft
@@ -65,21 +65,21 @@ pub(super) fn of_replica(run: RunWords<'_>, node: NodeId) -> Option<Draft> {
     let held = simulation.held(node, run.key);
     let staleness = run.ledger().staleness(run.key, held, simulation)?;
     let write = run.write(run.key, *staleness.missing.first()?)?;
-    let lack = Lack {
+    let missing = MissingWrite {
         run,
         write: &write,
         replica: node,
         shown: held,
         read: None,
     };
-    let mut draft = absence::of(lack);
+    let mut draft = absence::of(missing);
     let replica = run.replica(node);
     let has = if draft.has_decisive_step() {
         "has"
     } else {
         "still has"
     };
-    absence::add_copy(lack, run, "The write", &mut draft);
+    absence::add_copy(missing, run, "The write", &mut draft);
     let sentence = Sentence::new(format!("{replica} {has}")).parts(run.chips(run.key, held));
     draft.add(Role::Trouble, run.now(), sentence);
     draft.question = format!("Why is {replica} behind?");

@@ -16,28 +16,28 @@ use super::{
     draft::{Draft, Role},
     failover::latest_promotion,
     faults::{episodes, last_command},
-    missing_write::Lack,
+    missing_write::MissingWrite,
 };
 use crate::sentences::{CopyState, fault_text};
 
-pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
-    if lack.run.simulation().settings().needs_replicaof() {
-        return follows_another(lack, lack.run.simulation().follows(lack.replica)?);
+pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
+    if missing.run.simulation().settings().needs_replicaof() {
+        return follows_another(missing, missing.run.simulation().follows(missing.replica)?);
     }
-    let Some(view) = lack.run.simulation().sql_view(lack.replica) else {
-        return too_stale(lack);
+    let Some(view) = missing.run.simulation().sql_view(missing.replica) else {
+        return too_stale(missing);
     };
     // More attempts would not help a replica that asks the wrong server.
     if view.fault == Some(ReplicationFault::GaveUp)
         && let Some(follows) = view.follows
-        && let Some(draft) = follows_another(lack, follows)
+        && let Some(draft) = follows_another(missing, follows)
     {
         return Some(draft);
     }
     if let Some(fault) = view.fault {
-        return Some(failed(lack, fault));
+        return Some(failed(missing, fault));
     }
-    let name = lack.run.replica(lack.replica);
+    let name = missing.run.replica(missing.replica);
     let (task, text) = match (view.apply, view.receiver) {
         (ApplyState::BlockedByQuery, _) => (
             AdminTask::LongQuery,
@@ -51,7 +51,7 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
             AdminTask::PauseReceive,
             format!("An administrator told {name} to stop receiving the log."),
         ),
-        _ => return follows_another(lack, view.follows?),
+        _ => return follows_another(missing, view.follows?),
     };
     let mut draft = Draft::new(CauseKind::Lag, format!("replication to {name} was paused"));
     if task == AdminTask::LongQuery {
@@ -61,55 +61,55 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
         draft.lead_with(CauseKind::Paused);
     }
     let command = last_command(
-        lack.run.timeline,
-        lack.run.now(),
-        |command| matches!(command, Command::Admin(node, order) if *node == lack.replica && order.task == task),
+        missing.run.timeline,
+        missing.run.now(),
+        |command| matches!(command, Command::Admin(node, order) if *node == missing.replica && order.task == task),
     )?;
     draft.add(Role::Decisive, command, text).blame([command]);
     Some(draft)
 }
 
 /// Replication has stopped with an error.
-fn failed(lack: Lack<'_>, fault: ReplicationFault) -> Draft {
-    let run = lack.run;
+fn failed(missing: MissingWrite<'_>, fault: ReplicationFault) -> Draft {
+    let run = missing.run;
     let kind = match fault {
         ReplicationFault::LogRemoved => CauseKind::LogRemoved,
         ReplicationFault::GaveUp => CauseKind::GaveUp,
         _ => CauseKind::NotFollowing,
     };
     let clause = fault_text(fault, &run.simulation().names());
-    let clause = format!("{} {clause}", run.replica(lack.replica));
+    let clause = format!("{} {clause}", run.replica(missing.replica));
     let failure = ReplicationEvent::Sql(SqlEvent::Failed(fault));
-    let at = last_event(lack, |event| event == failure).unwrap_or(run.now());
-    stopped(lack, kind, clause, at)
+    let at = last_event(missing, |event| event == failure).unwrap_or(run.now());
+    stopped(missing, kind, clause, at)
 }
 
 /// A member of a replica set needs writes that no log has any more.
-fn too_stale(lack: Lack<'_>) -> Option<Draft> {
-    let at = last_event(lack, |event| {
+fn too_stale(missing: MissingWrite<'_>) -> Option<Draft> {
+    let at = last_event(missing, |event| {
         matches!(event, ReplicationEvent::TooStale { .. })
     })?;
-    let name = lack.run.replica(lack.replica);
+    let name = missing.run.replica(missing.replica);
     let clause = format!("{name} cannot follow, because the log that it needs has been removed");
-    (at > lack.write.accepted).then(|| stopped(lack, CauseKind::LogRemoved, clause, at))
+    (at > missing.write.accepted).then(|| stopped(missing, CauseKind::LogRemoved, clause, at))
 }
 
 /// Returns the draft for replication that stopped at `at`, after the standby had been out of reach.
-fn stopped(lack: Lack<'_>, kind: CauseKind, clause: String, at: RunPosition) -> Draft {
+fn stopped(missing: MissingWrite<'_>, kind: CauseKind, clause: String, at: RunPosition) -> Draft {
     let sentence = format!("{clause}.");
     let mut draft = Draft::new(kind, clause);
     draft.add(Role::Decisive, at, sentence);
-    let from = lack.write.coordinator.unwrap_or(lack.replica);
-    let mut earlier = episodes(lack.run.timeline).into_iter();
-    let episode = earlier.rfind(|it| it.began < at && it.hinders(from, lack.replica));
+    let from = missing.write.coordinator.unwrap_or(missing.replica);
+    let mut earlier = episodes(missing.run.timeline).into_iter();
+    let episode = earlier.rfind(|it| it.began < at && it.hinders(from, missing.replica));
     draft.episodes.extend(episode);
     draft
 }
 
 /// Nobody has pointed the standby at the primary that accepted the write.
-fn follows_another(lack: Lack<'_>, follows: NodeId) -> Option<Draft> {
-    let Lack { run, write, .. } = lack;
-    let state = copy_state(run.timeline, write.version, lack.replica);
+fn follows_another(missing: MissingWrite<'_>, follows: NodeId) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
+    let state = copy_state(run.timeline, write.version, missing.replica);
     let is_astray = matches!(
         state,
         CopyState::Absent(
@@ -120,7 +120,7 @@ fn follows_another(lack: Lack<'_>, follows: NodeId) -> Option<Draft> {
         return None;
     }
     let promotion = latest_promotion(run, &[write.coordinator?], write.accepted)?;
-    let name = run.replica(lack.replica);
+    let name = run.replica(missing.replica);
     let old = run.replica(follows);
     let mut draft = Draft::new(
         CauseKind::NotFollowing,
@@ -135,8 +135,11 @@ fn follows_another(lack: Lack<'_>, follows: NodeId) -> Option<Draft> {
     Some(draft)
 }
 
-fn last_event(lack: Lack<'_>, is_wanted: impl Fn(ReplicationEvent) -> bool) -> Option<RunPosition> {
-    let mut points = lack.run.ledger().turning_points();
-    let point = points.rfind(|point| point.node == lack.replica && is_wanted(point.event))?;
+fn last_event(
+    missing: MissingWrite<'_>,
+    is_wanted: impl Fn(ReplicationEvent) -> bool,
+) -> Option<RunPosition> {
+    let mut points = missing.run.ledger().turning_points();
+    let point = points.rfind(|point| point.node == missing.replica && is_wanted(point.event))?;
     Some(point.position)
 }

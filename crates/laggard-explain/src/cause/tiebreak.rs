@@ -14,7 +14,7 @@ use super::{
     failover,
     faults::{Episode, last_command, obstacles},
     loss::Loss,
-    missing_write::Lack,
+    missing_write::MissingWrite,
     step::Sentence,
     words::Write,
 };
@@ -119,12 +119,12 @@ pub(super) fn of_loss(loss: Loss<'_>) -> Option<Draft> {
 }
 
 /// Explains a replica that would not show the missing write even if it had received it.
-pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
-    let Lack { run, write, .. } = lack;
+pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
     let key = write.version.key;
     let settings = run.simulation().settings();
     let rule = settings.conflict_resolution(key);
-    let mut shown = lack.shown.versions().iter();
+    let mut shown = missing.shown.versions().iter();
     let winner = shown.find(|it| !settings.is_crdt(key) && rule.prefers(it, write.version))?;
     Some(of_preference(run, &run.write(key, winner.id)?, write))
 }

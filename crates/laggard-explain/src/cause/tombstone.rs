@@ -9,7 +9,7 @@ use super::{
     faults::obstacles,
     loss::Loss,
     members::add_former_owner,
-    missing_write::Lack,
+    missing_write::MissingWrite,
     origin::add_origin,
 };
 use crate::sentences::short_duration;
@@ -29,8 +29,8 @@ pub(super) fn of_loss(loss: Loss<'_>) -> Draft {
 }
 
 /// Explains a replica that shows a deleted value, after its tombstone has expired elsewhere.
-pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
-    let Lack { run, write, .. } = lack;
+pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
     let at = run.now();
     let loss = Loss {
         run,
@@ -41,14 +41,16 @@ pub(super) fn of_lack(lack: Lack<'_>) -> Option<Draft> {
     if is_purged {
         return Some(purged(loss, keeper(loss)));
     }
-    withheld(lack)
+    withheld(missing)
 }
 
 /// A replica leaves a tombstone out of its answers once the grace period is over, even before a
 /// compaction has purged it.
-fn withheld(lack: Lack<'_>) -> Option<Draft> {
-    let Lack { run, write, .. } = lack;
-    let read = lack.read.filter(|_| write.version.value.is_tombstone())?;
+fn withheld(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
+    let read = missing
+        .read
+        .filter(|_| write.version.value.is_tombstone())?;
     let grace = run.simulation().settings().protocol.tombstones()?.gc_grace;
     let record = write.record?;
     let mut holders = run.quorum_of(read).to_vec();
@@ -73,7 +75,7 @@ fn withheld(lack: Lack<'_>) -> Option<Draft> {
         short_duration(grace)
     );
     draft.add(Role::Decisive, read.invoked.position, text);
-    draft.episodes = lack.obstacles();
+    draft.episodes = missing.obstacles();
     Some(draft)
 }
 

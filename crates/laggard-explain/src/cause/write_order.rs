@@ -7,7 +7,7 @@ use laggard_sim::action::SessionGuarantee;
 use super::{
     CauseKind, RunWords, absence,
     draft::{Draft, Role},
-    missing_write::Lack,
+    missing_write::MissingWrite,
     rewound,
     step::Sentence,
     tiebreak,
@@ -22,14 +22,14 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
         return reversed(run, anomaly, &shown);
     };
     let write = run.write(key, write)?;
-    let lack = Lack {
+    let missing = MissingWrite {
         run,
         write: &write,
         replica: anomaly.node,
         shown: run.simulation().held(anomaly.node, key),
         read: None,
     };
-    let mut draft = absence::of(lack);
+    let mut draft = absence::of(missing);
     if matches!(
         draft.kinds.first(),
         Some(CauseKind::Lag | CauseKind::MissedWrite)
@@ -38,7 +38,7 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     } else {
         draft.also(CauseKind::Reordering);
     }
-    absence::add_copy(lack, now, "The earlier write", &mut draft);
+    absence::add_copy(missing, now, "The earlier write", &mut draft);
 
     let had = if anomaly.kind == AnomalyKind::Broken(SessionGuarantee::WritesFollowReads) {
         "read"
