@@ -12,7 +12,7 @@ use laggard_run::{
     check::{AnomalyCount, AnomalyKind},
 };
 use laggard_search::sweep::SeedRange;
-use laggard_sim::{KeyId, RunPosition, action::SessionGuarantee};
+use laggard_sim::{KeyId, RunPosition, SimTime, action::SessionGuarantee, units::parse_duration};
 
 use crate::case::Case;
 
@@ -26,6 +26,28 @@ const MAX_LOSSES: usize = 2;
 struct Question {
     position: RunPosition,
     what: String,
+}
+
+impl Question {
+    /// Parses `WHAT` or `WHAT --at TIME`. The playhead of `timeline` must be at the end of the run.
+    fn parse(note: &str, timeline: &mut Timeline) -> Self {
+        let end = timeline.position();
+        let Some((what, time)) = note.split_once(" --at ") else {
+            return Self {
+                position: end,
+                what: note.to_owned(),
+            };
+        };
+        let time = SimTime(parse_duration(time).expect("a time after `--at`"));
+        timeline.seek(RunPosition::default());
+        timeline.advance_to(time);
+        let position = timeline.position();
+        timeline.seek(end);
+        Self {
+            position,
+            what: what.to_owned(),
+        }
+    }
 }
 
 /// Returns the output to store for `run`, which is the run of `case`.
@@ -44,10 +66,9 @@ pub(crate) fn of(case: &Case, run: RunText) -> String {
 
     let mut timeline = run.report.timeline;
     let mut questions = questions(&timeline);
-    questions.extend(case.notes("why").map(|what| Question {
-        position: timeline.position(),
-        what: what.to_owned(),
-    }));
+    for note in case.notes("why") {
+        questions.insert(Question::parse(note, &mut timeline));
+    }
     sections.extend(worst_problem(&timeline).map(|text| section("The worst problem", &text)));
     sections.push(section("Captions", &captions(&mut timeline)));
     for Question { position: at, what } in questions {

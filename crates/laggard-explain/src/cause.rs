@@ -49,6 +49,7 @@ use laggard_run::{
 use laggard_sim::{ClientId, KeyId, OperationId, RunPosition, WriteId};
 
 pub use copy::copy_state;
+pub(crate) use copy::missing_write_line;
 use draft::{Draft, Role};
 pub use failover::{Promotion, promotions};
 pub use fork::Conflict;

@@ -19,14 +19,14 @@ use crate::{
     fixes::{FixReport, SearchState},
     sentences::{
         FRESH_EMPTY_READ, FRESH_READ, OutlivedBy, ReplicaFinding, commands_text, delivery_text,
-        endless_wait_text, missing_write_text, monitoring_text, outlived_text, race_rule_text,
-        read_text, standby_lines, stranded_text,
+        endless_wait_text, monitoring_text, outlived_text, race_rule_text, read_text,
+        standby_lines, stranded_text,
     },
     subject::DiagnosisSubject,
 };
 use crate::{
     cached_read::cached_read,
-    cause::{Cause, CauseStep, StepKind, read_question, short_name},
+    cause::{Cause, CauseStep, StepKind, missing_write_line, read_question, short_name},
     lagging_replica::lagging_replica,
     narrate::{EventCategory, Narrator},
 };
@@ -299,7 +299,7 @@ impl Narrator<'_> {
         let newest = simulation.newest_primary();
         for trace in &report.traces {
             if Some(trace.write) != explained {
-                lines.push(missing_write_text(node, trace, now, &names));
+                lines.extend(missing_write_line(self.timeline, node, trace));
             }
             let is_stranded = stranded.iter().any(|write| write.id == trace.write);
             if is_stranded && let Some(newest) = newest {
@@ -348,14 +348,13 @@ impl Narrator<'_> {
         let simulation = self.timeline.simulation();
         let ledger = self.timeline.ledger();
         let names = simulation.names();
-        let now = self.timeline.position().time;
         let copies = simulation
             .key_ids()
             .flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
         let missing = copies
             .map(|(node, key)| explain(node, key, simulation, ledger))
             .find_map(|report| {
-                let text = missing_write_text(report.node, report.traces.first()?, now, &names);
+                let text = missing_write_line(self.timeline, report.node, report.traces.first()?)?;
                 Some((names.node(report.node), text))
             });
         let step = |help: &Command| Some(format!("`- {}`", as_step(simulation.scenario(), help)?));

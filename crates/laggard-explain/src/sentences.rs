@@ -38,7 +38,7 @@ mod write_order;
 mod write_words;
 mod writes;
 
-pub(crate) use absence::{absence_clause, absence_time};
+pub(crate) use absence::absence_clause;
 pub use cache_events::{cache_event_text, cache_message_noun};
 pub use cache_races::outdated_entry_text;
 pub(crate) use cache_races::race_rule_text;
@@ -48,9 +48,9 @@ pub use config::{config_text, ratio, setting_text, timeout_handling_text};
 pub use events::{EventContext, event_text};
 pub use explanations::{
     DeliveryEffect, FRESH_READ, RepairPlan, ReplicaFinding, commands_text, delivery_text,
-    endless_wait_text, missing_write_text, read_text, repair_text,
+    endless_wait_text, read_text, repair_text,
 };
-pub(crate) use explanations::{FRESH_EMPTY_READ, OutlivedBy, outlived_text};
+pub(crate) use explanations::{FRESH_EMPTY_READ, OutlivedBy, missing_write_text, outlived_text};
 pub use members::{member_consequence, member_headline};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
 pub use outcome_parts::{OutcomeText, unknown_outcome_advice};

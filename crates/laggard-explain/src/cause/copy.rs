@@ -9,8 +9,8 @@ use laggard_sim::{
     protocol::MessageKind,
 };
 
-use super::{CauseStep, StepKind};
-use crate::sentences::{CopyState, WriteWords, absence_time};
+use super::{CauseStep, RunWords, StepKind};
+use crate::sentences::{CopyState, WriteWords, missing_write_text};
 
 /// Returns where the copy of `version` for the replica `node` is at the playhead.
 pub fn copy_state(timeline: &Timeline, version: &Version, node: NodeId) -> CopyState {
@@ -47,6 +47,20 @@ pub fn copy_state(timeline: &Timeline, version: &Version, node: NodeId) -> CopyS
     }
 }
 
+/// Names the write of `trace`, which `node` lacks, and says where its copy is. Returns `None` if the
+/// run has forgotten the write.
+pub(crate) fn missing_write_line(
+    timeline: &Timeline,
+    node: NodeId,
+    trace: &MissingWriteTrace,
+) -> Option<String> {
+    let key = trace.name.key;
+    let write = RunWords::new(timeline, key).write(key, trace.write)?;
+    let copy = copy_state(timeline, write.version, node);
+    let names = timeline.simulation().names();
+    Some(missing_write_text(node, trace, &write.words, copy, &names))
+}
+
 /// Returns the step that says where the copy of `write` for `replica` is. `subject` begins the
 /// sentence about a copy in flight.
 pub(super) fn copy_step(
@@ -68,15 +82,15 @@ pub(super) fn copy_step(
         CopyState::CaughtUp(at) => {
             CauseStep::plain(at, StepKind::Past, format!("{replica} caught up."))
         }
-        CopyState::Dropped(_, at) | CopyState::TooLate(at) => {
-            CauseStep::plain(Some(at), StepKind::Past, state.text(write, replica))
+        _ => {
+            let at = state.since();
+            let kind = if at.is_some() {
+                StepKind::Past
+            } else {
+                StepKind::Future
+            };
+            CauseStep::plain(at, kind, state.text(write, replica))
         }
-        CopyState::Absent(cause) if absence_time(cause).is_some() => CauseStep::plain(
-            absence_time(cause),
-            StepKind::Past,
-            state.text(write, replica),
-        ),
-        _ => CauseStep::plain(None, StepKind::Future, state.text(write, replica)),
     }
 }
 

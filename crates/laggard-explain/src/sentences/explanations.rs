@@ -2,9 +2,9 @@
 //!
 //! No sentence here names a key of the keyboard, because the command line and HTTP print them too.
 
-use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, TimePrecision};
+use laggard_run::check::{MissingWriteTrace, TimePrecision};
 use laggard_sim::{
-    DisplayNames, DropReason, KeyId, NodeId, SimDuration, SimTime,
+    DisplayNames, KeyId, NodeId, SimDuration, SimTime,
     action::{Command, MemberChange, MessageFault, NodeStatus},
     cache::CacheCommand,
     data::Version,
@@ -12,10 +12,9 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 
 use super::{
-    absence::{absence_clause, absence_time},
     cache_events::cache_message_text,
-    partitions::partition_name,
     sql::order_text,
+    write_words::{CopyState, WriteWords},
 };
 
 /// The state of one key at one replica.
@@ -140,86 +139,27 @@ impl ReplicaFinding<'_> {
     }
 }
 
-/// Names a write that `node` lacks, and says where the message that carries it is.
-pub fn missing_write_text(
+/// Names a write that `node` lacks, and says where its `copy` is.
+pub(crate) fn missing_write_text(
     node: NodeId,
     trace: &MissingWriteTrace,
-    now: SimTime,
+    write: &WriteWords,
+    copy: CopyState,
     names: &DisplayNames,
 ) -> String {
-    let node = names.node(node);
-    let copy = match trace.absence {
-        Some(cause) => match absence_time(cause) {
-            Some(at) => format!("at {at} {}", absence_clause(cause, node)),
-            None => absence_clause(cause, node),
-        },
-        None => copy_text(node, trace, now),
+    let origin = match trace.coordinator {
+        Some(coordinator) => format!("acknowledged at {}", names.node(coordinator)),
+        None => "the initial value".to_owned(),
     };
-    let acknowledged = |from| format!("acknowledged at {}", names.node(from));
-    let origin = trace
-        .coordinator
-        .map_or_else(|| "the initial value".to_owned(), acknowledged);
-    format!(
-        "It lacks {} ({}), {origin}: {copy}.",
-        trace.value,
-        names.version(trace.name)
-    )
-}
-
-/// Says where the message is that carries a write to `node`, or what became of it.
-fn copy_text(node: &str, trace: &MissingWriteTrace, now: SimTime) -> String {
-    match (trace.in_flight.first(), trace.dropped.last()) {
-        (Some((_, arrives, obstacle)), _) => {
-            let span = arrives.since(now);
-            match obstacle {
-                None if trace.is_overridden => {
-                    format!(
-                        "the write arrives in {span}, and loses to what {node} holds (last write wins)"
-                    )
-                }
-                None => format!("the write is in flight, and arrives in {span}"),
-                Some(DeliveryObstacle::Retried(id)) => {
-                    format!(
-                        "{} stopped the copy; the next try is in {span}",
-                        partition_name(*id)
-                    )
-                }
-                Some(DeliveryObstacle::Held) => "the user holds the copy".into(),
-                Some(DeliveryObstacle::Dropped(DropReason::Partition(id))) => {
-                    format!("{} will stop the copy in {span}", partition_name(*id))
-                }
-                Some(DeliveryObstacle::Dropped(DropReason::Lost)) => {
-                    format!("the link will lose the copy in {span}")
-                }
-                Some(DeliveryObstacle::Dropped(_)) => format!("{node} will not take the copy"),
-            }
-        }
-        (None, Some((reason, at))) => {
-            let at = TimePrecision::of([*at, now]).format(*at);
-            match reason {
-                DropReason::Partition(id) => {
-                    format!("{} stopped the copy at {at}", partition_name(*id))
-                }
-                DropReason::Lost => format!("the link lost the copy at {at}"),
-                DropReason::Down => format!("{node} was down when the copy arrived at {at}"),
-                DropReason::InboxFull => {
-                    format!("the queue of {node} was full when the copy arrived at {at}")
-                }
-                DropReason::NoMember => format!(
-                    "the copy was refused at {at}: its sender or receiver had left the cluster"
-                ),
-                DropReason::Expired => {
-                    format!("{node} dropped the copy at {at}: it had waited too long")
-                }
-            }
-        }
-        (None, None) => match &trace.waits_for {
-            Some(earlier) => format!("the copy is here, and waits for {earlier}"),
-            None if trace.is_overridden => {
-                format!("it arrived and lost to what {node} holds (last write wins)")
-            }
-            None => format!("no message to {node} carries it now"),
-        },
+    let version = names.version(trace.name);
+    let lacks = format!("It lacks {} ({version}), {origin}.", trace.value);
+    let whereabouts = copy.text(write, names.node(node));
+    match copy.since() {
+        Some(at) => format!(
+            "{lacks} At {}: {whereabouts}",
+            TimePrecision::of([at]).format(at)
+        ),
+        None => format!("{lacks} {whereabouts}"),
     }
 }
 

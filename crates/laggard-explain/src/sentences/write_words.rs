@@ -5,7 +5,10 @@ use laggard_run::check::AbsenceCause;
 use laggard_sim::{DropReason, SimDuration, SimTime};
 use laggard_support::text::capitalize;
 
-use super::{absence::absence_clause, text::short_duration};
+use super::{
+    absence::{absence_clause, absence_time},
+    text::short_duration,
+};
 
 /// What a write does to its key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -114,6 +117,16 @@ pub enum CopyState {
 }
 
 impl CopyState {
+    /// Returns the time of the past event that led to this state, if the state names one.
+    pub(crate) fn since(self) -> Option<SimTime> {
+        match self {
+            Self::Dropped(_, at) | Self::TooLate(at) => Some(at),
+            Self::CaughtUp(at) => at,
+            Self::Absent(cause) => absence_time(cause),
+            _ => None,
+        }
+    }
+
     /// Says where the copy of `write` for `replica` is.
     pub fn text(self, write: &WriteWords, replica: &str) -> String {
         let version = write.version();

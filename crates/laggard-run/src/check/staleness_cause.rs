@@ -114,6 +114,7 @@ pub fn trace_write(
         simulation.settings().sql().is_some() && simulation.message_carries(id, version)
     };
 
+    let is_down = simulation.status(node) == NodeStatus::Crashed;
     let mut in_flight: Vec<(MessageId, SimTime, Option<DeliveryObstacle>)> = simulation
         .messages()
         .filter(|it| {
@@ -127,9 +128,10 @@ pub fn trace_write(
                 Some(BlockedBy::Held(_)) => Some(Held),
                 Some(BlockedBy::Loss) => Some(Dropped(DropReason::Lost)),
                 Some(BlockedBy::AwaitingRetry) => partition.map(Retried),
-                Some(BlockedBy::Partition) | None => {
-                    partition.map(|id| Dropped(DropReason::Partition(id)))
-                }
+                Some(BlockedBy::Partition) | None => partition
+                    .map(DropReason::Partition)
+                    .or(is_down.then_some(DropReason::Down))
+                    .map(Dropped),
             };
             // A new connection may overtake a message that the old one is still retrying.
             let link = simulation.network().profile(message.from, message.to);
