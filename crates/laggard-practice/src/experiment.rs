@@ -2,11 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_run::{
-    Timeline,
-    check::Verdict,
-    script::{CHECK_INTERVAL, RunnerPoll, ScriptRunner},
-};
+use laggard_run::{Player, Progress, Timeline, check::Verdict};
 use laggard_sim::scenario::Scenario;
 use serde_yaml::Value;
 
@@ -17,7 +13,7 @@ use crate::{
 };
 
 /// A run that takes more steps is too long for a student to wait for.
-const MAX_STEPS: usize = 200_000;
+const MAX_STEPS: u64 = 200_000;
 
 /// The lines of a preset.
 #[derive(Debug, Clone)]
@@ -86,15 +82,14 @@ impl Experiment {
 /// Plays the script, and stops at the instant of its last step, as the screen does.
 fn play(scenario: &Arc<Scenario>) -> Result<Timeline, Mistake> {
     let mut timeline = Timeline::new(Arc::clone(scenario), scenario.seed);
-    let mut runner = ScriptRunner::new(Arc::clone(scenario));
-    for _ in 0..MAX_STEPS {
-        match runner.poll(&mut timeline) {
-            RunnerPoll::Finished => return Ok(timeline),
-            RunnerPoll::Pending(target) => {
-                let stop = timeline.position().time + CHECK_INTERVAL;
-                target.advance(&mut timeline, stop);
-            }
-            RunnerPoll::StepDone(step) => {
+    let mut player = Player::of_script(&timeline);
+    let mut budget = MAX_STEPS;
+    loop {
+        match player.advance(&mut timeline, &mut budget) {
+            Progress::Moved => {}
+            Progress::ScriptEnded | Progress::Ended => return Ok(timeline),
+            Progress::OutOfSteps => break,
+            Progress::StepDone(step) => {
                 if let Some(why) = step.failed {
                     return Err(failure(scenario, step.line, why.to_string()));
                 }
@@ -104,10 +99,9 @@ fn play(scenario: &Arc<Scenario>) -> Result<Timeline, Mistake> {
             }
         }
     }
-    let line = scenario
-        .script
-        .get(runner.next())
-        .map_or(0, |step| step.line);
+    let line = player
+        .next_step()
+        .map_or(0, |next| scenario.script[next].line);
     let why = "it takes too long, so use shorter pauses";
     Err(failure(scenario, line, why.into()))
 }

@@ -5,14 +5,15 @@ use std::{fmt, sync::Arc};
 
 use laggard_sim::{
     Fact, RunPosition, Seed, SimDuration, SimTime,
-    action::{Command, Condition, WorkloadSwitch},
+    action::{Command, WorkloadSwitch},
     scenario::{Scenario, StepAction, StepTiming},
 };
 
 use crate::{
     check::Verdict,
-    script::{CHECK_INTERVAL, LessonPrompt, RunTarget, RunnerPoll, ScriptRunner, StepResult},
-    timeline::{CommandSource, LoggedCommand, QuietTime, Timeline},
+    player::{COUNTED_WORKLOAD_LIMIT, Player, Progress, WORKLOAD_LIMIT},
+    script::{LessonPrompt, StepResult},
+    timeline::{LoggedCommand, QuietTime, Timeline},
 };
 
 /// The result of [`run`]: the finished timeline and the verdicts on the scenario's expectations.
@@ -92,12 +93,6 @@ impl RunReport {
     }
 }
 
-/// How long a workload runs on after the script if the preset never stops it.
-const WORKLOAD_LIMIT: SimDuration = SimDuration::secs(10);
-/// The same limit for a workload that stops after a number of operations.
-const COUNTED_WORKLOAD_LIMIT: SimDuration = SimDuration::secs(600);
-/// After the script, the run waits at most this long until nothing changes any more.
-pub const REST_LIMIT: SimDuration = SimDuration::secs(3_600);
 /// The default limit for steps. A long pause can hold any number of idle gossip rounds.
 const MAX_STEPS: u64 = 5_000_000;
 /// Facts are delivered after this many steps: before the fact log drops them, and while the ledger remembers their
@@ -160,8 +155,10 @@ fn play(
     options: RunOptions,
     on_fact: &mut dyn FnMut(&Timeline, &Fact),
 ) -> RunReport {
+    let timeline = Timeline::new(Arc::clone(scenario), seed);
     let mut run = HeadlessRun {
-        timeline: Timeline::new(Arc::clone(scenario), seed),
+        player: Player::of_script(&timeline).with_stride(DELIVERY_INTERVAL),
+        timeline,
         options,
         facts: FactFeed {
             delivered: 0,
@@ -189,35 +186,6 @@ fn play(
         judged: run.judged,
         step_positions: run.step_positions,
         failed_steps: run.failed_steps,
-    }
-}
-
-impl RunTarget {
-    /// Returns the point at which [`run`] stops the workload, if the script ends at the playhead.
-    /// Returns `None` if no workload is running.
-    pub fn end_of_workload(timeline: &Timeline) -> Option<Self> {
-        let simulation = timeline.simulation();
-        let workload = simulation.scenario().workload.as_ref()?;
-        let end = match simulation.workload_stops() {
-            Some(end) => Self::Time(end),
-            None if workload.max_operations.is_some() => {
-                Self::settled_within(COUNTED_WORKLOAD_LIMIT, timeline)
-            }
-            None => Self::Time(simulation.position().time + WORKLOAD_LIMIT),
-        };
-        simulation.workload_running().then_some(end)
-    }
-
-    /// Returns the point at which no data changes any more. It is missed after [`REST_LIMIT`].
-    pub fn rest(timeline: &Timeline) -> Self {
-        Self::settled_within(REST_LIMIT, timeline)
-    }
-
-    fn settled_within(limit: SimDuration, timeline: &Timeline) -> Self {
-        Self::Condition {
-            condition: Condition::Settled,
-            deadline: timeline.position().time + limit,
-        }
     }
 }
 
@@ -325,6 +293,7 @@ impl<F: FnMut(&Timeline, &Fact)> FactFeed<F> {
 
 /// A run in progress. The last five fields are moved into its [`RunReport`].
 struct HeadlessRun<F> {
+    player: Player,
     timeline: Timeline,
     options: RunOptions,
     facts: FactFeed<F>,
@@ -336,7 +305,7 @@ struct HeadlessRun<F> {
 }
 
 impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
-    fn play_script(&mut self, scenario: &Arc<Scenario>) {
+    fn play_script(&mut self, scenario: &Scenario) {
         // A claim of a lesson that is never false teaches nothing, so it is reported.
         let mut always_true: Vec<usize> = Vec::new();
         if scenario.lesson.is_some() {
@@ -344,16 +313,15 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
             always_true.extend(steps.filter(|step| claim_holds(*step, &self.timeline)));
         }
 
-        let mut runner = ScriptRunner::new(Arc::clone(scenario));
-        while let Some(result) = self.perform_step(&mut runner) {
+        while let Progress::StepDone(result) = self.play_on() {
             always_true.retain(|step| claim_holds(*step, &self.timeline));
             self.record_step(result);
         }
 
-        let next = runner.next();
-        if let Some(step) = scenario.script.get(next) {
+        if let Some(next) = self.player.next_step() {
             let what = ExpectationName::Other(format!("step {} and all after it", next + 1));
-            self.report(step.line, what, cut_off(&self.timeline));
+            self.report(scenario.script[next].line, what, cut_off(&self.timeline));
+            self.player.give_up_waiting(&self.timeline);
         }
         for step in always_true {
             let why =
@@ -419,54 +387,16 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         }
     }
 
-    /// Performs the next step of the script. Returns `None` after the last, or if the run is cut off.
-    fn perform_step(&mut self, runner: &mut ScriptRunner) -> Option<StepResult> {
+    /// Plays on until something other than a plain move happens.
+    fn play_on(&mut self) -> Progress {
+        let mut budget = self.steps_left();
         loop {
-            let poll = runner.poll(&mut self.timeline);
+            let progress = self.player.advance(&mut self.timeline, &mut budget);
             self.deliver();
-            match poll {
-                RunnerPoll::Pending(target) => self.reach(&target)?,
-                RunnerPoll::StepDone(result) => return Some(result),
-                RunnerPoll::Finished => return None,
+            if !matches!(progress, Progress::Moved) {
+                return progress;
             }
         }
-    }
-
-    /// Runs until the target is reached or can no longer be reached. Returns `None` if the run is
-    /// cut off first. One second of simulated time without events counts as one step towards that
-    /// limit.
-    fn reach(&mut self, target: &RunTarget) -> Option<()> {
-        let mut left = self.steps_left();
-        let quiet_until = target.is_unmoved_by_quiet_time().then(|| target.limit());
-        let mut is_over = target.state(&self.timeline).is_some();
-        while !is_over {
-            if left == 0 || self.timeline.simulation().is_flooded() {
-                return None;
-            }
-            let began = self.timeline.position();
-            let steps_before = self.timeline.simulation().performed_steps();
-            let until = if let RunTarget::Time(time) = target {
-                *time
-            } else {
-                began.time + CHECK_INTERVAL
-            };
-            for _ in 0..DELIVERY_INTERVAL {
-                if let Some(end) = quiet_until
-                    && self.timeline.pass_quiet_time(end)
-                {
-                    break;
-                }
-                let has_stepped = target.advance(&mut self.timeline, until);
-                is_over = target.state(&self.timeline).is_some();
-                if is_over || !has_stepped {
-                    break;
-                }
-            }
-            let steps = self.timeline.simulation().performed_steps() - steps_before;
-            left = left.saturating_sub(steps.max(1));
-            self.deliver();
-        }
-        Some(())
     }
 
     /// Returns how many more steps the run may take, which is none once it is flooded.
@@ -478,29 +408,10 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         self.options.max_steps.saturating_sub(performed)
     }
 
-    fn until_settled(&self) -> RunTarget {
-        RunTarget::rest(&self.timeline)
-    }
-
-    /// Ends the workload, and runs on until nothing changes any more and every client has its answer.
+    /// Plays the end of the run. A run that is cut off still stops its workload.
     fn finish(&mut self) {
-        if let Some(end) = RunTarget::end_of_workload(&self.timeline) {
-            self.reach(&end);
-        }
-        if self.timeline.simulation().workload_running() {
-            drop(self.timeline.apply(
-                Command::Workload(WorkloadSwitch::Stop),
-                CommandSource::Program,
-            ));
-            self.deliver();
-        }
-        self.reach(&self.until_settled());
-        // A client without a timeout (WAIT 0) may never get its answer.
-        while self.timeline.simulation().operations_with_timeout() > 0
-            && self.steps_left() > 0
-            && self.timeline.step_within(SimTime(u64::MAX))
-        {
-            self.deliver();
+        while matches!(self.play_on(), Progress::OutOfSteps) {
+            self.player.give_up_waiting(&self.timeline);
         }
         self.facts.deliver(&self.timeline);
     }

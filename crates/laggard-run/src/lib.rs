@@ -44,6 +44,7 @@
 //! - [`check::ConsistencyChecker`] adds linearizability and the weaker consistency models.
 //! - [`Timeline`] runs a scenario by hand: [apply](Timeline::apply) a command,
 //!   [advance](Timeline::advance_to) the clock, [undo](Timeline::undo), or go back in time.
+//! - [`Player`] plays a script and the end of its run in slices, within a budget of steps.
 //! - [`script::ScriptRunner`] performs a script step by step, at the pace of its caller.
 //!
 //! A *step* is one event or command of the simulation, and a *fact* is something that happened in
@@ -53,13 +54,15 @@
 
 pub mod check;
 mod headless;
+mod player;
 pub mod script;
 mod timeline;
 
 pub use headless::{
-    ExpectationName, ExpectationResult, REST_LIMIT, RunDetail, RunOptions, RunReport, is_cut_off,
-    replay, run, run_with, workload_operations,
+    ExpectationName, ExpectationResult, RunDetail, RunOptions, RunReport, is_cut_off, replay, run,
+    run_with, workload_operations,
 };
+pub use player::{Player, Progress, REST_LIMIT, approach};
 pub use timeline::{
     Branch, CannotTravel, CommandSource, FactLog, KEYFRAME_LOOKBACK, LoggedCommand,
     MAX_KEYFRAME_INTERVAL, QuietTime, RewriteKind, Timeline, TimelineRewrite,

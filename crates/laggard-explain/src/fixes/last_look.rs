@@ -2,7 +2,7 @@
 //! that fork settle, and makes real reads.
 
 use laggard_run::{
-    CommandSource, Timeline,
+    CommandSource, Timeline, approach,
     check::{AnomalyKind, run_history::RunOperation},
     script::{DEFAULT_LIMIT, RunTarget},
 };
@@ -12,8 +12,6 @@ use laggard_sim::{
     cache::CacheCommand,
     data::Version,
 };
-
-use super::playback::approach;
 
 /// The most steps that a fork takes towards one target.
 const MAX_STEPS: usize = 20_000;
@@ -168,7 +166,7 @@ impl LastLook {
             if target.state(&self.run).is_some() {
                 return;
             }
-            approach(target, &mut self.run);
+            approach(target, &mut self.run, 1);
         }
     }
 }

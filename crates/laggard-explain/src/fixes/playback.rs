@@ -7,17 +7,13 @@ use std::{collections::BTreeMap, sync::Arc, task::Poll};
 
 use laggard_preset::written_entries;
 use laggard_run::{
-    CommandSource, QuietTime, Timeline,
+    Player, Progress, QuietTime, Timeline,
     check::run_history::RunOperation,
     is_cut_off,
-    script::{
-        CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner, StepFailure, StepResult, has_given,
-        step_command,
-    },
+    script::{RunTarget, ScriptRunner, StepFailure, StepResult, has_given, step_command},
 };
 use laggard_sim::{
     EventKind, OperationId, RunPosition, Seed, SimTime,
-    action::{Command, WorkloadSwitch},
     scenario::{PresetChange, Scenario, StepAction, StepTiming},
 };
 
@@ -27,7 +23,7 @@ use crate::{
     statistics::{LatencyRecorder, RunCount, RunFigures},
 };
 
-/// The facts are read after about this many steps, before the journal can drop them.
+/// The facts are read after about this many steps, before the fact log can drop them.
 const OBSERVATION_INTERVAL: u64 = 200;
 
 /// A run that is being played.
@@ -35,8 +31,6 @@ const OBSERVATION_INTERVAL: u64 = 200;
 pub(super) struct Playback {
     replay: CommandReplay,
     stage: Stage,
-    /// The point that the run must reach before its stage goes on.
-    target: Option<RunTarget>,
     /// The last step whose facts have been read.
     observed: u64,
     latencies: LatencyRecorder,
@@ -49,17 +43,14 @@ pub(super) struct Playback {
 enum Stage {
     /// The playhead moves to the furthest position that the run has reached.
     Recorded(RunPosition),
-    Script(ScriptRunner),
+    /// The script and the end of the run are played.
+    Playing(Player),
     /// The commands are repeated. The run then goes on until the time that corresponds to `end`,
     /// or stops at once if there is none.
     Commands {
         commands: Arc<[TimedCommand]>,
         end: Option<SimTime>,
     },
-    /// The workload is stopped, and the run settles.
-    Settling,
-    /// The last operations get their answers.
-    Answers,
     Ended,
 }
 
@@ -79,8 +70,8 @@ pub(super) struct PlayedRun {
 impl Playback {
     /// Plays the script of `scenario`.
     pub(super) fn of_script(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        let run = Timeline::new(Arc::clone(&scenario), seed);
-        let stage = Stage::Script(ScriptRunner::new(scenario));
+        let run = Timeline::new(scenario, seed);
+        let stage = Stage::Playing(Player::of_script(&run));
         Self::new(CommandReplay::unwatched(run), stage)
     }
 
@@ -108,7 +99,6 @@ impl Playback {
             observed: replay.run.position().step,
             replay,
             stage,
-            target: None,
             latencies: LatencyRecorder::default(),
             answered: BTreeMap::new(),
             refused_steps: 0,
@@ -177,30 +167,19 @@ impl Playback {
 
     fn step(&mut self) {
         let run = &mut self.replay.run;
-        if let Some(target) = &self.target
-            && target.state(run).is_none()
-        {
-            approach(target, run);
-            return;
-        }
-        self.target = None;
-
         let mut steps = usize::try_from(OBSERVATION_INTERVAL).unwrap_or(usize::MAX);
         match &mut self.stage {
             Stage::Recorded(end) => {
                 if run.seek_within(*end, &mut steps) {
-                    self.resume_script();
+                    self.stage = Stage::Playing(rest_of_script(run).unwrap_or_else(Player::ending));
                 }
             }
-            Stage::Script(runner) => match runner.poll(run) {
-                RunnerPoll::Pending(target) => self.target = Some(target),
-                RunnerPoll::StepDone(step) => {
+            Stage::Playing(player) => match player.make_move(run) {
+                Progress::StepDone(step) => {
                     self.refused_steps += u64::from(is_refused(&step, run.simulation().scenario()));
                 }
-                RunnerPoll::Finished => {
-                    self.target = RunTarget::end_of_workload(run);
-                    self.stage = Stage::Settling;
-                }
+                Progress::Ended => self.stage = Stage::Ended,
+                Progress::Moved | Progress::ScriptEnded | Progress::OutOfSteps => {}
             },
             Stage::Commands { commands, end } => {
                 if let Some(timed) = commands.get(self.replay.repeated.len()) {
@@ -214,64 +193,44 @@ impl Playback {
                     let end = last.map_or(end, |it| {
                         it.done.time + end.since(it.timed.original.position.time)
                     });
-                    self.target = Some(RunTarget::Time(end));
-                    self.stage = Stage::Settling;
+                    let player = Player::ending().after(RunTarget::Time(end), &self.replay.run);
+                    self.stage = Stage::Playing(player);
                 } else {
-                    self.stage = Stage::Ended;
-                }
-            }
-            Stage::Settling => {
-                if run.simulation().workload_running() {
-                    let stop = Command::Workload(WorkloadSwitch::Stop);
-                    // If the log is full, the workload runs on until the target is missed.
-                    drop(run.apply(stop, CommandSource::Program));
-                }
-                self.target = Some(RunTarget::rest(run));
-                self.stage = Stage::Answers;
-            }
-            Stage::Answers => {
-                let is_waiting = run.simulation().operations_with_timeout() > 0;
-                if !is_waiting || !run.step_within(SimTime(u64::MAX)) {
                     self.stage = Stage::Ended;
                 }
             }
             Stage::Ended => {}
         }
     }
+}
 
-    /// Goes on with the commands that the script has left. There are none if the user gave the
-    /// last command, and has thus left the script.
-    fn resume_script(&mut self) {
-        self.stage = Stage::Settling;
-        let run = &self.replay.run;
-        let scenario = run.simulation().scenario();
-        let Some(last) = TimedCommand::all_before(run, u64::MAX).pop() else {
-            return;
-        };
-        let (played, rest) = scenario.script.split_at(last.next_step);
-        let is_in_script = played
-            .last()
-            .is_some_and(|it| has_given(it, &last.original));
-        if !is_in_script || rest.iter().all(|step| step_command(step).is_none()) {
-            return;
-        }
-
-        // The pauses right after the last command have already begun.
-        let mut resumes = last.original.position.time;
-        let mut next = last.next_step;
-        for step in rest {
-            match (&step.timing, &step.action) {
-                (StepTiming::Next, StepAction::Pause(span)) => resumes = resumes + *span,
-                (StepTiming::Next, StepAction::Say(_)) => {}
-                _ => break,
-            }
-            next += 1;
-        }
-        let mut runner = ScriptRunner::new(Arc::clone(scenario));
-        runner.go_to(next, resumes);
-        self.target = Some(RunTarget::Time(resumes));
-        self.stage = Stage::Script(runner);
+/// Returns a player for the commands that the script of `run` has left. There are none if the user
+/// gave the last command, and has thus left the script.
+fn rest_of_script(run: &Timeline) -> Option<Player> {
+    let scenario = run.simulation().scenario();
+    let last = TimedCommand::all_before(run, u64::MAX).pop()?;
+    let (played, rest) = scenario.script.split_at(last.next_step);
+    let is_in_script = played
+        .last()
+        .is_some_and(|it| has_given(it, &last.original));
+    if !is_in_script || rest.iter().all(|step| step_command(step).is_none()) {
+        return None;
     }
+
+    // The pauses right after the last command have already begun.
+    let mut resumes = last.original.position.time;
+    let mut next = last.next_step;
+    for step in rest {
+        match (&step.timing, &step.action) {
+            (StepTiming::Next, StepAction::Pause(span)) => resumes = resumes + *span,
+            (StepTiming::Next, StepAction::Say(_)) => {}
+            _ => break,
+        }
+        next += 1;
+    }
+    let mut runner = ScriptRunner::new(Arc::clone(scenario));
+    runner.go_to(next, resumes);
+    Some(Player::resuming(runner).after(RunTarget::Time(resumes), run))
 }
 
 /// Returns true if a step could not be performed. A script's own step may wait in vain, because it
@@ -284,16 +243,4 @@ fn is_refused(step: &StepResult, scenario: &Scenario) -> bool {
         }
         Some(_) => true,
     }
-}
-
-/// Takes one step towards `target`, or passes over the quiet time before it.
-pub(super) fn approach(target: &RunTarget, run: &mut Timeline) {
-    if target.is_unmoved_by_quiet_time() && run.pass_quiet_time(target.limit()) {
-        return;
-    }
-    let until = match target {
-        RunTarget::Time(time) => *time,
-        _ => run.position().time + CHECK_INTERVAL,
-    };
-    target.advance(run, until);
 }

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use laggard_explain::describe_failure;
 use laggard_run::{
-    Timeline,
+    Player, Progress, Timeline,
     check::Verdict,
-    script::{CHECK_INTERVAL, DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptRunner, step_command},
+    script::{RunTarget, step_command},
 };
 use laggard_sim::{
     RunPosition, Seed,
@@ -253,28 +253,23 @@ pub(crate) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), M
     /// The limit for checking the goal. It is higher, because the teacher chooses the goal and its
     /// cost.
     const MAX_GOAL_COST: u64 = 100 * MAX_COST;
-    let mut runner = ScriptRunner::new(Arc::clone(timeline.simulation().scenario()));
+    let mut player = Player::of_script(timeline);
     let mut cost = 0;
     let mut goal_cost = 0;
     while !timeline.meets(&goal.reached) {
-        match runner.poll(timeline) {
-            RunnerPoll::Pending(_) if cost > MAX_COST || goal_cost > MAX_GOAL_COST => {
-                return Err(MissedGoal::TooLong {
-                    step: runner.next(),
-                });
+        if let (Some(target), Some(step)) = (player.target(), player.next_step()) {
+            if cost > MAX_COST || goal_cost > MAX_GOAL_COST {
+                return Err(MissedGoal::TooLong { step });
             }
-            RunnerPoll::Pending(target) => {
-                let (span, checks) = match &target {
-                    RunTarget::Condition { condition, .. } => {
-                        (CHECK_INTERVAL, check_cost(condition, timeline))
-                    }
-                    _ => (DEFAULT_LIMIT, 0),
-                };
-                cost += 1 + checks;
-                goal_cost += check_cost(&goal.reached, timeline);
-                target.advance(timeline, timeline.position().time + span);
+            cost += 1;
+            if let RunTarget::Condition { condition, .. } = target {
+                cost += check_cost(condition, timeline);
             }
-            RunnerPoll::StepDone(result) => {
+            goal_cost += check_cost(&goal.reached, timeline);
+        }
+        match player.make_move(timeline) {
+            Progress::Moved | Progress::OutOfSteps => {}
+            Progress::StepDone(result) => {
                 if let Some(why) = describe_failure(&result, timeline) {
                     return Err(MissedGoal::StepFailed {
                         step: result.step,
@@ -282,8 +277,8 @@ pub(crate) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), M
                     });
                 }
             }
-            RunnerPoll::Finished if is_reached_by_waiting(goal, timeline) => break,
-            RunnerPoll::Finished => return Err(MissedGoal::NotReached),
+            Progress::ScriptEnded if is_reached_by_waiting(goal, timeline) => break,
+            Progress::ScriptEnded | Progress::Ended => return Err(MissedGoal::NotReached),
         }
     }
     Ok(())

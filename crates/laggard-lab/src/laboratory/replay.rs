@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use laggard_run::{
-    CannotTravel, RewriteKind, TimelineRewrite,
-    script::{RunnerPoll, ScriptRunner, StepResult},
+    CannotTravel, Player, Progress, RewriteKind, TimelineRewrite,
+    script::{RunTarget, ScriptRunner, StepResult},
 };
 use laggard_sim::{RunPosition, Seed, SimTime, action::Command, scenario::Scenario};
 
@@ -66,33 +66,31 @@ impl Laboratory {
             attempt.check(&self.timeline);
         }
         match source {
-            ReplaySource::Session(failure) => self.session_step(failure),
+            ReplaySource::Session { player, failure } => self.session_step(player, failure),
             ReplaySource::Journal(journal) => self.journal_step(journal),
             #[cfg(feature = "reload")]
             ReplaySource::Reload(plan) => self.reload_step(plan),
         }
     }
 
-    fn session_step(&mut self, failure: &mut Option<String>) -> bool {
-        match self.runner.poll(&mut self.timeline) {
-            RunnerPoll::Pending(target) => {
-                if target.limit() == SimTime(u64::MAX) && self.timeline.next_at().is_none() {
-                    *failure = Some("the session waits for an event that never comes".into());
-                    return false;
-                }
-                target.advance(&mut self.timeline, target.limit());
-            }
-            RunnerPoll::StepDone(StepResult {
+    fn session_step(&mut self, player: &mut Player, failure: &mut Option<String>) -> bool {
+        let has_no_deadline = |target: &RunTarget| target.limit() == SimTime(u64::MAX);
+        if player.target().is_some_and(has_no_deadline) && self.timeline.next_at().is_none() {
+            *failure = Some("the session waits for an event that never comes".into());
+            return false;
+        }
+        match player.make_move(&mut self.timeline) {
+            Progress::StepDone(StepResult {
                 step,
                 failed: Some(why),
                 ..
             }) => {
                 failure.get_or_insert_with(|| format!("step {} of the session: {why}", step + 1));
+                true
             }
-            RunnerPoll::StepDone(_) => {}
-            RunnerPoll::Finished => return false,
+            Progress::Moved | Progress::StepDone(_) => true,
+            Progress::ScriptEnded | Progress::Ended | Progress::OutOfSteps => false,
         }
-        true
     }
 
     /// Applies the commands of a journal again, and lets the script repeat its steps between them.
@@ -136,7 +134,7 @@ impl Laboratory {
     /// Replaces this laboratory with the one that has finished the replay.
     fn finish_replay(&mut self, mut fresh: Self, source: ReplaySource) {
         match source {
-            ReplaySource::Session(failure) => {
+            ReplaySource::Session { failure, .. } => {
                 fresh.timeline.seek(RunPosition::default());
                 fresh.runner = ScriptRunner::finished(Arc::clone(&fresh.scenario));
                 fresh.notify(
@@ -227,11 +225,14 @@ impl Laboratory {
             PendingReplay::Fresh(fresh, source) => {
                 let given = fresh.timeline.pruned_commands() + fresh.timeline.log().len();
                 let (what, done, all) = match source {
-                    ReplaySource::Session(_) => (
-                        "as it was saved",
-                        fresh.runner.next(),
-                        fresh.scenario.script.len(),
-                    ),
+                    ReplaySource::Session { player, .. } => {
+                        let steps = fresh.scenario.script.len();
+                        (
+                            "as it was saved",
+                            player.next_step().unwrap_or(steps),
+                            steps,
+                        )
+                    }
                     ReplaySource::Journal(journal) => {
                         ("as it ended", given, journal.run.commands.len())
                     }
@@ -294,10 +295,11 @@ impl Laboratory {
     pub(super) fn load(&mut self, scenario: Arc<Scenario>, start: LaboratoryOptions) {
         let fresh = Self::new(scenario, start);
         if fresh.scenario.is_saved_session() {
-            self.start_replay(PendingReplay::Fresh(
-                Box::new(fresh),
-                ReplaySource::Session(None),
-            ));
+            let source = ReplaySource::Session {
+                player: Box::new(Player::of_script(&fresh.timeline)),
+                failure: None,
+            };
+            self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
         } else {
             self.replace_with(fresh);
         }

@@ -3,7 +3,7 @@
 use std::{collections::VecDeque, sync::Arc, time::Duration};
 
 use laggard_run::{
-    Timeline, TimelineRewrite,
+    Player, Timeline, TimelineRewrite,
     check::{AnomalyKind, ConsistencyChecker},
     script::{RunTarget, ScriptPosition, ScriptRunner, StepResult},
 };
@@ -116,9 +116,12 @@ pub(super) enum PendingReplay {
 
 #[derive(Debug)]
 pub(super) enum ReplaySource {
-    /// The script of a saved session. The field describes the first step that could not be
-    /// repeated.
-    Session(Option<String>),
+    /// The script of a saved session.
+    Session {
+        player: Box<Player>,
+        /// Describes the first step that could not be repeated.
+        failure: Option<String>,
+    },
     Journal(JournalReplay),
     /// A replay of the current run with a changed preset.
     #[cfg(feature = "reload")]
