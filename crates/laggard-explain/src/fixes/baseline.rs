@@ -10,7 +10,7 @@ use super::{
     last_look::Damage,
     playback::{Playback, PlayedRun},
     problem::Problem,
-    story::{Story, has_only_scripted_commands, is_part_of},
+    schedule::{Schedule, has_only_scripted_commands, is_part_of},
 };
 use crate::cause::{Cause, CauseKind};
 
@@ -20,7 +20,7 @@ pub(super) struct Baseline {
     pub(super) problem: Problem,
     /// The kinds of its cause, the most decisive first.
     pub(super) causes: Vec<CauseKind>,
-    pub(super) story: Story,
+    pub(super) schedule: Schedule,
     pub(super) played: PlayedRun,
     pub(super) damage: Damage,
     pub(super) circumstances: Circumstances,
@@ -43,7 +43,7 @@ enum Stage {
     /// The run is played on, to get all its commands.
     Completion,
     /// Those commands are repeated.
-    Repetition(Story),
+    Repetition(Schedule),
 }
 
 /// What is left of a [`BaselineRun`] after a slice of work.
@@ -87,15 +87,15 @@ impl BaselineRun {
         let played = playback.finish();
         let (playback, stage) = match stage {
             Stage::Script if is_part_of(&asked, &played.run) => {
-                return judged(problem, Story::of(&played.run, true), played, &asked);
+                return judged(problem, Schedule::of(&played.run, true), played, &asked);
             }
             Stage::Script => (Playback::continuing(&asked), Stage::Completion),
             Stage::Completion => {
-                let story = Story::of(&played.run, false);
-                let playback = story.play(&story.unchanged(), story.seed);
-                (playback, Stage::Repetition(story))
+                let schedule = Schedule::of(&played.run, false);
+                let playback = schedule.play(&schedule.unchanged(), schedule.seed);
+                (playback, Stage::Repetition(schedule))
             }
-            Stage::Repetition(story) => return judged(problem, story, played, &asked),
+            Stage::Repetition(schedule) => return judged(problem, schedule, played, &asked),
         };
         Progress::Unfinished(Box::new(Self {
             problem,
@@ -107,7 +107,7 @@ impl BaselineRun {
 }
 
 /// If the judge found nothing wrong with the unchanged run, any change would pass for a fix.
-fn judged(problem: Problem, story: Story, played: PlayedRun, asked: &Timeline) -> Progress {
+fn judged(problem: Problem, schedule: Schedule, played: PlayedRun, asked: &Timeline) -> Progress {
     let judge = Judge {
         problem: &problem,
         played: &played,
@@ -122,7 +122,7 @@ fn judged(problem: Problem, story: Story, played: PlayedRun, asked: &Timeline) -
         causes: cause.map(|cause| cause.kinds).unwrap_or_default(),
         circumstances: Circumstances::of(&problem, asked, &played.run),
         problem,
-        story,
+        schedule,
         played,
         damage,
     }))

@@ -7,7 +7,7 @@ use laggard_sim::Seed;
 use super::{
     FixReport,
     playback::Playback,
-    story::{ChangedPreset, Story},
+    schedule::{ChangedPreset, Schedule},
 };
 use crate::statistics::{FigureEstimates, PooledFigures, RunFigures};
 
@@ -38,13 +38,13 @@ pub(super) struct FigureRuns {
 }
 
 impl FigureRuns {
-    pub(super) fn new(story: &Story, report: &FixReport) -> Self {
+    pub(super) fn new(schedule: &Schedule, report: &FixReport) -> Self {
         let fixed = report.groups().into_iter().flat_map(|group| group.fixes);
         let presets = fixed.map(|tested| ChangedPreset {
             change: tested.fix.change.clone(),
             scenario: tested.scenario.clone(),
         });
-        let presets = std::iter::once(story.unchanged()).chain(presets);
+        let presets = std::iter::once(schedule.unchanged()).chain(presets);
         Self {
             rows: presets.map(|it| (it, PooledFigures::default())).collect(),
             round: Vec::new(),
@@ -59,12 +59,12 @@ impl FigureRuns {
     }
 
     /// Works on one run. Returns new figures when the number of seeds has doubled, and at the end.
-    pub(super) fn advance(&mut self, story: &Story, left: &mut u64) -> Option<FixFigures> {
+    pub(super) fn advance(&mut self, schedule: &Schedule, left: &mut u64) -> Option<FixFigures> {
         let seed = Seed(self.seeds + 1);
         let (preset, _) = &self.rows[self.round.len()];
         let playback = self
             .playback
-            .get_or_insert_with(|| story.play(preset, seed));
+            .get_or_insert_with(|| schedule.play(preset, seed));
         if playback.advance(left) == Poll::Pending {
             return None;
         }

@@ -139,8 +139,8 @@ impl FixSearch {
         } else if self.scope == Scope::EverythingWithFigures {
             let runs = self
                 .figure_runs
-                .get_or_insert_with(|| FigureRuns::new(&baseline.story, &self.report));
-            if let Some(figures) = runs.advance(&baseline.story, left) {
+                .get_or_insert_with(|| FigureRuns::new(&baseline.schedule, &self.report));
+            if let Some(figures) = runs.advance(&baseline.schedule, left) {
                 self.report.figures = Some(figures.into());
             }
         }
@@ -148,7 +148,7 @@ impl FixSearch {
 
     /// Lists every fix that the system has. Those for the most decisive cause come first.
     fn list_fixes(&mut self, baseline: Box<Baseline>) {
-        let platform = Platform::of(&baseline.story.scenario);
+        let platform = Platform::of(&baseline.schedule.scenario);
         let rank_among =
             |causes: &[CauseKind]| baseline.causes.iter().position(|it| causes.contains(it));
         let mut fixes = all_fixes(&baseline.circumstances, &baseline.causes);
@@ -159,7 +159,7 @@ impl FixSearch {
             .iter()
             .find(|it| it.system == platform && rank_among(&it.causes).is_some());
         self.report.is_about_workload =
-            baseline.problem.is_everywhere() && baseline.story.scenario.workload.is_some();
+            baseline.problem.is_everywhere() && baseline.schedule.scenario.workload.is_some();
         self.report.is_about_replica =
             matches!(baseline.problem.symptom, Symptom::StaleReplica(..));
         self.baseline = Some(baseline);

@@ -14,8 +14,8 @@ use super::{
     baseline::Baseline,
     judge::{Allowances, Judge},
     playback::{Playback, PlayedRun},
+    schedule::ChangedPreset,
     shift::FaultShift,
-    story::ChangedPreset,
 };
 
 /// A fix must also hold in these runs.
@@ -66,11 +66,11 @@ pub(super) enum Progress {
 impl Trial {
     /// Returns `None` if the preset refuses the fix.
     pub(super) fn new(fix: Fix, baseline: &Baseline) -> Option<Self> {
-        let story = &baseline.story;
-        let preset = changed_preset(&fix, &story.scenario)?;
-        let (playback, stage) = match story.find_waits(&preset) {
+        let schedule = &baseline.schedule;
+        let preset = changed_preset(&fix, &schedule.scenario)?;
+        let (playback, stage) = match schedule.find_waits(&preset) {
             Some(playback) => (playback, Stage::FindingWaits),
-            None => (story.play(&preset, story.seed), Stage::OwnRun),
+            None => (schedule.play(&preset, schedule.seed), Stage::OwnRun),
         };
         Some(Self {
             fix,
@@ -99,8 +99,8 @@ impl Trial {
             Stage::FindingWaits => runs.after_finding_waits(&played),
             Stage::OwnRun => runs.after_own_run(&played),
             Stage::Varied(next, outcome, price) => {
-                // A variation in which a step is refused tells another story, and proves nothing.
-                if runs.is_same_story(&played) && !runs.holds_in(&played) {
+                // A variation in which a step is refused follows another schedule, and proves nothing.
+                if runs.is_same_schedule(&played) && !runs.holds_in(&played) {
                     return runs.tested(FixOutcome::OnlyAtThatMoment, price);
                 }
                 runs.vary(next, outcome, price)
@@ -119,18 +119,18 @@ struct Runs<'a> {
 
 impl Runs<'_> {
     fn after_finding_waits(mut self, played: &PlayedRun) -> Progress {
-        let story = &self.baseline.story;
+        let schedule = &self.baseline.schedule;
         let change = played
             .added_waits
-            .added_to(&self.fix.change, &story.scenario);
+            .added_to(&self.fix.change, &schedule.scenario);
         if change != self.fix.change {
             self.fix.change = change;
-            let Some(preset) = changed_preset(&self.fix, &story.scenario) else {
+            let Some(preset) = changed_preset(&self.fix, &schedule.scenario) else {
                 return Progress::Void;
             };
             self.preset = preset;
         }
-        let playback = story.play(&self.preset, story.seed);
+        let playback = schedule.play(&self.preset, schedule.seed);
         self.go_on(playback, Stage::OwnRun)
     }
 
@@ -138,8 +138,8 @@ impl Runs<'_> {
         let original = &self.baseline.played;
         let is_unchanged = played.run.position() == original.run.position()
             && played.figures == original.figures
-            && has_same_settings(&self.preset.scenario, &self.baseline.story.scenario);
-        if is_unchanged || !self.is_same_story(played) {
+            && has_same_settings(&self.preset.scenario, &self.baseline.schedule.scenario);
+        if is_unchanged || !self.is_same_schedule(played) {
             return Progress::Void;
         }
         let price = Price::of(played, original);
@@ -152,7 +152,7 @@ impl Runs<'_> {
         }
     }
 
-    fn is_same_story(&self, played: &PlayedRun) -> bool {
+    fn is_same_schedule(&self, played: &PlayedRun) -> bool {
         let original = &self.baseline.played;
         played.refused_steps <= original.refused_steps
             && played.operations.len() == original.operations.len()
@@ -178,13 +178,13 @@ impl Runs<'_> {
 
     /// Begins the first variation from `first` on that is possible, or else ends the trial.
     fn vary(self, first: usize, outcome: FixOutcome, price: Price) -> Progress {
-        let story = &self.baseline.story;
+        let schedule = &self.baseline.schedule;
         for (index, variation) in VARIATIONS.into_iter().enumerate().skip(first) {
             let playback = match variation {
                 _ if self.steps > MAX_STEPS => break,
-                Variation::Shift(shift) => story.play_shifted(&self.preset, shift),
+                Variation::Shift(shift) => schedule.play_shifted(&self.preset, shift),
                 Variation::SeedAfter(distance) => {
-                    Some(story.play(&self.preset, Seed(story.seed.0.wrapping_add(distance))))
+                    Some(schedule.play(&self.preset, Seed(schedule.seed.0.wrapping_add(distance))))
                 }
             };
             if let Some(playback) = playback {

@@ -15,7 +15,7 @@ use super::{
 use crate::replay::TimedCommand;
 
 #[derive(Debug)]
-pub(super) struct Story {
+pub(super) struct Schedule {
     pub(super) scenario: Arc<Scenario>,
     pub(super) seed: Seed,
     /// True if the script alone gives this run.
@@ -31,8 +31,8 @@ pub(super) struct ChangedPreset {
     pub(super) scenario: Arc<Scenario>,
 }
 
-impl Story {
-    /// Returns the story of a run that has ended.
+impl Schedule {
+    /// Returns the schedule of a run that has ended.
     pub(super) fn of(ended: &Timeline, is_scripted: bool) -> Self {
         Self {
             scenario: Arc::clone(ended.simulation().scenario()),
@@ -53,7 +53,7 @@ impl Story {
         }
     }
 
-    /// Plays the story with a changed preset.
+    /// Plays the schedule with a changed preset.
     pub(super) fn play(&self, preset: &ChangedPreset, seed: Seed) -> Playback {
         if self.is_scripted {
             return Playback::of_script(Arc::clone(&preset.scenario), seed);
