@@ -171,7 +171,7 @@ impl Narrator<'_> {
             }
             DiagnosisSubject::Anomaly(anomaly) => {
                 if let Some(read) = cached_read(self.timeline, anomaly) {
-                    lines.extend(read.cached.and_then(|it| it.race).map(race_rule_text));
+                    lines.extend(read.cached.and_then(|hit| hit.race).map(race_rule_text));
                 } else {
                     let replica = lagging_replica(self.timeline, anomaly);
                     let report = report(replica, anomaly.lagging_key());
@@ -312,7 +312,7 @@ impl Narrator<'_> {
         }
         if let Some(view) = simulation.sql_view(node) {
             // The cause has named the obstacle, unless a failover has stranded the write.
-            if explained.is_none_or(|write| stranded.iter().any(|it| it.id == write)) {
+            if explained.is_none_or(|write| stranded.iter().any(|stranded| stranded.id == write)) {
                 lines.extend(standby_lines(node, &view, newest, &names));
             }
             lines.extend(monitoring_text(node, &view, &names));

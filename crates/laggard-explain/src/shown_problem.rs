@@ -56,12 +56,14 @@ impl ShownProblem {
         let newer = newer_operations(timeline, latest);
         let newest = newer
             .first()
-            .and_then(|it| Self::of_operation(timeline, it));
+            .and_then(|operation| Self::of_operation(timeline, operation));
         if has_newer_conflict(timeline, latest) {
             return told_problem;
         }
         let is_replaced = operation_of(timeline, latest).is_some_and(|old| {
-            let kind = |it: &RunOperation| (it.client, it.key, it.act.is_read());
+            let kind = |operation: &RunOperation| {
+                (operation.client, operation.key, operation.act.is_read())
+            };
             newer
                 .iter()
                 .any(|new| new.op > old.op && kind(new) == kind(old))
@@ -110,7 +112,7 @@ fn latest_anomaly(timeline: &Timeline) -> Option<&Arc<Anomaly>> {
     let mut in_step = anomalies.in_step(last.position.step);
     Some(
         in_step
-            .find(|it| it.kind == AnomalyKind::LostWrite)
+            .find(|anomaly| anomaly.kind == AnomalyKind::LostWrite)
             .unwrap_or(last),
     )
 }
@@ -135,11 +137,12 @@ fn newer_operations<'a>(timeline: &'a Timeline, anomaly: &Anomaly) -> Vec<&'a Ru
         .rev()
         .take(MAX_LOOKBACK);
     recent
-        .filter(|it| {
-            it.returned
+        .filter(|operation| {
+            operation
+                .returned
                 .is_some_and(|returned| returned.position > anomaly.position)
         })
-        .filter(|it| is_commanded(it))
+        .filter(|operation| is_commanded(operation))
         .collect()
 }
 
@@ -159,8 +162,9 @@ fn repeated_failure(timeline: &Timeline, operation: &RunOperation) -> Option<Ano
         return None;
     }
     let mut anomalies = timeline.ledger().anomalies().iter().rev();
-    let first = anomalies
-        .find(|it| it.kind == AnomalyKind::Unavailable && it.client == Some(operation.client))?;
+    let first = anomalies.find(|anomaly| {
+        anomaly.kind == AnomalyKind::Unavailable && anomaly.client == Some(operation.client)
+    })?;
     Some(Anomaly {
         position: operation.returned?.position,
         key: operation.key,

@@ -74,8 +74,10 @@ pub fn simplification_lines(run: &Timeline) -> Vec<String> {
     };
     SIMPLIFICATIONS
         .iter()
-        .filter(|it| it.systems.contains(&system) && (it.is_met)(run))
-        .map(|it| format!("Simplified: {}.", it.text))
+        .filter(|simplification| {
+            simplification.systems.contains(&system) && (simplification.is_met)(run)
+        })
+        .map(|simplification| format!("Simplified: {}.", simplification.text))
         .collect()
 }
 
@@ -90,8 +92,9 @@ fn timeouts_beside_spare_nodes(run: &Timeline) -> impl Iterator<Item = &RunOpera
     let has_spare = settings.protocol.has_sloppy_quorum()
         && run.simulation().member_ids().count() > usize::from(settings.copies);
     let operations = run.history().operations.iter();
-    operations
-        .filter(move |it| has_spare && matches!(it.answer, Some(OperationOutcome::TimedOut { .. })))
+    operations.filter(move |operation| {
+        has_spare && matches!(operation.answer, Some(OperationOutcome::TimedOut { .. }))
+    })
 }
 
 fn timed_out_beside_spare_nodes(run: &Timeline) -> bool {
@@ -108,7 +111,7 @@ fn timed_out_after_freeze(run: &Timeline) -> bool {
     !has_detector
         && timeouts_beside_spare_nodes(run).any(|operation| {
             let fault = commands_before(run, operation.invoked.position)
-                .rfind(|it| matches!(it, Command::Fault(..)));
+                .rfind(|command| matches!(command, Command::Fault(..)));
             matches!(fault, Some(Command::Fault(NodeFault::Freeze, _)))
         })
 }
@@ -116,9 +119,9 @@ fn timed_out_after_freeze(run: &Timeline) -> bool {
 fn found_no_owner(run: &Timeline) -> bool {
     let mut operations = run.history().operations.iter();
     run.simulation().settings().protocol.has_sloppy_quorum()
-        && operations.any(|it| {
+        && operations.any(|operation| {
             matches!(
-                it.answer,
+                operation.answer,
                 Some(OperationOutcome::Unavailable { alive: 0, .. })
             )
         })
@@ -140,7 +143,7 @@ fn crashed_just_after_write(run: &Timeline) -> bool {
                 && write
                     .accepted
                     .as_ref()
-                    .is_some_and(|it| is_just_before(it.position))
+                    .is_some_and(|accepted| is_just_before(accepted.position))
         })
     });
     has_crashed && run.ledger().lost_writes(run.simulation()) == 0
@@ -177,7 +180,7 @@ fn restarted_without_disk(run: &Timeline) -> bool {
             return false;
         };
         commands_before(run, logged.position)
-            .any(|it| *it == Command::Fault(NodeFault::Destroy, node))
+            .any(|command| *command == Command::Fault(NodeFault::Destroy, node))
     })
 }
 
@@ -204,7 +207,7 @@ fn promoted_again(run: &Timeline) -> bool {
             return false;
         };
         let was_replaced = commands_before(run, logged.position)
-            .any(|it| matches!(it, Command::Promote(other, _) if *other != node));
+            .any(|command| matches!(command, Command::Promote(other, _) if *other != node));
         was_replaced
             && run.history().operations.iter().any(|write| {
                 matches!(write.answer, Some(OperationOutcome::Written(_)))

@@ -110,8 +110,9 @@ fn stalest(timeline: &Timeline, first: Arc<Anomaly>) -> Arc<Anomaly> {
         return first;
     }
     let log = timeline.ledger().anomalies().iter();
-    let reads =
-        log.filter(|it| it.kind == first.kind && timeline.check_reachable(it.position).is_ok());
+    let reads = log.filter(|anomaly| {
+        anomaly.kind == first.kind && timeline.check_reachable(anomaly.position).is_ok()
+    });
     let stalest = reads.max_by_key(|read| (age(read), Reverse(read.number)));
     Arc::clone(stalest.unwrap_or(&first))
 }

@@ -121,7 +121,7 @@ impl ToldRead {
         let Some(read) = timeline
             .history()
             .operation(self.op)
-            .filter(|it| it.cached.is_some())
+            .filter(|read| read.cached.is_some())
         else {
             return false;
         };
@@ -143,8 +143,8 @@ impl ToldRead {
         let is_included = |anomaly: &&Arc<Anomaly>| {
             let write = anomaly.op.and_then(|op| history.operation(op));
             let attempts = write.map_or(&[][..], RunOperation::all_accepted).iter();
-            let counted =
-                attempts.filter(|it| found.reflects(&it.version, ConflictResolution::LogOrder));
+            let counted = attempts
+                .filter(|attempt| found.reflects(&attempt.version, ConflictResolution::LogOrder));
             counted.count() > 1
         };
         let anomalies = timeline.ledger().anomalies().iter().rev();
@@ -176,5 +176,6 @@ fn shows_loss(timeline: &Timeline, found: &KeyState, key: KeyId, lost: WriteId) 
     let record = timeline.ledger().record(key, lost);
     let winner = record.and_then(|record| Some(record.dropped_for?.0));
     let mut versions = found.versions().iter();
-    found.as_crdt().is_some() || versions.all(|it| it.id < lost || Some(it.id) == winner)
+    found.as_crdt().is_some()
+        || versions.all(|version| version.id < lost || Some(version.id) == winner)
 }

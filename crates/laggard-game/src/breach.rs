@@ -155,8 +155,9 @@ impl Breach<'_> {
             .ledger()
             .anomalies()
             .in_step(read.returned?.position.step);
-        let anomaly =
-            anomalies.find(|it| it.kind == AnomalyKind::StaleRead && it.op == Some(read.op))?;
+        let anomaly = anomalies.find(|anomaly| {
+            anomaly.kind == AnomalyKind::StaleRead && anomaly.op == Some(read.op)
+        })?;
         Some(format!(
             "{}, but {}'s read at {} missed it: {}",
             self.confirmation(*read.staleness.as_ref()?.missing.last()?)?,

@@ -138,7 +138,8 @@ fn cache_arrival_text(name: CacheMessageName, timeline: &Timeline) -> String {
     let is_set = policy.is_some_and(|policy| policy.on_write == WriteRule::Set);
     format!(
         "{}'s {} reaches {}",
-        name.client.map_or("the watcher", |it| names.client(it)),
+        name.client
+            .map_or("the watcher", |client| names.client(client)),
         cache_message_noun(name.kind, is_set),
         cache_receiver(name.kind)
     )

@@ -111,7 +111,7 @@ fn is_behind_cut_link(missing: MissingWrite<'_>) -> bool {
     cuts.retain(|episode| matches!(episode.kind, EpisodeKind::Partition(..)));
     !cuts.is_empty()
         && cuts.iter().all(Episode::is_cut_link)
-        && cuts.iter().any(|it| it.ended.is_none())
+        && cuts.iter().any(|cut| cut.ended.is_none())
 }
 
 /// The replica had the write, but a majority read may only return what is known to be committed.
@@ -155,8 +155,9 @@ fn missing_hint(missing: MissingWrite<'_>) -> Option<Draft> {
     let replica = run.replica(missing.replica);
     let episodes = missing.obstacles();
     let mut discards = write.record?.discards().iter();
-    let expired =
-        discards.find(|it| it.node == missing.replica && it.kind == DiscardKind::HintExpired);
+    let expired = discards.find(|discard| {
+        discard.node == missing.replica && discard.kind == DiscardKind::HintExpired
+    });
     let outlasts_window = |episode: &Episode| {
         episode.began.time + window < write.accepted.time
             && (episode.stops(missing.replica) || !matches!(episode.kind, EpisodeKind::Outage(..)))

@@ -165,7 +165,7 @@ impl OldEntry<'_> {
             draft.episodes = episodes(run.timeline);
             draft
                 .episodes
-                .retain(|it| it.overlaps(&(write.accepted..=at)));
+                .retain(|episode| episode.overlaps(&(write.accepted..=at)));
         }
         Some(draft)
     }

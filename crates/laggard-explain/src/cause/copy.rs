@@ -131,8 +131,8 @@ fn traced_state(simulation: &Simulation, trace: &MissingWriteTrace) -> CopyState
     let left = arrives.since(simulation.position().time);
     // A repair by hand sends the same messages as gossip.
     let is_gossip = simulation.settings().anti_entropy.is_some()
-        && simulation.messages().any(|it| {
-            it.id == *message && matches!(it.kind, MessageKind::Sync | MessageKind::SyncReply)
+        && simulation.messages().any(|sent| {
+            sent.id == *message && matches!(sent.kind, MessageKind::Sync | MessageKind::SyncReply)
         });
     match obstacle {
         None if is_gossip => CopyState::Gossiped(left),

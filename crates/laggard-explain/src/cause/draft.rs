@@ -140,11 +140,17 @@ impl Draft {
     /// Removes the steps that have no room, and the episodes that another step reports.
     pub(super) fn trim(&mut self) {
         self.entries.shared_sort_by_key(|entry| entry.role);
-        let essential = self.entries.partition_point(|it| it.role < Role::Faults);
+        let essential = self
+            .entries
+            .partition_point(|entry| entry.role < Role::Faults);
         self.entries.drain(essential.min(MAX_STEPS)..essential);
 
         let blamed = self.blamed_commands();
-        let is_told = |episode: &Episode| episode.command.is_some_and(|it| blamed.contains(&it));
+        let is_told = |episode: &Episode| {
+            episode
+                .command
+                .is_some_and(|command| blamed.contains(&command))
+        };
         self.episodes
             .retain(|episode| essential < MAX_STEPS && !is_told(episode));
         self.episodes.shared_sort_by_key(|episode| episode.began);
@@ -170,7 +176,11 @@ impl Draft {
         if let Some(first) = self.episodes.first() {
             let began = first.began;
             let text = episodes_text(&self.episodes, &timeline.simulation().names());
-            let commands: Vec<_> = self.episodes.iter().filter_map(|it| it.command).collect();
+            let commands: Vec<_> = self
+                .episodes
+                .iter()
+                .filter_map(|episode| episode.command)
+                .collect();
             self.add(Role::Faults, began, text).blame(commands);
         } else if let Some(first) = self.redundant_episodes.first() {
             let text = episodes_text(&self.redundant_episodes, &timeline.simulation().names());

@@ -78,7 +78,8 @@ impl Experiment<'_> {
         let suspected = std::mem::take(&mut draft.episodes);
         let mut all = episodes(self.timeline);
         all.retain(|episode| episode.began <= self.anomaly.position);
-        let all_faults: Vec<RunPosition> = all.iter().filter_map(|it| it.command).collect();
+        let all_faults: Vec<RunPosition> =
+            all.iter().filter_map(|episode| episode.command).collect();
         for candidates in [Vec::new(), suspected.clone(), all] {
             draft.episodes = candidates;
             draft.trim();
@@ -125,7 +126,7 @@ impl Experiment<'_> {
     /// Returns true if the anomaly is gone without everything that `draft` names.
     fn is_confirmed(&self, draft: &Draft) -> Option<bool> {
         let mut commands = draft.blamed_commands();
-        commands.extend(draft.episodes.iter().filter_map(|it| it.command));
+        commands.extend(draft.episodes.iter().filter_map(|episode| episode.command));
         self.prevents(&commands, &draft.retries)
     }
 
@@ -170,7 +171,8 @@ impl Experiment<'_> {
             let operation = own
                 .flatten()
                 .and_then(|op| replay.run.history().operation(op));
-            return operation.is_some_and(|it| it.answer.as_ref().is_none_or(is_failure));
+            return operation
+                .is_some_and(|operation| operation.answer.as_ref().is_none_or(is_failure));
         }
         let mut anomalies = replay.run.ledger().anomalies().iter();
         anomalies.any(|other| match own {
@@ -183,7 +185,11 @@ impl Experiment<'_> {
 
 /// Returns true if `draft` still names one of the `suspected` episodes.
 fn names_any(draft: &Draft, suspected: &[Episode]) -> bool {
-    let is_suspected = |episode: &Episode| suspected.iter().any(|it| it.began == episode.began);
+    let is_suspected = |episode: &Episode| {
+        suspected
+            .iter()
+            .any(|suspect| suspect.began == episode.began)
+    };
     draft.episodes.iter().any(is_suspected)
 }
 

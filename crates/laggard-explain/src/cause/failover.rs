@@ -122,8 +122,8 @@ pub(super) fn of_rollback(loss: Loss<'_>) -> Draft {
 fn add_undone_promotion(loss: Loss<'_>, draft: &mut Draft) -> Option<()> {
     let Loss { run, write, .. } = loss;
     let promotion = latest_promotion(run, &[write.coordinator?], write.accepted)?;
-    let is_latest =
-        promotions(run.timeline).rfind(|it| it.position <= loss.position) == Some(promotion);
+    let is_latest = promotions(run.timeline).rfind(|latest| latest.position <= loss.position)
+        == Some(promotion);
     let command = promotion.command(run.timeline).filter(|_| is_latest)?;
     let text = format!(
         "{} was promoted by hand, but the old {} kept its role.",
@@ -154,7 +154,9 @@ pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
             .reflects(write.version, conflicts)
             && simulation.hiding(write.version).all(|other| other != node)
     };
-    if let Some(promotion) = promotion_without(stranded).filter(|it| still_lacks(it.node)) {
+    if let Some(promotion) =
+        promotion_without(stranded).filter(|promotion| still_lacks(promotion.node))
+    {
         let mut draft = promoted_without(stranded, promotion);
         add_stopped_waiting(run, write, &mut draft);
         return Some(draft);
@@ -327,7 +329,7 @@ fn promotion_without(loss: Loss<'_>) -> Option<Promotion> {
         promotion.position <= loss.position
             && write
                 .coordinator
-                .is_none_or(|it| are_in_one_set(run, it, promotion.node))
+                .is_none_or(|coordinator| are_in_one_set(run, coordinator, promotion.node))
     };
     let lacked_it = |promotion: &Promotion| {
         let Some(record) = write.record else {
@@ -338,13 +340,16 @@ fn promotion_without(loss: Loss<'_>) -> Option<Promotion> {
         record
             .reflected(promotion.node)
             .is_none_or(|at| at > promotion.position.time)
-            && !discards.any(|it| it.node == promotion.node && it.position > promotion.position)
+            && !discards.any(|discard| {
+                discard.node == promotion.node && discard.position > promotion.position
+            })
     };
     let relevant = || promotions(run.timeline).filter(is_relevant);
-    let after = relevant().find(|it| it.position > write.accepted && lacked_it(it));
-    let before = relevant().rfind(|it| it.position < write.accepted);
+    let after =
+        relevant().find(|promotion| promotion.position > write.accepted && lacked_it(promotion));
+    let before = relevant().rfind(|promotion| promotion.position < write.accepted);
     before
-        .filter(|it| Some(it.node) != write.coordinator)
+        .filter(|promotion| Some(promotion.node) != write.coordinator)
         .or(after)
 }
 
@@ -355,7 +360,9 @@ fn emptied_primary(loss: Loss<'_>, promotion: Option<Promotion>) -> Option<NodeI
     match promotion {
         Some(promotion) => emptied.find(|node| *node == promotion.node),
         None => emptied.find(|node| {
-            loss.write.coordinator.is_none_or(|it| it == *node)
+            loss.write
+                .coordinator
+                .is_none_or(|coordinator| coordinator == *node)
                 && loss.run.simulation().is_primary(*node)
         }),
     }
@@ -379,7 +386,7 @@ fn restarted_primary(loss: Loss<'_>, primary: NodeId, promotion: Option<Promotio
     let outages = episodes(run.timeline);
     let outage = outages
         .iter()
-        .rfind(|it| it.stops(primary) && it.began <= loss.position);
+        .rfind(|outage| outage.stops(primary) && outage.began <= loss.position);
     if let Some(restarted) = outage.and_then(|outage| outage.ended) {
         let sentence = Sentence::new(format!("{name} came back as the {role} without"));
         draft.add(Role::Decisive, restarted, sentence.write(&write.words));

@@ -91,7 +91,9 @@ pub(super) fn episodes(timeline: &Timeline) -> Vec<Episode> {
         let kind = match &fault.kind {
             FaultKind::Partition { id, shape, .. } => EpisodeKind::Partition(*id, shape.clone()),
             FaultKind::Healed { id, .. } => {
-                end(&|it| matches!(it.kind, EpisodeKind::Partition(other, _) if other == *id));
+                end(
+                    &|episode| matches!(episode.kind, EpisodeKind::Partition(other, _) if other == *id),
+                );
                 continue;
             }
             FaultKind::Node {
@@ -157,13 +159,13 @@ pub(super) fn last_command(
 
 /// Describes `episodes`, which must be sorted and not empty, as of the time of the first.
 pub(super) fn episodes_text(episodes: &[Episode], names: &DisplayNames) -> String {
-    let together = episodes.partition_point(|it| it.began.time == episodes[0].began.time);
+    let together = episodes.partition_point(|episode| episode.began.time == episodes[0].began.time);
     let (first, later) = episodes.split_at(together);
     let mut text = episodes_clause(first, names);
     // The clause about an outage begins with the name of a replica.
     if first
         .iter()
-        .any(|it| matches!(it.kind, EpisodeKind::Partition(..)))
+        .any(|episode| matches!(episode.kind, EpisodeKind::Partition(..)))
     {
         text = capitalize(&text);
     }

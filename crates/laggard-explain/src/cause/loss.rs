@@ -51,7 +51,8 @@ pub(crate) fn loss_of(timeline: &Timeline, write: WriteId) -> Option<&Arc<Anomal
     let anomalies = timeline.ledger().anomalies();
     let first = &anomalies.of(AnomalyKind::LostWrite)?.first;
     let mut candidates = anomalies.iter().rev().chain([first]);
-    candidates.find(|it| it.kind == AnomalyKind::LostWrite && it.write == Some(write))
+    candidates
+        .find(|anomaly| anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(write))
 }
 
 impl Loss<'_> {
@@ -112,7 +113,8 @@ impl Loss<'_> {
         let mut commands = Vec::new();
         for discard in &discards {
             // A database may notice what it has lost only when it starts again.
-            let is_its = |it: &&Episode| it.stops(discard.node) && it.began <= discard.position;
+            let is_its =
+                |outage: &&Episode| outage.stops(discard.node) && outage.began <= discard.position;
             let outage = outages.iter().rfind(is_its);
             let began = outage.map_or(discard.position, |outage| outage.began);
             commands.extend(command_at(self.run.timeline, began));
@@ -159,7 +161,12 @@ impl Loss<'_> {
         let (Some(from), Some(record)) = (self.write.coordinator, self.write.record) else {
             return Vec::new();
         };
-        let had_it = |node: &NodeId| record.discards().iter().any(|it| it.node == *node);
+        let had_it = |node: &NodeId| {
+            record
+                .discards()
+                .iter()
+                .any(|discard| discard.node == *node)
+        };
         let period = self.write.accepted..=self.position;
         let owners = self.run.simulation().owners(self.write.version.key);
         // One replica that received the write would have saved it, so a few of them suffice.

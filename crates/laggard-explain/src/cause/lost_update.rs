@@ -83,7 +83,8 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
 fn kinds_of_stale_read(run: RunWords<'_>, read: &RunOperation) -> Vec<CauseKind> {
     let step = read.returned.map_or(0, |returned| returned.position.step);
     let mut anomalies = run.ledger().anomalies().in_step(step);
-    let stale = anomalies.find(|it| it.kind == AnomalyKind::StaleRead && it.op == Some(read.op));
+    let stale = anomalies
+        .find(|anomaly| anomaly.kind == AnomalyKind::StaleRead && anomaly.op == Some(read.op));
     let draft = stale.and_then(|anomaly| stale_read::of(run, anomaly));
     draft.map(|draft| draft.kinds).unwrap_or_default()
 }

@@ -113,7 +113,8 @@ fn gap(missing: MissingWrite<'_>) -> Option<Draft> {
     let mut commands = Vec::new();
     if has_lost_data || gap.kind == GapKind::Replaced {
         let mut outages = episodes(run.timeline).into_iter();
-        let outage = outages.rfind(|it| it.stops(missing.replica) && it.began <= gap.position);
+        let outage =
+            outages.rfind(|outage| outage.stops(missing.replica) && outage.began <= gap.position);
         commands.extend(outage.and_then(|outage| outage.command));
     }
     if !has_lost_data {

@@ -41,7 +41,7 @@ fn blame_retry(
     let period = began..=repeated;
     draft
         .episodes
-        .extend(episodes.filter(|it| it.overlaps(&period)));
+        .extend(episodes.filter(|episode| episode.overlaps(&period)));
 }
 
 /// Explains a counter that includes two attempts of one update.
@@ -53,7 +53,7 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
         let attempt = operation
             .all_accepted()
             .iter()
-            .find(|it| it.position == at)?;
+            .find(|candidate| candidate.position == at)?;
         run.write(anomaly.key, attempt.version.id)
     });
     let (first, second) = first.zip(second)?;

@@ -101,7 +101,7 @@ fn missed_write(run: RunWords<'_>, read: &RunOperation) -> Option<WriteId> {
     let missing = &read.staleness.as_ref()?.missing;
     let is_own = |write: &&WriteId| {
         let record = run.ledger().record(read.key, **write);
-        read.cached.is_none() && record.is_some_and(|it| it.writer() == Some(read.client))
+        read.cached.is_none() && record.is_some_and(|record| record.writer() == Some(read.client))
     };
     missing.iter().rfind(is_own).or(missing.last()).copied()
 }

@@ -101,7 +101,8 @@ fn stopped(missing: MissingWrite<'_>, kind: CauseKind, clause: String, at: RunPo
     draft.add(Role::Decisive, at, sentence);
     let from = missing.write.coordinator.unwrap_or(missing.replica);
     let mut earlier = episodes(missing.run.timeline).into_iter();
-    let episode = earlier.rfind(|it| it.began < at && it.hinders(from, missing.replica));
+    let episode =
+        earlier.rfind(|episode| episode.began < at && episode.hinders(from, missing.replica));
     draft.episodes.extend(episode);
     draft
 }

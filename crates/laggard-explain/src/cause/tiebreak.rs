@@ -125,7 +125,8 @@ pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
     let settings = run.simulation().settings();
     let rule = settings.conflict_resolution(key);
     let mut shown = missing.shown.versions().iter();
-    let winner = shown.find(|it| !settings.is_crdt(key) && rule.prefers(it, write.version))?;
+    let winner =
+        shown.find(|version| !settings.is_crdt(key) && rule.prefers(version, write.version))?;
     Some(of_preference(run, &run.write(key, winner.id)?, write))
 }
 
@@ -198,7 +199,12 @@ impl<'a> Rivals<'a> {
         if loser.accepted < winner.accepted {
             return None;
         }
-        let stamping = |write: &Write<'_>| write.record.map(|it| it.stamping).unwrap_or_default();
+        let stamping = |write: &Write<'_>| {
+            write
+                .record
+                .map(|record| record.stamping)
+                .unwrap_or_default()
+        };
         let true_time =
             |write: &Write<'_>| i64::try_from(write.accepted.time.as_nanos()).unwrap_or(i64::MAX);
         let error = |write: &Write<'_>| write.version.stamp.time.saturating_sub(true_time(write));
@@ -326,8 +332,11 @@ impl<'a> Rivals<'a> {
     /// Returns a draft with both writes, but without the step that says which one won.
     fn draft(self) -> Draft {
         let tiebreak = self.tiebreak();
-        let has_client_stamp =
-            |write: &Write<'_>| write.record.is_some_and(|it| it.stamping.is_by_client);
+        let has_client_stamp = |write: &Write<'_>| {
+            write
+                .record
+                .is_some_and(|record| record.stamping.is_by_client)
+        };
         let kind = match tiebreak {
             Tiebreak::Retry(_) => CauseKind::Retry,
             Tiebreak::ClientStamp(_) => CauseKind::ClientTimestamp,
@@ -384,7 +393,7 @@ impl<'a> Rivals<'a> {
         );
         let began = winner
             .operation
-            .map_or(winner.accepted, |it| it.invoked.position);
+            .map_or(winner.accepted, |operation| operation.invoked.position);
         super::retry::add_retry(run, client, winner, began, draft);
     }
 

@@ -88,7 +88,10 @@ fn keeper(loss: Loss<'_>) -> Option<NodeId> {
             && record
                 .reflected(*node)
                 .is_none_or(|at| at > loss.position.time)
-            && record.discards().iter().all(|it| it.node != *node)
+            && record
+                .discards()
+                .iter()
+                .all(|discard| discard.node != *node)
     })
 }
 

@@ -58,7 +58,7 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     earlier.retain(|episode| episode.began <= anomaly.position);
     draft.episodes = earlier
         .iter()
-        .filter(|it| it.overlaps(&period))
+        .filter(|episode| episode.overlaps(&period))
         .cloned()
         .collect();
     match outcome {

@@ -138,7 +138,7 @@ impl<'a> RunWords<'a> {
 
     pub(super) fn client(self, client: ClientId) -> String {
         let client = self.simulation().clients().get(client.index());
-        client.map_or_else(String::new, |it| short_name(&capitalize(&it.name)))
+        client.map_or_else(String::new, |client| short_name(&capitalize(&client.name)))
     }
 
     pub(super) fn key_name(self, key: KeyId) -> String {
@@ -147,7 +147,11 @@ impl<'a> RunWords<'a> {
 
     /// Returns a write of `key` or its initial value, or `None` if the run has forgotten the write.
     pub(super) fn write(self, key: KeyId, id: WriteId) -> Option<Write<'a>> {
-        if let Some(version) = self.ledger().initial_version(key).filter(|it| it.id == id) {
+        if let Some(version) = self
+            .ledger()
+            .initial_version(key)
+            .filter(|initial| initial.id == id)
+        {
             return Some(Write {
                 version,
                 record: None,
@@ -224,7 +228,7 @@ impl<'a> RunWords<'a> {
     fn version_words(self, version: &Version, operation: Option<&RunOperation>) -> WriteWords {
         let key = version.key;
         let value = version.value.to_string();
-        let (kind, text) = match (operation.map(|it| &*it.act), &version.value) {
+        let (kind, text) = match (operation.map(|operation| &*operation.act), &version.value) {
             (Some(KeyOperation::Update(update)), _) => (
                 WriteKind::Update,
                 self.keyed_value(key, &update.to_string()),

@@ -81,7 +81,8 @@ fn replicaof_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec<Comman
         primary: Some(primary),
         ..AdminTask::Follow.into()
     };
-    let mut own = Vec::from_iter(successor.map(|it| Command::Promote(it, PromotionMethod::Hand)));
+    let mut own =
+        Vec::from_iter(successor.map(|standby| Command::Promote(standby, PromotionMethod::Hand)));
     let mut all = own.clone();
     for other in simulation.member_ids() {
         if other == primary || simulation.follows(other) == Some(primary) {

@@ -137,7 +137,7 @@ impl RepairGoal {
             let expires = cache
                 .entries
                 .get(key)
-                .is_some_and(|it| it.expires.is_some());
+                .is_some_and(|version| version.expires.is_some());
             return !expires && simulation.settled();
         }
         // Replicas can also come to agree by purging tombstones.

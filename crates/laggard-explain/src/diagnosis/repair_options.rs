@@ -113,7 +113,9 @@ pub(super) fn is_drastic(command: &Command) -> bool {
 fn cache_repairs(simulation: &Simulation, key: KeyId) -> VecDeque<Vec<Command>> {
     let mut candidates = VecDeque::from([Vec::new()]);
     let messages = simulation.cache_view().unwrap_or_default().messages;
-    let held = messages.iter().filter(|it| it.is_held && it.key == key);
+    let held = messages
+        .iter()
+        .filter(|message| message.is_held && message.key == key);
     for message in held.take(MAX_SINGLE_REPAIRS) {
         let delivery = CacheFault {
             message: message.kind,

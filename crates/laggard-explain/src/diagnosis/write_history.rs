@@ -145,7 +145,8 @@ fn replay<T>(
 /// Returns the anomaly in which a counter has included two attempts of `op`, if there is one.
 fn double_count(timeline: &Timeline, op: OperationId) -> Option<DiagnosisSubject> {
     let mut anomalies = timeline.ledger().anomalies().iter();
-    let anomaly = anomalies.find(|it| it.kind == AnomalyKind::CountedTwice && it.op == Some(op))?;
+    let anomaly = anomalies
+        .find(|anomaly| anomaly.kind == AnomalyKind::CountedTwice && anomaly.op == Some(op))?;
     Some(DiagnosisSubject::Anomaly(Arc::clone(anomaly)))
 }
 

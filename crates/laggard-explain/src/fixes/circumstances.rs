@@ -77,17 +77,21 @@ impl Circumstances {
         let now = problem.position.time;
         let earlier = || earlier_commands(asked, problem).iter();
         let fault = earlier()
-            .find(|it| is_fault(it))
-            .map_or(now, |it| it.position.time);
+            .find(|logged| is_fault(logged))
+            .map_or(now, |fault| fault.position.time);
         let recovery = earlier()
-            .rfind(|it| is_recovery(it))
-            .map(|it| it.position.time);
+            .rfind(|logged| is_recovery(logged))
+            .map(|recovery| recovery.position.time);
         let filled = last_fill(asked, problem.key);
         let read = problem.op.and_then(|op| asked.history().operation(op));
         Self {
             scenario: Arc::clone(simulation.scenario()),
             settings: simulation.settings().clone(),
-            commands: ended.log().iter().map(|it| it.command.clone()).collect(),
+            commands: ended
+                .log()
+                .iter()
+                .map(|logged| logged.command.clone())
+                .collect(),
             key: problem.key,
             lag: lag(problem, record, ended),
             age: now.since(written),
@@ -108,7 +112,7 @@ impl Circumstances {
 fn earlier_commands<'a>(asked: &'a Timeline, problem: &Problem) -> &'a [LoggedCommand] {
     let count = asked
         .log()
-        .partition_point(|it| it.position < problem.position);
+        .partition_point(|logged| logged.position < problem.position);
     &asked.log()[..count]
 }
 
@@ -117,10 +121,12 @@ fn is_miss(read: &RunOperation) -> bool {
 }
 
 fn lag(problem: &Problem, record: Option<&WriteRecord>, ended: &Timeline) -> SimDuration {
-    let own = record.filter(|_| !problem.is_everywhere()).and_then(|it| {
-        let arrived = it.consistent.or(it.reflected(problem.node))?;
-        Some(arrived.since(it.accepted.time))
-    });
+    let own = record
+        .filter(|_| !problem.is_everywhere())
+        .and_then(|record| {
+            let arrived = record.consistent.or(record.reflected(problem.node))?;
+            Some(arrived.since(record.accepted.time))
+        });
     let longest = || ended.ledger().times_to_consistency().max();
     own.or_else(longest).unwrap_or(UNKNOWN_LAG)
 }

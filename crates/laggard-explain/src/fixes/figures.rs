@@ -46,7 +46,9 @@ impl FigureRuns {
         });
         let presets = std::iter::once(schedule.unchanged()).chain(presets);
         Self {
-            rows: presets.map(|it| (it, PooledFigures::default())).collect(),
+            rows: presets
+                .map(|preset| (preset, PooledFigures::default()))
+                .collect(),
             round: Vec::new(),
             playback: None,
             seeds: 0,
@@ -82,7 +84,11 @@ impl FigureRuns {
         self.seeds += 1;
         (self.is_over() || self.seeds.is_power_of_two()).then(|| FixFigures {
             runs: self.seeds,
-            rows: self.rows.iter().map(|(_, it)| it.estimates()).collect(),
+            rows: self
+                .rows
+                .iter()
+                .map(|(_, pooled)| pooled.estimates())
+                .collect(),
         })
     }
 }

@@ -88,7 +88,7 @@ impl Judge<'_> {
         };
         match self.problem.symptom {
             Symptom::Read(kind, number) => match self.operation(number) {
-                Some(read) if !self.has_anomaly(kind, |it| it.op == Some(read.op)) => {
+                Some(read) if !self.has_anomaly(kind, |anomaly| anomaly.op == Some(read.op)) => {
                     self.judge_read(kind, read)
                 }
                 _ => FixOutcome::NoEffect,
@@ -127,18 +127,18 @@ impl Judge<'_> {
         let Some(all) = anomalies.of(kind) else {
             return false;
         };
-        let remembered = || anomalies.iter().filter(|it| it.kind == kind);
-        (remembered().count() as u64) < all.count || remembered().any(|it| is_same(it))
+        let remembered = || anomalies.iter().filter(|anomaly| anomaly.kind == kind);
+        (remembered().count() as u64) < all.count || remembered().any(|anomaly| is_same(anomaly))
     }
 
     /// A change that turns a lost write into a lost update, or the reverse, has saved nothing.
     fn write_has_anomaly(&self, kind: AnomalyKind, write: &RunOperation) -> bool {
-        let is_own = |it: &Anomaly| it.write.is_some_and(|id| has_written(write, id));
+        let is_own = |anomaly: &Anomaly| anomaly.write.is_some_and(|id| has_written(write, id));
         if is_loss(kind) {
             self.has_anomaly(AnomalyKind::LostWrite, is_own)
                 || self.has_anomaly(AnomalyKind::LostUpdate, is_own)
         } else if kind == AnomalyKind::CountedTwice {
-            self.has_anomaly(kind, |it| it.op == Some(write.op))
+            self.has_anomaly(kind, |anomaly| anomaly.op == Some(write.op))
         } else {
             self.has_anomaly(kind, is_own)
         }
@@ -199,7 +199,7 @@ impl Judge<'_> {
         let is_earlier = |write: &&RunOperation| {
             write
                 .returned
-                .is_some_and(|it| it.time() <= read.invoked.time())
+                .is_some_and(|returned| returned.time() <= read.invoked.time())
         };
         let is_shown = |write: &RunOperation| {
             let mut attempts = write.all_accepted().iter();

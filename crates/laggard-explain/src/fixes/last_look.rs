@@ -35,7 +35,11 @@ pub(super) struct Damage {
 
 impl Damage {
     pub(super) fn exceeds(&self, other: &Self) -> bool {
-        self.writes > other.writes || self.outdated.iter().any(|it| !other.outdated.contains(it))
+        self.writes > other.writes
+            || self
+                .outdated
+                .iter()
+                .any(|key| !other.outdated.contains(key))
     }
 }
 
@@ -93,7 +97,7 @@ impl LastLook {
 
     pub(super) fn count(&self, kind: AnomalyKind) -> u64 {
         let anomalies = self.run.ledger().anomalies();
-        anomalies.of(kind).map_or(0, |it| it.count)
+        anomalies.of(kind).map_or(0, |anomalies| anomalies.count)
     }
 
     /// Returns a read of `key` by a client that is free, preferably by `client` or else by one that

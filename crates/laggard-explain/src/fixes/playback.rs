@@ -130,10 +130,10 @@ impl Playback {
     pub(super) fn finish(mut self) -> PlayedRun {
         self.observe();
         let repeated = self.replay.repeated.iter();
-        let refused = repeated.filter(|it| it.failure().is_some());
+        let refused = repeated.filter(|command| command.failure().is_some());
         let refused_steps = self.refused_steps + refused.count() as u64;
         let run = self.replay.run;
-        let submits = run.log().iter().filter(|it| is_submit(&it.command));
+        let submits = run.log().iter().filter(|logged| is_submit(&logged.command));
         let operations = submits
             .map(|logged| {
                 let remembered = run.history().operation(logged.op).cloned();
@@ -190,8 +190,8 @@ impl Playback {
                         .repeat_changed(timed, SimTime(u64::MAX), &mut steps);
                 } else if let Some(end) = *end {
                     let last = self.replay.repeated.last();
-                    let end = last.map_or(end, |it| {
-                        it.done.time + end.since(it.timed.original.position.time)
+                    let end = last.map_or(end, |last| {
+                        last.done.time + end.since(last.timed.original.position.time)
                     });
                     let player = Player::ending().after(RunTarget::Time(end), &self.replay.run);
                     self.stage = Stage::Playing(player);
@@ -212,7 +212,7 @@ fn rest_of_script(run: &Timeline) -> Option<Player> {
     let (played, rest) = scenario.script.split_at(last.next_step);
     let is_in_script = played
         .last()
-        .is_some_and(|it| has_given(it, &last.original));
+        .is_some_and(|step| has_given(step, &last.original));
     if !is_in_script || rest.iter().all(|step| step_command(step).is_none()) {
         return None;
     }

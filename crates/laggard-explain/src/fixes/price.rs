@@ -38,7 +38,7 @@ impl Price {
         let total =
             |run: &PlayedRun| run.figures[RunCount::Refused] + run.figures[RunCount::TimedOut];
         let longer = |now: &LatencyHistogram, before: &LatencyHistogram| {
-            Some(now.slowest()).filter(|it| *it > before.slowest().scaled(NOTABLE_GROWTH))
+            Some(now.slowest()).filter(|slowest| *slowest > before.slowest().scaled(NOTABLE_GROWTH))
         };
         let anomalies = fixed.run.ledger().anomalies();
         let kinds = [

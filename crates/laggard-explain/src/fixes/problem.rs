@@ -127,7 +127,9 @@ impl Problem {
     fn of_anomaly(timeline: &Timeline, anomaly: &Anomaly) -> Self {
         let kind = anomaly.kind;
         let own = anomaly.op.and_then(|op| number_of(timeline, op));
-        let written = anomaly.write.and_then(|it| number_of_write(timeline, it));
+        let written = anomaly
+            .write
+            .and_then(|write| number_of_write(timeline, write));
         let symptom = match kind {
             AnomalyKind::SplitBrain => None,
             AnomalyKind::Unavailable => own.map(Symptom::Failure),
@@ -182,7 +184,7 @@ impl Problem {
         let held = simulation.held(node, key);
         let stale = timeline.ledger().staleness(key, held, simulation)?;
         let applied = &timeline.log()[..timeline.applied_commands()];
-        let submits = applied.iter().filter(|it| is_submit(&it.command));
+        let submits = applied.iter().filter(|logged| is_submit(&logged.command));
         let last = submits.enumerate().last();
         let since = last.map_or(SimTime::ZERO, |(_, logged)| logged.position.time);
         let wait = timeline.position().time.since(since);
@@ -200,7 +202,10 @@ pub(super) fn is_submit(command: &Command) -> bool {
 }
 
 fn number_of(timeline: &Timeline, op: OperationId) -> Option<usize> {
-    let mut submits = timeline.log().iter().filter(|it| is_submit(&it.command));
+    let mut submits = timeline
+        .log()
+        .iter()
+        .filter(|logged| is_submit(&logged.command));
     submits.position(|logged| logged.op == op)
 }
 

@@ -139,7 +139,7 @@ impl Fix {
             change,
             words: filled(&wording.words),
             leaves_open: filled(&practice.leaves_open),
-            addresses_cause: causes.iter().any(|it| practice.causes.contains(it)),
+            addresses_cause: causes.iter().any(|cause| practice.causes.contains(cause)),
             rank,
             timer: written.time,
         })
@@ -216,7 +216,11 @@ impl FixReport {
     /// Returns all tested fixes, grouped by their results. The named fixes are the first group.
     pub fn groups(&self) -> Vec<FixGroup<'_>> {
         let group = |heading, is_member: &dyn Fn(&TestedFix) -> bool| {
-            let mut fixes: Vec<_> = self.others.iter().filter(|it| is_member(it)).collect();
+            let mut fixes: Vec<_> = self
+                .others
+                .iter()
+                .filter(|tested| is_member(tested))
+                .collect();
             fixes.sort_by_key(|tested| tested.fix.rank);
             FixGroup { heading, fixes }
         };
@@ -225,8 +229,8 @@ impl FixReport {
             fixes: self.named.iter().collect(),
         }];
         for outcome in FixOutcome::iter() {
-            groups.push(group(outcome.heading(), &|it| {
-                it.outcome == outcome && !only_avoids(it)
+            groups.push(group(outcome.heading(), &|tested| {
+                tested.outcome == outcome && !only_avoids(tested)
             }));
             if outcome == FixOutcome::ErrorInstead {
                 let heading = "These avoid it in this script, but do not address its cause";

@@ -149,15 +149,18 @@ impl FixSearch {
     /// Lists every fix that the system has. Those for the most decisive cause come first.
     fn list_fixes(&mut self, baseline: Box<Baseline>) {
         let platform = Platform::of(&baseline.schedule.scenario);
-        let rank_among =
-            |causes: &[CauseKind]| baseline.causes.iter().position(|it| causes.contains(it));
+        let rank_among = |causes: &[CauseKind]| {
+            baseline
+                .causes
+                .iter()
+                .position(|cause| causes.contains(cause))
+        };
         let mut fixes = all_fixes(&baseline.circumstances, &baseline.causes);
         fixes.sort_by_key(|fix| (rank_among(&fix.practice.causes), fix.practice.uptake));
         (self.for_cause, self.others) = fixes.into_iter().partition(|fix| fix.addresses_cause);
-        self.report.not_simulated = FIX_TABLE
-            .not_simulated
-            .iter()
-            .find(|it| it.system == platform && rank_among(&it.causes).is_some());
+        self.report.not_simulated = FIX_TABLE.not_simulated.iter().find(|candidate| {
+            candidate.system == platform && rank_among(&candidate.causes).is_some()
+        });
         self.report.is_about_workload =
             baseline.problem.is_everywhere() && baseline.schedule.scenario.workload.is_some();
         self.report.is_about_replica =
@@ -185,7 +188,7 @@ impl FixSearch {
             self.report
                 .named
                 .iter()
-                .filter(|it| it.outcome == FixOutcome::Prevents)
+                .filter(|tested| tested.outcome == FixOutcome::Prevents)
         };
         if sure().count() == MAX_NAMED {
             return None;
@@ -217,8 +220,8 @@ impl FixSearch {
             return;
         }
         let named = &mut self.report.named;
-        let is_related = |it: &TestedFix| it.fix.practice.is_related_to(tested.fix.practice);
-        let is_error = |it: &TestedFix| it.outcome == FixOutcome::ErrorInstead;
+        let is_related = |other: &TestedFix| other.fix.practice.is_related_to(tested.fix.practice);
+        let is_error = |other: &TestedFix| other.outcome == FixOutcome::ErrorInstead;
         let rival = match named.iter().position(is_related) {
             None if named.len() == MAX_NAMED => named.iter().rposition(is_error),
             related => related,

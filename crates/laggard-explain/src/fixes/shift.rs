@@ -74,14 +74,14 @@ fn shift_step(script: &mut [ScriptStep], index: usize, shift: FaultShift) -> Opt
     let previous = script[..index].iter().rposition(acts);
     let next = index + 1 + script[index + 1..].iter().position(acts)?;
     if let Some(time) = fixed_time(&script[index]) {
-        let previous = previous.map_or(Some(SimTime::ZERO), |it| fixed_time(&script[it]))?;
+        let previous = previous.map_or(Some(SimTime::ZERO), |index| fixed_time(&script[index]))?;
         let time = shift.time_between(previous, time, fixed_time(&script[next])?)?;
         script[index].timing = StepTiming::At(time);
         return Some(());
     }
 
     // A wait may be the `after` of a step, a `pause` step, or both.
-    let pauses = [previous, Some(next)].map(|it| it.and_then(|it| pause_of(&script[it])));
+    let pauses = [previous, Some(next)].map(|index| pause_of(&script[index?]));
     let [pause_before, pause_after] = pauses.map(|pause| pause.map_or(0, |span| span.0));
     let before = delay_of(&script[index])?.0.saturating_add(pause_before);
     let after = delay_of(&script[next])?.0.saturating_add(pause_after);

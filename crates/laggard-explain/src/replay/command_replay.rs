@@ -239,10 +239,13 @@ impl CommandReplay {
         let Some(change) = &self.change else {
             return Some(timed.original.command.clone());
         };
-        if let Some(step) = timed.script_step.and_then(|it| change.changed_step(it)) {
+        if let Some(step) = timed.script_step.and_then(|step| change.changed_step(step)) {
             return step_command(step).cloned();
         }
-        let earlier = self.repeated.iter().map(|it| &it.timed.original.command);
+        let earlier = self
+            .repeated
+            .iter()
+            .map(|repeated| &repeated.timed.original.command);
         change.applied_to(&timed.original.command, &earlier)
     }
 
@@ -443,7 +446,7 @@ impl CommandReplay {
         } else if pending.awaited_answer.is_none() && write.is_acknowledged {
             let answer = acknowledged_at(&self.run, op, deadline, steps);
             record.foreseen_answer = record.foreseen_answer.max(answer.unwrap_or_default());
-            pending.awaited_answer = answer.filter(|it| *it <= record.timed.follows_until);
+            pending.awaited_answer = answer.filter(|time| *time <= record.timed.follows_until);
         }
 
         if let Some(step) = record.timed.script_step.filter(|_| write.is_scripted) {

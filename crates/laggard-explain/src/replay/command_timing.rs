@@ -117,7 +117,8 @@ impl TimedCommand {
             script_step: None,
             follows: Vec::new(),
             follows_until: SimTime(u64::MAX),
-            latest_writes: previous.map_or_else(Vec::new, |it| it.latest_writes.clone()),
+            latest_writes: previous
+                .map_or_else(Vec::new, |previous| previous.latest_writes.clone()),
         };
         if let Some(step) = giving_step(&timed.scenario, timed.next_step, logged) {
             timed.take_script_timing(main_run, step, previous);
@@ -216,7 +217,7 @@ impl TimedCommand {
             let (own, others) = self
                 .latest_writes
                 .iter()
-                .partition(|it| it.client == client);
+                .partition(|write| write.client == client);
             self.latest_writes = others;
             // In `laggard run`, a step at an exact position does not wait for its own client.
             if self.step().is_some_and(has_exact_position) {
@@ -228,9 +229,12 @@ impl TimedCommand {
         }
         for write in &mut self.follows {
             let operation = main_run.history().operation(write.op);
-            write.is_acknowledged = operation.is_some_and(|it| {
-                it.answer.as_ref().is_some_and(OperationOutcome::is_ok)
-                    && it
+            write.is_acknowledged = operation.is_some_and(|operation| {
+                operation
+                    .answer
+                    .as_ref()
+                    .is_some_and(OperationOutcome::is_ok)
+                    && operation
                         .returned
                         .is_some_and(|end| end.position.step <= self.original.position.step)
             });
@@ -307,10 +311,14 @@ impl TimedCommand {
 
     /// Returns true if the command was given at the instant of an answer that its step waits for.
     fn follows_answer(&self, main_run: &Timeline) -> bool {
-        let named = self.step().into_iter().flat_map(|it| &it.after_answer_to);
+        let named = self
+            .step()
+            .into_iter()
+            .flat_map(|step| &step.after_answer_to);
         named.copied().chain(self.awaited_client()).any(|client| {
             let mut newest_first = main_run.history().operations.iter().rev();
-            let last = newest_first.find(|it| it.op < self.original.op && it.client == client);
+            let last = newest_first
+                .find(|operation| operation.op < self.original.op && operation.client == client);
             last.and_then(|last| last.returned)
                 .is_some_and(|returned| returned.time() == self.original.position.time)
         })

@@ -21,7 +21,9 @@ pub(crate) fn cache_message_text(message: CacheMessageKind) -> &'static str {
 /// Describes an event of the cache.
 #[expect(clippy::too_many_lines, reason = "one arm for each event")]
 pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
-    let client = event.client.map_or("the watcher", |it| names.client(it));
+    let client = event
+        .client
+        .map_or("the watcher", |client| names.client(client));
     let key = event.key.map_or("", |key| names.key(key));
     let shown = |value: &KeyState| versions_text(value, names);
     let owner = possessive(client);
@@ -147,7 +149,8 @@ pub(super) fn cache_change_text<'a>(
         None if is_whole => None,
         None => Some(format!("{what} off")),
     };
-    let timer = |what: &str, span: Option<SimDuration>| switch(what, span.map(|it| it.to_string()));
+    let timer =
+        |what: &str, span: Option<SimDuration>| switch(what, span.map(|span| span.to_string()));
     let parts = [
         change
             .on_write
@@ -182,7 +185,7 @@ pub(super) fn cache_change_text<'a>(
             .and_then(|node| switch("watcher", node.map(|node| format!("at {}", name(node))))),
         change
             .capacity
-            .and_then(|entries| switch("capacity", entries.map(|it| it.to_string()))),
+            .and_then(|entries| switch("capacity", entries.map(|count| count.to_string()))),
         change
             .latency
             .as_ref()

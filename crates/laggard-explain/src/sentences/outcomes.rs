@@ -143,7 +143,7 @@ fn general_outcome_text(
         }
         CoordinatorDown => text(
             "replica down",
-            format!("{replica} is down{}", sql_code(|it| it.down_code)),
+            format!("{replica} is down{}", sql_code(|traits| traits.down_code)),
             "Ask another replica (?at=NAME), or restart it.",
         ),
         OperationOutcome::StillJoining => text(
@@ -173,7 +173,7 @@ fn general_outcome_text(
             "crashed",
             format!(
                 "{replica} crashed before it answered{}",
-                sql_code(|it| it.crash_code)
+                sql_code(|traits| traits.crash_code)
             ),
             unknown,
         ),

@@ -191,7 +191,8 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
     let start = ("start", "started");
     let kill = ("kill", "killed");
     let stop = ("stop", "began to stop");
-    let can_cancel = sql_dialect(names).is_none_or(|it| it.traits().can_interrupt_commits);
+    let can_cancel =
+        sql_dialect(names).is_none_or(|dialect| dialect.traits().can_interrupt_commits);
     let ((advice, past), object) = match order.task {
         Task::Follow if sql_dialect(names).is_none() => {
             (tell, format!("{node} to follow {primary} (REPLICAOF)"))

@@ -141,7 +141,11 @@ fn session_token(run: &Circumstances) -> Option<WrittenChange> {
     if run.broken.is_empty() {
         return None;
     }
-    if let Some(log) = run.settings.regions().and_then(|it| it.one_log.as_ref()) {
+    if let Some(log) = run
+        .settings
+        .regions()
+        .and_then(|regions| regions.one_log.as_ref())
+    {
         let is_weaker = matches!(
             log.level,
             ReadConsistency::Prefix | ReadConsistency::Eventual
@@ -157,7 +161,7 @@ fn session_token(run: &Circumstances) -> Option<WrittenChange> {
     let names: Vec<&str> = guarantees.map(SessionGuarantee::name).collect();
     // MongoDB gives these guarantees across a failover only with majority concerns.
     let is_mongodb = run.settings.is_mongodb();
-    let has_other_mechanism = has_client(run, |it| it.mechanism != SessionMechanism::Token);
+    let has_other_mechanism = has_client(run, |client| client.mechanism != SessionMechanism::Token);
     let change = WrittenChange::of(format!("every_client.guarantees=[{}]", names.join(", ")))
         .and("every_client.when_unable=wait")
         .and_if(has_other_mechanism, "every_client.by=token")

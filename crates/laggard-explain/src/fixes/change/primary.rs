@@ -43,7 +43,10 @@ impl PrimaryChange {
     pub(super) fn written_for(self, run: &Circumstances) -> Option<WrittenChange> {
         let policy = run.settings.primary();
         let regions = run.settings.regions();
-        let promotion = run.handover.as_ref().filter(|it| it.is_promotion);
+        let promotion = run
+            .handover
+            .as_ref()
+            .filter(|handover| handover.is_promotion);
         match self {
             Self::FlushCommits => flush_commits(run),
             Self::ReadFromPrimary => Some(read_from_primary(run)),
@@ -65,7 +68,7 @@ impl PrimaryChange {
                 let handover = run
                     .handover
                     .as_ref()
-                    .filter(|it| it.is_promotion || is_manual)?;
+                    .filter(|handover| handover.is_promotion || is_manual)?;
                 let assignment = format!("promote_instead_of.{}={{replica}}", handover.successor);
                 Some(WrittenChange::naming(
                     &assignment,
@@ -153,12 +156,13 @@ fn read_from_primary(run: &Circumstances) -> WrittenChange {
     if policy.is_none_or(|policy| policy.writes_elsewhere != NonPrimaryWrites::Refuse) {
         return change;
     }
-    let reads = || operations(run).filter(|it| it.action == KeyOperation::Read);
+    let reads = || operations(run).filter(|operation| operation.action == KeyOperation::Read);
     let is_fixed = |client: ClientId| {
         let client = run.scenario.client(client);
         client.is_none_or(|client| client.policy.route == RoutingPolicy::Fixed)
     };
-    let has_fixed_reader = run.scenario.workload.is_some() || reads().any(|it| is_fixed(it.client));
+    let has_fixed_reader =
+        run.scenario.workload.is_some() || reads().any(|read| is_fixed(read.client));
     change
         .and_if(reads().any(|read| read.node.is_some()), "reads=routed")
         .and_if(has_fixed_reader, "every_client.route=sticky")
@@ -175,7 +179,8 @@ fn acknowledgements(run: &Circumstances, acks: &str, level: &str) -> WrittenChan
     };
     let mut clients = run.scenario.clients.iter();
     let has_own_level = clients.any(|client| is_weaker(client.write_level))
-        || operations(run).any(|it| it.action != KeyOperation::Read && is_weaker(it.level));
+        || operations(run)
+            .any(|operation| operation.action != KeyOperation::Read && is_weaker(operation.level));
     if !has_own_level {
         return run.setting(&format!("acks={acks}"));
     }

@@ -141,7 +141,10 @@ fn remote_apply(run: &Circumstances, policy: &SqlPolicy, standbys: usize) -> Wri
 }
 
 pub(super) fn follow_new_primary(run: &Circumstances) -> Option<WrittenChange> {
-    let promotion = run.handover.as_ref().filter(|it| it.is_promotion)?;
+    let promotion = run
+        .handover
+        .as_ref()
+        .filter(|handover| handover.is_promotion)?;
     let primary = to_inline_yaml(&promotion.successor);
     let step = format!("{{admin: {{at: {{replica}}, do: follow, primary: {primary}}}}}");
     let change = WrittenChange::naming(&format!("after.promote={step}"), &run.lagging);
