@@ -1,44 +1,112 @@
 //! The lines of the event list for anomalies.
 
-use std::sync::Arc;
-
 use laggard_run::{
     Timeline,
     check::{Anomaly, AnomalyKind},
 };
+use laggard_sim::{KeyId, NodeId, WriteId, action::SessionGuarantee};
 
-use crate::{EventCategory, EventLine, cause::Cause};
+use crate::{
+    cause::{Cause, version_of},
+    narrate::{EventCategory, EventLine},
+    sentences::Detail,
+};
 
 /// Returns the event lines for the anomalies of a step, except the anomalies that the line of an
 /// operation's answer already mentions.
 pub fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
-    let has_own_line = |anomaly: &&Arc<Anomaly>| !shows_in_answer(anomaly.kind);
-    let line = |anomaly: &Arc<Anomaly>| {
-        let text = anomaly
-            .evidence
-            .last()
-            .map_or("", |evidence| &*evidence.text);
-        let mut text = format!("{}: {text}", anomaly.kind.name().to_uppercase());
-        if anomaly.kind == AnomalyKind::LostWrite {
-            text = format!("{text} ({})", Cause::summary_of(timeline, anomaly));
-        }
-        EventLine {
-            position: anomaly.position,
-            category: EventCategory::Anomaly,
-            text,
-            cause: None,
-            value: None,
-            node: Some(anomaly.node),
-            is_operation: false,
-        }
-    };
-    timeline
-        .ledger()
-        .anomalies()
-        .in_step(step)
-        .filter(has_own_line)
-        .map(line)
+    anomaly_lines_with(timeline, step, Detail::Full)
+}
+
+/// Works like [`anomaly_lines`]. A brief line names no version, and gives no reason.
+pub fn anomaly_lines_with(timeline: &Timeline, step: u64, detail: Detail) -> Vec<EventLine> {
+    let anomalies = timeline.ledger().anomalies().in_step(step);
+    anomalies
+        .filter(|anomaly| !shows_in_answer(anomaly.kind))
+        .map(|anomaly| anomaly_line(timeline, anomaly, detail))
         .collect()
+}
+
+fn anomaly_line(timeline: &Timeline, anomaly: &Anomaly, detail: Detail) -> EventLine {
+    let evidence = anomaly
+        .evidence
+        .last()
+        .map_or("", |evidence| &*evidence.text);
+    let text = match detail {
+        Detail::Brief => brief_text(timeline, anomaly).unwrap_or_else(|| evidence.to_owned()),
+        Detail::Full if anomaly.kind == AnomalyKind::LostWrite => {
+            format!("{evidence} ({})", Cause::summary_of(timeline, anomaly))
+        }
+        Detail::Full => evidence.to_owned(),
+    };
+    EventLine {
+        position: anomaly.position,
+        category: EventCategory::Anomaly,
+        text: format!("{}: {text}", anomaly.kind.name().to_uppercase()),
+        cause: None,
+        value: None,
+        node: Some(anomaly.node),
+        is_operation: false,
+    }
+}
+
+/// Describes an anomaly without the names of versions. Returns `None` if its evidence has none, or
+/// if the run has forgotten its writes.
+fn brief_text(timeline: &Timeline, anomaly: &Anomaly) -> Option<String> {
+    let names = timeline.simulation().names();
+    let node = names.node(anomaly.node);
+    let write = write_text(timeline, anomaly.key, anomaly.write?)?;
+    Some(match anomaly.kind {
+        AnomalyKind::LostWrite => format!("no replica holds {write} any more"),
+        AnomalyKind::LostUpdate => {
+            let client = names.client(anomaly.client?);
+            let overwritten = timeline.ledger().record(anomaly.key, anomaly.write?)?;
+            let writer = names.client(overwritten.writer()?);
+            let update = timeline.history().operation(anomaly.op?)?.write()?;
+            let update = write_text(timeline, anomaly.key, update)?;
+            format!("{client} replaced {write}, which {writer} had written, with {update}")
+        }
+        AnomalyKind::SplitBrain => {
+            let rival = names.node(first_primary(timeline, anomaly)?);
+            format!("{node} accepted {write} as the primary, and {rival} is primary, too")
+        }
+        AnomalyKind::Broken(guarantee) => {
+            let (key, lacked) = anomaly.dependency?;
+            let lacked = write_text(timeline, key, lacked)?;
+            let client = names.client(anomaly.client?);
+            let order = match guarantee {
+                SessionGuarantee::WritesFollowReads => "read before writing it",
+                _ => "written before it",
+            };
+            format!("{node} shows {write} without {lacked}, which {client} had {order}")
+        }
+        AnomalyKind::StaleRead | AnomalyKind::Unavailable | AnomalyKind::CountedTwice => {
+            return None;
+        }
+    })
+}
+
+/// Returns `cart=jam` or `the deletion of cart`, or `None` if the run has forgotten the write.
+fn write_text(timeline: &Timeline, key: KeyId, write: WriteId) -> Option<String> {
+    let version = version_of(timeline, key, write)?;
+    let names = timeline.simulation().names();
+    let key = names.key(key);
+    Some(if version.value.is_tombstone() && !version.is_expired() {
+        format!("the deletion of {key}")
+    } else {
+        format!("{key}={}", version.value_text())
+    })
+}
+
+/// Returns the primary that accepted the earlier of the two writes of a split brain.
+fn first_primary(timeline: &Timeline, split_brain: &Anomaly) -> Option<NodeId> {
+    let position = split_brain.evidence.first()?.position;
+    let mut operations = timeline.history().operations.iter().rev();
+    let operation = operations.find(|operation| {
+        let accepted = operation.accepted.as_ref();
+        accepted.is_some_and(|accepted| accepted.position == position)
+    })?;
+    operation.coordinator
 }
 
 /// True if the answer to an operation shows an anomaly of this kind.

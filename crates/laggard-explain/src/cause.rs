@@ -59,6 +59,7 @@ pub(crate) use stale_read::question as read_question;
 pub use step::{CauseStep, StepKind, StepPart};
 pub(crate) use tiebreak::overwrite_clause;
 pub(crate) use unavailable::is_failure;
+pub(crate) use words::version_of;
 pub use words::{RunWords, short_name, short_value};
 
 use crate::{sentences::guarantee_text, subject::DiagnosisSubject};

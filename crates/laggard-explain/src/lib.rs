@@ -63,7 +63,7 @@ pub mod statistics;
 mod subject;
 mod told_read;
 
-pub use anomaly_lines::anomaly_lines;
+pub use anomaly_lines::{anomaly_lines, anomaly_lines_with};
 pub use conflicts::{VersionConflict, conflicting_write, find_conflicts, kept_conflict_text};
 pub use explanation::{Explanation, preview_deliveries};
 pub use headless::{describe_failure, measure, run, trace};

@@ -21,7 +21,9 @@ use serde::Serialize;
 
 use crate::{
     cause::overwrite_clause,
-    sentences::{EventContext, event_text, partition_name, partition_text, rollback_source_text},
+    sentences::{
+        Detail, EventContext, event_text, partition_name, partition_text, rollback_source_text,
+    },
 };
 
 /// One line of the event list.
@@ -95,8 +97,13 @@ pub struct Narrator<'a> {
 impl Narrator<'_> {
     /// Returns the line for `fact`, or `None` if the event list does not show such a fact.
     pub fn line(self, fact: &Fact) -> Option<EventLine> {
+        self.line_with(fact, Detail::Full)
+    }
+
+    /// Works like [`Self::line`], but says only as much as `detail` asks for.
+    pub fn line_with(self, fact: &Fact, detail: Detail) -> Option<EventLine> {
         self.line_without_text(fact).map(|line| EventLine {
-            text: self.text(fact),
+            text: self.text(fact, detail),
             ..line
         })
     }
@@ -116,7 +123,7 @@ impl Narrator<'_> {
         })
     }
 
-    pub(crate) fn text(self, fact: &Fact) -> String {
+    fn text(self, fact: &Fact, detail: Detail) -> String {
         let simulation = self.timeline.simulation();
         let ledger = self.timeline.ledger();
         let op = operation_of(&fact.kind);
@@ -126,11 +133,12 @@ impl Narrator<'_> {
             |key| settings.is_crdt(key) || settings.conflict_resolution(key).keeps_siblings();
         let context = EventContext {
             names: &simulation.names(),
+            detail,
             value: &|write| self.written(write),
             version: &|write| ledger.version_name(write, simulation),
             client: op.and_then(|op| ledger.client_of(op)),
             operation: op.and_then(|op| ledger.answered(op)),
-            overwrite: self.overwrite_reason(&fact.kind),
+            overwrite: self.overwrite_reason(&fact.kind, detail),
             merges_writes: matches!(
                 fact.kind,
                 CoordinatorActed { key, .. } if keeps_several_writes(key)
@@ -315,7 +323,7 @@ impl Narrator<'_> {
     }
 
     /// Says why a replica kept one of two versions, unless one was simply made on top of the other.
-    fn overwrite_reason(self, event: &EventKind) -> Option<String> {
+    fn overwrite_reason(self, event: &EventKind, detail: Detail) -> Option<String> {
         let (key, winner, loser) = match *event {
             Stored {
                 key,
@@ -328,7 +336,7 @@ impl Narrator<'_> {
             } if write != winner => (key, winner, write),
             _ => return None,
         };
-        Some(overwrite_clause(self.timeline, key, winner, loser))
+        Some(overwrite_clause(self.timeline, key, winner, loser, detail))
     }
 
     /// Describes a partition and its sides, even after it has been healed.
@@ -339,12 +347,12 @@ impl Narrator<'_> {
             .active()
             .iter()
             .find(|partition| partition.id == id);
-        let made = match (active, self.timeline.logged_partition(id)) {
+        let (name, shape) = match (active, self.timeline.logged_partition(id)) {
             (Some(partition), _) => (&partition.name, &partition.shape),
             (None, Some(Command::Partition { name, shape })) => (name, shape),
             _ => return partition_name(id),
         };
-        partition_text(id, made.0.as_deref(), made.1, &simulation.names())
+        partition_text(id, name.as_deref(), shape, &simulation.names())
     }
 
     /// Returns the key press or script line that started the fact's operation, or that gave the

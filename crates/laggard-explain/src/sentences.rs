@@ -58,7 +58,9 @@ pub use outcomes::{effect_text, outcome_name, outcome_text, write_outcome_text};
 pub use partitions::{partition_name, partition_text};
 pub use sql::{fault_text, stranded_text};
 pub(crate) use sql::{monitoring_text, standby_lines};
-pub use text::{guarantee_text, list_text, short_duration, split_version_name, values_text};
+pub use text::{
+    Detail, guarantee_text, list_text, short_duration, split_version_name, values_text,
+};
 pub(crate) use write_order::{rollback_source_text, write_order_text};
 pub use write_words::{
     ConflictRule, CopyState, WriteKind, WriteWords, count_word, mid_sentence, name_list, possessive,

@@ -1,6 +1,7 @@
 //! The log of a game. It has the script's sentences, the player's moves, and the usual event lines
 //! without election terms, log offsets and background work.
 
+use laggard_explain::{EventCategory, Narrator, anomaly_lines_with, sentences::Detail};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     DropReason, EventKind, Fact, OperationOutcome, RunPosition, SharedSort,
@@ -16,10 +17,9 @@ use crate::{
     run::{GameRun, PLAYER},
     turn::TurnSubject,
     words::{
-        as_caption, message_text, move_text, subject_text, time_text, with_full_stop, write_value,
+        client_name, message_text, move_text, subject_text, time_text, with_full_stop, write_value,
     },
 };
-use laggard_explain::{EventCategory, Narrator, anomaly_lines, sentences::split_version_name};
 
 /// One line of a game's log.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,7 +44,7 @@ pub enum LogKind {
 }
 
 /// Returns the log, oldest line first. The log of an earlier turn is a prefix of it, unless the
-/// journal has dropped old facts.
+/// fact log has dropped old facts.
 pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
     let timeline = &run.timeline;
     let mut lines: Vec<LogLine> = Vec::new();
@@ -72,20 +72,12 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
     steps.dedup();
     for anomaly in steps
         .into_iter()
-        .flat_map(|step| anomaly_lines(timeline, step))
+        .flat_map(|step| anomaly_lines_with(timeline, step, Detail::Brief))
     {
-        // Cut off the reasons, because the debrief gives them.
-        let text = plain(
-            anomaly
-                .text
-                .split(", and none will")
-                .next()
-                .unwrap_or_default(),
-        );
         lines.push(LogLine {
             position: anomaly.position,
             kind: LogKind::Event(anomaly.category),
-            text,
+            text: anomaly.text,
         });
     }
 
@@ -183,10 +175,7 @@ fn write_answer(fact: &Fact, timeline: &Timeline) -> Option<(EventCategory, Stri
     };
     Some((
         category,
-        format!(
-            "{} {answer}",
-            timeline.simulation().names().client(operation.client)
-        ),
+        format!("{} {answer}", client_name(operation.client, timeline)),
     ))
 }
 
@@ -196,13 +185,13 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
         Some(LogLine {
             position: fact.position,
             kind: LogKind::Event(category),
-            text: as_caption(&text, timeline),
+            text,
         })
     };
     if let Some((category, text)) = write_answer(fact, timeline) {
         return line(category, text);
     }
-    let narrated = Narrator { timeline }.line(fact)?;
+    let narrated = Narrator { timeline }.line_with(fact, Detail::Brief)?;
     let text = match fact.kind {
         EventKind::Dropped {
             from,
@@ -230,12 +219,11 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
             ..
         } => {
             let node = names.node(node);
-            let key = names.key(key);
-            let value = write_value(write, timeline)?;
+            let value = Detail::Brief.assignment(key, write_value(write, timeline)?, &names);
             if why == DiscardReason::Crashed {
-                format!("{node} lost {key}={value} in the crash")
+                format!("{node} lost {value} in the crash")
             } else {
-                format!("{node} threw away {key}={value}")
+                format!("{node} threw away {value}")
             }
         }
         EventKind::PartitionHealed { .. } => "a cut link works again".into(),
@@ -262,38 +250,9 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
             ),
             None => format!("{} is no longer the primary", names.node(node)),
         },
-        EventKind::Replication {
-            news: ReplicationEvent::Sql(_),
-            ..
-        } => plain(&narrated.text),
-        EventKind::Replication { .. } => {
-            let ends = [": term ", ", term ", " in term ", ", offset "]
-                .map(|detail| narrated.text.find(detail));
-            let end = ends
-                .into_iter()
-                .flatten()
-                .min()
-                .unwrap_or(narrated.text.len());
-            narrated.text[..end]
-                .replace(", the user promoted it", " by hand")
-                .replace(", the others elected it", " by election")
-        }
-        _ => plain(&narrated.text).replace("  STALE:", ". That is STALE:"),
+        _ => narrated.text,
     };
     line(narrated.category, text)
-}
-
-/// Removes each ` (v2)` and ` (cart:v2)`, because a level has few writes, and their values tell them apart.
-fn plain(text: &str) -> String {
-    let mut parts = text.split(" (");
-    let mut plain = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        match part.split_once(')') {
-            Some((inside, rest)) if split_version_name(inside).is_some() => plain += rest,
-            _ => plain.extend([" (", part]),
-        }
-    }
-    plain
 }
 
 /// The question of a turn: what is about to happen, and when.

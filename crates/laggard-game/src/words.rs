@@ -1,12 +1,12 @@
 //! Describes messages, turns and moves in words for beginners.
 
-use laggard_explain::sentences::{cache_message_noun, commands_text, short_duration};
+use laggard_explain::sentences::{Detail, cache_message_noun, commands_text, short_duration};
 use laggard_run::{Timeline, check::Verdict, script::step_command};
 use laggard_sim::{
     ClientId, NodeId, SimDuration, SimTime, WriteId,
     action::{
         ClientOperation, Command, Condition, ExpectedOutcome, KeyOperation, NodeFault,
-        OperationCondition, OperationKind, ReadCondition,
+        OperationCondition, OperationKind,
     },
     cache::{CacheMessageKind, WriteRule},
     describe_skew,
@@ -37,23 +37,6 @@ pub fn with_full_stop(sentence: &str) -> String {
 
 pub(super) fn client_name(client: ClientId, timeline: &Timeline) -> String {
     capitalize(timeline.simulation().names().client(client))
-}
-
-/// Words a sentence as the laboratory's captions do. A client at its beginning gets a capital
-/// letter, and `color=green` becomes `green` if the run has only one key.
-pub(super) fn as_caption(sentence: &str, timeline: &Timeline) -> String {
-    let simulation = timeline.simulation();
-    let sentence = match simulation.keys() {
-        [key] => sentence.replace(&format!(" {key}="), " "),
-        _ => sentence.to_owned(),
-    };
-    let subject = sentence.split([' ', '\'']).next().unwrap_or_default();
-    let mut clients = simulation.scenario().clients.iter();
-    if clients.any(|client| *client.name == *subject) {
-        capitalize(&sentence)
-    } else {
-        sentence
-    }
 }
 
 /// The value of a write as text.
@@ -133,13 +116,14 @@ fn cache_receiver(kind: CacheMessageKind) -> &'static str {
 /// Describes the arrival of a message of the cache, such as `ben's fill reaches the cache`.
 fn cache_arrival_text(name: CacheMessageName, timeline: &Timeline) -> String {
     let simulation = timeline.simulation();
-    let names = simulation.names();
     let policy = simulation.settings().cache.as_ref();
     let is_set = policy.is_some_and(|policy| policy.on_write == WriteRule::Set);
     format!(
         "{}'s {} reaches {}",
-        name.client
-            .map_or("the watcher", |client| names.client(client)),
+        name.client.map_or_else(
+            || "the watcher".into(),
+            |client| client_name(client, timeline)
+        ),
         cache_message_noun(name.kind, is_set),
         cache_receiver(name.kind)
     )
@@ -149,7 +133,7 @@ fn cache_arrival_text(name: CacheMessageName, timeline: &Timeline) -> String {
 pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
     let simulation = run.timeline.simulation();
     let names = simulation.names();
-    let text = match subject {
+    match subject {
         TurnSubject::Timer => "a timer fires".into(),
         TurnSubject::CacheArrival(name) => cache_arrival_text(name, &run.timeline),
         TurnSubject::Arrival {
@@ -172,16 +156,12 @@ pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
                 .iter()
                 .find(|operation| operation.op == op);
             let request = operation.map_or("a request".into(), |operation| {
-                let value = operation
-                    .act
-                    .argument()
-                    .map_or_else(String::new, |value| format!("={value}"));
-                let client = names.client(operation.client);
-                let key = names.key(operation.key);
-                format!(
-                    "{client}'s request to {} {key}{value}",
-                    operation.act.verb()
-                )
+                let object = match operation.act.argument() {
+                    Some(value) => Detail::Brief.assignment(operation.key, value, &names),
+                    None => names.key(operation.key).to_owned(),
+                };
+                let client = client_name(operation.client, &run.timeline);
+                format!("{client}'s request to {} {object}", operation.act.verb())
             });
             format!("{request} reaches {}", names.node(to))
         }
@@ -196,8 +176,7 @@ pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
                 |command| command_text(command, run),
             )
         }
-    };
-    as_caption(&text, &run.timeline)
+    }
 }
 
 fn command_text(command: &Command, run: &GameRun) -> String {
@@ -212,19 +191,18 @@ fn command_text(command: &Command, run: &GameRun) -> String {
         }) => {
             let client = scenario
                 .client(*client)
-                .map_or("a client", |client| &client.name);
-            let key = run
-                .timeline
-                .simulation()
-                .keys()
-                .get(key.index())
-                .map_or("a key", |key| key);
+                .map_or_else(|| "a client".into(), |client| capitalize(&client.name));
+            let keys = run.timeline.simulation().keys();
+            let key_name = keys.get(key.index()).map_or("a key", |key| key);
             match (action, action.argument()) {
                 (KeyOperation::Write { .. }, Some(value)) => {
-                    format!("{client} writes {key}={value}")
+                    format!(
+                        "{client} writes {}",
+                        Detail::Brief.assignment(*key, value, &names)
+                    )
                 }
-                (KeyOperation::Update(_), _) => format!("{client} changes {key}"),
-                _ => format!("{client} {}s {key}", action.verb()),
+                (KeyOperation::Update(_), _) => format!("{client} changes {key_name}"),
+                _ => format!("{client} {}s {key_name}", action.verb()),
             }
         }
         Command::Fault(NodeFault::Crash, node) => format!("{} crashes", names.node(*node)),
@@ -325,9 +303,9 @@ fn span_text(span: SimDuration) -> String {
 /// Describes a fact of the run that prevents `goal` from holding. Returns `None` if no single fact
 /// does.
 pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<String> {
-    let Verdict::Violated(evidence) = timeline.judge(goal) else {
+    if !matches!(timeline.judge(goal), Verdict::Violated(_)) {
         return None;
-    };
+    }
     match goal {
         Condition::All(parts) => parts.iter().find_map(|part| obstacle_text(part, timeline)),
         Condition::Any(parts) => {
@@ -354,16 +332,7 @@ pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<Str
             };
             Some(format!("{owner} last {result}"))
         }
-        Condition::Replica { .. }
-        | Condition::Cached { .. }
-        | Condition::LastRead(ReadCondition::Returns(_))
-        | Condition::Available(_) => evidence
-            .first()?
-            .text
-            .split(", expected")
-            .next()
-            .map(Into::into),
-        _ => None,
+        _ => timeline.observation(goal),
     }
 }
 

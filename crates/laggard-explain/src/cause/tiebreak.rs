@@ -19,7 +19,7 @@ use super::{
     words::Write,
 };
 use crate::sentences::{
-    ConflictRule, WriteKind, mid_sentence, possessive, short_duration, write_order_text,
+    ConflictRule, Detail, WriteKind, mid_sentence, possessive, short_duration, write_order_text,
 };
 
 /// A timestamp that is at most this far ahead of the true time needs no wrong clock. A replica adds
@@ -69,6 +69,7 @@ pub(crate) fn overwrite_clause(
     key: KeyId,
     winner: WriteId,
     loser: WriteId,
+    detail: Detail,
 ) -> String {
     let run = RunWords::new(timeline, key);
     if run.conflict_rule(key) == ConflictRule::LogOrder {
@@ -83,10 +84,8 @@ pub(crate) fn overwrite_clause(
             let name = run
                 .ledger()
                 .version_text(winner.version.id, run.simulation());
-            format!(
-                "one client wrote both; {} ({name}) came later",
-                winner.version.value
-            )
+            let later = detail.with_version(&winner.version.value, name);
+            format!("one client wrote both; {later} came later")
         }
         Tiebreak::EqualStamps if winner.version.value.is_tombstone() => rivals.reason(),
         Tiebreak::EqualStamps if loser.version.descends_from(winner.version) => {

@@ -264,3 +264,8 @@ pub(super) fn found_by(read: &RunOperation) -> Option<&KeyState> {
         _ => None,
     }
 }
+
+/// Returns the version that `write` made, or `None` if the run has forgotten it.
+pub(crate) fn version_of(timeline: &Timeline, key: KeyId, write: WriteId) -> Option<&Version> {
+    Some(RunWords::new(timeline, key).write(key, write)?.version)
+}

@@ -7,7 +7,10 @@ use laggard_sim::{
     data::KeyState,
 };
 
-use super::{possessive, text::versions_text};
+use super::{
+    possessive,
+    text::{Detail, state_text},
+};
 
 /// Returns the noun for a message of the cache.
 pub(crate) fn cache_message_text(message: CacheMessageKind) -> &'static str {
@@ -19,53 +22,65 @@ pub(crate) fn cache_message_text(message: CacheMessageKind) -> &'static str {
 }
 
 /// Describes an event of the cache.
-#[expect(clippy::too_many_lines, reason = "one arm for each event")]
 pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
+    cache_line_text(event, Detail::Full, names)
+}
+
+/// Describes an event of the cache in the given detail.
+#[expect(clippy::too_many_lines, reason = "one arm for each event")]
+pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &DisplayNames) -> String {
     let client = event
         .client
         .map_or("the watcher", |client| names.client(client));
     let key = event.key.map_or("", |key| names.key(key));
-    let shown = |value: &KeyState| versions_text(value, names);
+    let shown = |value: &KeyState| state_text(value, detail, names);
+    let subject = match event.client {
+        Some(_) => detail.subject(client),
+        None => client.to_owned(),
+    };
     let owner = possessive(client);
     let (goes, waits, has) = match client {
         "you" => ("go", "wait", "have"),
         _ => ("goes", "waits", "has"),
     };
     let whose = |message: &CacheMessageKind| format!("{owner} {}", cache_message_text(*message));
+    let opening = |message: &CacheMessageKind| {
+        format!("{} {}", possessive(&subject), cache_message_text(*message))
+    };
     match &event.kind {
-        CacheEventKind::Hit(value) => format!("{client} found {} in the cache", shown(value)),
-        CacheEventKind::Miss { has_lease: false } => format!("{client} missed {key} in the cache"),
+        CacheEventKind::Hit(value) => format!("{subject} found {} in the cache", shown(value)),
+        CacheEventKind::Miss { has_lease: false } => format!("{subject} missed {key} in the cache"),
         CacheEventKind::Miss { has_lease: true } => {
-            format!("{client} missed {key} in the cache, and got a lease")
+            format!("{subject} missed {key} in the cache, and got a lease")
         }
         CacheEventKind::Bypassed => {
             format!("the cached {key} is too old for {owner} session: the read goes to the store")
         }
         CacheEventKind::GaveUp => {
-            format!("{client} stopped waiting for the cache, and {goes} on to the store")
+            format!("{subject} stopped waiting for the cache, and {goes} on to the store")
         }
         CacheEventKind::AwaitsLease => {
-            format!("{client} missed {key} in the cache, and {waits} for another reader's lease")
+            format!("{subject} missed {key} in the cache, and {waits} for another reader's lease")
         }
         CacheEventKind::JoinedLoad => {
-            format!("{client} missed {key} in the cache, and {waits} for another reader's load")
+            format!("{subject} missed {key} in the cache, and {waits} for another reader's load")
         }
         CacheEventKind::SharedLoad(value) => {
-            format!("{client} got {} from another reader's load", shown(value))
+            format!("{subject} got {} from another reader's load", shown(value))
         }
         CacheEventKind::AskedStore { node, is_read } => {
             let verb = if *is_read { "read" } else { "write" };
-            format!("{client} asked {} to {verb} {key}", names.node(*node))
+            format!("{subject} asked {} to {verb} {key}", names.node(*node))
         }
         CacheEventKind::Loaded { node, value } => {
-            format!("{client} loaded {} at {}", shown(value), names.node(*node))
+            format!("{subject} loaded {} at {}", shown(value), names.node(*node))
         }
         CacheEventKind::Committed { node, .. } => {
-            format!("{client} committed {key} at {}", names.node(*node))
+            format!("{subject} committed {key} at {}", names.node(*node))
         }
         CacheEventKind::Stored { message, value } => match message {
-            CacheMessageKind::Fill => format!("{client} filled the cache with {}", shown(value)),
-            _ => format!("{client} set the cache to {}", shown(value)),
+            CacheMessageKind::Fill => format!("{subject} filled the cache with {}", shown(value)),
+            _ => format!("{subject} set the cache to {}", shown(value)),
         },
         CacheEventKind::Refused { value, rule, .. } => {
             let why = match rule {
@@ -90,7 +105,7 @@ pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
                 None if *had_lease => "that ended a reader's lease".to_owned(),
                 None => "it had no entry".to_owned(),
             };
-            format!("{client} deleted {key} from the cache{again}: {removed}")
+            format!("{subject} deleted {key} from the cache{again}: {removed}")
         }
         CacheEventKind::Dropped {
             message,
@@ -124,7 +139,7 @@ pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
         CacheEventKind::CameBack { is_flushed: true } => "the cache came back empty".to_owned(),
         CacheEventKind::CameBack { .. } => "the cache came back with its entries".to_owned(),
         CacheEventKind::Unreachable { message } => {
-            format!("{} of {key} failed: the cache is down", whose(message))
+            format!("{} of {key} failed: the cache is down", opening(message))
         }
         CacheEventKind::FailedOver => "the cache failed over to its replica".to_owned(),
         CacheEventKind::Restored(Some(value)) => {

@@ -154,10 +154,7 @@ fn values_list(values: &[Value]) -> String {
 }
 
 fn counted(count: CountRange, what: &str) -> String {
-    let plural = if count.to_string().split(' ').next_back() == Some("1") {
-        ""
-    } else {
-        "s"
-    };
+    let is_singular = count.at_most == 1 || (count.at_least == 1 && count.at_most == u64::MAX);
+    let plural = if is_singular { "" } else { "s" };
     format!("{count} {what}{plural}")
 }

@@ -1,5 +1,7 @@
 //! A fact of a run as one line of the event list: who did what, and why.
 
+use std::fmt;
+
 use laggard_run::check::FinishedOperation;
 use laggard_sim::{
     ClientId, DisplayNames, DropReason,
@@ -9,7 +11,7 @@ use laggard_sim::{
         PartitionHealed, PartitionStarted, Purged, Queued, ReadRepeated, Redirected, Rejected,
         Replication, Sent, SessionMoved, Stored,
     },
-    FORGOTTEN_VERSION, KeyId, NodeId, OperationOutcome, WriteId,
+    FORGOTTEN_VERSION, KeyId, NodeId, OperationOutcome, SimDuration, WriteId,
     action::{MessageFault, NodeFault, OperationKind},
     data::{CrdtUpdate, Value, Version, VersionName},
     protocol::{
@@ -33,19 +35,21 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 
 use super::{
-    cache_events::cache_event_text,
+    cache_events::cache_line_text,
     config::config_text,
     members::member_news_text,
     outcomes::{effect_text, outcome_text},
     partitions::partition_name,
     sql::sql_event_text,
-    text::{guarantee_text, values_text},
+    text::{Detail, guarantee_text, values_text},
 };
 
 /// The facts about a run that [`event_text`] needs in addition to the event itself.
 pub struct EventContext<'a> {
     /// The names of replicas, clients and keys.
     pub names: &'a DisplayNames,
+    /// How much the line says.
+    pub detail: Detail,
     /// The value of a write; `None` if the run no longer remembers it.
     pub value: &'a dyn Fn(WriteId) -> Option<Value>,
     /// The key and number of a write; `None` if the run no longer remembers them.
@@ -75,7 +79,7 @@ impl EventContext<'_> {
             None => FORGOTTEN_VERSION.to_owned(),
         };
         match (self.value)(write) {
-            Some(value) => format!("{value} ({name})"),
+            Some(value) => self.detail.with_version(value, name),
             None => name,
         }
     }
@@ -90,12 +94,29 @@ impl EventContext<'_> {
 
     /// Returns a write with its key, such as `x=jam (v2)` or `x: +1 (v3)`.
     fn write_of(&self, key: KeyId, write: WriteId) -> String {
-        let key = self.names.key(key);
+        let key_name = self.names.key(key);
         let number = self.number(write);
-        match (self.value)(write) {
-            Some(update @ Value::Update(_)) => format!("{key}: {update} ({number})"),
-            Some(value) => format!("{key}={value} ({number})"),
-            None => format!("{number} of {key}"),
+        let text = match (self.value)(write) {
+            Some(update @ Value::Update(_)) => format!("{key_name}: {update}"),
+            Some(value) => self.detail.assignment(key, value, self.names),
+            None => return format!("{number} of {key_name}"),
+        };
+        self.detail.with_version(text, number)
+    }
+
+    /// Returns the client as the first word of a line.
+    fn subject(&self) -> String {
+        match self.client {
+            Some(_) => self.detail.subject(self.client()),
+            None => self.client().to_owned(),
+        }
+    }
+
+    /// Returns `line` followed by `internals`, such as a term or an offset, unless it is brief.
+    fn with_internals(&self, line: String, internals: fmt::Arguments<'_>) -> String {
+        match self.detail {
+            Detail::Full => format!("{line}{internals}"),
+            Detail::Brief => line,
         }
     }
 
@@ -114,7 +135,12 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
     let write = |write: &WriteId| ctx.write(*write);
     match event {
         Accepted { node, version, .. } => {
-            format!("{client} {} at {}", write_text(version, ctx), name(node))
+            format!(
+                "{} {} at {}",
+                ctx.subject(),
+                write_text(version, ctx),
+                name(node)
+            )
         }
         EventKind::Answered { outcome, .. } => answered_text(outcome, ctx),
         CoordinatorActed {
@@ -237,7 +263,8 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
         } => {
             let from = name(from);
             let to = name(to);
-            if pause.0 == 0 {
+            let client = ctx.subject();
+            if *pause == SimDuration::ZERO {
                 format!(
                     "{client} found nothing at {from}: the read goes to the {}",
                     ctx.leader
@@ -366,8 +393,8 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
         Purged { node, key, write } => {
             let node = name(node);
             let key = names.key(*key);
-            let number = ctx.number(*write);
-            format!("{node} forgot the deletion of {key} ({number}): the grace period is over")
+            let key = ctx.detail.with_version(key, ctx.number(*write));
+            format!("{node} forgot the deletion of {key}: the grace period is over")
         }
         Dropped {
             from,
@@ -421,7 +448,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
         }
         EventKind::Membership { node, news } => member_news_text(name(node), *news),
         ConfigChanged(command) => config_text(command, names),
-        EventKind::Cache(event) => cache_event_text(event, names),
+        EventKind::Cache(event) => cache_line_text(event, ctx.detail, names),
         Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => String::new(),
     }
 }
@@ -429,17 +456,21 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
 /// Returns what a client did in a write, such as `wrote x=jam (v2)`.
 fn write_text(version: &Version, ctx: &EventContext<'_>) -> String {
     let key = ctx.names.key(version.key);
-    let number = version.number;
-    match &version.value {
-        Value::Tombstone => format!("deleted {key} (v{number})"),
+    let text = match &version.value {
+        Value::Tombstone => format!("deleted {key}"),
         Value::Update(update) => match &**update {
-            CrdtUpdate::Increment(amount) => format!("added {amount} to {key} (v{number})"),
-            CrdtUpdate::Decrement(amount) => format!("took {amount} from {key} (v{number})"),
-            CrdtUpdate::Add(value) => format!("added {value} to {key} (v{number})"),
-            CrdtUpdate::Remove(value) => format!("removed {value} from {key} (v{number})"),
+            CrdtUpdate::Increment(amount) => format!("added {amount} to {key}"),
+            CrdtUpdate::Decrement(amount) => format!("took {amount} from {key}"),
+            CrdtUpdate::Add(value) => format!("added {value} to {key}"),
+            CrdtUpdate::Remove(value) => format!("removed {value} from {key}"),
         },
-        value => format!("wrote {key}={value} (v{number})"),
-    }
+        value => format!(
+            "wrote {}",
+            ctx.detail.assignment(version.key, value, ctx.names)
+        ),
+    };
+    ctx.detail
+        .with_version(text, format_args!("v{}", version.number))
 }
 
 fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
@@ -463,10 +494,11 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
                 .operation
                 .and_then(|operation| operation.staleness.as_ref());
             let stale = staleness.map_or_else(String::new, |staleness| {
-                format!(
-                    "  STALE: {} behind",
-                    pluralize(staleness.versions, "version")
-                )
+                let versions = pluralize(staleness.versions, "version");
+                match ctx.detail {
+                    Detail::Full => format!("  STALE: {versions} behind"),
+                    Detail::Brief => format!(". That is STALE: {versions} behind"),
+                }
             });
             let place = match ctx.operation {
                 Some(read) if read.cached.is_some() => "the cache".to_owned(),
@@ -475,7 +507,11 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
                 }
                 _ => place.to_owned(),
             };
-            format!("{client} read {key}{} at {place}{stale}", values_text(held))
+            format!(
+                "{} read {key}{} at {place}{stale}",
+                ctx.subject(),
+                values_text(held)
+            )
         }
         OperationOutcome::Waited {
             write,
@@ -489,7 +525,8 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
             };
             let write = ctx.write(*write);
             format!(
-                "{client} waited for {write}; replicas that have it: {replicas} of {wanted}{enough}"
+                "{} waited for {write}; replicas that have it: {replicas} of {wanted}{enough}",
+                ctx.subject()
             )
         }
         _ => {
@@ -525,17 +562,17 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
             term, offset, how, ..
         } => {
             let how = match how {
-                PromotionCause::Promoted => "the user promoted it",
-                PromotionCause::FailedOver => "a monitor promoted it",
-                PromotionCause::TookOver => "its predecessor handed over",
-                PromotionCause::Elected => "the others elected it",
-                PromotionCause::Restarted => "its configuration says so",
-                PromotionCause::Detached => "but only of its own data",
+                PromotionCause::Promoted if ctx.detail == Detail::Brief => " by hand",
+                PromotionCause::Elected if ctx.detail == Detail::Brief => " by election",
+                PromotionCause::Promoted => ", the user promoted it",
+                PromotionCause::FailedOver => ", a monitor promoted it",
+                PromotionCause::TookOver => ", its predecessor handed over",
+                PromotionCause::Elected => ", the others elected it",
+                PromotionCause::Restarted => ", its configuration says so",
+                PromotionCause::Detached => ", but only of its own data",
             };
-            format!(
-                "{node} became {}, {how}: term {term}, from offset {offset}",
-                ctx.leader
-            )
+            let line = format!("{node} became {}{how}", ctx.leader);
+            ctx.with_internals(line, format_args!(": term {term}, from offset {offset}"))
         }
         BecameReplica { of: Some(of), .. } => format!("{node} became a replica of {}", name(of)),
         BecameReplica { of: None, .. } => {
@@ -546,12 +583,10 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
             how: Full,
             offset,
             ..
-        } => {
-            format!(
-                "{node} copied everything from {} (full resync), offset {offset}",
-                name(from)
-            )
-        }
+        } => ctx.with_internals(
+            format!("{node} copied everything from {} (full resync)", name(from)),
+            format_args!(", offset {offset}"),
+        ),
         Resynced {
             from,
             how: Partial { missed: 0 },
@@ -564,12 +599,13 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
             how: Partial { missed },
             offset,
             ..
-        } => {
+        } => ctx.with_internals(
             format!(
-                "{node} got {missed} bytes from {} (partial resync), offset {offset}",
+                "{node} got {missed} bytes from {} (partial resync)",
                 name(from)
-            )
-        }
+            ),
+            format_args!(", offset {offset}"),
+        ),
         RegionResynced {
             from, how: Full, ..
         } => format!("{node} copied all of {}'s region", name(from)),
@@ -604,15 +640,17 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
                 name(other)
             )
         }
-        Authorised { term, votes } => {
+        Authorised { term, votes } => ctx.with_internals(
             format!(
-                "monitor at {node} may fail over: {}, term {term}",
+                "monitor at {node} may fail over: {}",
                 pluralize(u64::from(votes), "vote")
-            )
-        }
-        NoCandidate { term } => {
-            format!("monitor at {node} finds no replica to promote in term {term}")
-        }
+            ),
+            format_args!(", term {term}"),
+        ),
+        NoCandidate { term } => ctx.with_internals(
+            format!("monitor at {node} finds no replica to promote"),
+            format_args!(" in term {term}"),
+        ),
         StartedFullResync { replica, duration } => {
             format!(
                 "{node} begins to copy all its data for {}; that takes {duration}",
@@ -637,14 +675,20 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
         ReplicationEvent::AskedForPreVotes => {
             format!("{node} asks whether the others would elect it")
         }
-        StartedElection { term } => format!("{node} stands for election in term {term}"),
+        StartedElection { term } => ctx.with_internals(
+            format!("{node} stands for election"),
+            format_args!(" in term {term}"),
+        ),
         ReplicationEvent::Sql(event) => {
             sql_event_text(node, event, ctx.names, |write| ctx.write(write))
         }
         ReplicationEvent::Expired { key } => {
             format!("{node} deleted {}, which has expired", ctx.names.key(key))
         }
-        Saved { offset } => format!("{node} saved a snapshot, offset {offset}"),
+        Saved { offset } => ctx.with_internals(
+            format!("{node} saved a snapshot"),
+            format_args!(", offset {offset}"),
+        ),
     }
 }
 

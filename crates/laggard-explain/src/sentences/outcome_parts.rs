@@ -7,6 +7,8 @@ use laggard_sim::action::OperationKind::{self, Read, Write};
 pub struct OutcomeText {
     /// The error code of the real system in capitals, or else a few plain words.
     pub label: String,
+    /// The word in capitals with which the label begins, if the real system has one for the error.
+    pub code: Option<&'static str>,
     /// A clause that begins with a name or a number.
     pub reason: String,
     /// Advice for an HTTP client. It may name query parameters.
@@ -16,12 +18,9 @@ pub struct OutcomeText {
 impl OutcomeText {
     /// Returns the reason, preceded by the real system's error code if there is one.
     pub(crate) fn with_code(&self) -> String {
-        let word = self.label.split(' ').next().unwrap_or_default();
-        let is_code = word.len() > 3 && word.chars().all(|letter| letter.is_ascii_uppercase());
-        if is_code {
-            format!("{word}, {}", self.reason)
-        } else {
-            self.reason.clone()
+        match self.code {
+            Some(code) => format!("{code}, {}", self.reason),
+            None => self.reason.clone(),
         }
     }
 }
@@ -29,8 +28,17 @@ impl OutcomeText {
 pub(super) fn text(label: &str, reason: String, advice: &str) -> OutcomeText {
     OutcomeText {
         label: label.into(),
+        code: None,
         reason,
         advice: advice.into(),
+    }
+}
+
+/// Works like [`text`], for an error whose label is the real system's `code`.
+pub(super) fn coded(code: &'static str, reason: String, advice: &str) -> OutcomeText {
+    OutcomeText {
+        code: Some(code),
+        ..text(code, reason, advice)
     }
 }
 

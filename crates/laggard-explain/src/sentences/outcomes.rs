@@ -21,7 +21,7 @@ use laggard_support::text::pluralize;
 
 use super::{
     mongodb::{add_error_code, mongo_error_text},
-    outcome_parts::{OutcomeText, text, unknown_outcome_advice},
+    outcome_parts::{OutcomeText, coded, text, unknown_outcome_advice},
     sql::sql_dialect,
     text::{guarantee_text, versions_text},
 };
@@ -72,12 +72,12 @@ fn general_outcome_text(
             format!("{replica} returned {}", versions_text(held, names)),
             "",
         ),
-        Unavailable { required, alive } => text(
+        Unavailable { required, alive } => coded(
             "UNAVAILABLE",
             format!("{required} must answer, and {replica} counts {alive} as up"),
             "Ask for a lower level (?level=one), or heal the cluster.",
         ),
-        NoReplicas { good, required } => text(
+        NoReplicas { good, required } => coded(
             "NOREPLICAS",
             format!(
                 "{replica} needs {} and has {good}",
@@ -89,23 +89,25 @@ fn general_outcome_text(
             let primary = primary.map(|primary| names.node(primary));
             let ask = primary.map(|primary| format!("Ask the primary: ?at={primary}"));
             let advice = ask.as_deref().unwrap_or("Wait until there is a primary.");
-            let (label, reason) = match (operation, primary) {
-                (Read, _) => (
+            match (operation, primary) {
+                (Read, _) => text(
                     "not primary",
-                    "may not answer this read, and reached no primary".into(),
+                    format!("{replica} may not answer this read, and reached no primary"),
+                    advice,
                 ),
-                (Write, Some(primary)) => (
+                (Write, Some(primary)) => coded(
                     "READONLY",
-                    format!("takes no writes; it believes that {primary} is the primary"),
+                    format!("{replica} takes no writes; it believes that {primary} is the primary"),
+                    advice,
                 ),
-                (Write, None) => (
+                (Write, None) => coded(
                     "READONLY",
-                    "takes no writes, and knows of no primary".into(),
+                    format!("{replica} takes no writes, and knows of no primary"),
+                    advice,
                 ),
-            };
-            text(label, format!("{replica} {reason}"), advice)
+            }
         }
-        ReadOnly { primary } => text(
+        ReadOnly { primary } => coded(
             "READONLY",
             format!(
                 "{} is read-only and refuses all writes",
@@ -113,7 +115,7 @@ fn general_outcome_text(
             ),
             "Let it accept writes again (access: read_write).",
         ),
-        ConditionFailed { found } => text(
+        ConditionFailed { found } => coded(
             "CONDITION",
             match found {
                 Some(_) => "the key holds a version that the condition does not allow".to_owned(),
@@ -139,7 +141,7 @@ fn general_outcome_text(
                 .and_then(|regions| regions.names.get(*region));
             let region = region.map_or("another region", |name| name);
             let reason = format!("{region} is as far behind as the bound allows");
-            text("THROTTLED", reason, "Wait until the others have caught up.")
+            coded("THROTTLED", reason, "Wait until the others have caught up.")
         }
         CoordinatorDown => text(
             "replica down",
@@ -164,11 +166,14 @@ fn general_outcome_text(
             ),
             "Ask again when the replicas have caught up, or ask another one (?at=NAME).",
         ),
-        TimedOut { received, required } => text(
-            &format!("TIMEOUT {received}/{required}"),
-            format!("{replica} had {received} of {required} answers in time"),
-            unknown,
-        ),
+        TimedOut { received, required } => OutcomeText {
+            label: format!("TIMEOUT {received}/{required}"),
+            ..coded(
+                "TIMEOUT",
+                format!("{replica} had {received} of {required} answers in time"),
+                unknown,
+            )
+        },
         CoordinatorCrashed => text(
             "crashed",
             format!(
@@ -182,12 +187,12 @@ fn general_outcome_text(
             format!("{replica} stopped taking writes and closed the connection"),
             unknown,
         ),
-        PrimaryUnreachable => text(
+        PrimaryUnreachable => coded(
             "MASTERDOWN",
             format!("{replica} has lost its primary, and does not answer from its own copy"),
             "Ask the primary, or let replicas answer all the same (cut_off: answer).",
         ),
-        Loading => text(
+        Loading => coded(
             "LOADING",
             format!("{replica} is loading a full copy of its primary's data"),
             "Ask again later, or ask another replica (?at=NAME).",

@@ -3,11 +3,49 @@
 use std::fmt::Display;
 
 use laggard_sim::{
-    DisplayNames, SimDuration,
+    DisplayNames, KeyId, SimDuration,
     action::SessionGuarantee,
     data::{KeyState, Version},
 };
-use laggard_support::text::{clip, join};
+use laggard_support::text::{capitalize, clip, join};
+
+/// How much a line of the event list says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Detail {
+    /// The line names versions, election terms and log offsets.
+    Full,
+    /// The line is for beginners, and for runs with so few writes that their values tell them
+    /// apart. It names a key only if there are several, and begins a client's sentence with a
+    /// capital letter.
+    Brief,
+}
+
+impl Detail {
+    /// Returns `text` followed by the name of its version in parentheses, or `text` alone if brief.
+    pub(crate) fn with_version(self, text: impl Display, version: impl Display) -> String {
+        match self {
+            Self::Full => format!("{text} ({version})"),
+            Self::Brief => text.to_string(),
+        }
+    }
+
+    /// Returns the name of a client as the first word of a line.
+    pub(crate) fn subject(self, client: &str) -> String {
+        match self {
+            Self::Full => client.to_owned(),
+            Self::Brief => capitalize(client),
+        }
+    }
+
+    /// Returns `color=green`, or `green` in a brief line about a run with one key.
+    pub fn assignment(self, key: KeyId, value: impl Display, names: &DisplayNames) -> String {
+        if self == Self::Brief && names.key_count() == 1 {
+            value.to_string()
+        } else {
+            format!("{}={value}", names.key(key))
+        }
+    }
+}
 
 /// Returns the name of a guarantee in words, such as `read your writes`.
 pub fn guarantee_text(guarantee: SessionGuarantee) -> String {
@@ -24,24 +62,29 @@ pub fn values_text(held: &KeyState) -> String {
 
 /// Returns the values of a state with their versions, such as `jam (v2) + fig (v3)`.
 pub(crate) fn versions_text(held: &KeyState, names: &DisplayNames) -> String {
+    state_text(held, Detail::Full, names)
+}
+
+/// Works like [`versions_text`], but a brief text names only the versions that have expired.
+pub(super) fn state_text(held: &KeyState, detail: Detail, names: &DisplayNames) -> String {
+    let versions = held.versions().iter();
     join_or_nothing(
-        held.versions()
-            .iter()
-            .map(|version| version_text(version, names)),
+        versions.map(|version| detailed_version_text(version, detail, names)),
         " + ",
     )
 }
 
 /// Returns a value with the name of its version: `jam (v2)`, or `jam (cart:v2)`.
 pub(crate) fn version_text(version: &Version, names: &DisplayNames) -> String {
+    detailed_version_text(version, Detail::Full, names)
+}
+
+fn detailed_version_text(version: &Version, detail: Detail, names: &DisplayNames) -> String {
+    let name = names.version(version.name());
     if version.is_expired() {
-        return format!("nothing ({} has expired)", names.version(version.name()));
+        return format!("nothing ({name} has expired)");
     }
-    format!(
-        "{} ({})",
-        brief(&version.value),
-        names.version(version.name())
-    )
+    detail.with_version(brief(&version.value), name)
 }
 
 /// Splits `cart:v2` into its key and number; `v2` has no key. Returns `None` for any other text.

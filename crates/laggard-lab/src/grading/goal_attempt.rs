@@ -7,7 +7,7 @@ use laggard_explain::describe_failure;
 use laggard_run::{
     Player, Progress, Timeline,
     check::Verdict,
-    script::{RunTarget, step_command},
+    script::{DEFAULT_LIMIT, RunTarget, step_command},
 };
 use laggard_sim::{
     RunPosition, Seed,

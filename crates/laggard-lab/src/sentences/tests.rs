@@ -293,6 +293,7 @@ fn outcome_lines() -> Vec<String> {
             label,
             reason,
             advice,
+            ..
         } = outcome_text(&outcome, "ams", kind, &names);
         let effect = if outcome.is_ok() {
             ""

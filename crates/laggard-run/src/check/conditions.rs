@@ -165,18 +165,52 @@ impl<'a> ConditionJudge<'a> {
         }
     }
 
+    /// See [`Timeline::observation`](crate::Timeline::observation).
+    pub(crate) fn observation(&self, condition: &Condition) -> Option<String> {
+        Some(match condition {
+            Condition::Replica { node, key, .. }
+                if node.index() < self.simulation.replicas().len() =>
+            {
+                self.replica_text(*node, *key)
+            }
+            Condition::Cached { key, .. } => self.cache_text(*key),
+            Condition::LastRead(ReadCondition::Returns(_)) => {
+                last_read_text(&self.ledger.last_read.as_ref()?.found)
+            }
+            Condition::Available(_) => self.availability_text(),
+            _ => return None,
+        })
+    }
+
+    fn replica_text(&self, node: NodeId, key: KeyId) -> String {
+        let names = self.simulation.names();
+        let found = format_versions(self.simulation.held(node, key).all_versions());
+        format!("{} holds {} = {found}", names.node(node), names.key(key))
+    }
+
+    fn cache_text(&self, key: KeyId) -> String {
+        let held = self.simulation.cached(key).cloned().unwrap_or_default();
+        let found = format_versions(held.all_versions());
+        format!(
+            "the cache holds {} = {found}",
+            self.simulation.names().key(key)
+        )
+    }
+
+    fn availability_text(&self) -> String {
+        let (ok, all) = self.ledger.availability();
+        format!("{ok} of {all} operations were answered")
+    }
+
     fn judge_replica(&self, node: NodeId, key: KeyId, expected: &ReplicaCondition) -> Verdict {
         if node.index() >= self.simulation.replicas().len() {
             return Verdict::Unknown("that replica has not been added yet".into());
         }
         let held = self.simulation.held(node, key);
         let other = || {
-            let names = self.simulation.names();
-            let found = format_versions(held.all_versions());
-            let node = names.node(node);
-            let key = names.key(key);
             format!(
-                "{node} holds {key} = {found}, expected {}",
+                "{}, expected {}",
+                self.replica_text(node, key),
                 format_expected(expected)
             )
         };
@@ -190,9 +224,8 @@ impl<'a> ConditionJudge<'a> {
         let held = self.simulation.cached(key).cloned().unwrap_or_default();
         let other = || {
             format!(
-                "the cache holds {} = {}, expected {}",
-                self.simulation.names().key(key),
-                format_versions(held.all_versions()),
+                "{}, expected {}",
+                self.cache_text(key),
                 format_expected(expected)
             )
         };
@@ -220,7 +253,7 @@ impl<'a> ConditionJudge<'a> {
         }
         let is_enough =
             u128::from(ok) * 1_000_000 >= u128::from(all) * u128::from(share.per_million());
-        let few = || format!("{ok} of {all} operations were answered, expected at least {share}");
+        let few = || format!("{}, expected at least {share}", self.availability_text());
         self.verdict((!is_enough).then_some(&few), at)
     }
 
@@ -273,9 +306,8 @@ impl<'a> ConditionJudge<'a> {
         match condition {
             ReadCondition::Returns(values) => {
                 let other = || {
-                    let found = format_versions(read.found.versions());
                     let wanted = list_values(values.iter());
-                    format!("the last read returned {found}, expected {wanted}")
+                    format!("{}, expected {wanted}", last_read_text(&read.found))
                 };
                 self.verdict(
                     (!same_values(read.found.versions(), values)).then_some(&other),
@@ -438,6 +470,13 @@ fn same_values(versions: &[Arc<Version>], values: &[Value]) -> bool {
         texts
     };
     sorted(&mut versions.iter().map(|version| &version.value)) == sorted(&mut values.iter())
+}
+
+fn last_read_text(found: &KeyState) -> String {
+    format!(
+        "the last read returned {}",
+        format_versions(found.versions())
+    )
 }
 
 fn format_versions(versions: &[Arc<Version>]) -> String {

@@ -201,6 +201,12 @@ impl Timeline {
         self.condition_judge().judge(condition)
     }
 
+    /// Describes what a condition looks at, whatever it expects: `rome holds x = 1`. Returns `None`
+    /// unless the condition is about a replica, the cache, the last read's value or availability.
+    pub fn observation(&self, condition: &Condition) -> Option<String> {
+        self.condition_judge().observation(condition)
+    }
+
     /// True if a condition holds at the playhead. Quicker than [`Self::judge`].
     pub fn meets(&self, condition: &Condition) -> bool {
         self.condition_judge().meets(condition)

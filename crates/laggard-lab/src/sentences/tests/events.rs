@@ -7,6 +7,7 @@ pub(super) fn event_lines() -> Vec<String> {
     let value = |write: WriteId| Some(Value::text(if write == JAM { "jam" } else { "fig" }));
     let shape = PartitionShape::Groups(vec![vec![AMS, LON]]);
     let context = EventContext {
+        detail: Detail::Full,
         names: &names,
         value: &value,
         version: &|write| {
