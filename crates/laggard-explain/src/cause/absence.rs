@@ -142,12 +142,8 @@ fn missing_hint(missing: MissingWrite<'_>) -> Option<Draft> {
     let simulation = run.simulation();
     let window = simulation.settings().protocol.hints()?.window;
     let state = copy_state(run.timeline, write.version, missing.replica);
-    let has_hint = |holder| {
-        let mut hints = simulation.hints(holder);
-        hints.any(|hint| hint.target == missing.replica && hint.write == write.version.id)
-    };
     if matches!(state, CopyState::InFlight(_) | CopyState::CaughtUp(_))
-        || simulation.node_ids().any(has_hint)
+        || simulation.has_hint_for(missing.replica, write.version.id)
     {
         return None;
     }

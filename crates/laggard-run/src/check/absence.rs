@@ -143,15 +143,11 @@ pub(super) fn absence_cause(
 
     let settings = simulation.settings();
     let is_leaderless = settings.leaderless().is_some();
-    let has_hint = |holder: NodeId| {
-        let mut hints = simulation.hints(holder);
-        hints.any(|hint| hint.target == node && hint.write == version.id)
-    };
     let was_down = ledger
         .last_outage(node)
         .is_some_and(|outage| !is_later(outage.began) && outage.ended.is_none_or(is_later));
     let is_only_primary = simulation.is_primary(node) && settings.regions().is_none();
-    let cause = if is_leaderless && simulation.node_ids().any(has_hint) {
+    let cause = if is_leaderless && simulation.has_hint_for(node, version.id) {
         AbsenceCause::Hinted
     } else if simulation.is_primary(node) && simulation.promoted_after(node).is_some() {
         AbsenceCause::Deposed

@@ -149,6 +149,12 @@ impl Simulation {
         }
     }
 
+    /// Returns true if any replica keeps `write` as a hint for `target`.
+    pub fn has_hint_for(&self, target: NodeId, write: WriteId) -> bool {
+        let mut hints = self.node_ids().flat_map(|holder| self.hints(holder));
+        hints.any(|hint| hint.target == target && hint.write == write)
+    }
+
     /// Returns the writes that `node` keeps for replicas that could not take them.
     pub fn hints(&self, node: NodeId) -> impl Iterator<Item = HintView> {
         let hints = self.replica_at(node).leaderless().hints();
