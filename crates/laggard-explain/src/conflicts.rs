@@ -8,7 +8,7 @@ use laggard_run::{
 };
 use laggard_sim::{
     KeyId, NodeId, Simulation, WriteId,
-    data::{CausalOrder, Version},
+    data::{CausalOrder, KeyState, Version},
 };
 
 /// A conflict in which a replica holds the write `here`, and another replica holds the concurrent
@@ -39,21 +39,9 @@ pub(crate) fn conflicts_in(
     if simulation.settings().is_crdt(key) {
         return conflicts;
     }
+
     let conflict = |a: NodeId, b: NodeId| {
-        let here = simulation.held(a, key);
-        let there = simulation.held(b, key);
-        // Siblings that both replicas hold are not a conflict between them.
-        let own = here
-            .all_versions()
-            .iter()
-            .filter(|version| !there.contains(version));
-        let others: Vec<_> = there
-            .all_versions()
-            .iter()
-            .filter(|version| !here.contains(version))
-            .collect();
-        let mut pairs = own.flat_map(|a| others.iter().map(move |b| (a, *b)));
-        pairs.find(|(a, b)| are_in_conflict(ledger, a, b))
+        conflicting_versions(ledger, simulation.held(a, key), simulation.held(b, key))
     };
 
     let owners: Vec<NodeId> = simulation.owners(key).collect();
@@ -138,4 +126,24 @@ pub fn kept_conflict_text(timeline: &Timeline) -> Option<String> {
          merge or delete each.",
         simulation.names().key(key)
     ))
+}
+
+/// Returns a version of `here` and one of `there` that are in conflict.
+fn conflicting_versions<'a>(
+    ledger: &Ledger,
+    here: &'a KeyState,
+    there: &'a KeyState,
+) -> Option<(&'a Arc<Version>, &'a Arc<Version>)> {
+    // Siblings that both replicas hold are not a conflict between them.
+    let own = here
+        .all_versions()
+        .iter()
+        .filter(|version| !there.contains(version));
+    let others: Vec<_> = there
+        .all_versions()
+        .iter()
+        .filter(|version| !here.contains(version))
+        .collect();
+    let mut pairs = own.flat_map(|a| others.iter().map(move |b| (a, *b)));
+    pairs.find(|(a, b)| are_in_conflict(ledger, a, b))
 }

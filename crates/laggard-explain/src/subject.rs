@@ -42,24 +42,15 @@ impl DiagnosisSubject {
     pub fn at(timeline: &Timeline, node: NodeId, key: KeyId) -> Self {
         let log = timeline.ledger().anomalies();
         let now = timeline.position();
-        let concerns_all = |anomaly: &Arc<Anomaly>| {
-            matches!(
-                anomaly.kind,
-                AnomalyKind::LostWrite
-                    | AnomalyKind::LostUpdate
-                    | AnomalyKind::SplitBrain
-                    | AnomalyKind::CountedTwice
-            )
-        };
         let in_step = log
             .in_step(now.step)
-            .filter(|anomaly| anomaly.node == node || concerns_all(anomaly))
+            .filter(|anomaly| anomaly.node == node || concerns_all_replicas(anomaly.kind))
             .last();
         let in_instant = || {
             log.iter()
                 .rev()
                 .take_while(|anomaly| anomaly.position.time == now.time)
-                .find(|anomaly| concerns_all(anomaly))
+                .find(|anomaly| concerns_all_replicas(anomaly.kind))
         };
         let anomaly = in_step.or_else(in_instant);
         anomaly.map_or(Self::Replica(node, key), |anomaly| {
@@ -85,6 +76,16 @@ impl DiagnosisSubject {
             })
             .or_else(|| first_of(timeline, &[AnomalyKind::Unavailable]).map(Self::Anomaly))
     }
+}
+
+fn concerns_all_replicas(kind: AnomalyKind) -> bool {
+    matches!(
+        kind,
+        AnomalyKind::LostWrite
+            | AnomalyKind::LostUpdate
+            | AnomalyKind::SplitBrain
+            | AnomalyKind::CountedTwice
+    )
 }
 
 /// Returns the first anomaly of these kinds to which the run can still go back, or else the first.

@@ -102,18 +102,10 @@ impl ToldRead {
             return None;
         };
         let answered = read.returned?.position;
-        let is_shown = |anomaly: &&Arc<Anomaly>| match (anomaly.kind, anomaly.write) {
-            (AnomalyKind::LostWrite, Some(lost)) => shows_loss(timeline, found, self.key, lost),
-            (AnomalyKind::LostUpdate, _) => {
-                let update = anomaly.op.and_then(|op| history.operation(op)?.write());
-                update.is_some_and(|update| found.contains_id(update))
-            }
-            _ => false,
-        };
         let anomalies = timeline.ledger().anomalies().iter().rev();
         anomalies
             .filter(|anomaly| anomaly.key == self.key && anomaly.position <= answered)
-            .find(is_shown)
+            .find(|anomaly| shows_anomaly(timeline, found, anomaly))
             .cloned()
     }
 
@@ -178,4 +170,18 @@ fn shows_loss(timeline: &Timeline, found: &KeyState, key: KeyId, lost: WriteId) 
     let mut versions = found.versions().iter();
     found.as_crdt().is_some()
         || versions.all(|version| version.id < lost || Some(version.id) == winner)
+}
+
+/// Returns true if `anomaly` is a lost write or a lost update that `found` reveals.
+fn shows_anomaly(timeline: &Timeline, found: &KeyState, anomaly: &Anomaly) -> bool {
+    match (anomaly.kind, anomaly.write) {
+        (AnomalyKind::LostWrite, Some(lost)) => shows_loss(timeline, found, anomaly.key, lost),
+        (AnomalyKind::LostUpdate, _) => {
+            let update = anomaly
+                .op
+                .and_then(|op| timeline.history().operation(op)?.write());
+            update.is_some_and(|update| found.contains_id(update))
+        }
+        _ => false,
+    }
 }

@@ -91,10 +91,11 @@ fn find_turn(from: &GameRun, played: &PlayedMove) -> Option<(GameRun, UpcomingEv
         let turn = position.turn.as_ref()?;
         let subject = played.before.subject;
         // Timers can only be told apart by their time.
+        let is_other_timer = subject == TurnSubject::Timer
+            && position.run.timeline.position().time != played.position.time;
         let is_same = turn.upcoming.subject == subject
             && position.run.repetition(subject) == played.repetition
-            && (subject != TurnSubject::Timer
-                || position.run.timeline.position().time == played.position.time);
+            && !is_other_timer;
         if is_same && turn.offers.contains(&played.game_move) {
             let upcoming = turn.upcoming;
             return Some((position.run, upcoming));

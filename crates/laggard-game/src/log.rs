@@ -55,17 +55,7 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
         .filter(|fact| !is_detail(fact, timeline))
     {
         steps.push(fact.position.step);
-        // A sender retries a message that a partition drops, so list the drop only once.
-        let is_repeated = |line: &LogLine| {
-            let is_drop =
-                |line: &&LogLine| line.kind == LogKind::Event(EventCategory::MessageDropped);
-            lines
-                .iter()
-                .rev()
-                .take_while(is_drop)
-                .any(|earlier| earlier.text == line.text)
-        };
-        let line = event_line(fact, timeline).filter(|line| !is_repeated(line));
+        let line = event_line(fact, timeline).filter(|line| !repeats_a_drop(line, &lines));
         lines.extend(line);
     }
 
@@ -103,6 +93,17 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
     // The sort is stable, so anomalies, sentences and moves stay after the events of their step.
     lines.shared_sort_by_key(|line| line.position.step);
     lines
+}
+
+/// Returns true if `line` is among the drops with which `earlier` ends. A sender retries a message
+/// that a partition drops, and the log lists that drop only once.
+fn repeats_a_drop(line: &LogLine, earlier: &[LogLine]) -> bool {
+    let drop_kind = LogKind::Event(EventCategory::MessageDropped);
+    let mut drops = earlier
+        .iter()
+        .rev()
+        .take_while(|other| other.kind == drop_kind);
+    drops.any(|other| other.text == line.text)
 }
 
 /// Returns true for the internal events of a protocol, and for the fact that a move causes, because

@@ -152,18 +152,8 @@ impl GameSession {
                 .iter()
                 .map(|level| self.progress.of(&level.name))
         };
-        let entry = |(index, record)| {
-            let result = match record {
-                None => String::new(),
-                Some(LevelRecord { moves: None, .. }) => "  [solved]".into(),
-                Some(LevelRecord {
-                    moves: Some(moves),
-                    cured,
-                }) => {
-                    let defended = if cured { ", defended" } else { "" };
-                    format!("  [won, {}{defended}]", pluralize(moves as u64, "move"))
-                }
-            };
+        let entry = |(index, record): (usize, Option<LevelRecord>)| {
+            let result = record.map_or_else(String::new, record_text);
             let level: &NamedLevel = &self.levels[index];
             (
                 format!("{}{result}", level.scenario.title),
@@ -447,4 +437,13 @@ fn price_text(trial: &CureTrial, stated: Option<&str>) -> String {
     } else {
         format!("Price: {}", parts.join(" "))
     }
+}
+
+/// Returns the mark that follows the title of a solved level.
+fn record_text(record: LevelRecord) -> String {
+    let Some(moves) = record.moves else {
+        return "  [solved]".into();
+    };
+    let defended = if record.cured { ", defended" } else { "" };
+    format!("  [won, {}{defended}]", pluralize(moves as u64, "move"))
 }

@@ -31,8 +31,7 @@ pub struct GameRun {
     /// The rules and the goal.
     pub level: Arc<GameLevel>,
     runner: ScriptRunner,
-    /// The commands that end moves, each with its time.
-    endings: Vec<(SimTime, Command)>,
+    endings: Vec<MoveEnding>,
     pub(super) moves: Vec<PlayedMove>,
     /// The sentences of the script whose claims held.
     pub(super) said: Vec<(RunPosition, Arc<str>)>,
@@ -59,6 +58,13 @@ pub(super) enum StepOutcome {
     Background,
     Happened(UpcomingEvent),
     Over,
+}
+
+/// The command that will end a move, such as the heal of a partition.
+#[derive(Debug, Clone)]
+struct MoveEnding {
+    time: SimTime,
+    command: Command,
 }
 
 impl GameRun {
@@ -130,11 +136,11 @@ impl GameRun {
         }
         self.steps += 1;
         let now = self.timeline.position().time;
-        if let Some(due) = self.endings.iter().position(|(at, _)| *at <= now) {
+        if let Some(due) = self.endings.iter().position(|ending| ending.time <= now) {
             // The script or another move may have ended the move already, so a refusal is ignored.
             drop(
                 self.timeline
-                    .apply(self.endings.remove(due).1, CommandSource::Program),
+                    .apply(self.endings.remove(due).command, CommandSource::Program),
             );
             return StepOutcome::Background;
         }
@@ -185,8 +191,9 @@ impl GameRun {
         if let Some(Command::Fault(_, node)) =
             self.timeline.log().last().map(|logged| &logged.command)
         {
-            self.endings
-                .retain(|(_, ending)| !matches!(ending, Command::Fault(_, other) if other == node));
+            self.endings.retain(
+                |ending| !matches!(&ending.command, Command::Fault(_, other) if other == node),
+            );
         }
     }
 
@@ -195,7 +202,7 @@ impl GameRun {
         let limit = self
             .endings
             .iter()
-            .map(|(at, _)| *at)
+            .map(|ending| ending.time)
             .fold(later, SimTime::min);
         if !target.advance(&mut self.timeline, limit) {
             return StepOutcome::Background;
@@ -264,7 +271,10 @@ impl GameRun {
         if let Some(span) = rule.duration
             && let Some(ending) = game_move.ending(rule.kind, self.timeline.simulation())
         {
-            self.endings.push((at.time + span, ending));
+            self.endings.push(MoveEnding {
+                time: at.time + span,
+                command: ending,
+            });
         }
     }
 }

@@ -338,14 +338,19 @@ pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<Str
 
 /// The moves of a game that has ended, a sentence each.
 pub(super) fn attack_text(run: &GameRun) -> String {
-    let sentence = |played: &PlayedMove| {
-        let subject = played.before.subject;
-        let at = time_text(played.position.time);
-        let game_move = move_text(played.game_move, subject, run);
-        format!(
-            "At {at}, before {}: {game_move}.",
-            subject_text(subject, run)
-        )
-    };
-    run.moves.iter().map(sentence).collect::<Vec<_>>().join(" ")
+    run.moves
+        .iter()
+        .map(|played| played_move_text(played, run))
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+fn played_move_text(played: &PlayedMove, run: &GameRun) -> String {
+    let subject = played.before.subject;
+    let at = time_text(played.position.time);
+    let game_move = move_text(played.game_move, subject, run);
+    format!(
+        "At {at}, before {}: {game_move}.",
+        subject_text(subject, run)
+    )
 }

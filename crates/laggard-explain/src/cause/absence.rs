@@ -155,8 +155,9 @@ fn missing_hint(missing: MissingWrite<'_>) -> Option<Draft> {
         discard.node == missing.replica && discard.kind == DiscardKind::HintExpired
     });
     let outlasts_window = |episode: &Episode| {
-        episode.began.time + window < write.accepted.time
-            && (episode.stops(missing.replica) || !matches!(episode.kind, EpisodeKind::Outage(..)))
+        let is_outage_elsewhere =
+            matches!(episode.kind, EpisodeKind::Outage(..)) && !episode.stops(missing.replica);
+        !is_outage_elsewhere && episode.began.time + window < write.accepted.time
     };
     let (at, text) = match expired {
         Some(expired) => (

@@ -331,22 +331,10 @@ fn promotion_without(loss: Loss<'_>) -> Option<Promotion> {
                 .coordinator
                 .is_none_or(|coordinator| are_in_one_set(run, coordinator, promotion.node))
     };
-    let lacked_it = |promotion: &Promotion| {
-        let Some(record) = write.record else {
-            let gap = run.ledger().last_gap(promotion.node, write.version.key);
-            return gap.is_some_and(|gap| gap.position < promotion.position);
-        };
-        let mut discards = record.discards().iter();
-        record
-            .reflected(promotion.node)
-            .is_none_or(|at| at > promotion.position.time)
-            && !discards.any(|discard| {
-                discard.node == promotion.node && discard.position > promotion.position
-            })
-    };
     let relevant = || promotions(run.timeline).filter(is_relevant);
-    let after =
-        relevant().find(|promotion| promotion.position > write.accepted && lacked_it(promotion));
+    let after = relevant().find(|promotion| {
+        promotion.position > write.accepted && was_promoted_without(loss, *promotion)
+    });
     let before = relevant().rfind(|promotion| promotion.position < write.accepted);
     before
         .filter(|promotion| Some(promotion.node) != write.coordinator)
@@ -475,4 +463,18 @@ pub(super) fn latest_promotion(
 fn are_in_one_set(run: RunWords<'_>, one: NodeId, other: NodeId) -> bool {
     let set = run.simulation().settings().protocol.group_of(one);
     set.is_none_or(|set| set.members.contains(&other))
+}
+
+/// Returns true if the replica of `promotion` lacked the lost write when it was promoted.
+fn was_promoted_without(loss: Loss<'_>, promotion: Promotion) -> bool {
+    let Promotion { node, position, .. } = promotion;
+    let Some(record) = loss.write.record else {
+        let gap = loss.run.ledger().last_gap(node, loss.write.version.key);
+        return gap.is_some_and(|gap| gap.position < position);
+    };
+    let had_received = record.reflected(node).is_some_and(|at| at <= position.time);
+    let mut discards = record.discards().iter();
+    let discarded_later =
+        discards.any(|discard| discard.node == node && discard.position > position);
+    !had_received && !discarded_later
 }

@@ -76,31 +76,31 @@ impl Loss<'_> {
 
     /// An initial value has no record, so the latest gap of each replica stands for its discard.
     fn gaps(self) -> Vec<Discard> {
-        let key = self.write.version.key;
-        let discard = |node| {
-            let gap = self.run.ledger().last_gap(node, key)?;
-            let kind = match gap.kind {
-                GapKind::DiskLost => DiscardKind::DiskLost,
-                GapKind::MemoryLost => DiscardKind::MemoryLost,
-                GapKind::RolledBack => DiscardKind::RolledBack,
-                GapKind::CleanedUp => DiscardKind::CleanedUp,
-                _ => return None,
-            };
-            let at = gap.position;
-            Some(Discard {
-                node,
-                position: at,
-                kind,
-            })
-        };
         let mut discards: Vec<_> = self
             .run
             .simulation()
             .node_ids()
-            .filter_map(discard)
+            .filter_map(|node| self.gap_as_discard(node))
             .collect();
         discards.sort_by_key(|discard| discard.position);
         discards
+    }
+
+    fn gap_as_discard(self, node: NodeId) -> Option<Discard> {
+        let gap = self.run.ledger().last_gap(node, self.write.version.key)?;
+        let kind = match gap.kind {
+            GapKind::DiskLost => DiscardKind::DiskLost,
+            GapKind::MemoryLost => DiscardKind::MemoryLost,
+            GapKind::RolledBack => DiscardKind::RolledBack,
+            GapKind::CleanedUp => DiscardKind::CleanedUp,
+            _ => return None,
+        };
+
+        Some(Discard {
+            node,
+            position: gap.position,
+            kind,
+        })
     }
 
     /// Returns how replicas lost the write with their memory or their disk, or `None` if none did.
@@ -113,9 +113,9 @@ impl Loss<'_> {
         let mut commands = Vec::new();
         for discard in &discards {
             // A database may notice what it has lost only when it starts again.
-            let is_its =
+            let is_its_outage =
                 |outage: &&Episode| outage.stops(discard.node) && outage.began <= discard.position;
-            let outage = outages.iter().rfind(is_its);
+            let outage = outages.iter().rfind(is_its_outage);
             let began = outage.map_or(discard.position, |outage| outage.began);
             commands.extend(command_at(self.run.timeline, began));
             at = began;

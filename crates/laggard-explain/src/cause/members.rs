@@ -118,9 +118,9 @@ fn gap(missing: MissingWrite<'_>) -> Option<Draft> {
         commands.extend(outage.and_then(|outage| outage.command));
     }
     if !has_lost_data {
-        let is_change = |command: &Command| {
-            changes_members(command)
-                || gap.kind == GapKind::CleanedUp && matches!(command, Command::Members(_))
+        let is_change = |command: &Command| match command {
+            Command::Members(MemberChange::Cleanup(_)) => gap.kind == GapKind::CleanedUp,
+            _ => changes_members(command),
         };
         commands.extend(last_command(run.timeline, gap.position, is_change));
     }

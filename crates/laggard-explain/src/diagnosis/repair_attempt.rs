@@ -196,28 +196,32 @@ impl MissingWrites {
         let SimulationFork {
             simulation, ledger, ..
         } = copy;
-        let is_lost = |write: &WriteId| {
-            let mut anomalies = ledger.anomalies().iter();
-            anomalies.any(|anomaly| {
-                anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(*write)
-            })
-        };
         let held = simulation.held(self.node, self.key);
-        let conflicts = simulation.settings().conflict_resolution(self.key);
-        let has_arrived = |write: &WriteId| match ledger.record(self.key, *write) {
-            // The ledger stops tracking a write that all replicas had before the replication factor
-            // was raised, so check the replica's state too.
-            Some(record) => {
-                record.reflected(self.node).is_some() || held.reflects(&record.version, conflicts)
-            }
-            // The ledger forgets a write once every replica has it, but it also forgets a lost
-            // write.
-            None => !is_lost(write),
-        };
         // A replica also stops being stale when the write is lost, but its readers gain nothing.
         *held != self.shown
             && ledger.staleness(self.key, held, simulation).is_none()
-            && self.writes.iter().all(has_arrived)
+            && self
+                .writes
+                .iter()
+                .all(|write| self.has_arrived(*write, simulation, ledger))
+    }
+
+    fn has_arrived(&self, write: WriteId, simulation: &Simulation, ledger: &Ledger) -> bool {
+        let Some(record) = ledger.record(self.key, write) else {
+            // The ledger forgets a write once every replica has it, but it also forgets a lost
+            // write.
+            let mut anomalies = ledger.anomalies().iter();
+            return !anomalies.any(|anomaly| {
+                anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(write)
+            });
+        };
+        // The ledger stops tracking a write that all replicas had before the replication factor
+        // was raised, so check the replica's state too.
+        let rule = simulation.settings().conflict_resolution(self.key);
+        record.reflected(self.node).is_some()
+            || simulation
+                .held(self.node, self.key)
+                .reflects(&record.version, rule)
     }
 }
 

@@ -220,10 +220,13 @@ impl Judge<'_> {
                 if value.is_tombstone() || ttl.is_some());
             can_empty && other.key == write.key && other.write().is_some_and(|id| id >= write.id)
         };
-        let mut operations = self.played.operations.iter().flatten();
-        found.reflects(write, settings.conflict_resolution(write.key))
+        if found.reflects(write, settings.conflict_resolution(write.key))
             || found.versions().iter().any(|other| is_later(other))
-            || (found.shows_nothing() && operations.any(may_have_emptied_it))
+        {
+            return true;
+        }
+        let mut operations = self.played.operations.iter().flatten();
+        found.shows_nothing() && operations.any(may_have_emptied_it)
     }
 
     /// Returns true if the problem shows once the run has recovered and settled.
@@ -262,10 +265,11 @@ impl Judge<'_> {
         let mut reads = self.last_reads(look);
         reads.retain(has_succeeded);
         let misses = |read: &RunOperation| self.misses_a_write(read);
-        reads
+        let cache_misses = reads
             .iter()
-            .any(|read| read.cached.is_some() && misses(read))
-            || (!reads.is_empty() && reads.iter().all(misses))
+            .any(|read| read.cached.is_some() && misses(read));
+        let all_miss = !reads.is_empty() && reads.iter().all(misses);
+        cache_misses || all_miss
     }
 
     /// Reads the key as the problem's client does, which goes through the cache, and then at each

@@ -632,7 +632,7 @@ impl CommandReplay {
         let same_step = (to.step + given as u64).saturating_sub(count as u64);
         let here = self.run.position();
         let before = SimTime(to.time.as_nanos().saturating_sub(1));
-        if here.time > to.time || (here.time == to.time && here.step > same_step) {
+        if (here.time, here.step) > (to.time, same_step) {
             self.run.seek_time(before);
             if to.time == SimTime::ZERO {
                 self.run.seek(RunPosition::default());
@@ -652,10 +652,11 @@ impl CommandReplay {
 
         // Different runs can reach the same step number by chance, so do not stop before all
         // commands of this instant have been applied.
-        while self.run.next_at().is_some_and(|next| next <= to.time)
-            && (self.run.applied_commands() < given
-                || !(is_same_run && self.run.position().step >= same_step))
-        {
+        while self.run.next_at().is_some_and(|next| next <= to.time) {
+            let has_applied_all = self.run.applied_commands() >= given;
+            if has_applied_all && is_same_run && self.run.position().step >= same_step {
+                break;
+            }
             self.run.step_within(to.time);
         }
         self.run.rest_until(to.time);

@@ -9,7 +9,7 @@ use laggard_sim::{
     cache::CacheCommand,
     data::Version,
 };
-use laggard_support::text::pluralize;
+use laggard_support::text::{join, pluralize};
 
 use super::{
     cache_events::cache_message_text,
@@ -246,7 +246,14 @@ pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
 
 /// Lists commands that repair replicas, as instructions to the user.
 pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
-    let text = |command: &Command| match command {
+    join(
+        commands.iter().map(|command| command_text(command, names)),
+        ", ",
+    )
+}
+
+fn command_text(command: &Command, names: &DisplayNames) -> String {
+    match command {
         Command::Heal(_) => "heal the partition".into(),
         Command::Fault(fault, node) => format!("{} {}", fault.info().name, names.node(*node)),
         Command::Repair(Some(node)) => format!("repair {} now", names.node(*node)),
@@ -267,10 +274,9 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
             format!("evict {} from the cache", names.key(*key))
         }
         Command::SetLink { .. } => "stop the links from losing messages".into(),
-        Command::Admin(node, order) => order_text(names.node(*node), *order, names).0,
+        Command::Admin(node, order) => order_text(names.node(*node), *order, names).advice(),
         other => other.name().to_owned(),
-    };
-    commands.iter().map(text).collect::<Vec<_>>().join(", ")
+    }
 }
 
 /// What a message would do if it arrived now.
@@ -301,7 +307,19 @@ pub enum DeliveryEffect {
 
 /// Lists the effects of delivering a message. A change names its key, unless that key is `focus`.
 pub fn delivery_text(effects: &[DeliveryEffect], focus: KeyId, names: &DisplayNames) -> String {
-    let text = |effect: &DeliveryEffect| match effect {
+    if effects.is_empty() {
+        return "changes nothing".into();
+    }
+    join(
+        effects
+            .iter()
+            .map(|effect| effect_text(effect, focus, names)),
+        ", ",
+    )
+}
+
+fn effect_text(effect: &DeliveryEffect, focus: KeyId, names: &DisplayNames) -> String {
+    match effect {
         DeliveryEffect::Changes { key, from, to } if *key == focus => {
             format!("{from} becomes {to}")
         }
@@ -314,11 +332,7 @@ pub fn delivery_text(effects: &[DeliveryEffect], focus: KeyId, names: &DisplayNa
         DeliveryEffect::KeptFor(node) => format!("kept as a hint for {}", names.node(*node)),
         DeliveryEffect::FindsDown(node) => format!("finds {} down", names.node(*node)),
         DeliveryEffect::Waits => "waits there".into(),
-    };
-    if effects.is_empty() {
-        return "changes nothing".into();
     }
-    effects.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
 /// Explains why a script would wait for ever for the replicas to agree.

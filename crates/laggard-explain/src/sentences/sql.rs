@@ -27,7 +27,7 @@ pub(super) fn sql_event_text(
     let name = |node: NodeId| names.node(node);
     let is_postgres = sql_dialect(names).is_none_or(|dialect| dialect == SqlDialect::Postgres);
     match event {
-        SqlEvent::Ordered(order) => order_text(node, order, names).1,
+        SqlEvent::Ordered(order) => order_text(node, order, names).report(),
         SqlEvent::Promoted { timeline } if is_postgres => {
             format!("{node} became primary, on timeline {timeline}")
         }
@@ -183,8 +183,27 @@ pub fn fault_text(fault: ReplicationFault, names: &DisplayNames) -> String {
     }
 }
 
-/// Returns an administrator's order in two forms: as advice, and as an action that the user took.
-pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) -> (String, String) {
+/// An administrator's order in words.
+pub(super) struct OrderText {
+    imperative: &'static str,
+    past: &'static str,
+    object: String,
+}
+
+impl OrderText {
+    /// Returns the order as advice to the user.
+    pub(super) fn advice(&self) -> String {
+        format!("{} {}", self.imperative, self.object)
+    }
+
+    /// Returns the order as an action that the user took.
+    fn report(&self) -> String {
+        format!("the user {} {}", self.past, self.object)
+    }
+}
+
+/// Describes an order that an administrator gives to `node`.
+pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) -> OrderText {
     let primary = order.primary.map_or("", |primary| names.node(primary));
     let tell = ("tell", "told");
     let run = ("run", "ran");
@@ -193,7 +212,7 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
     let stop = ("stop", "began to stop");
     let can_cancel =
         sql_dialect(names).is_none_or(|dialect| dialect.traits().can_interrupt_commits);
-    let ((advice, past), object) = match order.task {
+    let ((imperative, past), object) = match order.task {
         Task::Follow if sql_dialect(names).is_none() => {
             (tell, format!("{node} to follow {primary} (REPLICAOF)"))
         }
@@ -248,10 +267,11 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
         Task::CutEtcd => (("cut", "cut"), format!("{node} off from etcd")),
         Task::HealEtcd => (("let", "let"), format!("{node} reach etcd again")),
     };
-    (
-        format!("{advice} {object}"),
-        format!("the user {past} {object}"),
-    )
+    OrderText {
+        imperative,
+        past,
+        object,
+    }
 }
 
 /// Explains an acknowledged write that the newest primary lacks, but that another server still has.

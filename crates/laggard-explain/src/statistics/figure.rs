@@ -216,17 +216,6 @@ impl IntervalEstimate {
 /// Formats a number with enough decimals to show one digit of its margin. A value is never rounded
 /// to 0 or 100.
 fn number_text(value: f64, margin: f64, unit: &str) -> String {
-    let decimals_for = |number: f64| {
-        let thresholds = [0.95, 0.095, 0.009_5, 0.000_95, 0.000_095, 0.000_009_5];
-        if number == 0.0 {
-            0
-        } else {
-            thresholds
-                .iter()
-                .take_while(|least| number < **least)
-                .count()
-        }
-    };
     let decimals = decimals_for(value).max(decimals_for((100.0 - value).abs()));
     if margin > 0.0 {
         let decimals = decimals.max(decimals_for(margin));
@@ -237,6 +226,19 @@ fn number_text(value: f64, margin: f64, unit: &str) -> String {
         "{}{unit}",
         digits.trim_end_matches('0').trim_end_matches('.')
     )
+}
+
+/// Returns the number of decimals that show the first significant digit of `number`.
+fn decimals_for(number: f64) -> usize {
+    let thresholds = [0.95, 0.095, 0.009_5, 0.000_95, 0.000_095, 0.000_009_5];
+    if number == 0.0 {
+        0
+    } else {
+        thresholds
+            .iter()
+            .take_while(|least| number < **least)
+            .count()
+    }
 }
 
 #[cfg(test)]

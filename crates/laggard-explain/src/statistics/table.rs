@@ -162,15 +162,13 @@ fn list(words: &str, items: &[String]) -> Option<String> {
 }
 
 fn cells(figure: Figure, rows: &[&FigureEstimates], level: Abridgement) -> Vec<String> {
-    let is_latency = matches!(figure.formula, FigureFormula::Latency(..));
-    let is_bare =
-        level >= Abridgement::AllIntervals || level >= Abridgement::LatencyIntervals && is_latency;
+    let is_bare = match figure.formula {
+        FigureFormula::Latency(..) => level >= Abridgement::LatencyIntervals,
+        _ => level >= Abridgement::AllIntervals,
+    };
     let cell = |row: &&FigureEstimates| match row.get(figure) {
-        Some(estimate) => figure.text(if is_bare {
-            estimate.without_interval()
-        } else {
-            estimate
-        }),
+        Some(estimate) if is_bare => figure.text(estimate.without_interval()),
+        Some(estimate) => figure.text(estimate),
         None => "-".into(),
     };
     rows.iter().map(cell).collect()

@@ -77,20 +77,26 @@ impl ClientChange {
 
 /// Returns true if a client has a policy that `is_wanted` accepts, at any time of the run.
 fn has_client(run: &Circumstances, is_wanted: impl Fn(&ClientPolicy) -> bool) -> bool {
-    let is_later_one = |command: &Command| match command {
-        Command::Join(client) => is_wanted(&client.policy),
+    let mut clients = run.scenario.clients.iter();
+    clients.any(|client| is_wanted(&client.policy))
+        || run
+            .has_command(|command| policy_set_by(command).is_some_and(|policy| is_wanted(&policy)))
+}
+
+/// Returns the policy that `command` gives a client, as far as the fixes depend on it.
+fn policy_set_by(command: &Command) -> Option<ClientPolicy> {
+    match command {
+        Command::Join(client) => Some(client.policy.clone()),
         Command::SetClient { change, .. } => {
             let default = ClientPolicy::default();
-            is_wanted(&ClientPolicy {
+            Some(ClientPolicy {
                 route: change.route.unwrap_or(default.route),
                 on_timeout: change.on_timeout.unwrap_or(default.on_timeout),
                 ..default
             })
         }
-        _ => false,
-    };
-    let mut clients = run.scenario.clients.iter();
-    clients.any(|client| is_wanted(&client.policy)) || run.has_command(is_later_one)
+        _ => None,
+    }
 }
 
 fn is_spread(policy: &ClientPolicy) -> bool {
