@@ -227,12 +227,13 @@ impl Breach<'_> {
             return None;
         }
         let client = client_name(operation.client, self.timeline);
+        let (replaced, _) = over?;
         let mut text = format!(
             "{client}'s \"{value}\", sent at {}, reached {} at {} and replaced \"{}\"",
             time_text(operation.invoked.time()),
             self.name(node),
             time_text(at.time),
-            write_value(over?.0, self.timeline)?
+            write_value(replaced, self.timeline)?
         );
         if let Some(returned) = operation.returned
             && returned.position < at

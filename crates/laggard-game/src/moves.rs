@@ -159,7 +159,9 @@ fn overtaking_delay(id: MessageId, simulation: &Simulation) -> Option<SimDuratio
         .filter(follows)
         .map(|other| other.arrives)
         .min()?;
-    Some(SimDuration(next.since(first.arrives).0 + OVERTAKING_GAP.0))
+    Some(SimDuration(
+        next.since(first.arrives).as_nanos() + OVERTAKING_GAP.as_nanos(),
+    ))
 }
 
 /// Returns the commands that destroy a replica and replace it, or `None` if one would be refused.

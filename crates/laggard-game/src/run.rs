@@ -108,7 +108,7 @@ impl GameRun {
     /// Advances to `time`, but not through the events at that time. Returns false if the script
     /// ends earlier.
     pub(super) fn run_until(&mut self, time: SimTime) -> bool {
-        let just_before = SimTime(time.0.saturating_sub(1));
+        let just_before = SimTime(time.as_nanos().saturating_sub(1));
         while self.timeline.position().time < just_before {
             if matches!(self.step_within(just_before), StepOutcome::Over) {
                 return false;

@@ -291,10 +291,11 @@ pub(super) fn message_note(game_move: GameMove, run: &GameRun) -> Option<String>
 
 /// Formats whole seconds as `70s`, where the usual form would be `1.16min`.
 fn span_text(span: SimDuration) -> String {
-    const SECOND: u64 = SimDuration::secs(1).0;
-    let is_in_seconds = span.0.is_multiple_of(SECOND) && !span.0.is_multiple_of(60 * SECOND);
+    const SECOND: u64 = SimDuration::secs(1).as_nanos();
+    let is_in_seconds =
+        span.as_nanos().is_multiple_of(SECOND) && !span.as_nanos().is_multiple_of(60 * SECOND);
     if is_in_seconds {
-        format!("{}s", span.0 / SECOND)
+        format!("{}s", span.as_nanos() / SECOND)
     } else {
         span.to_string()
     }

@@ -72,7 +72,9 @@ impl Episode {
 
     fn duration_text(&self) -> String {
         match self.ended.map(|ended| ended.time.since(self.began.time)) {
-            Some(duration) if duration.0 > 0 => format!(" for {}", short_duration(duration)),
+            Some(duration) if duration.as_nanos() > 0 => {
+                format!(" for {}", short_duration(duration))
+            }
             _ => String::new(),
         }
     }

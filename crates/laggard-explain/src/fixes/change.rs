@@ -78,7 +78,7 @@ impl WrittenChange {
     fn timed(assignment: &str, time: SimDuration) -> Self {
         Self {
             time: Some(time),
-            ..Self::of(assignment.replace("{time}", &write_duration(time.0)))
+            ..Self::of(assignment.replace("{time}", &write_duration(time.as_nanos())))
         }
     }
 
@@ -111,7 +111,7 @@ impl WrittenChange {
         let is_needed = run.longest_outage == SimDuration::ZERO
             && timeout > run.settings.timeout
             && timeout <= MAX_TIMEOUT;
-        let setting = format!("timeout={}", write_duration(timeout.0));
+        let setting = format!("timeout={}", write_duration(timeout.as_nanos()));
         self.and_if(is_needed, run.in_section(&setting))
     }
 }

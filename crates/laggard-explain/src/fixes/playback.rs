@@ -208,7 +208,7 @@ impl Playback {
 /// gave the last command, and has thus left the script.
 fn rest_of_script(run: &Timeline) -> Option<Player> {
     let scenario = run.simulation().scenario();
-    let last = TimedCommand::all_before(run, u64::MAX).pop()?;
+    let last = TimedCommand::all(run).pop()?;
     let (played, rest) = scenario.script.split_at(last.next_step);
     let is_in_script = played
         .last()

@@ -119,7 +119,7 @@ impl Fix {
         let practice = &FIX_TABLE.practices[rank];
         let wording = practice.wording(platform)?;
         let written = practice.change.written_for(run)?;
-        let time = written.time.map(|time| write_duration(time.0));
+        let time = written.time.map(|time| write_duration(time.as_nanos()));
         let filled = |text: &str| {
             text.replace("{time}", time.as_deref().unwrap_or_default())
                 .replace("{replica}", written.replica.as_deref().unwrap_or_default())

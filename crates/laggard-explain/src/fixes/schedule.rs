@@ -38,7 +38,7 @@ impl Schedule {
             scenario: Arc::clone(ended.simulation().scenario()),
             seed: ended.seed(),
             is_scripted,
-            commands: TimedCommand::all_before(ended, u64::MAX).into(),
+            commands: TimedCommand::all(ended).into(),
             end: ended.position().time,
         }
     }

@@ -30,9 +30,12 @@ impl FaultShift {
             Self::Earlier => [before, after],
             Self::Later => [after, before],
         };
-        let distance = from.min(to.max(USUAL_WAIT)).scaled(SHIFT_PERCENT).0;
-        let shorter = SimDuration(from.0 - distance);
-        let longer = SimDuration(to.0.saturating_add(distance));
+        let distance = from
+            .min(to.max(USUAL_WAIT))
+            .scaled(SHIFT_PERCENT)
+            .as_nanos();
+        let shorter = SimDuration(from.as_nanos() - distance);
+        let longer = SimDuration(to.as_nanos().saturating_add(distance));
         (distance > 0).then_some(match self {
             Self::Earlier => [shorter, longer],
             Self::Later => [longer, shorter],
@@ -82,9 +85,13 @@ fn shift_step(script: &mut [ScriptStep], index: usize, shift: FaultShift) -> Opt
 
     // A wait may be the `after` of a step, a `pause` step, or both.
     let pauses = [previous, Some(next)].map(|index| pause_of(&script[index?]));
-    let [pause_before, pause_after] = pauses.map(|pause| pause.map_or(0, |span| span.0));
-    let before = delay_of(&script[index])?.0.saturating_add(pause_before);
-    let after = delay_of(&script[next])?.0.saturating_add(pause_after);
+    let [pause_before, pause_after] = pauses.map(|pause| pause.map_or(0, |span| span.as_nanos()));
+    let before = delay_of(&script[index])?
+        .as_nanos()
+        .saturating_add(pause_before);
+    let after = delay_of(&script[next])?
+        .as_nanos()
+        .saturating_add(pause_after);
     let [before, after] = shift.applied_to(SimDuration(before), SimDuration(after))?;
     for step in previous.into_iter().chain([next]) {
         if let StepAction::Pause(span) = &mut script[step].action {

@@ -15,7 +15,7 @@ pub(super) fn outlasting(span: SimDuration) -> SimDuration {
     // A little less than twice, so that a lag of 3.001 s gives 6 s and not 7 s.
     let wanted = span.scaled(190).max(SimDuration::millis(1));
     let step = step_of(wanted);
-    SimDuration(wanted.0.div_ceil(step).saturating_mul(step))
+    SimDuration(wanted.as_nanos().div_ceil(step).saturating_mul(step))
 }
 
 /// Returns a round duration of at most half of `span`, for a timer that must fire within it.
@@ -23,14 +23,14 @@ pub(super) fn outlasting(span: SimDuration) -> SimDuration {
 pub(super) fn well_within(span: SimDuration) -> Option<SimDuration> {
     let wanted = span.scaled(50);
     let step = step_of(wanted);
-    (wanted >= SimDuration::secs(1)).then_some(SimDuration(wanted.0 / step * step))
+    (wanted >= SimDuration::secs(1)).then_some(SimDuration(wanted.as_nanos() / step * step))
 }
 
 /// Returns the value of the first digit of `span`, in nanoseconds.
 fn step_of(span: SimDuration) -> u64 {
     let unit = UNITS.into_iter().find(|unit| *unit <= span);
-    let unit = unit.unwrap_or(SimDuration::millis(1)).0;
-    let digits = (span.0 / unit).checked_ilog10().unwrap_or(0);
+    let unit = unit.unwrap_or(SimDuration::millis(1)).as_nanos();
+    let digits = (span.as_nanos() / unit).checked_ilog10().unwrap_or(0);
     unit * 10_u64.pow(digits)
 }
 

@@ -412,7 +412,8 @@ impl CommandReplay {
         } else if ready.time == instant {
             self.run.seek_within(ready, steps)
         } else {
-            self.run.seek_time_within(SimTime(instant.0 - 1), steps)
+            self.run
+                .seek_time_within(SimTime(instant.as_nanos() - 1), steps)
         };
         if !has_begun {
             return false;
@@ -612,7 +613,7 @@ impl CommandReplay {
         let candidates = messages.filter(|message| identity(message) == identity(meant));
         let closest = candidates.min_by_key(|message| {
             (
-                message.sent.0.abs_diff(meant.sent.0),
+                message.sent.as_nanos().abs_diff(meant.sent.as_nanos()),
                 message.arrives != meant.arrives,
                 message.id != meant.id,
                 message.id,

@@ -131,6 +131,11 @@ impl TimedCommand {
         timed
     }
 
+    /// Returns all commands of the main run. See [`Self::all_before`].
+    pub(crate) fn all(main_run: &Timeline) -> Vec<Self> {
+        Self::all_before(main_run, u64::MAX)
+    }
+
     /// Returns the commands of the main run before `step`. Where the script waited for a condition
     /// and the user did not delay it, that wait may end sooner in another run, as it does in
     /// `laggard run`.
@@ -145,7 +150,7 @@ impl TimedCommand {
             let mut timed = Self::new(main_run, logged, commands.last());
             if let Some((condition, end)) = timed.last_condition() {
                 let probe = probe.get_or_insert_with(|| main_run.copy(None));
-                probe.seek_time(SimTime(end.0.saturating_sub(1)));
+                probe.seek_time(SimTime(end.as_nanos().saturating_sub(1)));
                 if !probe.meets(condition) || timed.follows_answer(main_run) {
                     timed.gap = SimDuration::ZERO;
                 }
@@ -201,7 +206,8 @@ impl TimedCommand {
                 // A typed change keeps its distance, but one of the script would begin in the same
                 // instant as the delayed command.
                 let margin = u64::from(step.is_some());
-                return self.original.position.time + SimDuration(slack.0.saturating_sub(margin));
+                return self.original.position.time
+                    + SimDuration(slack.as_nanos().saturating_sub(margin));
             }
             if !is_fixed {
                 last_moved = logged.position.time;
@@ -301,7 +307,9 @@ impl TimedCommand {
         let mut end = self.original.position.time;
         for wait in self.waits.iter().rev() {
             match wait {
-                ScriptWait::Pause(span) => end = SimTime(end.0.checked_sub(span.0)?),
+                ScriptWait::Pause(span) => {
+                    end = SimTime(end.as_nanos().checked_sub(span.as_nanos())?)
+                }
                 ScriptWait::Until(condition, _) => return Some((condition, end)),
                 _ => return None,
             }

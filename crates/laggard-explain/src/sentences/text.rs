@@ -135,7 +135,7 @@ pub fn short_duration(duration: SimDuration) -> String {
     const SECOND: u64 = 1_000 * MILLISECOND;
     const MINUTE: u64 = 60 * SECOND;
     const HOUR: u64 = 60 * MINUTE;
-    let nanos = duration.0;
+    let nanos = duration.as_nanos();
     let (unit, name) = match nanos {
         0 => return "0 s".to_owned(),
         _ if nanos < MILLISECOND / 10 => (1_000, "µs"),

@@ -106,8 +106,13 @@ impl IndexMut<RunCount> for RunFigures {
 impl LatencyHistogram {
     /// Records `count` operations that each took `took`, rounded to three significant digits.
     pub fn add(&mut self, took: SimDuration, count: u64) {
-        let unit = 10_u64.pow(took.0.checked_ilog10().unwrap_or(0).saturating_sub(2));
-        let rounded = SimDuration(took.0.saturating_add(unit / 2) / unit * unit);
+        let unit = 10_u64.pow(
+            took.as_nanos()
+                .checked_ilog10()
+                .unwrap_or(0)
+                .saturating_sub(2),
+        );
+        let rounded = SimDuration(took.as_nanos().saturating_add(unit / 2) / unit * unit);
         match self.0.binary_search_by_key(&rounded, |(took, _)| *took) {
             Ok(index) => self.0[index].1 = self.0[index].1.saturating_add(count),
             Err(index) => self.0.insert(index, (rounded, count)),
@@ -124,7 +129,7 @@ impl LatencyHistogram {
         let times = self
             .0
             .iter()
-            .map(|(took, count)| took.0.saturating_mul(*count));
+            .map(|(took, count)| took.as_nanos().saturating_mul(*count));
         SimDuration(times.fold(0, u64::saturating_add))
     }
 
