@@ -94,12 +94,12 @@ def write_preset(folder, text):
     return path
 
 
-def count_cures(cost):
-    """Returns the number of rows of a table of cures, including the preset as it is."""
+def count_fixes(cost):
+    """Returns the number of rows of a table of fixes, including the preset as it is."""
     return 1 + len(set(re.findall(r"^ ?(\d+)\. ", cost.output, re.MULTILINE)))
 
 
-def check_cures(report, old, new, of_all_presets):
+def check_fixes(report, old, new, of_all_presets):
     names = ["cassandra-hints"]
     if of_all_presets:
         names = sorted(path.stem for path in PRESETS.glob("*.yaml"))
@@ -108,13 +108,13 @@ def check_cures(report, old, new, of_all_presets):
     if not of_all_presets:
         return
 
-    def seconds_per_cure(costs):
+    def seconds_per_fix(costs):
         done = [cost for cost in costs if cost.status == 0]
-        return sum(cost.seconds for cost in done) / sum(map(count_cures, done))
+        return sum(cost.seconds for cost in done) / sum(map(count_fixes, done))
 
-    before, after = map(seconds_per_cure, zip(*pairs.values()))
+    before, after = map(seconds_per_fix, zip(*pairs.values()))
     detail = f"{after:.3f} s against {before:.3f} s"
-    report.check("all presets, for each cure, new / old", after / before, 1 / 3, detail)
+    report.check("all presets, for each fix, new / old", after / before, 1 / 3, detail)
 
 
 def check_idle_hours(report, new, folder):
@@ -157,7 +157,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("old")
     parser.add_argument("new")
-    parser.add_argument("--all-cures", action="store_true", help="try the cures of every preset")
+    parser.add_argument("--all-cures", action="store_true", help="try the fixes of every preset")
     parser.add_argument("--inputs", type=Path, help="also check the memory of these presets")
     options = parser.parse_args()
 
@@ -168,7 +168,7 @@ def main():
     if options.inputs:
         for preset in sorted(options.inputs.glob("*.yaml")):
             report.check_memory(preset.stem, measure(options.new, "run", preset))
-    check_cures(report, options.old, options.new, options.all_cures)
+    check_fixes(report, options.old, options.new, options.all_cures)
     sys.exit(1 if report.misses else 0)
 
 

@@ -18,6 +18,6 @@ for at_once in 1 "$(nproc)"; do
   time=$(best spawned "$at_once")
   echo "1,000 processes, $at_once at a time: $time ms; a run takes $((100 * time / sweep)) times as long as in the sweep"
 done
-for preset in tests/cases/stale-reads/replica-cure.yaml presets/postgres-*.yaml presets/patroni-*.yaml; do
+for preset in tests/cases/stale-reads/replica-fix.yaml presets/postgres-*.yaml presets/patroni-*.yaml; do
   echo "cures $preset: $(best "$laggard" cures "$preset") ms"
 done

@@ -433,10 +433,10 @@ impl Canvas<'_> {
         let Overlay::Choice(kind, list) = &self.ui.overlay else {
             return;
         };
-        if *kind == ListKind::Cures
+        if *kind == ListKind::Fixes
             && let Some(figures) = &self.snapshot.explanation.fixes.figures
         {
-            let page = panels::CuresPage {
+            let page = panels::FixesPage {
                 list,
                 figures,
                 snapshot: self.snapshot,

@@ -1,9 +1,9 @@
 //! The panels below the cards, and the lists that cover them.
 
-mod cures;
 mod details;
 mod explanation;
 mod fix_list;
+mod fixes;
 mod help;
 mod list;
 mod parts;
@@ -13,9 +13,9 @@ mod settings;
 mod summary_page;
 mod watch_notice;
 
-pub(super) use cures::CuresPage;
 pub(super) use details::DetailsPanel;
 pub(super) use explanation::WhyPanel;
+pub(super) use fixes::FixesPage;
 pub(super) use help::HelpPage;
 pub(super) use list::ListPanel;
 #[cfg(all(feature = "native", unix))]

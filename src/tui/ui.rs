@@ -292,7 +292,7 @@ impl Ui {
     }
 
     /// Returns true if an explanation is open and offers fixes to choose from.
-    pub(crate) fn offers_cures(&self, snapshot: &Snapshot) -> bool {
+    pub(crate) fn offers_fixes(&self, snapshot: &Snapshot) -> bool {
         self.side_panel == SidePanel::Explanation && snapshot.explanation.choice_count() > 0
     }
 

@@ -209,7 +209,7 @@ fn run_with_seeds_counts_the_runs_that_go_wrong_and_names_the_first() {
 fn systems_with_different_protocols_can_be_compared() {
     let arguments = [
         "sweep",
-        "tests/cases/stale-reads/replica-cure.yaml",
+        "tests/cases/stale-reads/replica-fix.yaml",
         "--over",
         "system=postgres,redis,cassandra,mongodb",
     ];
@@ -266,7 +266,7 @@ fn a_sweep_over_systems_names_missing_settings_and_routes_redis_writes() {
 fn threads_with_presets_of_their_own_play_the_same_runs() {
     let arguments = [
         "sweep",
-        "tests/cases/stale-reads/replica-cure.yaml",
+        "tests/cases/stale-reads/replica-fix.yaml",
         "--over",
         "network.loss=30%",
         "--format",

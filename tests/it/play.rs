@@ -207,10 +207,10 @@ fn a_released_message_arrives_before_the_script_continues() {
 
 #[test]
 fn check_refuses_what_a_level_claims_wrongly() {
-    let cure = |set: &str| format!("cures: [{{say: S, set: ['{set}']}}]");
+    let fix = |set: &str| format!("cures: [{{say: S, set: ['{set}']}}]");
     for (play, verdicts) in [
         (
-            format!("least: 1, {STALE}, {}", cure("levels=all")),
+            format!("least: 1, {STALE}, {}", fix("levels=all")),
             vec![true, true],
         ),
         (format!("least: 2, {STALE}"), vec![false]),
@@ -228,19 +228,19 @@ fn check_refuses_what_a_level_claims_wrongly() {
             vec![false],
         ),
         (
-            format!("least: 1, {STALE}, {}", cure("network.loss=0%")),
+            format!("least: 1, {STALE}, {}", fix("network.loss=0%")),
             vec![true, false],
         ),
         (
-            format!("least: 1, {STALE}, {}", cure("no.such=1")),
+            format!("least: 1, {STALE}, {}", fix("no.such=1")),
             vec![true, false],
         ),
         (
-            format!("least: 1, {STALE}, {}", cure("cluster.replicas=[c, a, b]")),
+            format!("least: 1, {STALE}, {}", fix("cluster.replicas=[c, a, b]")),
             vec![true, false],
         ),
         (
-            format!("least: 1, {STALE}, {}", cure("script.1.pause=3650d")),
+            format!("least: 1, {STALE}, {}", fix("script.1.pause=3650d")),
             vec![true, false],
         ),
         (
@@ -248,7 +248,7 @@ fn check_refuses_what_a_level_claims_wrongly() {
             vec![false],
         ),
         (
-            format!("least: 1, {STALE}, {}", cure("play.moves=1")),
+            format!("least: 1, {STALE}, {}", fix("play.moves=1")),
             vec![true, false],
         ),
     ] {
@@ -394,7 +394,7 @@ fn the_end_of_a_move_does_not_undo_a_fault_of_the_script() {
 }
 
 #[test]
-fn a_move_before_a_timer_that_a_cure_removes_keeps_its_time() {
+fn a_move_before_a_timer_that_a_fix_removes_keeps_its_time() {
     let mut session = session(builtin_level("razorpay-2019").expect("a level").scenario);
     while !session.page().question.contains("timer") {
         session.choose(GameChoice::Pass);
@@ -407,17 +407,17 @@ fn a_move_before_a_timer_that_a_cure_removes_keeps_its_time() {
             .map(|logged| logged.position.time)
     };
     let first = crashed_at(&session);
-    session.choose(GameChoice::Cure(1));
+    session.choose(GameChoice::Fix(1));
     assert!(
         has_tone(&session, TextTone::Success) && first.is_some() && crashed_at(&session) == first
     );
 }
 
 #[test]
-fn a_cure_meets_the_same_attack_and_shows_its_price() {
-    let cures = "cures: [{say: A, set: ['network.latency=300ms']}, {say: B, set: [levels=all]}]";
+fn a_fix_meets_the_same_attack_and_shows_its_price() {
+    let fixes = "cures: [{say: A, set: ['network.latency=300ms']}, {say: B, set: [levels=all]}]";
     let mut session = session(preset(&small_level(&format!(
-        "least: 1, {STALE}, moves: 1, allow: [drop], {cures}"
+        "least: 1, {STALE}, moves: 1, allow: [drop], {fixes}"
     ))));
     session.choose(GameChoice::Pass);
     let drop = session.page().choices[1].1;
@@ -425,10 +425,10 @@ fn a_cure_meets_the_same_attack_and_shows_its_price() {
     assert!(has_tone(&session, TextTone::Success));
     // With the slower links, the message for c arrives first instead of second. The repeated move
     // must still drop the message for c.
-    session.choose(GameChoice::Cure(0));
+    session.choose(GameChoice::Fix(0));
     assert!(has_tone(&session, TextTone::Failure));
     let before = session.progress.clone();
-    session.choose(GameChoice::Cure(1));
+    session.choose(GameChoice::Fix(1));
     assert!(has_tone(&session, TextTone::Success) && session.progress != before);
     let page = session.page();
     assert!(

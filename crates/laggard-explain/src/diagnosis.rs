@@ -179,7 +179,7 @@ impl Diagnosis {
     }
 
     /// Adds the last experiments, which try everything that the system has, under many seeds.
-    pub fn try_cures(&mut self) {
+    pub fn try_fixes(&mut self) {
         if let Some(search) = &mut self.fixes {
             search.measure_everything();
         }

@@ -10,7 +10,7 @@ use laggard_support::text::pluralize;
 
 use crate::{
     breach::breach_text,
-    defence::{calm_prices, repeat_attack, with_cure},
+    defence::{calm_prices, repeat_attack, with_fix},
     position::GamePosition,
     run::{GameRun, PlayedMove},
     search::{CHECK_BUDGET, LevelSearch},
@@ -20,7 +20,7 @@ use crate::{
 /// `--solve` lists this many ways to win.
 const MAX_LISTED: usize = 40;
 
-/// Checks the level's minimum number of moves, and that some cure stops each winning attack.
+/// Checks the level's minimum number of moves, and that some fix stops each winning attack.
 /// Returns an empty list if the preset is not a level.
 pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
     let Some(start) = GameRun::new(scenario) else {
@@ -44,8 +44,8 @@ pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
         "the least number of moves",
         judge(least_moves_mistake(&start, &search)),
     )];
-    if !start.level.cures.is_empty() {
-        results.push(result("the cures", judge(cures_mistake(&start, &search))));
+    if !start.level.fixes.is_empty() {
+        results.push(result("the cures", judge(fixes_mistake(&start, &search))));
     }
     results
 }
@@ -78,21 +78,21 @@ fn least_moves_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> 
     }
 }
 
-/// Describes what is wrong with the level's cures, or returns `None` if they stop every attack.
-fn cures_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> {
+/// Describes what is wrong with the level's fixes, or returns `None` if they stop every attack.
+fn fixes_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> {
     if search.wins.is_empty() {
         return Some("no attack wins, so there is nothing to fix; remove `cures`".into());
     }
-    let mut cured = Vec::new();
-    for cure in &start.level.cures {
-        match with_cure(start, cure) {
-            Ok(run) => cured.push(run),
-            Err(why) => return Some(format!("{}: {why}", quoted(&cure.say))),
+    let mut fixed = Vec::new();
+    for fix in &start.level.fixes {
+        match with_fix(start, fix) {
+            Ok(run) => fixed.push(run),
+            Err(why) => return Some(format!("{}: {why}", quoted(&fix.say))),
         }
     }
 
     let is_stopped =
-        |moves: &[PlayedMove]| cured.iter().any(|run| repeat_attack(run, moves).is_lost());
+        |moves: &[PlayedMove]| fixed.iter().any(|run| repeat_attack(run, moves).is_lost());
     let unstopped = search.wins.iter().find(|moves| !is_stopped(moves))?;
     Some(format!(
         "no cure stops this attack. {}",
@@ -104,7 +104,7 @@ fn way_text(start: &GameRun, moves: &[PlayedMove]) -> String {
     attack_text(&repeat_attack(start, moves).run)
 }
 
-/// Describes all ways to win a level, and what each cure does against them. Returns `None` if the
+/// Describes all ways to win a level, and what each fix does against them. Returns `None` if the
 /// preset is not a level.
 pub fn solution_text(scenario: &Arc<Scenario>) -> Option<String> {
     let start = GameRun::new(scenario)?;
@@ -121,10 +121,10 @@ pub fn solution_text(scenario: &Arc<Scenario>) -> Option<String> {
     if search.wins.len() > MAX_LISTED {
         let _ = writeln!(text, "  and {} more", search.wins.len() - MAX_LISTED);
     }
-    for cure in &start.level.cures {
-        let _ = writeln!(text, "cure: {}", cure.say);
-        let lines = match with_cure(&start, cure) {
-            Ok(cured) => cure_lines(&start, &cured, &search),
+    for fix in &start.level.fixes {
+        let _ = writeln!(text, "cure: {}", fix.say);
+        let lines = match with_fix(&start, fix) {
+            Ok(fixed) => fix_lines(&start, &fixed, &search),
             Err(why) => vec![why.to_string()],
         };
         text.extend(lines.iter().map(|line| format!("  {line}\n")));
@@ -146,21 +146,21 @@ fn search_text(start: &GameRun, search: &LevelSearch) -> String {
     )
 }
 
-fn cure_lines(start: &GameRun, cured: &GameRun, search: &LevelSearch) -> Vec<String> {
+fn fix_lines(start: &GameRun, fixed: &GameRun, search: &LevelSearch) -> Vec<String> {
     let stopped = search
         .wins
         .iter()
-        .filter(|moves| repeat_attack(cured, moves).is_lost())
+        .filter(|moves| repeat_attack(fixed, moves).is_lost())
         .count();
-    let price = calm_prices(start, cured);
+    let price = calm_prices(start, fixed);
     let mut lines = vec![
         format!("stops {stopped} of these {} attacks", search.wins.len()),
         format!(
             "against it: {}",
-            search_text(cured, &LevelSearch::of(cured, CHECK_BUDGET))
+            search_text(fixed, &LevelSearch::of(fixed, CHECK_BUDGET))
         ),
     ];
-    let mut ends = search.wins.iter().map(|moves| repeat_attack(cured, moves));
+    let mut ends = search.wins.iter().map(|moves| repeat_attack(fixed, moves));
     let breach = ends
         .find(GamePosition::is_won)
         .and_then(|end| breach_text(&end.run, None));

@@ -6,7 +6,7 @@ use laggard_preset::WithChanges as _;
 use laggard_sim::{
     OperationOutcome, SimDuration,
     action::OperationKind::{self, Read, Write},
-    scenario::{CureConfig, Scenario},
+    scenario::{FixConfig, Scenario},
 };
 use laggard_support::text::pluralize;
 
@@ -16,9 +16,9 @@ use crate::{
     turn::{TurnSubject, UpcomingEvent},
 };
 
-/// Why a cure cannot be applied to its level.
+/// Why a fix cannot be applied to its level.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum CureError {
+pub(super) enum FixError {
     #[error("a cure may not change `play`")]
     ChangesRules,
     /// Holds the headline of the preset's error.
@@ -30,20 +30,20 @@ pub(super) enum CureError {
     NoLevel,
 }
 
-/// Returns the start of the level with `cure` applied.
-pub(super) fn with_cure(start: &GameRun, cure: &CureConfig) -> Result<GameRun, CureError> {
-    if cure
+/// Returns the start of the level with `fix` applied.
+pub(super) fn with_fix(start: &GameRun, fix: &FixConfig) -> Result<GameRun, FixError> {
+    if fix
         .set
         .iter()
         .any(|change| change.split(['.', '=']).next() == Some("play"))
     {
-        return Err(CureError::ChangesRules);
+        return Err(FixError::ChangesRules);
     }
     let scenario = start.timeline.simulation().scenario();
     // Keep only the headline, because the error's position refers to generated text.
-    let cured = scenario
-        .with_changes(&cure.set)
-        .map_err(|error| CureError::InvalidChange(error.headline()))?;
+    let fixed = scenario
+        .with_changes(&fix.set)
+        .map_err(|error| FixError::InvalidChange(error.headline()))?;
     let names = |scenario: &Scenario| {
         scenario
             .replicas
@@ -51,11 +51,11 @@ pub(super) fn with_cure(start: &GameRun, cure: &CureConfig) -> Result<GameRun, C
             .map(|replica| Arc::clone(&replica.name))
             .collect::<Vec<_>>()
     };
-    if !names(&cured).starts_with(&names(scenario)) {
-        return Err(CureError::ChangesReplicas);
+    if !names(&fixed).starts_with(&names(scenario)) {
+        return Err(FixError::ChangesReplicas);
     }
     let seed = start.timeline.seed();
-    GameRun::new(&Arc::new(Scenario { seed, ..cured })).ok_or(CureError::NoLevel)
+    GameRun::new(&Arc::new(Scenario { seed, ..fixed })).ok_or(FixError::NoLevel)
 }
 
 /// Plays the moves of another game to the end of the script. Each move is made before the same
@@ -104,11 +104,11 @@ fn find_turn(from: &GameRun, played: &PlayedMove) -> Option<(GameRun, UpcomingEv
     }
 }
 
-/// Returns the [`prices`] of a cure in a game in which the player makes no move.
-pub(super) fn calm_prices(start: &GameRun, cured: &GameRun) -> Vec<String> {
+/// Returns the [`prices`] of a fix in a game in which the player makes no move.
+pub(super) fn calm_prices(start: &GameRun, fixed: &GameRun) -> Vec<String> {
     prices(
         &GamePosition::end(start.clone()).run,
-        &GamePosition::end(cured.clone()).run,
+        &GamePosition::end(fixed.clone()).run,
     )
 }
 

@@ -1,7 +1,7 @@
 //! Each stage of a session as a page: some text, perhaps a run, a question and its choices.
 
 use laggard_run::Timeline;
-use laggard_sim::{MessageId, RunPosition, scenario::CureConfig};
+use laggard_sim::{MessageId, RunPosition, scenario::FixConfig};
 use laggard_support::text::pluralize;
 
 use crate::{
@@ -11,7 +11,7 @@ use crate::{
     position::GamePosition,
     progress::LevelRecord,
     run::GameRun,
-    session::{CureTrial, GameChoice, GameSession, GameStage},
+    session::{FixTrial, GameChoice, GameSession, GameStage},
     turn::TurnMessage,
     words::{attack_text, message_note, move_text, obstacle_text, with_full_stop},
 };
@@ -135,9 +135,9 @@ impl GameSession {
             (GameStage::Briefing, Some(start), _) => self.briefing(start),
             (GameStage::Playing, _, Some(position)) => self.playing(position),
             (GameStage::Debrief(proof), _, Some(position)) => self.debrief(&position.run, *proof),
-            (GameStage::CureMenu, _, Some(position)) => self.cure_menu(&position.run),
-            (GameStage::CureResult(trial), _, Some(position)) => {
-                self.cure_result(trial, &position.run)
+            (GameStage::FixMenu, _, Some(position)) => self.fix_menu(&position.run),
+            (GameStage::FixResult(trial), _, Some(position)) => {
+                self.fix_result(trial, &position.run)
             }
             _ => self.level_list(),
         };
@@ -305,10 +305,10 @@ impl GameSession {
                 .iter()
                 .map(|text| (TextTone::Aside, format!("Source: {text}"))),
         );
-        if proof.is_none() && !level.cures.is_empty() {
+        if proof.is_none() && !level.fixes.is_empty() {
             page.choices.push((
                 "Change sides: stop your own attack".into(),
-                GameChoice::CureMenu,
+                GameChoice::FixMenu,
             ));
         }
         page.choices.push(self.onward());
@@ -324,18 +324,18 @@ impl GameSession {
         }
     }
 
-    fn cure_menu<'a>(&self, won: &'a GameRun) -> GamePage<'a> {
-        let cures = won.level.cures.iter().enumerate();
-        let entry = |(index, cure): (usize, &CureConfig)| {
-            let mark = if self.tried_cures.contains(&index) {
+    fn fix_menu<'a>(&self, won: &'a GameRun) -> GamePage<'a> {
+        let fixes = won.level.fixes.iter().enumerate();
+        let entry = |(index, fix): (usize, &FixConfig)| {
+            let mark = if self.tried_fixes.contains(&index) {
                 " [tried]"
             } else {
                 ""
             };
-            (format!("{}{mark}", cure.say), GameChoice::Cure(index))
+            (format!("{}{mark}", fix.say), GameChoice::Fix(index))
         };
         let task = "Now the machines are yours. Change one setting so that the same attack fails.";
-        let untried = (0..won.level.cures.len()).find(|cure| !self.tried_cures.contains(cure));
+        let untried = (0..won.level.fixes.len()).find(|fix| !self.tried_fixes.contains(fix));
         GamePage {
             text: vec![
                 (TextTone::Goal, task.into()),
@@ -347,19 +347,19 @@ impl GameSession {
             ],
             run: None,
             question: "Which setting?".into(),
-            choices: cures.map(entry).collect(),
+            choices: fixes.map(entry).collect(),
             first_choice: untried.unwrap_or(0),
             ..self.level_page(won)
         }
     }
 
-    fn cure_result<'a>(&self, trial: &'a CureTrial, won: &'a GameRun) -> GamePage<'a> {
-        let cure = &won.level.cures[trial.cure];
-        let other_cure = ("Try another setting".to_owned(), GameChoice::CureMenu);
+    fn fix_result<'a>(&self, trial: &'a FixTrial, won: &'a GameRun) -> GamePage<'a> {
+        let fix = &won.level.fixes[trial.fix];
+        let other_fix = ("Try another setting".to_owned(), GameChoice::FixMenu);
         let mut page = GamePage {
             text: vec![(
                 TextTone::Goal,
-                format!("The same attack, with: {}", cure.say),
+                format!("The same attack, with: {}", fix.say),
             )],
             ..self.level_page(&trial.end.run)
         };
@@ -370,7 +370,7 @@ impl GameSession {
                 breach_text(&trial.end.run, page.held),
             );
             page.outcome.push((TextTone::Failure, text));
-            page.choices = vec![other_cure, self.onward()];
+            page.choices = vec![other_fix, self.onward()];
             return page;
         };
         let mut verdict = vec![with_obstacle("The attack fails", &trial.end.run)];
@@ -387,8 +387,8 @@ impl GameSession {
         }
         page.outcome.push((TextTone::Success, verdict.join(" ")));
         page.outcome
-            .push((TextTone::Plain, price_text(trial, cure.price.as_deref())));
-        page.choices = vec![self.onward(), other_cure];
+            .push((TextTone::Plain, price_text(trial, fix.price.as_deref())));
+        page.choices = vec![self.onward(), other_fix];
         page
     }
 }
@@ -419,8 +419,8 @@ fn win_text(run: &GameRun) -> String {
     }
 }
 
-/// Describes the measured costs of a cure, followed by the cost that the level's author states.
-fn price_text(trial: &CureTrial, stated: Option<&str>) -> String {
+/// Describes the measured costs of a fix, followed by the cost that the level's author states.
+fn price_text(trial: &FixTrial, stated: Option<&str>) -> String {
     let mut under_attack = trial.attack_prices.clone();
     under_attack.retain(|price| !trial.calm_prices.contains(price));
     let measured = [
@@ -444,6 +444,6 @@ fn record_text(record: LevelRecord) -> String {
     let Some(moves) = record.moves else {
         return "  [solved]".into();
     };
-    let defended = if record.cured { ", defended" } else { "" };
+    let defended = if record.fixed { ", defended" } else { "" };
     format!("  [won, {}{defended}]", pluralize(moves as u64, "move"))
 }

@@ -13,7 +13,9 @@ pub struct GameProgress(BTreeMap<String, LevelRecord>);
 pub(super) struct LevelRecord {
     /// The fewest moves of a win; `None` if the player has shown that the level cannot be won.
     pub(super) moves: Option<usize>,
-    pub(super) cured: bool,
+    /// True if a fix has stopped the player's attack.
+    #[serde(rename = "cured")]
+    pub(super) fixed: bool,
 }
 
 impl GameProgress {
@@ -25,7 +27,7 @@ impl GameProgress {
     pub(super) fn record(&mut self, level: &str, new: LevelRecord) {
         let best = self.0.entry(level.to_owned()).or_insert(new);
         best.moves = best.moves.into_iter().chain(new.moves).min();
-        best.cured |= new.cured;
+        best.fixed |= new.fixed;
     }
 
     /// Adds the results of `other`, keeping the better result of each level.

@@ -2,7 +2,7 @@
 //! one.
 //!
 //! ```text
-//! Levels ─► Briefing ─► Playing ─► won ─► Debrief ─► CureMenu ─► CureResult
+//! Levels ─► Briefing ─► Playing ─► won ─► Debrief ─► FixMenu ─► FixResult
 //!                          └─────► lost ─► "it cannot be done" ─► Debrief, if the search agrees
 //! ```
 
@@ -11,7 +11,7 @@ use laggard_sim::SimTime;
 use laggard_support::text::pluralize;
 
 use crate::{
-    defence::{calm_prices, prices, repeat_attack, with_cure},
+    defence::{calm_prices, prices, repeat_attack, with_fix},
     levels::NamedLevel,
     moves::GameMove,
     position::GamePosition,
@@ -45,9 +45,9 @@ pub enum GameChoice {
     /// Shows why the attack worked.
     Debrief,
     /// Shows the settings that might stop the attack.
-    CureMenu,
-    /// Repeats the attack against the cure with this index.
-    Cure(usize),
+    FixMenu,
+    /// Repeats the attack against the fix with this index.
+    Fix(usize),
 }
 
 #[derive(Debug, Default)]
@@ -60,21 +60,21 @@ pub(super) enum GameStage {
     /// The stage after a win, or after a proof that no win exists. For a proof, the field is the
     /// number of games searched.
     Debrief(Option<u64>),
-    CureMenu,
-    CureResult(Box<CureTrial>),
+    FixMenu,
+    FixResult(Box<FixTrial>),
 }
 
-/// The player's attack against one cure.
+/// The player's attack against one fix.
 #[derive(Debug)]
-pub(super) struct CureTrial {
-    pub(super) cure: usize,
+pub(super) struct FixTrial {
+    pub(super) fix: usize,
     pub(super) end: GamePosition,
-    /// The moment at which the attack wins in spite of the cure.
+    /// The moment at which the attack wins in spite of the fix.
     pub(super) winning_moment: Option<Timeline>,
-    /// The cure's costs in a game without any move. `attack_prices` has its costs under the attack.
+    /// The fix's costs in a game without any move. `attack_prices` has its costs under the attack.
     pub(super) calm_prices: Vec<String>,
     pub(super) attack_prices: Vec<String>,
-    /// The search for all attacks against the cure, or `None` if the player's own attack still
+    /// The search for all attacks against the fix, or `None` if the player's own attack still
     /// wins.
     pub(super) search: Option<LevelSearch>,
 }
@@ -94,8 +94,8 @@ pub struct GameSession {
     /// script end.
     pub(super) winning_moment: Option<Timeline>,
     hints_shown: usize,
-    /// The indexes of the cures that have been tried against the current attack.
-    pub(super) tried_cures: Vec<usize>,
+    /// The indexes of the fixes that have been tried against the current attack.
+    pub(super) tried_fixes: Vec<usize>,
     /// A hint, or the answer to the last choice.
     pub(super) note: Option<String>,
     /// The levels solved so far.
@@ -163,8 +163,8 @@ impl GameSession {
                 return Some(self.winning_moment.take()?.position().time);
             }
             GameChoice::Debrief if is_won => self.stage = GameStage::Debrief(None),
-            GameChoice::CureMenu if is_won => self.stage = GameStage::CureMenu,
-            GameChoice::Cure(index) if is_won => return self.try_cure(index),
+            GameChoice::FixMenu if is_won => self.stage = GameStage::FixMenu,
+            GameChoice::Fix(index) if is_won => return self.try_fix(index),
             _ => {}
         }
         None
@@ -174,12 +174,12 @@ impl GameSession {
         if position.is_won() {
             self.record(LevelRecord {
                 moves: Some(position.run.moves.len()),
-                cured: false,
+                fixed: false,
             });
         }
         self.winning_moment = position.winning_moment();
         self.positions.push(position);
-        self.tried_cures.clear();
+        self.tried_fixes.clear();
         self.stage = GameStage::Playing;
     }
 
@@ -229,38 +229,38 @@ impl GameSession {
         });
     }
 
-    /// Repeats the attack against a cure. Returns the time at which the script resumed, or `None` if
-    /// the cure cannot be tried.
-    fn try_cure(&mut self, index: usize) -> Option<SimTime> {
+    /// Repeats the attack against a fix. Returns the time at which the script resumed, or `None` if
+    /// the fix cannot be tried.
+    fn try_fix(&mut self, index: usize) -> Option<SimTime> {
         let start = self.start.as_ref()?;
         let won = self.positions.last()?;
-        let cured = match with_cure(start, start.level.cures.get(index)?) {
-            Ok(cured) => cured,
+        let fixed = match with_fix(start, start.level.fixes.get(index)?) {
+            Ok(fixed) => fixed,
             Err(why) => {
                 self.note = Some(format!("This setting cannot be used: {why}."));
                 return None;
             }
         };
-        let end = repeat_attack(&cured, &won.run.moves);
+        let end = repeat_attack(&fixed, &won.run.moves);
         if end.run.is_cut_off() {
             self.note =
                 Some("With this setting the story is too long to be played to its end.".into());
             return None;
         }
-        let trial = CureTrial {
-            cure: index,
+        let trial = FixTrial {
+            fix: index,
             winning_moment: end.winning_moment(),
-            calm_prices: calm_prices(start, &cured),
+            calm_prices: calm_prices(start, &fixed),
             attack_prices: prices(&won.run, &end.run),
-            search: (!end.is_won()).then(|| LevelSearch::of(&cured, SCREEN_BUDGET)),
+            search: (!end.is_won()).then(|| LevelSearch::of(&fixed, SCREEN_BUDGET)),
             end,
         };
         self.record(LevelRecord {
             moves: Some(won.run.moves.len()),
-            cured: !trial.end.is_won(),
+            fixed: !trial.end.is_won(),
         });
-        self.tried_cures.push(index);
-        self.stage = GameStage::CureResult(Box::new(trial));
+        self.tried_fixes.push(index);
+        self.stage = GameStage::FixResult(Box::new(trial));
         Some(SimTime::ZERO)
     }
 }

@@ -409,7 +409,7 @@ impl Laboratory {
             Request::Explain(about) => self.diagnoses.explain(about),
             Request::ExplainLatest(node, key) => self.diagnoses.explain_latest(node, key),
             Request::KeepProblem(problem) => self.diagnoses.kept_problem = Some(problem),
-            Request::TryCures => self.diagnoses.try_cures(&self.timeline, self.clock),
+            Request::TryFixes => self.diagnoses.try_fixes(&self.timeline, self.clock),
             #[cfg(feature = "reload")]
             Request::Reload(scenario, seed) => self.reload(scenario, seed),
             #[cfg(not(feature = "reload"))]

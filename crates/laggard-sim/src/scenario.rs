@@ -14,7 +14,7 @@ mod what_if;
 use std::sync::Arc;
 
 pub use builder::ScenarioBuilder;
-pub use game::{CureConfig, GameLevel, MoveKind, MoveRule, TurnKind};
+pub use game::{FixConfig, GameLevel, MoveKind, MoveRule, TurnKind};
 pub use lesson::{Drawing, Lesson, PhoneAccess};
 use serde::{Deserialize, Serialize};
 pub use system::DatabaseSystem;

@@ -70,7 +70,7 @@ impl Ui {
         let by = match action {
             Action::Up => -1,
             Action::Down => 1,
-            Action::Inspect if self.offers_cures(snapshot) => {
+            Action::Inspect if self.offers_fixes(snapshot) => {
                 return Some(self.accept_change(snapshot));
             }
             _ => return None,
@@ -102,7 +102,7 @@ impl Ui {
     fn accept_change(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let named = &snapshot.explanation.fixes.named;
         let Some(tested) = named.get(self.explanation.chosen) else {
-            return self.open_cures(snapshot);
+            return self.open_fixes(snapshot);
         };
         self.compare_with(CompareWith::Change(tested.fix.change.clone()), None)
     }

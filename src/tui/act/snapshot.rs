@@ -18,7 +18,7 @@ impl Ui {
         self.status.on_snapshot(snapshot);
         self.refilter(snapshot);
         self.refresh_lists(snapshot);
-        self.refresh_cures(snapshot);
+        self.refresh_fixes(snapshot);
         self.follow_question(snapshot);
         self.assign_colours(snapshot);
         self.update_class(snapshot);

@@ -90,7 +90,7 @@ pub fn on_line(
     // The number of lines of the log that the player has already read.
     let known = match choice {
         GameChoice::Pass | GameChoice::Move(_) | GameChoice::FinishStory => page.log().len(),
-        GameChoice::Begin | GameChoice::Cure(_) => 0,
+        GameChoice::Begin | GameChoice::Fix(_) => 0,
         _ => usize::MAX,
     };
     session.choose(choice);

@@ -178,7 +178,7 @@ impl GameScreen {
         if choice == GameChoice::Hint {
             return;
         }
-        if matches!(choice, GameChoice::Level(_) | GameChoice::Cure(_)) {
+        if matches!(choice, GameChoice::Level(_) | GameChoice::Fix(_)) {
             self.colours = ColourAssignment::default();
             self.snapshots = SnapshotSeries::default();
         }

@@ -148,17 +148,17 @@ fn every_page_fits_80_by_24() {
         }
         assert_fits(&mut screen);
         screen.choose(GameChoice::Begin);
-        let cures = screen
+        let fixes = screen
             .session
             .page()
             .run
-            .map_or(0, |run| run.level.cures.len());
+            .map_or(0, |run| run.level.fixes.len());
         let mut pages = vec![GameChoice::ClaimImpossible];
         if win(&mut screen) {
             assert_fits(&mut screen);
             pages = vec![GameChoice::FinishStory, GameChoice::Debrief];
-            for cure in 0..cures {
-                pages.extend([GameChoice::CureMenu, GameChoice::Cure(cure)]);
+            for fix in 0..fixes {
+                pages.extend([GameChoice::FixMenu, GameChoice::Fix(fix)]);
             }
         }
         for choice in pages {
@@ -230,10 +230,10 @@ fn in_every_level_the_winning_picture_differs_from_the_losing_one() {
 }
 
 #[test]
-fn a_wrong_cure_says_why_it_fails_on_the_screen_and_in_lines() {
+fn a_wrong_fix_says_why_it_fails_on_the_screen_and_in_lines() {
     let mut screen = begin("razorpay-2019");
     assert!(win(&mut screen));
-    screen.choose(GameChoice::Cure(0));
+    screen.choose(GameChoice::Fix(0));
     let why =
         "had \"paid\" when Ann got the OK, but it was lost: the primary main came back without it";
     let text = page_text(&screen.session.page(), 0);

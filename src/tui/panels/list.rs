@@ -275,7 +275,7 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         ListKind::Admin => &format!("Administer {server}: Enter does it"),
         ListKind::MessageFault => "What becomes of the message?",
         ListKind::Compare => "Side by side, on one clock: Enter chooses",
-        ListKind::Cures => "Changes tried so far: Enter shows one beside this run",
+        ListKind::Fixes => "Changes tried so far: Enter shows one beside this run",
         ListKind::Copy => "Share this run: Enter copies",
         ListKind::Palette => "Actions and settings: type a name",
         ListKind::Session => &format!("Session of {client}: Enter changes, Esc closes"),

@@ -29,7 +29,7 @@ pub(crate) enum ListKind {
     Palette,
     Compare,
     /// The fixes that an explanation offers, with their costs.
-    Cures,
+    Fixes,
     /// The command line or the link of the run.
     Copy,
 }
@@ -37,7 +37,7 @@ pub(crate) enum ListKind {
 impl ListKind {
     /// Returns true if the list takes the whole screen. The others are drawn below the cards.
     pub(crate) fn is_page(self) -> bool {
-        matches!(self, Self::Help | Self::Preset | Self::Cures)
+        matches!(self, Self::Help | Self::Preset | Self::Fixes)
     }
 }
 

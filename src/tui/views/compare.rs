@@ -42,22 +42,22 @@ impl Ui {
 
     /// Lists the changes that the explanation found, and asks the laboratory to measure their
     /// costs.
-    pub(crate) fn open_cures(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        self.overlay = Overlay::list(ListKind::Cures, cure_entries(snapshot));
-        vec![Effect::Request(LaboratoryRequest::TryCures)]
+    pub(crate) fn open_fixes(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        self.overlay = Overlay::list(ListKind::Fixes, fix_entries(snapshot));
+        vec![Effect::Request(LaboratoryRequest::TryFixes)]
     }
 
-    /// Updates the list of cures, whose order may change as more seeds are run. If the user has
-    /// moved the selection, it stays on the same cure.
-    pub(crate) fn refresh_cures(&mut self, snapshot: &Snapshot) {
-        let Some(list) = self.overlay.list_of(ListKind::Cures) else {
+    /// Updates the list of fixes, whose order may change as more seeds are run. If the user has
+    /// moved the selection, it stays on the same fix.
+    pub(crate) fn refresh_fixes(&mut self, snapshot: &Snapshot) {
+        let Some(list) = self.overlay.list_of(ListKind::Fixes) else {
             return;
         };
         let first = list.filtered().iter().position(|entry| !entry.is_heading());
         let chosen = list.selected_choice();
         let has_moved = chosen != ListChoice::Heading && first != Some(list.selected);
 
-        list.entries = cure_entries(snapshot);
+        list.entries = fix_entries(snapshot);
         list.selected = if has_moved {
             list.filtered()
                 .iter()
@@ -128,7 +128,7 @@ fn change_entry(change: PresetChange) -> ListEntry {
 }
 
 /// Returns the changes that have been tried so far, grouped by their results.
-fn cure_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
+fn fix_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = Vec::new();
     for group in snapshot.explanation.fixes.groups() {
         entries.push(ListEntry::heading(group.heading));

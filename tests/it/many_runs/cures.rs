@@ -27,7 +27,7 @@ fn figures(line: &str, skipped: usize) -> Vec<String> {
 fn run_with_the_same_seeds_gives_each_row_again() {
     let cases = [
         ("postgres-saved-profile", "1..20"),
-        ("tests/cases/stale-reads/replica-cure.yaml", "1..200"),
+        ("tests/cases/stale-reads/replica-fix.yaml", "1..200"),
         ("lossy-network", "1..8"),
     ];
     for (preset, seeds) in sample(cases, 3) {

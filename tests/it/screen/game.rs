@@ -27,7 +27,7 @@ fn win_first_level(pty: &mut Pty) {
 }
 
 #[test]
-fn the_first_level_is_won_and_cured_and_the_next_start_knows_it() {
+fn the_first_level_is_won_and_fixed_and_the_next_start_knows_it() {
     let home = Home::new();
     let mut pty = home.start(&["play", "--motion", "off"]);
     answer(&mut pty, &[("0 of ", "\r")]);

@@ -41,7 +41,7 @@ fn submit(timeline: &mut Timeline, client: ClientId, node: NodeId, action: KeyOp
 }
 
 /// A majority needs neither `d` nor `e`, so waiting for it only adds steps. It would look like a
-/// cure if the reads came before both arrivals, or after both.
+/// fix if the reads came before both arrivals, or after both.
 #[test]
 fn reads_stay_between_two_arrivals_of_the_same_instant() {
     let mut timeline = Timeline::new(scenario(TWO_FAR_REPLICAS), Seed(1));

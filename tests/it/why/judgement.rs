@@ -32,8 +32,8 @@ fn a_commit_that_is_only_slower_does_not_prevent_another_clients_stale_read() {
                 .set
                 .contains(&"script.1.after_answer_to=[shop]".to_owned())
         );
-        let cured = run_with(&timeline, change);
-        let read = cured.history().operations.last().expect("a read");
+        let fixed = run_with(&timeline, change);
+        let read = fixed.history().operations.last().expect("a read");
         assert_eq!(read.versions().len(), 1, "{change:?}");
     }
 }
@@ -54,9 +54,9 @@ script:
         let report = try_everything(AnomalyKind::LostWrite, &mut timeline);
         let majority = tested(&report, "acks=majority");
         assert_eq!(majority.price.failures, 0);
-        let cured = run_with(&timeline, &majority.fix.change);
-        assert_eq!(cured.ledger().tally.writes, 1);
-        assert_eq!(cured.ledger().lost_writes(cured.simulation()), 0);
+        let fixed = run_with(&timeline, &majority.fix.change);
+        assert_eq!(fixed.ledger().tally.writes, 1);
+        assert_eq!(fixed.ledger().lost_writes(fixed.simulation()), 0);
     }
 }
 
@@ -74,7 +74,7 @@ script:
 ";
 
 #[test]
-fn a_change_that_fails_the_missed_write_cures_no_stale_read() {
+fn a_change_that_fails_the_missed_write_fixes_no_stale_read() {
     for mut timeline in runs(CUT_OFF_REPLICA) {
         let report = try_everything(AnomalyKind::StaleRead, &mut timeline);
         assert_eq!(
@@ -103,7 +103,7 @@ script:
 const RETURN: &str = "  - restart: a\n  - heal: all\n  - pause: 30s\n";
 
 #[test]
-fn a_change_that_only_postpones_a_loss_is_no_cure() {
+fn a_change_that_only_postpones_a_loss_is_no_fix() {
     for preset in [&format!("{LEASE}{RETURN}"), LEASE] {
         for mut timeline in runs(preset).take(3) {
             let report = try_everything(AnomalyKind::LostWrite, &mut timeline);
@@ -128,7 +128,7 @@ fn a_write_is_not_called_visible_at_a_server_that_is_down() {
 }
 
 #[test]
-fn refusing_a_write_that_would_be_lost_is_a_cure_with_the_error_as_its_price() {
+fn refusing_a_write_that_would_be_lost_is_a_fix_with_the_error_as_its_price() {
     let preset = "
 title: The old primary takes an order
 cluster: {replicas: [a, b, c], replication: {primary: {}}}

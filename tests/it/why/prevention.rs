@@ -59,9 +59,9 @@ fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
             for setting in settings {
                 let tested = tested(&report, setting);
                 assert_eq!(tested.outcome, FixOutcome::Prevents, "{setting}");
-                let cured = run_with(&timeline, &tested.fix.change);
+                let fixed = run_with(&timeline, &tested.fix.change);
                 assert_eq!(
-                    cured.ledger().lost_writes(cured.simulation()),
+                    fixed.ledger().lost_writes(fixed.simulation()),
                     0,
                     "{setting}"
                 );
@@ -109,7 +109,7 @@ fn without_a_primary_the_replica_with_the_longest_log_is_to_be_promoted() {
 
 #[test]
 fn no_setting_prevents_a_conflict_by_choosing_its_winner_and_every_side_learns_what_ends_it() {
-    let preset = include_str!("../../cases/conflicts/conflict-and-its-cure.yaml");
+    let preset = include_str!("../../cases/conflicts/conflict-and-its-fix.yaml");
     for cluster in [
         "{}",
         "{conflicts: siblings}",
@@ -199,8 +199,8 @@ fn a_setting_is_tried_for_the_whole_run_although_the_script_changes_it() {
             let report = try_everything(AnomalyKind::StaleRead, &mut timeline);
             let tested = tested(&report, setting);
             assert_eq!(tested.outcome, FixOutcome::Prevents, "{set}");
-            let cured = run_with(&timeline, &tested.fix.change);
-            assert_eq!(cured.ledger().tally.stale_reads, 0, "{set}");
+            let fixed = run_with(&timeline, &tested.fix.change);
+            assert_eq!(fixed.ledger().tally.stale_reads, 0, "{set}");
         }
     }
 }

@@ -84,7 +84,7 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
         .replace("until: converged", "pause: 20s");
     let cases = [
         (
-            include_str!("../../cases/stale-reads/replica-cure.yaml"),
+            include_str!("../../cases/stale-reads/replica-fix.yaml"),
             "cluster.replication.primary.acks=majority",
         ),
         (&github, "cluster.replication.primary.failover.after=10s"),
@@ -117,7 +117,7 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
 fn a_command_that_still_waits_in_the_comparison_is_counted() {
     let change = PresetChange::new("cluster.replication.primary.acks=majority", "a majority");
     let mut laboratory = played(
-        &scenario(include_str!("../../cases/stale-reads/replica-cure.yaml")),
+        &scenario(include_str!("../../cases/stale-reads/replica-fix.yaml")),
         Seed(1),
         &change,
     );

@@ -34,7 +34,7 @@ script:
 }
 
 #[test]
-fn each_cure_of_the_saved_profile_has_its_own_price() {
+fn each_fix_of_the_saved_profile_has_its_own_price() {
     let about = |took: Option<SimDuration>, millis| {
         took.is_some_and(|it| (millis..millis + 5).contains(&(it.0 / 1_000_000)))
     };
@@ -171,7 +171,7 @@ fn a_setting_of_the_system_at_the_top_is_sent_to_its_section() {
 }
 
 #[test]
-fn a_write_that_a_failover_left_behind_is_stranded_and_a_rewind_is_no_cure() {
+fn a_write_that_a_failover_left_behind_is_stranded_and_a_rewind_is_no_fix() {
     let preset = "
 title: What a failover loses
 system: postgres

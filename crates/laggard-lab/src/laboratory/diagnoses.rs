@@ -185,10 +185,10 @@ impl ActiveDiagnoses {
         }
     }
 
-    pub(super) fn try_cures(&mut self, timeline: &Timeline, clock: ClockState) {
+    pub(super) fn try_fixes(&mut self, timeline: &Timeline, clock: ClockState) {
         self.advance_subject(timeline, clock);
         if let Some(active) = &mut self.subject {
-            active.diagnosis.try_cures();
+            active.diagnosis.try_fixes();
         }
     }
 

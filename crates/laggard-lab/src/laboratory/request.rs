@@ -91,7 +91,7 @@ pub enum LaboratoryRequest {
     /// jump ends that.
     KeepProblem(ShownProblem),
     /// Tests the fixes of the current explanation with many seeds.
-    TryCures,
+    TryFixes,
     /// Shows another run beside the main run. `None` ends the comparison.
     Comparison(Option<CompareWith>),
     /// Does nothing but publish a snapshot, for an animation between two events.
@@ -130,11 +130,11 @@ impl LaboratoryRequest {
     /// Returns false if the request changes only the contents of snapshots.
     pub(crate) fn changes_the_run(&self) -> bool {
         use LaboratoryRequest::{
-            CancelReplay, Explain, ExplainLatest, Frame, KeepProblem, TryCures,
+            CancelReplay, Explain, ExplainLatest, Frame, KeepProblem, TryFixes,
         };
         !matches!(
             self,
-            CancelReplay | Frame | Explain(_) | ExplainLatest(..) | KeepProblem(_) | TryCures
+            CancelReplay | Frame | Explain(_) | ExplainLatest(..) | KeepProblem(_) | TryFixes
         )
     }
 }

@@ -2,7 +2,7 @@
 
 use laggard_sim::{
     SimDuration,
-    scenario::{CureConfig, MoveKind, TurnKind},
+    scenario::{FixConfig, MoveKind, TurnKind},
     units::SignedDuration,
 };
 use serde::Deserialize;
@@ -41,7 +41,7 @@ pub struct PlayConfig {
     /// The settings that the player may try after winning. Each winning attack must be stopped by
     /// at least one of them. Default: none.
     #[serde(default)]
-    pub cures: Vec<CureConfig>,
+    pub cures: Vec<FixConfig>,
     /// The kinds of step that a submission may use, such as `[write, read, isolate]`. A submission
     /// may always wait.
     pub actions: Option<Vec<String>>,

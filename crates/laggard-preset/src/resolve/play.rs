@@ -22,7 +22,7 @@ const MAX_KEYS: usize = 3;
 /// with it.
 const MAX_MOVES: usize = 5;
 const MAX_RULES: usize = 8;
-const MAX_CURES: usize = 6;
+const MAX_FIXES: usize = 6;
 /// The default of `by` for a move, which is five seconds.
 const DEFAULT_AMOUNT: SignedDuration = SignedDuration(5_000_000_000);
 
@@ -82,7 +82,7 @@ impl PresetResolver<'_> {
             &top.key("data"),
         );
         self.check_max(allowed.len(), MAX_RULES, "kinds of moves", &at.key("allow"));
-        self.check_max(play.cures.len(), MAX_CURES, "cures", &at.key("cures"));
+        self.check_max(play.cures.len(), MAX_FIXES, "cures", &at.key("cures"));
         if preset.script.is_empty() {
             let help = "write under `script` what clients do if the player does nothing";
             self.add_error(&at, "this level has no script", help);
@@ -91,11 +91,11 @@ impl PresetResolver<'_> {
             let help = "write each operation as a step of the `script`";
             self.add_error(&top.key("workload"), "a level cannot have a workload", help);
         }
-        let cures_at = at.key("cures");
-        for (index, cure) in play.cures.iter().enumerate() {
-            let at = cures_at.index(index);
-            self.check_text(&cure.say, &at.key("say"), LineMode::One);
-            self.paragraph(cure.price.as_deref(), &at.key("price"));
+        let fixes_at = at.key("cures");
+        for (index, fix) in play.cures.iter().enumerate() {
+            let at = fixes_at.index(index);
+            self.check_text(&fix.say, &at.key("say"), LineMode::One);
+            self.paragraph(fix.price.as_deref(), &at.key("price"));
         }
 
         let rules = allowed.iter().enumerate();
@@ -121,7 +121,7 @@ impl PresetResolver<'_> {
             never_promised: self
                 .paragraph(play.never_promised.as_deref(), &at.key("never_promised")),
             source: self.paragraph(play.source.as_deref(), &at.key("source")),
-            cures: play.cures.clone(),
+            fixes: play.cures.clone(),
             line: self.report.document.line(&at.path()),
         })
     }

@@ -33,7 +33,7 @@ pub struct GameLevel {
     /// The report of the real outage on which the level is based.
     pub source: Option<Arc<str>>,
     /// The settings that the player can try against the attack.
-    pub cures: Vec<CureConfig>,
+    pub fixes: Vec<FixConfig>,
     /// The line of the `play` section in the preset's file, counted from 1.
     pub line: usize,
 }
@@ -136,7 +136,7 @@ pub enum TurnKind {
 /// A setting that might stop the attack.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct CureConfig {
+pub struct FixConfig {
     /// The change in words, as a choice in a menu.
     pub say: String,
     /// The changes, each as `PATH=VALUE`, as for `laggard run PRESET --set`.

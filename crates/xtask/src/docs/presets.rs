@@ -14,7 +14,7 @@ const SECTIONS: &[(&str, &str)] = &[
     ("GoalConfig", "Goal"),
     ("PlayConfig", "Play"),
     ("MoveFields", "Move"),
-    ("CureConfig", "Cure"),
+    ("FixConfig", "Cure"),
     ("ClusterConfig", "Cluster"),
     ("ReplicaConfig", "Replica"),
     ("ReplicationConfig", "Replication"),

@@ -1,4 +1,4 @@
-//! `e` names the race of a stale hit, and experiments find and price its cures.
+//! `e` names the race of a stale hit, and experiments find and price its fixes.
 
 use std::sync::Arc;
 

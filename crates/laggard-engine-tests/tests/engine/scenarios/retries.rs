@@ -117,17 +117,17 @@ fn a_conditional_write_fails_on_its_own_first_attempt_unless_it_has_a_key() {
 }
 
 #[test]
-fn the_cure_adds_a_key_to_retries_that_a_step_has_turned_on() {
+fn the_fix_adds_a_key_to_retries_that_a_step_has_turned_on() {
     let steps = format!("  - set: {{client: ben, on_timeout: retry}}\n{CUT_OFF}");
     let scenario = scenario(&preset(QUORUM, false, &steps));
-    let uncured = play(&preset(QUORUM, false, &steps)).timeline;
-    let cure = possible_changes(&uncured, KeyId(0))
+    let unfixed = play(&preset(QUORUM, false, &steps)).timeline;
+    let fix = possible_changes(&unfixed, KeyId(0))
         .into_iter()
-        .find(|cure| cure.description.contains("one key for all attempts"))
+        .find(|fix| fix.description.contains("one key for all attempts"))
         .expect("offered");
-    let cured = Arc::new(scenario.with_changes(&cure.set).expect("a preset"));
-    assert!(cured.text.contains("retry_with_key"), "{}", cured.text);
-    let report = laggard_explain::run(&cured, cured.seed, |_, _| {});
+    let fixed = Arc::new(scenario.with_changes(&fix.set).expect("a preset"));
+    assert!(fixed.text.contains("retry_with_key"), "{}", fixed.text);
+    let report = laggard_explain::run(&fixed, fixed.seed, |_, _| {});
     let attempts = first_operation(&report).attempts.as_ref().expect("retried");
     assert!(attempts.recognised_by.is_some());
 }

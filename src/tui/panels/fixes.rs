@@ -38,14 +38,14 @@ const SETTINGS_HEIGHT: u16 = 5;
 /// The settings are left out unless the list keeps this many rows.
 const MIN_LIST_HEIGHT: u16 = 4;
 
-pub(crate) struct CuresPage<'a> {
+pub(crate) struct FixesPage<'a> {
     pub(crate) list: &'a FilterList,
     pub(crate) figures: &'a FixFigures,
     pub(crate) snapshot: &'a Snapshot,
     pub(crate) styles: Styles<'a>,
 }
 
-impl CuresPage<'_> {
+impl FixesPage<'_> {
     fn rule(&self, title: &str) -> Block<'static> {
         Block::new()
             .borders(Borders::TOP)
@@ -98,7 +98,7 @@ impl CuresPage<'_> {
     }
 }
 
-impl StatefulWidget for CuresPage<'_> {
+impl StatefulWidget for FixesPage<'_> {
     type State = LastFrame;
 
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
