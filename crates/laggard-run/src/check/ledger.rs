@@ -16,9 +16,14 @@
 //! lost_updates    writes that replace what their client has not read
 //! cache           the race behind a stale hit    outdated     entries that differ from the store
 //! ```
+//!
+//! `state` holds data that is defined below it, in `request`, `retried_writes`, `updates` and
+//! `cache_history`. The rules that use this data are in `operations`, `retries`, `lost_updates` and
+//! `cache`.
 
 mod atomicity;
 mod cache;
+mod cache_history;
 mod client_history;
 mod forgetting;
 mod forgotten;
@@ -32,10 +37,13 @@ mod observe;
 mod operations;
 mod outdated;
 mod queries;
+mod request;
+mod retried_writes;
 mod retries;
 mod staleness;
 mod state;
 mod suspects;
+mod updates;
 mod write_record;
 
 pub use atomicity::Atomicity;

@@ -13,7 +13,7 @@ use thiserror::Error;
 use super::{
     fact_log::FactLog,
     keyframes::{Keyframe, Keyframes},
-    quiet::QuietAttempts,
+    quiet_attempts::QuietAttempts,
     run_state::{LiveState, RunState},
 };
 use crate::check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory};

@@ -24,7 +24,8 @@ use super::{
         RecentOperation, is_known,
     },
     key_history::KeyHistory,
-    state::{Ledger, OperationRequest},
+    request::OperationRequest,
+    state::Ledger,
     write_record::{WriteRecord, WriteRequest},
 };
 use crate::check::{

@@ -10,35 +10,9 @@ use super::{
     write_record::LossStatus,
 };
 use crate::check::{
-    LossReason, WriteOutcome,
+    LossReason,
     anomaly_note::{AnomalyDetail, AnomalyNote, LossDetail, WriteOrigin},
 };
-
-/// What the ledger knows about the loss of an initial value, which has no record.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct InitialLoss {
-    pub(super) status: LossStatus,
-    /// The replica that dropped its copy last.
-    node: NodeId,
-    /// Why that replica dropped it.
-    reason: LossReason,
-}
-
-impl InitialLoss {
-    pub(super) const NONE: Self = Self {
-        status: LossStatus::Unsuspected,
-        node: NodeId(0),
-        reason: LossReason::StorageLost,
-    };
-
-    pub(super) fn outcome(self) -> WriteOutcome {
-        if self.reason == LossReason::RolledBack {
-            WriteOutcome::RolledBack
-        } else {
-            WriteOutcome::Lost
-        }
-    }
-}
 
 impl KeyHistory {
     pub(super) fn is_initial(&self, write: WriteId) -> bool {

@@ -12,11 +12,10 @@ use super::{
     atomicity::Atomicity,
     client_history::KeySession,
     forgotten::ForgottenWrites,
-    initial_value::InitialLoss,
-    state::OperationRequest,
+    request::{Acknowledgements, OperationRequest},
     write_record::{
-        LossStatus, OperationEnding, ReflectionTimes, WriteRecord, WriteReply, WriteRequest,
-        WriteStorage,
+        InitialLoss, LossStatus, OperationEnding, ReflectionTimes, WriteRecord, WriteReply,
+        WriteRequest, WriteStorage,
     },
 };
 use crate::check::{DataGap, GapKind, LossReason, Stamping, absence::OwnerChange};
@@ -66,14 +65,6 @@ pub(super) struct KeyHistory {
     pub(super) atomicity: Atomicity,
     /// The session of each client that has used the key, in the order of the client ids.
     pub(super) sessions: Vec<KeySession>,
-}
-
-/// The acknowledged writes of one key up to some instant.
-#[derive(Debug, Clone, Copy, Default)]
-pub(super) struct Acknowledgements {
-    pub(super) count: u64,
-    /// When the last one was acknowledged.
-    pub(super) last: Option<SimTime>,
 }
 
 /// The times that recent writes took to reach every replica.

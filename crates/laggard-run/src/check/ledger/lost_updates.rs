@@ -6,69 +6,21 @@
 //! ann              write v2 on top of v1
 //! ```
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use laggard_sim::{
-    ClientId, KeyId, OperationId, OperationOutcome, RunPosition, Simulation, WriteId,
-    action::{CausalContext, KeyOperation},
+    OperationOutcome, RunPosition, Simulation, WriteId,
     data::{CausalOrder, KeyState, Version},
 };
 
 use super::{
     key_history::KeyHistory,
-    state::{Ledger, OperationRequest},
+    request::OperationRequest,
+    state::Ledger,
+    updates::{AcknowledgedUpdate, BasisRead},
     write_record::{LossStatus, WriteRecord, WriteReply},
 };
 use crate::check::anomaly_note::{AnomalyDetail, LostUpdateDetail};
-
-/// The *updates* of a run, which are the writes that follow their client's own read of the key.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Updates {
-    /// The reads that are still the latest operation of their client on their key.
-    reads: BTreeMap<(ClientId, KeyId), BasisRead>,
-    /// The read before each update that has no answer yet.
-    open: BTreeMap<OperationId, BasisRead>,
-    /// The acknowledged updates that have replaced a write whose own client still waits.
-    undecided: Vec<AcknowledgedUpdate>,
-}
-
-/// The read from which a client may compute its next write.
-#[derive(Debug, Clone)]
-struct BasisRead {
-    answered: RunPosition,
-    found: KeyState,
-}
-
-#[derive(Debug, Clone)]
-struct AcknowledgedUpdate {
-    request: OperationRequest,
-    read: BasisRead,
-    version: Arc<Version>,
-    /// The writes that it has replaced unread, the newest first.
-    replaced: Vec<WriteId>,
-}
-
-impl Updates {
-    /// The size of a clone, in units of about fifty bytes.
-    pub(super) fn weight(&self) -> usize {
-        self.reads.len() + self.open.len() + 4 * self.undecided.len()
-    }
-
-    /// Makes a write an update if it has no condition and directly follows its client's read.
-    #[inline]
-    pub(super) fn on_request(&mut self, request: &OperationRequest, action: &KeyOperation) {
-        let KeyOperation::Write { context, .. } = action else {
-            return;
-        };
-        let Some(read) = self.reads.remove(&(request.client, request.key)) else {
-            return;
-        };
-        let is_plain = matches!(context, CausalContext::Last | CausalContext::Vector(_));
-        if is_plain && !request.by_workload {
-            self.open.insert(request.op, read);
-        }
-    }
-}
 
 impl Ledger {
     /// Follows the answer to any operation, and logs the lost updates that it reveals.

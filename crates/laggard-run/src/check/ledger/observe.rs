@@ -13,7 +13,7 @@ use laggard_sim::{
 
 use super::{
     operations::AskedOperation,
-    retries::CounterState,
+    retried_writes::CounterState,
     state::Ledger,
     write_record::{DroppedCopy, WriteRecord, WriteStorage},
 };

@@ -11,8 +11,9 @@ use laggard_sim::{
 
 use super::{
     client_history::{KnownVersions, PASTS, PastKind},
-    retries::CounterState,
-    state::{FinishedOperation, Ledger, OpenRequest, OperationRequest, ReadRecord},
+    request::OperationRequest,
+    retried_writes::CounterState,
+    state::{FinishedOperation, Ledger, OpenRequest, ReadRecord},
     write_record::{WriteReply, WriteRequest},
 };
 use crate::check::{

@@ -47,7 +47,7 @@ impl Ledger {
         let missed = history.newest_missing(cached, &written);
         let mut versions = cached.versions().iter();
         let race = if versions.all(|version| history.reflects_any_attempt(&written, version)) {
-            missed.and_then(|missed| self.cache.as_ref()?.race(key, missed, false, self))
+            missed.and_then(|missed| self.cache.as_ref()?.race(history, missed, false))
         } else {
             Some(CacheRace::LostInStore)
         };

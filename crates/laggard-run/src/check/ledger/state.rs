@@ -13,11 +13,12 @@ use laggard_sim::{
 };
 
 use super::{
-    cache::CacheHistory,
+    cache_history::CacheHistory,
     client_history::{ClientHistory, KnownVersions},
-    key_history::{Acknowledgements, ConsistencyTimes, KeyHistory},
-    lost_updates::Updates,
-    retries::RetriedWrites,
+    key_history::{ConsistencyTimes, KeyHistory},
+    request::OperationRequest,
+    retried_writes::RetriedWrites,
+    updates::Updates,
 };
 use crate::check::{
     Anomalies, CachedRead, SideAvailability, Staleness, TurningPoint, absence::Outage,
@@ -152,25 +153,6 @@ pub struct FinishedOperation {
     pub staleness: Option<Arc<Staleness>>,
     /// Set if the cache answered the read, so that no replica did.
     pub cached: Option<CachedRead>,
-}
-
-/// An operation, with the state of the ledger when it began.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct OperationRequest {
-    pub(super) op: OperationId,
-    pub(super) client: ClientId,
-    pub(super) node: NodeId,
-    /// The replica that answers. It is `node` until that replica relays the answer of another.
-    pub(super) source: NodeId,
-    pub(super) key: KeyId,
-    pub(super) position: RunPosition,
-    pub(super) by_workload: bool,
-    /// The index of its side of a partition.
-    pub(super) side: Option<usize>,
-    /// The acknowledged writes of its key.
-    pub(super) acks: Acknowledgements,
-    /// The lengths of its client's two pasts: the client's earlier writes and its earlier reads.
-    pub(super) pasts: [u32; 2],
 }
 
 /// An operation whose client waits.

@@ -285,3 +285,29 @@ impl WriteRecord {
         }
     }
 }
+
+/// What the ledger knows about the loss of an initial value, which has no record.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct InitialLoss {
+    pub(super) status: LossStatus,
+    /// The replica that dropped its copy last.
+    pub(super) node: NodeId,
+    /// Why that replica dropped it.
+    pub(super) reason: LossReason,
+}
+
+impl InitialLoss {
+    pub(super) const NONE: Self = Self {
+        status: LossStatus::Unsuspected,
+        node: NodeId(0),
+        reason: LossReason::StorageLost,
+    };
+
+    pub(super) fn outcome(self) -> WriteOutcome {
+        if self.reason == LossReason::RolledBack {
+            WriteOutcome::RolledBack
+        } else {
+            WriteOutcome::Lost
+        }
+    }
+}
