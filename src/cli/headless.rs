@@ -12,7 +12,7 @@ use laggard_lab::TimePrecision;
 use laggard_practice::ProblemError;
 use laggard_run::{
     ExpectationResult, REST_LIMIT, RunReport,
-    check::{AnomalyKind, Verdict, convergence_blocker},
+    check::{AnomalyKind, Availability, Verdict, convergence_blocker},
     is_cut_off,
     script::LessonPrompt,
 };
@@ -167,7 +167,10 @@ fn summary_lines(report: &RunReport) -> Vec<String> {
         tally.lost + tally.partition + tally.down,
     ));
     if let Some(sides) = ledger.availability_by_side(simulation) {
-        let (answered, all) = ledger.availability();
+        let Availability {
+            answered,
+            ended: all,
+        } = ledger.availability();
         lines.push(format!(
             "Operations answered: {answered} of {all}. During partitions: {sides}."
         ));

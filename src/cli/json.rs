@@ -13,7 +13,8 @@ use laggard_lab::export::{PositionJson, json_line};
 use laggard_run::{
     ExpectationResult, RunReport, Timeline,
     check::{
-        AnomalyKind, CacheRace, ConsistencyChecker, OutdatedCacheEntry, PropertyVerdict, Verdict,
+        AnomalyKind, Availability, CacheRace, ConsistencyChecker, OutdatedCacheEntry,
+        PropertyVerdict, Verdict,
     },
 };
 use laggard_sim::{Fact, Seed, Simulation, scenario::Scenario};
@@ -298,7 +299,10 @@ impl<'a> TotalsLine<'a> {
             answered: side.answered,
             of: side.total,
         });
-        let (answered, operations) = ledger.availability();
+        let Availability {
+            answered,
+            ended: operations,
+        } = ledger.availability();
         let tally = ledger.tally;
         let outcomes = ledger.write_outcomes(simulation);
         let mut times: Vec<u64> = ledger.times_to_consistency().map(|span| span.0).collect();

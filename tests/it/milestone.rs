@@ -97,7 +97,11 @@ fn last_write_wins_loses_an_acknowledged_write_across_a_cut() {
     let losses = timeline.ledger().losses(timeline.simulation());
     assert_eq!(losses.len(), 1);
     assert_eq!(losses[0].value, "jam");
-    let (winner, relation, _) = losses[0].dropped_for.unwrap();
+    let laggard_run::check::Displacement {
+        winner,
+        order: relation,
+        ..
+    } = losses[0].dropped_for.unwrap();
     assert_eq!(relation, CausalOrder::Concurrent);
     assert_eq!(
         timeline.ledger().find(winner).unwrap().version.value,

@@ -91,8 +91,11 @@ pub fn conflicting_write(timeline: &Timeline, version: &Version) -> Option<Write
         return None;
     }
     let accepted = timeline.ledger().find(version.id)?.accepted;
-    let is_resolved =
-        |record: &WriteRecord| record.dropped_for.is_some_and(|(.., at)| at <= accepted);
+    let is_resolved = |record: &WriteRecord| {
+        record
+            .dropped_for
+            .is_some_and(|dropped| dropped.position <= accepted)
+    };
     let earlier = timeline.ledger().records(version.key);
     let earlier = earlier.filter(|record| record.accepted < accepted && !is_resolved(record));
     let last = earlier.max_by_key(|record| record.accepted)?;
@@ -104,7 +107,7 @@ fn are_in_conflict(ledger: &Ledger, a: &Version, b: &Version) -> bool {
         let record = ledger.find(version.id);
         record
             .and_then(|record| record.dropped_for)
-            .is_some_and(|(write, ..)| write == winner.id)
+            .is_some_and(|dropped| dropped.winner == winner.id)
     };
     a.relation(b) == CausalOrder::Concurrent && !lost_against(a, b) && !lost_against(b, a)
 }

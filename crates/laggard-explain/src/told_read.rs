@@ -166,7 +166,7 @@ pub(crate) fn root_cause(timeline: &Timeline, anomaly: &Arc<Anomaly>) -> Arc<Ano
 /// has only older writes, or the write that beat the lost one. A counter or a set misses it for ever.
 fn shows_loss(timeline: &Timeline, found: &KeyState, key: KeyId, lost: WriteId) -> bool {
     let record = timeline.ledger().record(key, lost);
-    let winner = record.and_then(|record| Some(record.dropped_for?.0));
+    let winner = record.and_then(|record| Some(record.dropped_for?.winner));
     let mut versions = found.versions().iter();
     found.as_crdt().is_some()
         || versions.all(|version| version.id < lost || Some(version.id) == winner)

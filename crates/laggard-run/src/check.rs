@@ -35,7 +35,10 @@ pub use cache_race::{CacheRace, CacheStep, CachedRead, OutdatedCacheEntry};
 pub(crate) use conditions::ConditionJudge;
 pub use decisions::{Discard, DiscardKind, Stamping, TurningPoint};
 pub use duration_histogram::DurationHistogram;
-pub use ledger::{Atomicity, FinishedOperation, Ledger, Loss, ReadRecord, Tally, WriteRecord};
+pub use ledger::{
+    Atomicity, Availability, Displacement, FinishedOperation, GuaranteeCounts, Ledger, Loss,
+    ReadRecord, Tally, WriteAcknowledgement, WriteRecord,
+};
 pub use meters::{Meters, Reads};
 pub use models::ConsistencyChecker;
 pub use prediction::{

@@ -254,7 +254,7 @@ impl RunTarget {
             | Self::Event { deadline: time, .. }
             | Self::Operation { deadline: time, .. }
             | Self::Anomaly { deadline: time, .. } => *time,
-            Self::Answer { .. } => SimTime(u64::MAX),
+            Self::Answer { .. } => SimTime::MAX,
         }
     }
 
@@ -634,8 +634,10 @@ fn matching_choices(step: &ScriptStep, timeline: &Timeline) -> &'static [&'stati
         .operations
         .iter()
         .rev()
-        .filter(|it| timeline.logged_op(it.op).is_some());
-    let last = newest_first.find(|it| (it.client, it.key) == (*client, *key) && *it.act == *action);
+        .filter(|operation| timeline.logged_op(operation.op).is_some());
+    let last = newest_first.find(|operation| {
+        (operation.client, operation.key) == (*client, *key) && *operation.act == *action
+    });
     last.and_then(|last| last.answer.as_ref())
         .map_or(&[], PredictionChoice::matching)
 }

@@ -336,7 +336,7 @@ impl KeyView {
             .losses
             .iter()
             .rfind(|loss| loss.key == self.key())?;
-        let (winner, ..) = loss.dropped_for?;
+        let winner = loss.dropped_for?.winner;
         let record = self.snapshot.run.ledger().record(loss.key, loss.write)?;
         // A replica that had the winner already has never stored the loser.
         let winner_came = self.snapshot.run.ledger().find(winner)?.reflected(node)?;

@@ -109,12 +109,13 @@ impl<'a> Conflict<'a> {
 
         let is_loser = |record: &&WriteRecord| {
             let lost_to_rival = matches!(
-                record.dropped_for,
-                Some((_, CausalOrder::Concurrent | CausalOrder::Before, _))
+                record.dropped_for.map(|dropped| dropped.order),
+                Some(CausalOrder::Concurrent | CausalOrder::Before)
             );
             lost_to_rival && !record.superseded && record.loss_reason() != LossReason::Rewritten
         };
-        let drop_step = |record: &&WriteRecord| record.dropped_for.map(|(.., at)| at.step);
+        let drop_step =
+            |record: &&WriteRecord| record.dropped_for.map(|dropped| dropped.position.step);
         let last_loser = ledger.records(key).filter(is_loser).max_by_key(drop_step)?;
         let loser = match lost_since(run, since).filter(is_loser) {
             Some(lost) => lost,
@@ -124,8 +125,8 @@ impl<'a> Conflict<'a> {
         // The write that beat the loser may itself have been beaten. Timestamps grow along this
         // chain, so the loop ends.
         let mut winner = loser;
-        while let Some((next, ..)) = winner.dropped_for {
-            let next = ledger.record(key, next)?;
+        while let Some(dropped) = winner.dropped_for {
+            let next = ledger.record(key, dropped.winner)?;
             if !rule.prefers(&next.version, &winner.version) {
                 return None;
             }

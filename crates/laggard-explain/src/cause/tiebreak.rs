@@ -103,7 +103,7 @@ pub(crate) fn overwrite_clause(
 /// Explains a write that the replicas dropped in favour of another.
 pub(super) fn of_loss(loss: Loss<'_>) -> Option<Draft> {
     let Loss { run, write, .. } = loss;
-    let (winner, ..) = write.record?.dropped_for?;
+    let winner = write.record?.dropped_for?.winner;
     let rivals = Rivals {
         run,
         winner: &run.write(write.version.key, winner)?,

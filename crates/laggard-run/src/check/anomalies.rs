@@ -316,8 +316,8 @@ impl Anomalies {
                 .partition_point(|note| note.position.step < step)
         };
         chunks
-            .filter(move |it| !ends_before(it))
-            .flat_map(move |it| &it.anomalies()[first(it)..])
+            .filter(move |chunk| !ends_before(chunk))
+            .flat_map(move |chunk| &chunk.anomalies()[first(chunk)..])
     }
 }
 

@@ -386,7 +386,7 @@ pub(super) fn broken_read_text(
     let values: Vec<String> = found
         .versions()
         .iter()
-        .map(|it| format!("{} (v{})", it.value_text(), it.number))
+        .map(|version| format!("{} (v{})", version.value_text(), version.number))
         .collect();
     let found = if values.is_empty() {
         "nothing".to_owned()

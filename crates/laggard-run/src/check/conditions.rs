@@ -14,7 +14,7 @@ use laggard_sim::{
 
 use super::{
     AnomalyKind::{CountedTwice, LostUpdate},
-    ConsistencyChecker, Evidence, Ledger, Verdict, VerdictSubject,
+    Availability, ConsistencyChecker, Evidence, Ledger, Verdict, VerdictSubject,
     run_history::RunHistory,
     summary::convergence_blocker,
 };
@@ -146,7 +146,7 @@ impl<'a> ConditionJudge<'a> {
                 self.judge_time_to_consistency(*quantile, *at_most)
             }
             Condition::Elapsed(span) => claim(
-                at.time.as_nanos() >= span.0,
+                at.time.as_nanos() >= span.as_nanos(),
                 format_args!(
                     "{} have passed, expected {span}",
                     SimDuration(at.time.as_nanos())
@@ -247,7 +247,10 @@ impl<'a> ConditionJudge<'a> {
     }
 
     fn judge_availability(&self, share: Probability, at: RunPosition) -> Verdict {
-        let (ok, all) = self.ledger.availability();
+        let Availability {
+            answered: ok,
+            ended: all,
+        } = self.ledger.availability();
         if all == 0 {
             return Verdict::Unknown("no operation has finished".into());
         }
@@ -337,9 +340,12 @@ impl<'a> ConditionJudge<'a> {
         expected: OperationCondition,
     ) -> Verdict {
         let operations = self.history.operations.iter();
-        let matching = operations
-            .filter(|it| it.act.kind() == kind && client.is_none_or(|by| by == it.client));
-        let finished = matching.filter_map(|it| Some((it, it.returned?, it.answer.as_ref()?)));
+        let matching = operations.filter(|operation| {
+            operation.act.kind() == kind && client.is_none_or(|by| by == operation.client)
+        });
+        let finished = matching.filter_map(|operation| {
+            Some((operation, operation.returned?, operation.answer.as_ref()?))
+        });
         let Some((operation, returned, answer)) = finished.max_by_key(|(_, returned, _)| *returned)
         else {
             return Verdict::Unknown("no such operation has finished".into());

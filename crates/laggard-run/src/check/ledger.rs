@@ -48,5 +48,6 @@ mod write_record;
 
 pub use atomicity::Atomicity;
 pub use losses::Loss;
+pub use queries::{Availability, GuaranteeCounts};
 pub use state::{FinishedOperation, Ledger, ReadRecord, Tally};
-pub use write_record::WriteRecord;
+pub use write_record::{Displacement, WriteAcknowledgement, WriteRecord};

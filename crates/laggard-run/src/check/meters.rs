@@ -106,7 +106,7 @@ impl Meters {
 }
 
 fn class_of(age: SimDuration) -> usize {
-    let millis = age.0 / 1_000_000;
+    let millis = age.whole(SimDuration::millis(1));
     usize::try_from(u64::BITS - millis.leading_zeros())
         .unwrap_or(AGES)
         .min(AGES - 1)

@@ -12,8 +12,9 @@
 //! the order of a link.
 
 use laggard_sim::{
-    KeyId, NodeId, RandomPurpose, Seed, SimDuration, Simulation,
+    KeyId, NodeId, RandomPurpose, RandomStream, Seed, SimDuration, Simulation,
     action::{CountedReplicas, OperationKind, ReadTargets, RequiredResponses, WritePropagation},
+    net::Network,
     protocol::{Placement, is_met, minimal_quorum, needs_replica_coordinator, owners},
 };
 
@@ -159,33 +160,18 @@ impl<'a> CoordinatorModel<'a> {
         let (writer, reader) = self.coordinators(seed, trial);
         let from = &self.quorums[writer.index()];
         let by = &self.quorums[reader.index()];
-        let draw = |node: &NodeId| {
-            let stream =
-                &mut seed.stream(RandomPurpose::Prediction, [trial, u64::from(node.0) + 1]);
-            let mut delay = |from: NodeId, to: NodeId| {
-                let drawn = network
-                    .profile(from, to)
-                    .delay
-                    .sample(stream)
-                    .scaled(network.latency_percent);
-                // Messages from a node to itself take no time.
-                if from == to { SimDuration::ZERO } else { drawn }
-            };
-            let write = delay(writer, *node);
-            let acknowledgement = delay(*node, writer);
-            let read = delay(reader, *node);
-            let answer = delay(*node, reader);
-            (
-                *node,
-                WarsDelays {
-                    write,
-                    acknowledgement,
-                    read,
-                    answer,
-                },
-            )
-        };
-        let delays: Vec<(NodeId, WarsDelays)> = self.replicas.iter().map(draw).collect();
+        let delays: Vec<(NodeId, WarsDelays)> = self
+            .replicas
+            .iter()
+            .map(|&node| {
+                let mut stream =
+                    seed.stream(RandomPurpose::Prediction, [trial, u64::from(node.0) + 1]);
+                (
+                    node,
+                    draw_delays(network, writer, reader, node, &mut stream),
+                )
+            })
+            .collect();
         let written = |nodes: &[NodeId]| is_met(from.write, nodes.iter().copied(), placement);
         let answered = |nodes: &[NodeId]| is_met(by.read, nodes.iter().copied(), placement);
         trial_result(&delays, &by.read_targets, written, answered)
@@ -220,13 +206,40 @@ impl StalenessForecast {
     /// Returns how many of a thousand reads miss a write if they begin at a uniformly random age
     /// between `from` and `to`.
     pub fn stale_between(&self, from: SimDuration, to: SimDuration) -> u64 {
-        let width = to.0.saturating_sub(from.0);
+        let width = to.saturating_sub(from).as_nanos();
         if width == 0 {
             return self.stale_at(from);
         }
-        let missed = |after: &SimDuration| u128::from(after.0.clamp(from.0, to.0) - from.0);
+        let missed = |after: &SimDuration| {
+            u128::from((*after).clamp(from, to).saturating_sub(from).as_nanos())
+        };
         let missed: u128 = self.visible.iter().map(missed).sum();
         per_mille(missed, u128::from(width) * self.visible.len() as u128)
+    }
+}
+
+/// Draws the delays between `replica` and the coordinators of a write and of a read.
+fn draw_delays(
+    network: &Network,
+    writer: NodeId,
+    reader: NodeId,
+    replica: NodeId,
+    stream: &mut RandomStream,
+) -> WarsDelays {
+    let mut delay = |from: NodeId, to: NodeId| {
+        let drawn = network.profile(from, to).delay.sample(stream);
+        // Messages from a node to itself take no time.
+        if from == to {
+            SimDuration::ZERO
+        } else {
+            drawn.scaled(network.latency_percent)
+        }
+    };
+    WarsDelays {
+        write: delay(writer, replica),
+        acknowledgement: delay(replica, writer),
+        read: delay(reader, replica),
+        answer: delay(replica, reader),
     }
 }
 
@@ -323,7 +336,7 @@ fn trial_result(
             counts.partition_point(|count| !met(&nodes[..*count]))
         })
     };
-    let round = |legs: &WarsDelays| SimDuration(legs.write.0 + legs.acknowledgement.0);
+    let round = |legs: &WarsDelays| legs.write + legs.acknowledgement;
     let (times, nodes) = by_time(
         delays
             .iter()
@@ -334,7 +347,7 @@ fn trial_result(
     let acknowledged = count
         .checked_sub(1)
         .map_or(SimDuration::ZERO, |last| times[last]);
-    let reply = |legs: &WarsDelays| SimDuration(legs.read.0 + legs.answer.0);
+    let reply = |legs: &WarsDelays| legs.read + legs.answer;
     let replies = delays.iter().filter(|(node, _)| asked.contains(node));
     let (times, nodes) = by_time(replies.map(|(node, legs)| (reply(legs), *node)).collect());
     let count = count_needed(&nodes, &answered)?;
@@ -343,11 +356,10 @@ fn trial_result(
         .filter(|(node, _)| nodes[..count].contains(node));
     let lag = |legs: &WarsDelays| {
         legs.write
-            .0
-            .saturating_sub(legs.read.0)
-            .saturating_sub(acknowledged.0)
+            .saturating_sub(legs.read)
+            .saturating_sub(acknowledged)
     };
-    let visible_after = SimDuration(responders.map(|(_, legs)| lag(legs)).min()?);
+    let visible_after = responders.map(|(_, legs)| lag(legs)).min()?;
     Some(TrialResult {
         visible_after,
         read_latency: times[count - 1],
@@ -366,7 +378,7 @@ mod tests {
             ConsistencyLevel::{All, One, Quorum, Two},
             ReplicationFactor,
         },
-        net::{LatencyDistribution, LinkChange, LinkProfile, LinkSelector, Network},
+        net::{LatencyDistribution, LinkChange, LinkProfile, LinkSelector},
         scenario::{Scenario, WorkloadSpec},
     };
 

@@ -117,9 +117,8 @@ pub fn trace_write(
     let is_down = simulation.status(node) == NodeStatus::Crashed;
     let mut in_flight: Vec<(MessageId, SimTime, Option<DeliveryObstacle>)> = simulation
         .messages()
-        .filter(|it| {
-            it.to == node && !is_received && (it.carries == Some(write) || in_batch(it.id))
-        })
+        .filter(|message| message.to == node && !is_received)
+        .filter(|message| message.carries == Some(write) || in_batch(message.id))
         .map(|message| {
             let partition = simulation
                 .partitions()

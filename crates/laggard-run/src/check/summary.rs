@@ -11,7 +11,10 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 use strum::VariantArray;
 
-use super::{Anomaly, AnomalyCount, AnomalyKind, EvidenceList, Ledger, Verdict, WriteOutcome};
+use super::{
+    Anomaly, AnomalyCount, AnomalyKind, Availability, EvidenceList, GuaranteeCounts, Ledger,
+    Verdict, WriteOutcome,
+};
 use crate::check::sentence::sentence;
 
 /// The property that a verdict is about.
@@ -53,7 +56,7 @@ impl VerdictSubject {
             Self::StaleReads => "stale reads".into(),
             Self::Atomicity(key) => format!(
                 "k-atomicity of {}",
-                keys.get(key.index()).map_or("?", |it| it)
+                keys.get(key.index()).map_or("?", |name| name)
             ),
             Self::LostWrites => "lost writes".into(),
             Self::LostUpdates => "lost updates".into(),
@@ -126,7 +129,7 @@ impl Ledger {
     /// [`SessionGuarantee::ALL`].
     pub fn guarantee_tallies(&self, client: ClientId) -> [GuaranteeTally; 4] {
         SessionGuarantee::ALL.map(|guarantee| {
-            let (checks, violations) = self.observed(client, guarantee);
+            let GuaranteeCounts { checks, violations } = self.observed(client, guarantee);
             GuaranteeTally {
                 guarantee,
                 checks,
@@ -141,7 +144,7 @@ impl Ledger {
         all.extend(
             SessionGuarantee::ALL
                 .iter()
-                .map(|it| self.guarantee_verdict(*it, simulation)),
+                .map(|guarantee| self.guarantee_verdict(*guarantee, simulation)),
         );
         all.push(self.stale_reads_verdict());
         all.extend(self.atomicity_verdicts(simulation));
@@ -171,9 +174,9 @@ impl Ledger {
         simulation: &Simulation,
     ) -> PropertyVerdict {
         let clients = || (0..simulation.clients().len()).map(ClientId::at);
-        let name = |client: ClientId| &*simulation.clients()[usize::from(client.0)].name;
+        let name = |client: ClientId| &*simulation.clients()[client.index()].name;
         let tests: u64 = clients()
-            .map(|client| self.observed(client, guarantee).0)
+            .map(|client| self.observed(client, guarantee).checks)
             .sum();
         let verdict = self.guarantee(guarantee, None);
         let says = match &verdict {
@@ -181,7 +184,7 @@ impl Ledger {
             Verdict::Unknown(why) => why.replace('_', " "),
             Verdict::Violated(_) => {
                 let broken = clients().filter_map(|client| {
-                    let count = self.observed(client, guarantee).1;
+                    let count = self.observed(client, guarantee).violations;
                     (count > 0).then(|| sentence!("{} {}", name(client), times(count)))
                 });
                 broken.collect::<Vec<_>>().join(", ")
@@ -214,29 +217,29 @@ impl Ledger {
         let mut keys: Vec<KeyId> = keys.filter(|key| self.atomicity(*key).judged > 0).collect();
         keys.shared_sort_by_key(|key| (std::cmp::Reverse(self.atomicity(*key).k), *key));
         keys.truncate(MAX_KEYS);
-        let judge = |key: KeyId| {
-            let subject = VerdictSubject::Atomicity(key);
-            let seen = self.atomicity(key);
-            let skipped = skipped_text(seen.unjudged);
-            if seen.k <= 1 {
-                let reads = pluralize(seen.judged, "read");
-                let says =
-                    sentence!("no read by itself needs more than k = 1, of {reads}{skipped}");
-                return PropertyVerdict::new(subject, Verdict::Holds, says);
-            }
-            let k = seen.k;
-            let at = seen.position.time;
-            let writes = pluralize(seen.k - 1, "write");
-            let says = sentence!(
-                "k ≥ {k}: a read at {at} missed {writes} that began after the returned write was acknowledged, and ended before the read began{skipped}"
-            );
-            let first_anomaly = self.anomalies().first_in_step(seen.position.step, key);
-            PropertyVerdict {
-                first_anomaly,
-                ..PropertyVerdict::violated(subject, says, seen.position)
-            }
-        };
-        keys.into_iter().map(judge)
+        keys.into_iter().map(|key| self.atomicity_verdict(key))
+    }
+
+    fn atomicity_verdict(&self, key: KeyId) -> PropertyVerdict {
+        let subject = VerdictSubject::Atomicity(key);
+        let seen = self.atomicity(key);
+        let skipped = skipped_text(seen.unjudged);
+        if seen.k <= 1 {
+            let reads = pluralize(seen.judged, "read");
+            let says = sentence!("no read by itself needs more than k = 1, of {reads}{skipped}");
+            return PropertyVerdict::new(subject, Verdict::Holds, says);
+        }
+        let k = seen.k;
+        let at = seen.position.time;
+        let writes = pluralize(seen.k - 1, "write");
+        let says = sentence!(
+            "k ≥ {k}: a read at {at} missed {writes} that began after the returned write was acknowledged, and ended before the read began{skipped}"
+        );
+        let first_anomaly = self.anomalies().first_in_step(seen.position.step, key);
+        PropertyVerdict {
+            first_anomaly,
+            ..PropertyVerdict::violated(subject, says, seen.position)
+        }
     }
 
     fn lost_writes_verdict(&self, simulation: &Simulation) -> PropertyVerdict {
@@ -357,7 +360,10 @@ impl Ledger {
     }
 
     fn availability_verdict(&self, simulation: &Simulation) -> PropertyVerdict {
-        let (ok, all) = self.availability();
+        let Availability {
+            answered: ok,
+            ended: all,
+        } = self.availability();
         let first = self.first_anomaly(AnomalyKind::Unavailable);
         let mut says = sentence!(
             "{ok} of {} answered without error",

@@ -35,7 +35,7 @@ pub fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
 pub fn waits_for_time(condition: &Condition) -> bool {
     simple_conditions(condition)
         .iter()
-        .any(|it| matches!(it, Condition::Elapsed(_)))
+        .any(|condition| matches!(condition, Condition::Elapsed(_)))
 }
 
 /// The read or write of a step.

@@ -337,7 +337,7 @@ impl Timeline {
         // Each partition command created one partition.
         let before = self.keyframes.get(0).created_partitions();
         let made = self.log.iter().map(|logged| &logged.command);
-        made.filter(|it| matches!(it, Command::Partition { .. }))
+        made.filter(|command| matches!(command, Command::Partition { .. }))
             .nth(id.0.checked_sub(before)? as usize)
     }
 
@@ -377,8 +377,7 @@ impl Timeline {
     pub fn apply(&mut self, command: Command, cause: CommandSource) -> Result<(), CommandError> {
         let at = self.position();
         let op = self.live.simulation.next_op();
-        let overlaps =
-            matches!(&command, Command::Submit(it) if self.live.simulation.is_waiting(it.client));
+        let overlaps = matches!(&command, Command::Submit(request) if self.live.simulation.is_waiting(request.client));
         let events_before = self.events_before_command();
         self.live.simulation.apply(&command, &mut self.step_facts)?;
         if self.cursor < self.log.len() || self.end.step > at.step {

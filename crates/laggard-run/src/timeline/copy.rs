@@ -14,12 +14,7 @@ impl Timeline {
     /// its log.
     #[must_use]
     pub fn copy(&self, earlier: Option<Self>) -> Self {
-        let is_same_line = |it: &Self| {
-            let shared = self.log.get(..it.log.len());
-            it.generation == self.generation
-                && shared.is_some_and(|log| log.last() == it.log.last())
-        };
-        let (mut log, branches) = match earlier.filter(is_same_line) {
+        let (mut log, branches) = match earlier.filter(|earlier| self.continues(earlier)) {
             Some(earlier) => (earlier.log, earlier.branches),
             None => (Vec::new(), self.branches.clone()),
         };
@@ -35,5 +30,12 @@ impl Timeline {
             anomalies_at_end: self.anomalies_at_end.clone(),
             ..*self
         }
+    }
+
+    /// Returns true if the log of `earlier` is the beginning of this timeline's log.
+    fn continues(&self, earlier: &Self) -> bool {
+        let shared = self.log.get(..earlier.log.len());
+        earlier.generation == self.generation
+            && shared.is_some_and(|log| log.last() == earlier.log.last())
     }
 }

@@ -22,8 +22,15 @@ pub(super) struct Keyframe {
 enum KeptState {
     /// The start of the run, which is rebuilt on demand because most runs never go back.
     Start(Arc<Scenario>, Seed),
-    /// A copy of the state, with the facts of the last [`LOOKBACK`] steps. Branches share the copy.
-    Copy(Arc<(RunState, FactLog)>),
+    /// A copy of the state, which branches share.
+    Copy(Arc<StateCopy>),
+}
+
+#[derive(Debug)]
+struct StateCopy {
+    state: RunState,
+    /// The facts of the last [`LOOKBACK`] steps.
+    fact_log: FactLog,
 }
 
 #[derive(Debug, Clone)]
@@ -56,7 +63,7 @@ impl Keyframe {
         let weight = state.weight();
         let fact_log = fact_log.since_step(at.step.saturating_sub(LOOKBACK));
         Self {
-            state: KeptState::Copy(Arc::new((state, fact_log))),
+            state: KeptState::Copy(Arc::new(StateCopy { state, fact_log })),
             position: at,
             cursor,
             weight,
@@ -78,14 +85,14 @@ impl Keyframe {
             KeptState::Start(scenario, seed) => {
                 RunState::new(Simulation::new(Arc::clone(scenario), *seed))
             }
-            KeptState::Copy(copy) => copy.0.clone(),
+            KeptState::Copy(copy) => copy.state.clone(),
         }
     }
 
     /// The facts that led to it.
     pub(super) fn fact_log(&self) -> Option<&FactLog> {
         if let KeptState::Copy(copy) = &self.state {
-            Some(&copy.1)
+            Some(&copy.fact_log)
         } else {
             None
         }
@@ -95,7 +102,7 @@ impl Keyframe {
     pub(super) fn created_partitions(&self) -> u32 {
         match &self.state {
             KeptState::Start(..) => 0,
-            KeptState::Copy(copy) => copy.0.simulation.partitions().created_count(),
+            KeptState::Copy(copy) => copy.state.simulation.partitions().created_count(),
         }
     }
 
@@ -179,19 +186,23 @@ impl Keyframes {
     /// Drops the keyframe whose removal leaves the smallest gap relative to its distance from the
     /// playhead.
     fn thin(&mut self, playhead: u64) {
-        let cost = |i: &usize| {
-            let gap = self.frames[i + 1].step() - self.frames[i - 1].step();
-            let distance = playhead.abs_diff(self.frames[*i].step())
-                + INTERVAL.max(4 * self.frames[*i].weight);
-            // Gap over distance, as a fraction that orders exactly. The new frame stays.
-            (
-                self.frames[*i].step() == playhead,
-                u128::from(gap) * 1_000_000_000 / u128::from(distance),
-            )
+        // The frame at the playhead is the newest one, so it goes last.
+        let cost = |&index: &usize| {
+            let is_at_playhead = self.frames[index].step() == playhead;
+            (is_at_playhead, self.relative_gap(index, playhead))
         };
         if let Some(least) = (1..self.frames.len() - 1).min_by_key(cost) {
             self.frames.remove(least);
         }
+    }
+
+    /// Returns the gap that the removal of a keyframe leaves, in billionths of its distance from
+    /// the playhead.
+    fn relative_gap(&self, index: usize, playhead: u64) -> u128 {
+        let frame = &self.frames[index];
+        let gap = self.frames[index + 1].step() - self.frames[index - 1].step();
+        let distance = playhead.abs_diff(frame.step()) + INTERVAL.max(4 * frame.weight);
+        u128::from(gap) * 1_000_000_000 / u128::from(distance)
     }
 
     /// Forgets the oldest keyframes, so that about `commands` commands, and at least one, lie

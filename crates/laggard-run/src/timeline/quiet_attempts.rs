@@ -42,9 +42,6 @@ impl QuietAttempts {
     }
 
     pub(super) fn is_due(self, now: SimTime) -> bool {
-        let wait = FIRST_WAIT
-            .0
-            .saturating_mul(2_u64.saturating_pow(self.failures));
-        now.since(self.last).0 >= wait
+        now.since(self.last) >= FIRST_WAIT * 2_u64.saturating_pow(self.failures)
     }
 }

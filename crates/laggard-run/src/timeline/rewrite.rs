@@ -49,7 +49,7 @@ impl TimelineRewrite {
     pub fn progress(&self) -> u64 {
         let done = self.line.position().time.since(self.began);
         let all = self.to.time.since(self.began);
-        (u128::from(done.0) * 100 / u128::from(all.0.max(1)))
+        (u128::from(done.as_nanos()) * 100 / u128::from(all.as_nanos().max(1)))
             .try_into()
             .unwrap_or(100)
     }

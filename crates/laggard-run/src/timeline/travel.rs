@@ -33,7 +33,7 @@ impl Timeline {
     /// step.
     fn step_and_look(&mut self) -> Option<bool> {
         let before = self.position().step;
-        self.step_within(SimTime(u64::MAX)).then(|| {
+        self.step_within(SimTime::MAX).then(|| {
             let new = self
                 .fact_log
                 .facts()
@@ -133,7 +133,7 @@ impl Timeline {
             if self.pass_quiet_time(to.time) {
                 continue;
             }
-            if !self.step_within(SimTime(u64::MAX)) {
+            if !self.step_within(SimTime::MAX) {
                 break;
             }
             if near == Some(self.position().step) {

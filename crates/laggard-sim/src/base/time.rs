@@ -53,6 +53,9 @@ impl SimDuration {
     /// No time.
     pub const ZERO: Self = Self(0);
 
+    /// The longest duration, about 584 years. Sums and products stop there.
+    pub const MAX: Self = Self(u64::MAX);
+
     /// Returns `n` microseconds.
     pub const fn micros(n: u64) -> Self {
         Self(n * 1_000)
@@ -100,6 +103,26 @@ impl SimDuration {
         Self(nanos.clamp(0.0, 9.2e18) as i64 as u64)
     }
 
+    /// Returns the difference, or zero if `other` is longer.
+    #[inline]
+    #[must_use]
+    pub const fn saturating_sub(self, other: Self) -> Self {
+        Self(self.0.saturating_sub(other.0))
+    }
+
+    /// Divides the duration, and rounds up to the next nanosecond.
+    #[inline]
+    #[must_use]
+    pub const fn div_ceil(self, divisor: u64) -> Self {
+        Self(self.0.div_ceil(divisor))
+    }
+
+    /// Returns how many whole `unit`s fit into the duration. `unit` must not be zero.
+    #[inline]
+    pub const fn whole(self, unit: Self) -> u64 {
+        self.0 / unit.0
+    }
+
     /// Returns this duration times `percent` / 100, saturating.
     #[must_use]
     pub fn scaled(self, percent: u32) -> Self {
@@ -121,6 +144,9 @@ impl SimTime {
     /// The start of a run.
     pub const ZERO: Self = Self(0);
 
+    /// A time after every event. As a limit, it lets a run go on for as long as it has events.
+    pub const MAX: Self = Self(u64::MAX);
+
     /// Returns the nanoseconds since the start of the run.
     #[inline]
     pub const fn as_nanos(self) -> u64 {
@@ -138,6 +164,33 @@ impl ops::Add<SimDuration> for SimTime {
 
     fn add(self, span: SimDuration) -> Self {
         Self(self.0.saturating_add(span.0))
+    }
+}
+
+impl ops::Add for SimDuration {
+    type Output = Self;
+
+    #[inline]
+    fn add(self, other: Self) -> Self {
+        Self(self.0.saturating_add(other.0))
+    }
+}
+
+impl ops::Mul<u64> for SimDuration {
+    type Output = Self;
+
+    #[inline]
+    fn mul(self, factor: u64) -> Self {
+        Self(self.0.saturating_mul(factor))
+    }
+}
+
+impl ops::Div<u64> for SimDuration {
+    type Output = Self;
+
+    #[inline]
+    fn div(self, divisor: u64) -> Self {
+        Self(self.0 / divisor)
     }
 }
 

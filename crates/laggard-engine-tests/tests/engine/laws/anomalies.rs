@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeMap, mem, sync::Arc};
 
-use laggard_run::check::{AnomalyKind, Ledger};
+use laggard_run::check::{AnomalyKind, GuaranteeCounts, Ledger};
 use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, MessageView, NodeId, OperationId, OperationOutcome,
     Probability, SimDuration, SimTime, Simulation, WriteId,
@@ -470,7 +470,10 @@ fn every_stale_read_and_every_broken_guarantee_is_logged_once() {
                 SessionGuarantee::MonotonicReads,
             ] {
                 let logged = count_broken(client, guarantee);
-                let (times, broken) = checked.ledger.observed(client, guarantee);
+                let GuaranteeCounts {
+                    checks: times,
+                    violations: broken,
+                } = checked.ledger.observed(client, guarantee);
                 prop_assert_eq!(logged, broken);
                 prop_assert!(broken <= times);
             }
@@ -480,7 +483,10 @@ fn every_stale_read_and_every_broken_guarantee_is_logged_once() {
                 SessionGuarantee::WritesFollowReads,
             ] {
                 // A write counts once, however many replicas show it too early.
-                let (times, broken) = checked.ledger.observed(client, guarantee);
+                let GuaranteeCounts {
+                    checks: times,
+                    violations: broken,
+                } = checked.ledger.observed(client, guarantee);
                 prop_assert_eq!(count_broken(client, guarantee), broken);
                 prop_assert!(broken <= times, "{broken} of {times}");
             }

@@ -262,8 +262,9 @@ fn the_ledger_judges_sessions_as_the_oracle_does() {
                     .key_ids()
                     .all(|key| checked.observer.is_comparable(key))
                 {
+                    let observed = checked.ledger.observed(client, guarantee);
                     prop_assert_eq!(
-                        checked.ledger.observed(client, guarantee),
+                        (observed.checks, observed.violations),
                         (times, broken),
                         "{:?}",
                         guarantee

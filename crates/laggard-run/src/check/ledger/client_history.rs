@@ -1,6 +1,6 @@
 //! What one client has written and read, as far as its guarantees depend on it.
 
-use std::{collections::VecDeque, sync::Arc};
+use std::{collections::VecDeque, num::NonZeroU32, sync::Arc};
 
 use laggard_sim::{
     ClientId, KeyId, RunPosition, ShortList, WriteId,
@@ -62,8 +62,8 @@ pub(super) struct PastEntry {
     pub(super) number: u32,
     pub(super) key: KeyId,
     pub(super) write: WriteId,
-    /// The number of a later entry that includes this one; `u32::MAX` if there is none.
-    pub(super) replaced_by: u32,
+    /// The number of a later entry that includes this one. It is never 0, because it is later.
+    replaced_by: Option<NonZeroU32>,
     /// The state that the client read, if the key is a counter or a set. Such a state includes more
     /// than its newest write.
     pub(super) reading: Option<Arc<Version>>,
@@ -143,14 +143,14 @@ impl ClientPast {
         let end = match (self.entries.front(), self.entries.back()) {
             (_, Some(newest)) if newest.number < length => self.entries.len(),
             (Some(oldest), _) if oldest.number < length => {
-                self.entries.partition_point(|it| it.number < length)
+                self.entries.partition_point(|entry| entry.number < length)
             }
             _ => 0,
         };
         self.entries
             .range(..end)
             .rev()
-            .filter(move |entry| entry.replaced_by >= length)
+            .filter(move |entry| entry.replaced_by.is_none_or(|later| later.get() >= length))
     }
 
     /// Drops the oldest entries while no replica can lack them, and makes room for one more.
@@ -160,7 +160,7 @@ impl ClientPast {
         }
         if self.entries.len() >= MAX_PAST {
             self.entries
-                .retain(|entry| entry.replaced_by == u32::MAX && !is_everywhere(entry));
+                .retain(|entry| entry.replaced_by.is_none() && !is_everywhere(entry));
             self.entries
                 .drain(..(self.entries.len() + 1).saturating_sub(MAX_PAST));
         }
@@ -183,23 +183,25 @@ impl ClientPast {
         let entry = new.entry();
         let replace = |old: &KnownVersion| {
             let is_replaced = conflicts.covers(version, &old.version);
-            let may_be_listed = is_replaced
-                && self
-                    .entries
-                    .front()
-                    .is_some_and(|it| it.number <= old.number);
-            if may_be_listed
-                && let Ok(index) = self
-                    .entries
-                    .binary_search_by_key(&old.number, |it| it.number)
-            {
-                self.entries[index].replaced_by = number;
+            if is_replaced {
+                self.mark_replaced(old.number, number);
             }
             is_replaced
         };
         known.push_replacing(new, replace, MAX_KNOWN);
         self.entries.push_back(entry);
         self.length += 1;
+    }
+
+    /// Notes that the entry `new` includes the entry `old`, unless that entry has been dropped.
+    #[inline]
+    fn mark_replaced(&mut self, old: u32, new: u32) {
+        let entries = &mut self.entries;
+        if entries.front().is_some_and(|oldest| oldest.number <= old)
+            && let Ok(index) = entries.binary_search_by_key(&old, |entry| entry.number)
+        {
+            entries[index].replaced_by = NonZeroU32::new(new);
+        }
     }
 }
 
@@ -213,7 +215,7 @@ impl KnownVersion {
             number: *number,
             key: version.key,
             write: version.id,
-            replaced_by: u32::MAX,
+            replaced_by: None,
             reading,
         }
     }
@@ -226,16 +228,16 @@ pub(super) fn is_known(
     version: &Arc<Version>,
     conflicts: ConflictResolution,
 ) -> bool {
-    let includes_it = |it: &KnownVersion| {
-        Arc::ptr_eq(&it.version, version) || conflicts.covers(&it.version, version)
+    let includes_version = |other: &KnownVersion| {
+        Arc::ptr_eq(&other.version, version) || conflicts.covers(&other.version, version)
     };
     // A read usually finds a known version, and the list is nearly sorted by id, so try a binary
     // search first.
-    let same = || {
-        known
-            .binary_search_by_key(&version.id, |it| it.version.id)
-            .ok()
-            .map(|index| &known[index])
-    };
-    known.len() > 1 && same().is_some_and(includes_it) || known.iter().any(includes_it)
+    if known.len() > 1
+        && let Ok(index) = known.binary_search_by_key(&version.id, |other| other.version.id)
+        && includes_version(&known[index])
+    {
+        return true;
+    }
+    known.iter().any(includes_version)
 }

@@ -149,11 +149,12 @@ impl KeyHistory {
     /// Adds the outcome of a write to the summary of forgotten writes, because its record is being
     /// dropped.
     fn summarize(&mut self, record: WriteRecord) {
-        let Some((_, acked)) = record.acked else {
+        let Some(acked) = record.acknowledged_at() else {
             return;
         };
         let is_replaced = record.superseded || self.is_crdt || record.is_purged();
-        if !is_replaced || record.loss == LossStatus::Reported && record.missing > 0 {
+        let is_reported_lost = record.loss == LossStatus::Reported && record.missing > 0;
+        if !is_replaced || is_reported_lost {
             return self.forgotten.outcomes.count(record.loss_outcome());
         }
         self.forgotten.outcomes.count(self.surviving_outcome());

@@ -262,7 +262,11 @@ impl Ledger {
         // An earlier write can be newer only if revisions are kept, where two writes can create the
         // same revision.
         let may_be_newer = |write: WriteId| {
-            write > found.id || write < found.id && history.conflicts.keeps_revisions()
+            if history.conflicts.keeps_revisions() {
+                write != found.id
+            } else {
+                write > found.id
+            }
         };
         if history.writes.last()?.id == found.id && !history.conflicts.keeps_revisions() {
             return None;
@@ -272,7 +276,7 @@ impl Ledger {
             self.clients[request.client.index()]
                 .recent
                 .iter()
-                .filter(|it| it.key == request.key)
+                .filter(|recent| recent.key == request.key)
         };
         let is_found_or_later = |write: WriteId| {
             write == found.id
@@ -281,10 +285,10 @@ impl Ledger {
                     .is_some_and(|later| later.replaces(found))
         };
         let had_read = |before: u64| {
-            own().any(|it| {
-                it.kind == PastKind::Read
-                    && it.answered.step < before
-                    && is_found_or_later(it.write)
+            own().any(|recent| {
+                recent.kind == PastKind::Read
+                    && recent.answered.step < before
+                    && is_found_or_later(recent.write)
             })
         };
         let is_newer = |operation: &RecentOperation, later: &WriteRecord| match operation.kind {
@@ -292,19 +296,20 @@ impl Ledger {
             _ if later.replaces(found) => true,
             PastKind::Read => later.version.covers(&found.version),
             PastKind::Written => {
-                found.writer() == Some(request.client) && later.follows(found)
-                    || had_read(operation.asked_step)
+                let follows_own = found.writer() == Some(request.client) && later.follows(found);
+                follows_own || had_read(operation.asked_step)
             }
         };
-        let newer = own().filter(|it| {
-            may_be_newer(it.write)
-                && it.answered.step < request.position.step
+        let newer = own().filter(|recent| {
+            may_be_newer(recent.write)
+                && recent.answered.step < request.position.step
                 && history
-                    .record(it.write)
-                    .is_some_and(|later| is_newer(it, later))
+                    .record(recent.write)
+                    .is_some_and(|later| is_newer(recent, later))
         });
-        let last = newer.max_by_key(|it| (it.kind == PastKind::Written, it.answered.step))?;
-        let first = own().find(|it| (it.kind, it.write) == (last.kind, last.write))?;
+        let last =
+            newer.max_by_key(|recent| (recent.kind == PastKind::Written, recent.answered.step))?;
+        let first = own().find(|recent| (recent.kind, recent.write) == (last.kind, last.write))?;
         Some((*first, history.index_of(last.write)?))
     }
 
@@ -523,13 +528,13 @@ impl Ledger {
         for (history, KeySession { client, known, .. }) in self
             .keys
             .iter()
-            .flat_map(|key| key.sessions.iter().map(move |it| (key, it)))
+            .flat_map(|key| key.sessions.iter().map(move |session| (key, session)))
         {
             for (past, known) in self.clients[client.index()].pasts.iter_mut().zip(known) {
                 past.entries.extend(
                     known
                         .iter()
-                        .filter(|it| !history.is_everywhere(it.version.id))
+                        .filter(|known| !history.is_everywhere(known.version.id))
                         .map(KnownVersion::entry),
                 );
             }

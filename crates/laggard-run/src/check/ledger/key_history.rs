@@ -14,8 +14,8 @@ use super::{
     forgotten::ForgottenWrites,
     request::{Acknowledgements, OperationRequest},
     write_record::{
-        InitialLoss, LossStatus, OperationEnding, ReflectionTimes, WriteRecord, WriteReply,
-        WriteRequest, WriteStorage,
+        Displacement, InitialLoss, LossStatus, OperationEnding, ReflectionTimes,
+        WriteAcknowledgement, WriteRecord, WriteReply, WriteRequest, WriteStorage,
     },
 };
 use crate::check::{DataGap, GapKind, LossReason, Stamping, absence::OwnerChange};
@@ -235,7 +235,7 @@ impl KeyHistory {
             } else {
                 WriteReply::Failed
             },
-            acked: None,
+            acknowledgement: None,
             ending: None,
             reflected,
             missing,
@@ -275,11 +275,12 @@ impl KeyHistory {
                 && self.conflicts.uses_timestamps()
                 && old.missing == 0
                 && !self.digests.contains(&KeyState::digest_of_write(old.id));
-            old.superseded = old.superseded
-                || !has_vanished
-                    && (version.covers(&old.version)
-                        || request.is_some_and(|it| it.follows_own(old)));
-            let is_final = old.missing == 0 && (old.superseded || has_vanished && !may_come_back);
+            if !old.superseded && !has_vanished {
+                old.superseded = version.covers(&old.version)
+                    || request.is_some_and(|request| request.follows_own(old));
+            }
+            let is_gone_for_good = has_vanished && !may_come_back;
+            let is_final = old.missing == 0 && (old.superseded || is_gone_for_good);
             if is_final && index == self.first_active {
                 self.first_active += 1;
             }
@@ -329,15 +330,15 @@ impl KeyHistory {
     }
 
     pub(super) fn acknowledge(&mut self, write: WriteId, at: SimTime) {
-        let place = self.acks.count + 1;
+        let rank = self.acks.count + 1;
         self.acks.last = Some(at);
         if let Some(record) = self
             .record_mut(write)
-            .filter(|record| record.acked.is_none())
+            .filter(|record| record.acknowledgement.is_none())
         {
-            record.acked = Some((place, at));
+            record.acknowledgement = Some(WriteAcknowledgement { rank, time: at });
             record.reply = WriteReply::Acknowledged;
-            self.acks.count = place;
+            self.acks.count = rank;
         }
     }
 
@@ -376,7 +377,11 @@ impl KeyHistory {
             CausalOrder::Concurrent => reason().or(Some(LossReason::Concurrent)),
         };
         let record = &mut self.writes[index];
-        record.dropped_for = Some((winner, relation, at));
+        record.dropped_for = Some(Displacement {
+            winner,
+            order: relation,
+            position: at,
+        });
         record.overwrite_reason = reason;
         // The write seemed to have vanished when the winner was made, but a hint or a message still
         // carried it.
@@ -411,7 +416,9 @@ impl KeyHistory {
             {
                 record.storage = WriteStorage::Replica;
             }
-            if !is_awaited || !is_same && !held.reflects(&record.version, self.conflicts) {
+            let has_arrived =
+                is_awaited && (is_same || held.reflects(&record.version, self.conflicts));
+            if !has_arrived {
                 continue;
             }
             record.reflected.set(node, Some(at));

@@ -3,11 +3,14 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    KeyId, NodeId, RunPosition, Simulation, WriteId,
-    data::{CausalOrder, ConflictResolution, KeyState, Version, VersionName, VersionVector},
+    KeyId, NodeId, Simulation, WriteId,
+    data::{ConflictResolution, KeyState, Version, VersionName, VersionVector},
 };
 
-use super::{key_history::KeyHistory, write_record::WriteRecord};
+use super::{
+    key_history::KeyHistory,
+    write_record::{Displacement, WriteRecord},
+};
 use crate::check::{Discard, DiscardKind, LossReason, WriteOutcome};
 
 /// An acknowledged write that no replica holds any more, though no write was made on top of it.
@@ -22,7 +25,7 @@ pub struct Loss {
     /// The lost value as text.
     pub value: String,
     /// The first write for which a replica dropped this one. See [`WriteRecord::dropped_for`].
-    pub dropped_for: Option<(WriteId, CausalOrder, RunPosition)>,
+    pub dropped_for: Option<Displacement>,
     /// Why it was lost.
     pub reason: LossReason,
 }
@@ -104,7 +107,7 @@ impl KeyHistory {
         simulation: &Simulation,
     ) -> impl Iterator<Item = &WriteRecord> {
         self.writes.iter().filter(|record| {
-            record.acked.is_some()
+            record.acknowledgement.is_some()
                 && self.must_be_kept(record, simulation)
                 && !self.is_kept(&record.version, simulation)
         })
@@ -171,6 +174,15 @@ impl KeyHistory {
         false
     }
 
+    /// True if a later write has replaced this one. The updates of a counter or a set replace
+    /// nothing, and a write that no log holds any more is lost together with its successor.
+    fn counts_as_superseded(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
+        if !record.superseded || self.is_crdt {
+            return false;
+        }
+        !self.conflicts.uses_log_order() || self.is_held(&record.version, simulation)
+    }
+
     /// Returns the outcome of a write. `is_spreading` answers as [`Simulation::is_spreading`] does.
     pub(super) fn outcome_of(
         &self,
@@ -188,10 +200,7 @@ impl KeyHistory {
         let is_held = || self.is_held(version, simulation);
         if 2 * showing > self.owners.len() {
             WriteOutcome::Visible
-        } else if record.superseded
-            && !self.is_crdt
-            && (!self.conflicts.uses_log_order() || is_held())
-        {
+        } else if self.counts_as_superseded(record, simulation) {
             WriteOutcome::Superseded
         } else if showing > 0 && is_spreading(version) {
             WriteOutcome::Visible

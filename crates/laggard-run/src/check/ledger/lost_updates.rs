@@ -85,24 +85,34 @@ impl Ledger {
     fn decide_updates(&mut self, at: RunPosition) {
         self.updates.undecided.retain(|update| {
             let history = &self.keys[update.request.key.index()];
-            let records = || update.replaced.iter().filter_map(|it| history.record(*it));
-            let acknowledged = |record: &WriteRecord| {
-                Some(LostUpdateDetail {
-                    read_at: update.read.answered,
-                    found: update.read.found.clone(),
-                    overwritten: record.origin(),
-                    writer: record.writer()?,
-                    acked: record.acked?.1,
-                    update: Arc::clone(&update.version),
-                })
+            let records = || {
+                update
+                    .replaced
+                    .iter()
+                    .filter_map(|write| history.record(*write))
             };
-            let Some(detail) = records().find_map(acknowledged) else {
+            let Some(detail) = records().find_map(|record| update.loss_of(record)) else {
                 return records().any(|record| record.reply == WriteReply::Awaited);
             };
             let detail = AnomalyDetail::LostUpdate(Box::new(detail));
             self.anomalies.push(update.request.note(at, detail));
             false
         });
+    }
+}
+
+impl AcknowledgedUpdate {
+    /// Describes how this update has overwritten `record`. Returns `None` if that write has no
+    /// acknowledgement.
+    fn loss_of(&self, record: &WriteRecord) -> Option<LostUpdateDetail> {
+        Some(LostUpdateDetail {
+            read_at: self.read.answered,
+            found: self.read.found.clone(),
+            overwritten: record.origin(),
+            writer: record.writer()?,
+            acked: record.acknowledged_at()?,
+            update: Arc::clone(&self.version),
+        })
     }
 }
 
@@ -133,9 +143,12 @@ impl KeyHistory {
 
     /// True if a read that `found` this state would have learned nothing from `version`.
     fn has_returned(&self, found: &KeyState, version: &Version) -> bool {
-        self.reflects_any_attempt(found, version)
-            || found.versions().iter().any(|it| it.value == version.value)
-            || found.shows_nothing() && version.value.is_tombstone()
+        let has_same_value = found
+            .versions()
+            .iter()
+            .any(|other| other.value == version.value);
+        let are_both_absent = found.shows_nothing() && version.value.is_tombstone();
+        has_same_value || are_both_absent || self.reflects_any_attempt(found, version)
     }
 
     /// True if `update` is what ends the effect of its ancestor `record`. A context also covers
@@ -144,7 +157,7 @@ impl KeyHistory {
         let version = &record.version;
         let has_lost_conflict = record
             .dropped_for
-            .is_some_and(|(_, relation, _)| relation != CausalOrder::After);
+            .is_some_and(|dropped| dropped.order != CausalOrder::After);
         let is_gone = has_lost_conflict
             || !record.superseded
             || record.removal.is_some()

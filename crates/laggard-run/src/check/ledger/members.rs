@@ -51,7 +51,11 @@ impl Ledger {
                 }
             }
             MemberNews::Replaced => {
-                for history in self.keys.iter_mut().filter(|it| it.is_owner(node)) {
+                for history in self
+                    .keys
+                    .iter_mut()
+                    .filter(|history| history.is_owner(node))
+                {
                     history.record_gap(node, at, GapKind::Replaced);
                 }
             }

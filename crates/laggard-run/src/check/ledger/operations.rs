@@ -84,7 +84,8 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         let is_retried = self.retried.is_some() && self.add_attempt(op, node, at, version);
-        let is_repeated = is_retried || self.open.get(op).is_some_and(|it| it.version.is_some());
+        let is_repeated =
+            is_retried || self.open.get(op).is_some_and(|open| open.version.is_some());
         self.keys[version.key.index()].has_repeated_writes |= is_repeated;
         // A driver sends a write again only after its first attempt has failed.
         if !is_retried
@@ -408,7 +409,7 @@ impl Ledger {
                 .first()
                 .and_then(|write| history.record(*write));
             let missed = if let Some(record) = first_missing {
-                Some((record.origin(), record.acked.map(|(_, at)| at)))
+                Some((record.origin(), record.acknowledged_at()))
             } else {
                 let initial = history.initial.clone();
                 initial.map(|version| {

@@ -73,20 +73,22 @@ impl KeyHistory {
     fn newest_missing(&self, cached: &KeyState, stored: &KeyState) -> Option<WriteId> {
         if self.is_crdt {
             let updates = self.writes.iter().map(|record| &record.version);
-            let mut missing = updates.filter(|it| stored.contains(it) && !cached.contains(it));
+            let mut missing =
+                updates.filter(|update| stored.contains(update) && !cached.contains(update));
             let newest = missing.next_back().or_else(|| self.missing_initial(cached));
             return newest.map(|version| version.id);
         }
         let versions = stored.versions().iter();
-        let missing = versions.filter(|it| !cached.contains(it) && !cached.covers(it));
+        let missing =
+            versions.filter(|version| !cached.contains(version) && !cached.covers(version));
         missing.map(|version| version.id).max()
     }
 }
 
 /// True if readers of both states get the same values, whichever writes made them.
 fn have_same_values(one: &KeyState, other: &KeyState) -> bool {
-    values(one).all(|value| values(other).any(|it| it == value))
-        && values(other).all(|value| values(one).any(|it| it == value))
+    values(one).all(|value| values(other).any(|other| other == value))
+        && values(other).all(|value| values(one).any(|other| other == value))
 }
 
 fn values(state: &KeyState) -> impl Iterator<Item = &Value> {

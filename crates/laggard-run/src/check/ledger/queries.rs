@@ -23,6 +23,24 @@ use crate::check::{
     sentence::sentence,
 };
 
+/// How often a session guarantee was checked for one client, and how often it was violated.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct GuaranteeCounts {
+    /// The number of checks.
+    pub checks: u64,
+    /// The number of checks that failed.
+    pub violations: u64,
+}
+
+/// How many operations of a run were served.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Availability {
+    /// The operations that were answered without error.
+    pub answered: u64,
+    /// All operations that have ended.
+    pub ended: u64,
+}
+
 impl Ledger {
     /// The client of an operation that is under way or ended recently.
     pub fn client_of(&self, op: OperationId) -> Option<ClientId> {
@@ -49,7 +67,7 @@ impl Ledger {
 
     /// Returns whether a guarantee has held for one client, or for all if `by` is `None`.
     pub fn guarantee(&self, guarantee: SessionGuarantee, by: Option<ClientId>) -> Verdict {
-        let (first, count) = by.map_or((0, usize::MAX), |client| (client.index(), 1));
+        let (first, count) = by.map_or((0, self.clients.len()), |client| (client.index(), 1));
         let checks = || {
             self.clients
                 .iter()
@@ -81,12 +99,15 @@ impl Ledger {
     }
 
     /// Returns how often a client's guarantee was tested, and how often it was violated.
-    pub fn observed(&self, client: ClientId, guarantee: SessionGuarantee) -> (u64, u64) {
-        let checks = self
-            .clients
-            .get(client.index())
-            .map(|client| &client.checks[guarantee as usize]);
-        checks.map_or((0, 0), |checks| (checks.count, checks.violations))
+    pub fn observed(&self, client: ClientId, guarantee: SessionGuarantee) -> GuaranteeCounts {
+        let Some(client) = self.clients.get(client.index()) else {
+            return GuaranteeCounts::default();
+        };
+        let checks = &client.checks[guarantee as usize];
+        GuaranteeCounts {
+            checks: checks.count,
+            violations: checks.violations,
+        }
     }
 
     /// Returns the lower bound on k that the reads of `key` prove.
@@ -244,7 +265,7 @@ impl Ledger {
         let mut stranded = Vec::new();
         for history in &self.keys {
             for record in &history.writes {
-                if record.acked.is_some() && is_stranded(history, &record.version) {
+                if record.acknowledgement.is_some() && is_stranded(history, &record.version) {
                     stranded.push(&*record.version);
                 }
             }
@@ -312,7 +333,10 @@ impl Ledger {
                 }
             };
             counts.add(&key.forgotten.outcomes);
-            let acked = key.writes.iter().filter(|record| record.acked.is_some());
+            let acked = key
+                .writes
+                .iter()
+                .filter(|record| record.acknowledgement.is_some());
             acked.for_each(|record| counts.count(key.outcome_of(record, simulation, is_spreading)));
         }
         let unfollowed = self.keys.iter().map(|key| key.acks.count).sum::<u64>() - counts.total();
@@ -334,7 +358,7 @@ impl Ledger {
     ) -> Option<WriteOutcome> {
         let record = self
             .record(key, write)
-            .filter(|record| record.acked.is_some())?;
+            .filter(|record| record.acknowledgement.is_some())?;
         let is_spreading = |version: &Version| simulation.is_spreading(version);
         Some(self.keys[key.index()].outcome_of(record, simulation, is_spreading))
     }
@@ -347,9 +371,12 @@ impl Ledger {
     }
 
     /// Returns how many operations were answered without error, and how many have ended.
-    pub fn availability(&self) -> (u64, u64) {
-        let ok = self.tally.reads + self.tally.writes;
-        (ok, ok + self.tally.refused + self.tally.timed_out)
+    pub fn availability(&self) -> Availability {
+        let answered = self.tally.reads + self.tally.writes;
+        Availability {
+            answered,
+            ended: answered + self.tally.refused + self.tally.timed_out,
+        }
     }
 
     /// The operations during partitions, by the side on which they began.

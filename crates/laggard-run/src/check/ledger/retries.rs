@@ -39,7 +39,10 @@ impl Ledger {
 
     /// Returns true if the client of `op` has sent it again.
     pub(super) fn is_repeated(&self, op: OperationId) -> bool {
-        let write = self.retried.as_ref().and_then(|it| it.writes.get(&op));
+        let write = self
+            .retried
+            .as_ref()
+            .and_then(|retried| retried.writes.get(&op));
         write.is_some_and(|write| write.has_key.is_some())
     }
 

@@ -10,7 +10,7 @@ use laggard_sim::{
 
 use super::{
     key_history::{KeyHistory, NEWEST_WRITES},
-    write_record::WriteRecord,
+    write_record::{RealTimeOrder, WriteRecord},
 };
 use crate::check::Staleness;
 
@@ -139,11 +139,26 @@ impl KeyHistory {
         if record.version.covers(shown) || self.is_initial(shown.id) {
             return true;
         }
-        other.is_some_and(|other| record.follows(other) || record.follows_unacknowledged(other))
-            || !other.is_some_and(|other| other.follows(record))
-                // The later of two writes in a log was made on top of the other.
-                && !self.conflicts.uses_log_order()
-                && !self.conflicts.prefers(shown, &record.version)
+        // Without a record of the shown write, real time cannot order the two.
+        match other.map_or(RealTimeOrder::Concurrent, |other| {
+            record.real_time_order(other)
+        }) {
+            RealTimeOrder::After => true,
+            RealTimeOrder::Before => false,
+            RealTimeOrder::Concurrent => self.wins_conflict(&record.version, shown),
+        }
+    }
+
+    /// True if the replicas will not give up `version` for the concurrent version `shown`.
+    fn wins_conflict(&self, version: &Version, shown: &Version) -> bool {
+        // A log has no conflicts, because the later of two writes was made on top of the other.
+        !self.conflicts.uses_log_order() && !self.conflicts.prefers(shown, version)
+    }
+
+    /// True if a copy of the write exists. A finished delete lives on in the replicas that have no
+    /// value.
+    fn can_still_arrive(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
+        self.is_kept(&record.version, simulation) || self.is_finished_delete(record, simulation)
     }
 
     fn measure(
@@ -155,31 +170,28 @@ impl KeyHistory {
     ) -> Option<Staleness> {
         let purged = self.or_purged(held);
         let held = purged.as_ref().unwrap_or(held);
-        // A write can still arrive if a copy of it exists, or a copy of a missing write that was
-        // made on top of it. A finished delete lives on in the replicas that have no value.
-        let comes = |record: &WriteRecord| {
-            self.is_kept(&record.version, simulation) || self.is_finished_delete(record, simulation)
-        };
+        // A write also counts as missing if a missing write that was made on top of it can arrive.
         let heirs = LazyCell::new(|| {
             self.writes
                 .iter()
-                .filter(|heir| !includes(held, heir) && comes(heir))
+                .filter(|heir| !includes(held, heir) && self.can_still_arrive(heir, simulation))
                 .collect::<Vec<_>>()
         });
         missing.retain(|record| {
             let stands_for =
                 |heir: &&WriteRecord| heir.version.covers(&record.version) || heir.replaces(record);
-            record.acked.is_some_and(|(place, _)| place <= acks)
-                && (comes(record) || record.superseded && heirs.iter().any(stands_for))
+            let has_heir = || record.superseded && heirs.iter().any(stands_for);
+            record.is_among_acknowledged(acks)
+                && (self.can_still_arrive(record, simulation) || has_heir())
         });
-        missing.sort_by_key(|record| record.acked);
+        missing.sort_by_key(|record| record.acknowledgement);
         let initial = self
             .missing_initial(held)
             .filter(|initial| self.is_initial_kept(initial, simulation));
         let first_ack = if initial.is_some() {
             SimTime::ZERO
         } else {
-            missing.first()?.acked?.1
+            missing.first()?.acknowledgement?.time
         };
         let versions = || {
             initial
@@ -191,7 +203,7 @@ impl KeyHistory {
             || self
                 .initial
                 .as_ref()
-                .is_some_and(|it| KeyState::digest_of_write(it.id) == held.digest());
+                .is_some_and(|initial| KeyState::digest_of_write(initial.id) == held.digest());
         let (since, steps) = match &self.forgotten.survivors {
             Some(forgotten) if has_no_write && !missing.is_empty() => {
                 (first_ack.min(forgotten.since), forgotten.versions)
@@ -247,7 +259,7 @@ impl KeyHistory {
             KeyState::One(version) => match self.index_of(version.id) {
                 Some(index) => {
                     // A write without an acknowledgement may take effect at any time.
-                    let Some((_, acked)) = self.writes[index].acked else {
+                    let Some(acked) = self.writes[index].acknowledged_at() else {
                         return Some(0);
                     };
                     (index + 1, Some(acked))
@@ -270,9 +282,8 @@ impl KeyHistory {
             return None;
         }
         let is_missed = |record: &&WriteRecord| {
-            record
-                .acked
-                .is_some_and(|(place, acked)| place <= acks && acked < begun)
+            record.is_among_acknowledged(acks)
+                && record.acknowledged_at().is_some_and(|time| time < begun)
                 && record
                     .request
                     .is_some_and(|request| Some(request.at) > after)

@@ -4,13 +4,13 @@
 
 use std::sync::Arc;
 
-use laggard_sim::{EventKind, KeyId, RunPosition, Simulation, WriteId, protocol::MessageKind};
+use laggard_sim::{EventKind, KeyId, Simulation, WriteId, protocol::MessageKind};
 
 use super::{
     key_history::KeyHistory,
     losses::is_in_flight,
     state::{Ledger, LossSuspect, LossSuspects},
-    write_record::{LossStatus, WriteRecord, WriteReply},
+    write_record::{Displacement, LossStatus, WriteRecord, WriteReply},
 };
 use crate::check::anomaly_note::{AnomalyDetail, AnomalyNote, LossDetail};
 
@@ -42,7 +42,7 @@ impl LossSuspects {
     /// only costs time, whereas a missed one reports a loss late.
     #[inline]
     pub(super) fn wake(&mut self, key: Option<KeyId>) {
-        self.due_keys |= key.map_or(u64::MAX, key_bit) & self.keys;
+        self.due_keys |= key.map_or(self.keys, |key| key_bit(key) & self.keys);
     }
 
     /// Returns true if any suspect needs a check. `facts` is the number of facts in this step.
@@ -213,12 +213,13 @@ impl KeyHistory {
     }
 
     fn loss_note(&self, record: &WriteRecord, simulation: &Simulation) -> AnomalyNote {
-        let winner = |(winner, _, first): (WriteId, _, RunPosition)| {
-            Some((Arc::clone(&self.record(winner)?.version), first.time))
+        let winner = |dropped: Displacement| {
+            let winner = self.record(dropped.winner)?;
+            Some((Arc::clone(&winner.version), dropped.position.time))
         };
         let detail = AnomalyDetail::Lost(Box::new(LossDetail {
             origin: record.origin(),
-            acked: record.acked.map(|(_, at)| at),
+            acked: record.acknowledged_at(),
             winner: record.dropped_for.and_then(winner),
         }));
         AnomalyNote {

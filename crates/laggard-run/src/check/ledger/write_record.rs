@@ -30,9 +30,8 @@ pub struct WriteRecord {
     /// `None` if its client had given up before a replica accepted it.
     pub(super) request: Option<WriteRequest>,
     pub(super) reply: WriteReply,
-    /// Its rank among the acknowledged writes of its key, from 1, and the time of the
-    /// acknowledgement.
-    pub acked: Option<(u64, SimTime)>,
+    /// Set once its client has received the acknowledgement.
+    pub acknowledgement: Option<WriteAcknowledgement>,
     /// Set if its operation has ended without an acknowledgement of this version.
     pub(super) ending: Option<OperationEnding>,
     pub(super) reflected: ReflectionTimes,
@@ -43,9 +42,8 @@ pub struct WriteRecord {
     pub consistent: Option<SimTime>,
     /// A later write was made on top of it while it was not lost.
     pub superseded: bool,
-    /// The first write for which a replica dropped this one, its causal order relative to this one,
-    /// and when that happened.
-    pub dropped_for: Option<(WriteId, CausalOrder, RunPosition)>,
+    /// The first time that a replica dropped this write in favour of another one.
+    pub dropped_for: Option<Displacement>,
     /// Why another write replaced this one. `None` if the other write was made on top of this one.
     pub(super) overwrite_reason: Option<LossReason>,
     /// [`LossReason::RolledBack`] or [`LossReason::TombstonePurged`], once a replica has removed
@@ -59,6 +57,26 @@ pub struct WriteRecord {
     pub(super) unbroken_pasts: [u32; 2],
     pub(in crate::check) dropped_copies: Option<Arc<Vec<DroppedCopy>>>,
     pub(super) discards: Option<Arc<Vec<Discard>>>,
+}
+
+/// The acknowledgement of a write. Those of one key are ordered by their rank.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct WriteAcknowledgement {
+    /// The rank of the write among the acknowledged writes of its key, from 1.
+    pub rank: u64,
+    /// When the client received the acknowledgement.
+    pub time: SimTime,
+}
+
+/// A replica or a hint has dropped a write in favour of another one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Displacement {
+    /// The write that was kept.
+    pub winner: WriteId,
+    /// The causal order of the winner relative to the dropped write.
+    pub order: CausalOrder,
+    /// When the write was dropped.
+    pub position: RunPosition,
 }
 
 /// The limit for remembered discards of one write.
@@ -98,6 +116,15 @@ pub(super) enum OperationEnding {
     OtherAttemptAcknowledged(SimTime),
 }
 
+/// The order of two writes in real time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum RealTimeOrder {
+    Before,
+    After,
+    /// Neither write had ended when the other began.
+    Concurrent,
+}
+
 /// The most durable storage that a write has reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum WriteStorage {
@@ -123,7 +150,8 @@ pub(super) enum ReflectionTimes {
 }
 
 const INLINE_REPLICAS: usize = 6;
-const NEVER: SimTime = SimTime(u64::MAX);
+/// Stands for `None`, because an `Option` would double the size of [`ReflectionTimes`].
+const NEVER: SimTime = SimTime::MAX;
 
 impl ReflectionTimes {
     pub(super) fn never(nodes: usize) -> Self {
@@ -168,8 +196,10 @@ impl WriteRequest {
 
     /// True if the same client wrote `earlier` and had received the acknowledgement for it.
     pub(super) fn follows_own(&self, earlier: &WriteRecord) -> bool {
-        earlier.request.is_some_and(|it| it.has_writer_of(self))
-            && earlier.acked.is_some_and(|(place, _)| place <= self.acks)
+        earlier
+            .request
+            .is_some_and(|request| request.has_writer_of(self))
+            && earlier.is_among_acknowledged(self.acks)
     }
 }
 
@@ -184,11 +214,39 @@ impl WriteRecord {
         Some(times[node.index()]).filter(|since| *since != NEVER)
     }
 
+    /// Returns when the client received the acknowledgement, if it has.
+    #[inline]
+    pub fn acknowledged_at(&self) -> Option<SimTime> {
+        Some(self.acknowledgement?.time)
+    }
+
+    /// True if this write is one of the first `count` acknowledged writes of its key.
+    #[inline]
+    pub(super) fn is_among_acknowledged(&self, count: u64) -> bool {
+        self.acknowledgement
+            .is_some_and(|acknowledgement| acknowledgement.rank <= count)
+    }
+
+    /// Returns the order of this write relative to `other`, as their clients could observe it.
+    #[inline]
+    pub(super) fn real_time_order(&self, other: &Self) -> RealTimeOrder {
+        if self.follows(other) || self.follows_unacknowledged(other) {
+            RealTimeOrder::After
+        } else if other.follows(self) {
+            RealTimeOrder::Before
+        } else {
+            RealTimeOrder::Concurrent
+        }
+    }
+
     /// True if this write began after `other` was acknowledged. If both times are equal, this write
     /// follows only if the same client made both.
     pub(super) fn follows(&self, other: &Self) -> bool {
-        let began_later =
-            |request: &WriteRequest| other.acked.is_some_and(|(_, acked)| request.at > acked);
+        let began_later = |request: &WriteRequest| {
+            other
+                .acknowledged_at()
+                .is_some_and(|time| request.at > time)
+        };
         self.request.as_ref().is_some_and(began_later) || self.replaces(other)
     }
 
@@ -200,7 +258,9 @@ impl WriteRecord {
             return false;
         };
         let is_next_of_writer = |ended: SimTime| {
-            other.request.is_some_and(|it| it.has_writer_of(&request))
+            other
+                .request
+                .is_some_and(|earlier| earlier.has_writer_of(&request))
                 && self.op > other.op
                 && request.at >= ended
         };
@@ -277,10 +337,11 @@ impl WriteRecord {
     /// The outcome of a write of which no copy is left.
     pub(super) fn loss_outcome(&self) -> WriteOutcome {
         use LossReason::{ClockSkew, NeverStored, RolledBack, StorageLost, TombstonePurged};
-        match (self.loss_reason(), self.dropped_for) {
+        let order = self.dropped_for.map(|dropped| dropped.order);
+        match (self.loss_reason(), order) {
             (RolledBack, _) => WriteOutcome::RolledBack,
             (ClockSkew | NeverStored | StorageLost | TombstonePurged, _) => WriteOutcome::Lost,
-            (_, Some((_, CausalOrder::Concurrent, _))) => WriteOutcome::Overwritten,
+            (_, Some(CausalOrder::Concurrent)) => WriteOutcome::Overwritten,
             _ => WriteOutcome::Lost,
         }
     }

@@ -328,7 +328,7 @@ impl<'a> CheckableHistory<'a> {
     ) -> PropertyVerdict {
         let last = self
             .operations(indices)
-            .filter_map(|it| Some((it.returned?, *it.contacts.first()?)))
+            .filter_map(|operation| Some((operation.returned?, *operation.contacts.first()?)))
             .max();
         let evidence = indices
             .iter()
@@ -407,11 +407,9 @@ fn first_deletes(history: &RunHistory) -> BTreeMap<KeyId, RunPosition> {
         .iter()
         .filter(|operation| operation.outcome() != HistoryOutcome::Fail)
     {
-        if let Some(accepted) = operation
-            .all_accepted()
-            .first()
-            .filter(|it| it.version.value.is_tombstone() || it.version.expires.is_some())
-        {
+        if let Some(accepted) = operation.all_accepted().first().filter(|accepted| {
+            accepted.version.value.is_tombstone() || accepted.version.expires.is_some()
+        }) {
             let first = first.entry(operation.key).or_insert(accepted.position);
             *first = accepted.position.min(*first);
         }

@@ -26,8 +26,7 @@ const MAX_K: usize = 4;
 /// k-atomicity. Keep one checker for a timeline, because it caches its results.
 #[derive(Debug, Clone, Default)]
 pub struct ConsistencyChecker {
-    /// The last verdicts, with the generation and the revision of their history.
-    cached: Option<((u64, u64), Vec<PropertyVerdict>)>,
+    last: Option<LastCheck>,
     /// The cached results of each window, by the number of the window's first operation.
     windows: BTreeMap<u64, CheckedWindow>,
     keys: BTreeMap<KeyId, Cached<SmallestK>>,
@@ -36,8 +35,20 @@ pub struct ConsistencyChecker {
     violations: Vec<PropertyVerdict>,
 }
 
+/// The last verdicts, with the generation and the revision of their history.
+#[derive(Debug, Clone)]
+struct LastCheck {
+    generation: u64,
+    revision: u64,
+    verdicts: Vec<PropertyVerdict>,
+}
+
 /// The result for these operations, valid as long as they stay the same.
-type Cached<R> = (Vec<RegisterOperation>, R);
+#[derive(Debug, Clone)]
+struct Cached<R> {
+    calls: Vec<RegisterOperation>,
+    result: R,
+}
 
 /// The results of the three models for one window, valid as long as its operations stay the same.
 #[derive(Debug, Clone)]
@@ -148,7 +159,7 @@ impl ConsistencyChecker {
     /// of the guarantees as clients observe them, whereas the ledger also judges them at the
     /// replicas.
     fn reconcile(&self, all: &mut [PropertyVerdict], now: RunPosition) {
-        let is_part = |judged: &PropertyVerdict| matches!(judged.subject, VerdictSubject::Guarantee(it) if it != SessionGuarantee::WritesFollowReads);
+        let is_part = |judged: &PropertyVerdict| matches!(judged.subject, VerdictSubject::Guarantee(part) if part != SessionGuarantee::WritesFollowReads);
         let pram = all
             .iter()
             .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));
@@ -184,13 +195,11 @@ impl ConsistencyChecker {
         generation: u64,
         simulation: &Simulation,
     ) -> Vec<PropertyVerdict> {
-        let now = (generation, history.revision);
-        if let Some((then, judged)) = &self.cached {
-            if *then == now {
-                return judged.clone();
-            }
-            if then.0 != generation {
+        if let Some(last) = &self.last {
+            if last.generation != generation {
                 self.violations.clear();
+            } else if last.revision == history.revision {
+                return last.verdicts.clone();
             }
         }
         let checkable = CheckableHistory::of(history, simulation);
@@ -227,7 +236,11 @@ impl ConsistencyChecker {
                 self.violations.push(strongest.clone());
             }
         }
-        self.cached = Some((now, judged.clone()));
+        self.last = Some(LastCheck {
+            generation,
+            revision: history.revision,
+            verdicts: judged.clone(),
+        });
         judged
     }
 
@@ -261,7 +274,7 @@ impl ConsistencyChecker {
             let known = self
                 .windows
                 .remove(&start)
-                .filter(|known| known.all.0 == calls && known.certain.0 == certain);
+                .filter(|known| known.all.calls == calls && known.certain.calls == certain);
             let checked = known.unwrap_or_else(|| {
                 let results = Self::check_window(&calls);
                 let certain_results = if certain == calls {
@@ -270,8 +283,14 @@ impl ConsistencyChecker {
                     Self::check_window(&certain)
                 };
                 CheckedWindow {
-                    all: (calls, results),
-                    certain: (certain, certain_results),
+                    all: Cached {
+                        calls,
+                        result: results,
+                    },
+                    certain: Cached {
+                        calls: certain,
+                        result: certain_results,
+                    },
                 }
             });
             windows.insert(start, checked);
@@ -298,13 +317,13 @@ impl ConsistencyChecker {
             return known;
         }
         let is_broken = |(_, window): &(&u64, &CheckedWindow)| {
-            window.certain.1[model as usize] == OrderSearchResult::NoOrder
+            window.certain.result[model as usize] == OrderSearchResult::NoOrder
         };
         let Some((&start, _)) = self.windows.iter().find(is_broken) else {
             let results = || {
                 self.windows
                     .values()
-                    .map(|window| window.all.1[model as usize])
+                    .map(|window| window.all.result[model as usize])
             };
             if results().any(|result| result == OrderSearchResult::NoOrder) {
                 let why =
@@ -367,15 +386,17 @@ impl ConsistencyChecker {
             let known = self
                 .keys
                 .remove(&key)
-                .filter(|(known, _)| *known == calls.all);
-            let known =
-                known.unwrap_or_else(|| (calls.all.clone(), smallest_k(&calls.all, MAX_K, STEPS)));
+                .filter(|known| known.calls == calls.all);
+            let known = known.unwrap_or_else(|| Cached {
+                calls: calls.all.clone(),
+                result: smallest_k(&calls.all, MAX_K, STEPS),
+            });
             let judge = |calls: &RegisterHistory| smallest_k(&calls.all, MAX_K, STEPS);
-            let revised = match known.1 {
+            let revised = match known.result {
                 Ok(1) => None,
                 _ => checkable.judge_with_other_deletes(key, STEPS, judge),
             };
-            let (k, calls) = revised.unwrap_or((known.1, calls));
+            let (k, calls) = revised.unwrap_or((known.result, calls));
             judged.push((key, k, calls));
             self.keys.insert(key, known);
         }

@@ -49,7 +49,9 @@ impl RunOperation {
     /// of its request. It still begins after the earlier operations of its own client.
     pub fn start_among(&self, operations: &[&Self]) -> u64 {
         let earliest = FirstReturns::among(operations.iter().copied()).earliest(self);
-        let own = operations.iter().filter(|it| it.client == self.client);
+        let own = operations
+            .iter()
+            .filter(|operation| operation.client == self.client);
         own.filter_map(|operation| operation.returned)
             .filter(|returned| *returned < self.invoked)
             .map(|returned| returned.order + 1)
