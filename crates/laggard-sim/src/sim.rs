@@ -52,7 +52,7 @@ pub(crate) use convergence::brings_new_data;
 pub use fact::Fact;
 pub use members::{
     check::MemberError,
-    transfer::TransferKind,
+    transfer_state::TransferKind,
     view::{RingView, StreamView, TransferView},
 };
 pub use names::{DisplayNames, FORGOTTEN_VERSION};

@@ -18,7 +18,7 @@
 //! regions, regional  several sets that hold one table, and a member's state for that
 //! message            the messages between members and monitors
 //! replication_event  the events that members report
-//! policy             the settings
+//! policy, timing     the settings, and the intervals that are fixed
 //! quiescence         views of the members, and whether a message or an election moves data
 //! ```
 //!
@@ -47,6 +47,7 @@ mod regions;
 pub(super) mod replica;
 mod replication_event;
 mod stream;
+mod timing;
 mod write;
 
 use link::ConnectionId;
@@ -55,9 +56,9 @@ pub(crate) use link::MemberTimer;
 use log::ENTRY_BYTES;
 use message::{DataSetInfo, ElectionKind, MemberReport};
 pub(crate) use message::{ReplicaSetMessage, ResyncAnswer};
-pub use mongodb::{MemberState, MongoError};
+pub use mongodb::state::{MemberState, MongoError};
 pub use psync::ReplicationId;
 use psync::{EpochHistory, LastEntry, LeaderEpoch, ReplicationIdPair};
-use regions::{LogPosition, RegionMessage};
+use regions::message::{LogPosition, RegionMessage};
 pub(crate) use replica::ReplicaSetMember;
 pub use replication_event::{DiscardReason, MemberRole, PromotionCause, ReplicationEvent, Resync};

@@ -24,7 +24,7 @@
 //! lock_store       Patroni's etcd
 //! log, message     the log, and the messages between servers
 //! event            events, errors and timers
-//! policy           the settings
+//! policy, timing   the settings, and the intervals that are fixed
 //! quiescence       views of the servers, and whether a message brings new data
 //! ```
 //!
@@ -47,6 +47,7 @@ pub mod quiescence;
 mod receiver;
 pub(super) mod replica;
 mod sender;
+mod timing;
 
 pub use commit_token::CommitToken;
 pub(crate) use event::SqlTimer;

@@ -5,6 +5,7 @@
 //!
 //! ```text
 //! state         a client, and an operation that it waits for
+//! repetition    what an operation remembers in order to be sent again
 //! workload      the random operations of a scenario
 //! routing       chooses the replica for an operation
 //! driver        finds the primary, and sends an operation again after a failover
@@ -24,6 +25,7 @@ mod frozen;
 mod guarantees;
 pub(super) mod health_check;
 mod misses;
+mod repetition;
 mod retries;
 mod routing;
 pub(super) mod state;
@@ -31,8 +33,7 @@ pub(super) mod workload;
 
 use self::{
     balancer::Balancer,
-    misses::MissState,
-    retries::RetryState,
+    repetition::{MissState, RetryState},
     state::{ClientState, LastCommit, OpenOperation, OperationSource},
     workload::DrawnOperation,
 };

@@ -4,23 +4,25 @@
 //! replica keeps its id when it leaves, so the lists of replicas only ever grow.
 //!
 //! ```text
-//! check     refuses a change before it begins
-//! transfer  moves the keys of a leaderless cluster to their new replicas
-//! view      the rings and the progress of a change, as plain data
+//! check           refuses a change before it begins
+//! transfer        moves the keys of a leaderless cluster to their new replicas
+//! transfer_state  how far that has come
+//! view            the rings and the progress of a change, as plain data
 //! ```
 //!
 //! Under a protocol with a leader, a new replica asks for its copy as one does that has lost its
 //! disk, so this module only waits until it has it.
 
 pub(super) mod check;
-pub(super) mod transfer;
+mod transfer;
+pub(super) mod transfer_state;
 pub(super) mod view;
 
 use std::sync::Arc;
 
 use self::{
     check::MemberError,
-    transfer::{Transfer, TransferKind},
+    transfer_state::{Transfer, TransferKind},
 };
 use super::{
     NetworkMessage, Simulation, clients::health_check::HealthCheck, replicas::node::SimulatedNode,

@@ -7,11 +7,13 @@
 //! index        finds the messages that carry a write
 //! connections  TCP connections that a partition stalls
 //! jobs         replication jobs that wait after an interruption
+//! broken_jobs  the state of those jobs
 //! ```
 
+pub(super) mod broken_jobs;
 pub(super) mod connections;
 pub(super) mod index;
-pub(super) mod jobs;
+mod jobs;
 pub(super) mod message;
 
 use self::message::{HeldMessage, MessageSummary};

@@ -7,18 +7,17 @@ use super::injected_bug::InjectedBug;
 use super::{
     DisplayNames, EventQueue, Fact, NetworkMessage,
     clients::{
-        balancer,
-        cache::{CacheState, CacheTimer},
+        cache::state::{CacheState, CacheTimer},
         health_check::HealthCheck,
         state::{ClientState, OpenOperation},
         workload::WorkloadGenerator,
     },
     convergence::forecast::ForecastCache,
-    members::transfer::Transfer,
+    members::transfer_state::Transfer,
     network::{
+        broken_jobs::{BrokenJobs, JobEnds},
         connections::StalledConnections,
         index::LazyMessageIndex,
-        jobs::{BrokenJobs, JobEnds},
         message::HeldMessage,
     },
     replicas::{liveness::PeerLiveness, node::SimulatedNode},
@@ -208,7 +207,7 @@ impl Simulation {
         simulation.put_initial_values();
         simulation.start_gossip();
         simulation.start_replicas();
-        balancer::start_health_checks(&mut simulation);
+        simulation.start_health_checks();
         if simulation.scenario.workload.is_some() {
             simulation.start_workload();
         }
@@ -338,7 +337,7 @@ impl Simulation {
             ScheduledEvent::ReadRetry(op) => self.retry_read(op),
             ScheduledEvent::WriteRetry(op) => self.end_pause(op),
             ScheduledEvent::WorkloadOperation { era } => self.submit_workload_operation(era),
-            ScheduledEvent::HealthCheck => balancer::check_health(self),
+            ScheduledEvent::HealthCheck => self.check_health(),
             ScheduledEvent::DriverCheck => self.check_drivers(),
             ScheduledEvent::JobTry(ends) => self.try_job(ends),
             ScheduledEvent::Cache(timer) => self.on_cache_timer(timer),

@@ -32,11 +32,8 @@ use crate::{
 use super::{
     ElectionKind, MemberRole, MemberState, MemberTimer, PromotionCause, ReplicaSetMember,
     ReplicaSetMessage as Message, ReplicationEvent, member_context::MemberContext, replica::Ballot,
+    timing::CHECKS_PER_TIMEOUT,
 };
-
-/// How often a member looks at its election timer within one timeout. The checks come at a fixed
-/// interval until the timeout is near, so that their times do not depend on the delays of pings.
-pub(super) const CHECKS_PER_TIMEOUT: u64 = 3;
 
 impl ReplicaSetMember {
     pub(super) fn note_primary_alive(&mut self, ctx: &MemberContext) {

@@ -25,7 +25,7 @@ use crate::{
 
 use super::{
     ConnectionId, EpochHistory, LastEntry, MemberRole, RegionMessage, ReplicationIdPair, Resync,
-    mongodb::MongoMessage,
+    mongodb::message::MongoMessage,
 };
 
 /// A description of a member's data set.
@@ -171,6 +171,15 @@ pub enum ElectionKind {
     Member,
     /// A member asks whether the others would elect it. The number counts its pre-votes.
     PreVote(u32),
+}
+
+/// The state that a primary reports in each ping.
+#[derive(Clone, Copy)]
+pub(super) struct PrimaryProgress {
+    pub(super) term: u64,
+    /// The end of the primary's log.
+    pub(super) offset: u64,
+    pub(super) commit_point: Option<u64>,
 }
 
 impl MessageInfo for ReplicaSetMessage {

@@ -27,7 +27,9 @@ use crate::{
 
 use super::{
     ElectionKind, LastEntry, MemberReport, MemberRole, MemberTimer, ReplicaSetMessage as Message,
-    ReplicationEvent, member_context::MemberContext,
+    ReplicationEvent,
+    member_context::MemberContext,
+    timing::{ROLE_CHECK_GRACE, ROLE_CHECK_PERIOD},
 };
 
 /// After this time without success a monitor gives up an attempt, and may try again.
@@ -35,11 +37,7 @@ const RETRY_AFTER: SimDuration = SimDuration::secs(10);
 /// The largest random delay before the next attempt. As in Sentinel, it keeps two monitors from
 /// always trying at the same time.
 const MAX_JITTER: SimDuration = SimDuration::secs(1);
-/// How often a monitor checks a member's role (Sentinel: INFO, every 10 s).
-pub(super) const ROLE_CHECK_PERIOD: SimDuration = SimDuration::secs(10);
-/// A check of a role that is less late than this counts as punctual, so that the delays of messages
-/// do not shift all later checks.
-pub(super) const ROLE_CHECK_GRACE: SimDuration = SimDuration::secs(2);
+
 /// How long a member may wrongly claim to be primary before the monitor demotes it (Sentinel: four
 /// times the period in which monitors announce the primary).
 const DEMOTION_DELAY: SimDuration = SimDuration::secs(8);

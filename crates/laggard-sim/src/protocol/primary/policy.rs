@@ -4,11 +4,8 @@
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-use super::{
-    election::CHECKS_PER_TIMEOUT,
-    mongodb::CONTACT_PERIODS,
-    monitor::{ROLE_CHECK_GRACE, ROLE_CHECK_PERIOD},
-    regions::MAX_SILENT_PERIODS,
+use super::timing::{
+    CHECKS_PER_TIMEOUT, CONTACT_PERIODS, MAX_SILENT_PERIODS, ROLE_CHECK_GRACE, ROLE_CHECK_PERIOD,
 };
 use crate::{
     action::{

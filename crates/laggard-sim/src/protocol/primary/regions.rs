@@ -15,11 +15,9 @@
 //! and then by the replica.
 
 mod committed;
-mod message;
+pub(super) mod message;
 mod read;
 mod ship;
-
-pub(super) use ship::MAX_SILENT_PERIODS;
 
 use std::sync::Arc;
 
@@ -33,8 +31,7 @@ use super::{
     MemberRole, ReplicaSetMember, ReplicaSetMessage, link::PeerLink, log::ENTRY_BYTES,
     member_context::MemberContext, regional::UnreplicatedWrite,
 };
-use message::WriteBatch;
-pub(super) use message::{LogPosition, RegionMessage};
+use message::{LogPosition, RegionMessage, WriteBatch};
 
 impl ReplicaSetMember {
     /// Brings a request to the leader that accepts writes for this region: its own, or that of the

@@ -16,10 +16,10 @@ use super::{
     link::{ConnectionState, Follower, PeerLink},
     log::ReplicationLog,
     member_context::MemberContext,
-    mongodb::{MemberState, MongoState},
+    message::PrimaryProgress,
+    mongodb::state::{MemberState, MongoState},
     monitor::Monitor,
     regional::RegionalState,
-    stream::PrimaryProgress,
 };
 
 /// One process of a replica set.

@@ -18,17 +18,9 @@ use super::{
     ReplicaSetMember, ReplicaSetMessage as Message, ReplicationEvent, Resync, ResyncAnswer,
     link::{ConnectionState, Follower, PeerLink},
     member_context::MemberContext,
-    mongodb::MongoMessage,
+    message::PrimaryProgress,
+    mongodb::message::MongoMessage,
 };
-
-/// The state that a primary reports in each ping.
-#[derive(Clone, Copy)]
-pub(super) struct PrimaryProgress {
-    pub(super) term: u64,
-    /// The end of the primary's log.
-    pub(super) offset: u64,
-    pub(super) commit_point: Option<u64>,
-}
 
 impl ReplicaSetMember {
     /// Does the periodic work, every `ack_every`: a primary pings, and a replica acknowledges or

@@ -6,6 +6,7 @@ use super::{
     log::LogRecord,
     message::{SqlMessage, SqlMessageBody as Body},
     replica::StandbyLink,
+    timing::NOTE_INTERVAL,
 };
 use crate::{
     action::ClusterSettings,
@@ -18,9 +19,6 @@ use crate::{
     },
 };
 
-/// The interval at which an active PostgreSQL primary appends a record that changes no row
-/// (PostgreSQL rules 3 and 29).
-pub(super) const NOTE_INTERVAL: SimDuration = SimDuration::secs(15);
 /// The time until standbys notice that a virtual address has moved. Including the time to reload,
 /// they follow the address's new holder after 2.5 to 3.2 s (PostgreSQL rule 28).
 const ADDRESS_MOVE: DurationRange = DurationRange::millis(2_400, 3_000);

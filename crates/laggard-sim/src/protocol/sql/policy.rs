@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
-use super::{handlers::NOTE_INTERVAL, receiver::check_interval, sender::MIN_RTO};
+use super::timing::{MIN_RTO, NOTE_INTERVAL, STATUS_INTERVAL};
 use crate::{
     action::{
         ConsistencyLevel, ErrorText, IdleRhythm, LevelUsage, PromotionMethod, ProtocolPolicy,
@@ -340,6 +340,19 @@ impl SqlPolicy {
             _ => None,
         }
     }
+
+    /// Returns how often a standby looks at a working connection. PostgreSQL reports its status then.
+    /// MariaDB only looks for a timeout, at times that do not depend on the delays of heartbeats.
+    pub(super) fn check_interval(&self) -> Option<SimDuration> {
+        if !self.is_postgres() {
+            let timeout = self.receiver_timeout?;
+            return Some(timeout.div_ceil(4));
+        }
+        Some(match self.postgres.sender_timeout {
+            Some(timeout) => STATUS_INTERVAL.min(timeout / 2),
+            None => STATUS_INTERVAL,
+        })
+    }
 }
 
 impl ProtocolPolicy for SqlPolicy {
@@ -396,14 +409,14 @@ impl ProtocolPolicy for SqlPolicy {
     }
 
     fn idle_rhythm(&self, _others: u64) -> Option<IdleRhythm> {
-        let mut periods = Vec::from_iter(check_interval(self));
+        let mut periods = Vec::from_iter(self.check_interval());
         // TCP sends a keepalive again if it and its answer together are late by this much.
         let late = MIN_RTO.0;
         let mut jitter = late / 2;
         if let Some(timeout) = self.receiver_timeout {
             let keepalive = timeout.0 / 2;
             periods.push(SimDuration(keepalive));
-            let check = check_interval(self).unwrap_or_default();
+            let check = self.check_interval().unwrap_or_default();
             jitter = jitter.min(keepalive.saturating_sub(check.0));
         }
         if self.is_postgres() {
@@ -412,7 +425,7 @@ impl ProtocolPolicy for SqlPolicy {
             // old, unless a keepalive is due before then.
             if let Some(timeout) = self.postgres.sender_timeout {
                 let keepalive = self.receiver_timeout.map_or(u64::MAX, |it| it.0 / 2);
-                let report = check_interval(self).unwrap_or_default();
+                let report = self.check_interval().unwrap_or_default();
                 jitter = jitter.min(timeout.0.saturating_sub(keepalive).saturating_sub(report.0));
             }
         }

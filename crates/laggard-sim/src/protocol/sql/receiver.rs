@@ -6,7 +6,7 @@ use super::{
     context::SqlContext,
     log::{SqlEntry, SqlPosition},
     message::{SqlMessageBody as Body, StandbyReport},
-    policy::{RejoinMode, SqlPolicy},
+    policy::RejoinMode,
 };
 use crate::base::{NodeId, SimDuration, SimTime};
 
@@ -16,8 +16,6 @@ const SYN_RETRIES: u32 = 6;
 /// timeout. The total is 133 s by default, as measured. MariaDB gives up after its
 /// `slave_net_timeout` instead.
 const CONNECT_SECONDS: u64 = 129;
-/// PostgreSQL: `wal_receiver_status_interval`.
-const STATUS_INTERVAL: SimDuration = SimDuration::secs(10);
 
 /// Returns the time at which Linux next repeats a request to connect. Both `elapsed` and the result
 /// count from the start of the attempt. The times are 1, 2, 3, 4, 5, 7, 11 … 67 s with four linear
@@ -29,19 +27,6 @@ fn next_syn(elapsed: SimDuration, linear: u64) -> Option<SimDuration> {
         .chain(doubling)
         .map(SimDuration::secs)
         .find(|after| *after > elapsed)
-}
-
-/// Returns how often a standby looks at a working connection. PostgreSQL reports its status then.
-/// MariaDB only looks for a timeout, at times that do not depend on the delays of heartbeats.
-pub(super) fn check_interval(policy: &SqlPolicy) -> Option<SimDuration> {
-    if !policy.is_postgres() {
-        let timeout = policy.receiver_timeout?;
-        return Some(SimDuration(timeout.0.div_ceil(4)));
-    }
-    Some(match policy.postgres.sender_timeout {
-        Some(timeout) => STATUS_INTERVAL.min(SimDuration(timeout.0 / 2)),
-        None => STATUS_INTERVAL,
-    })
 }
 
 impl SqlServer {
@@ -176,7 +161,7 @@ impl SqlServer {
 
     pub(super) fn schedule_upstream_check(&mut self, ctx: &mut SqlContext) {
         let mut due = self.upstream_deadline(ctx);
-        if let Some(interval) = check_interval(ctx.policy) {
+        if let Some(interval) = ctx.policy.check_interval() {
             let status = ctx.now + interval;
             due = Some(due.map_or(status, |deadline| deadline.min(status)));
         }

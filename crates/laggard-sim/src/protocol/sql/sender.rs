@@ -11,11 +11,10 @@ use super::{
     message::{DataCopy, SqlMessageBody as Body, StandbyReport},
     policy::{RejoinMode, SemiSyncMode},
     replica::{CommitStage, NewConnection, SentPacket, StandbyLink},
+    timing::MIN_RTO,
 };
 use crate::base::{NodeId, RandomPurpose, SimDuration, SimTime};
 
-/// Linux's shortest retransmission timeout, as measured on a LAN, without the round trip.
-pub(super) const MIN_RTO: SimDuration = SimDuration::millis(208);
 /// Linux's longest retransmission timeout (`TCP_RTO_MAX`).
 const MAX_RTO: SimDuration = SimDuration::secs(120);
 /// The number of retransmissions after which Linux gives up a connection (`tcp_retries2`).

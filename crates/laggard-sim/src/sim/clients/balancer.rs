@@ -232,52 +232,49 @@ fn choose_standby(simulation: &mut Simulation, client: ClientId, standbys: &[Nod
     }
 }
 
-/// Starts the health checks under Patroni. The balancer has checked every server before the run.
-pub(in crate::sim) fn start_health_checks(simulation: &mut Simulation) {
-    let has_patroni = simulation
-        .settings
-        .sql()
-        .is_some_and(|policy| policy.patroni.is_some());
-    if !has_patroni {
-        return;
-    }
-    let now = simulation.now;
-    for node in simulation.node_ids() {
-        let checks = health(simulation, node).map(|passes| HealthCheck::new(passes.then_some(now)));
-        simulation.health_checks.push(checks);
+impl Simulation {
+    /// Starts the health checks under Patroni. The balancer has checked every server before the run.
+    pub(in crate::sim) fn start_health_checks(&mut self) {
+        let has_patroni = self
+            .settings
+            .sql()
+            .is_some_and(|policy| policy.patroni.is_some());
+        if !has_patroni {
+            return;
+        }
+        let now = self.now;
+        for node in self.node_ids() {
+            let checks = health(self, node).map(|passes| HealthCheck::new(passes.then_some(now)));
+            self.health_checks.push(checks);
+        }
+
+        let mut stream = self.seed.stream(RandomPurpose::HealthCheckPhase, [0, 0]);
+        let phase = SimDuration(stream.below(CHECK_INTERVAL.0));
+        self.queue.push(now + phase, ScheduledEvent::HealthCheck);
     }
 
-    let mut stream = simulation
-        .seed
-        .stream(RandomPurpose::HealthCheckPhase, [0, 0]);
-    let phase = SimDuration(stream.below(CHECK_INTERVAL.0));
-    simulation
-        .queue
-        .push(now + phase, ScheduledEvent::HealthCheck);
-}
-
-/// Checks every server once, and schedules the next check.
-pub(in crate::sim) fn check_health(simulation: &mut Simulation) {
-    let now = simulation.now;
-    simulation
-        .queue
-        .push(now + CHECK_INTERVAL, ScheduledEvent::HealthCheck);
-    for node in simulation.node_ids() {
-        for (pool, passes) in POOLS.into_iter().zip(health(simulation, node)) {
-            let check = &mut simulation.health_checks[node.index()][pool as usize];
-            let has_changed = check.count(passes.then_some(now));
-            if !has_changed {
-                continue;
+    /// Checks every server once, and schedules the next check.
+    pub(in crate::sim) fn check_health(&mut self) {
+        let now = self.now;
+        self.queue
+            .push(now + CHECK_INTERVAL, ScheduledEvent::HealthCheck);
+        for node in self.node_ids() {
+            for (pool, passes) in POOLS.into_iter().zip(health(self, node)) {
+                let check = &mut self.health_checks[node.index()][pool as usize];
+                let has_changed = check.count(passes.then_some(now));
+                if !has_changed {
+                    continue;
+                }
+                let event = if passes {
+                    SqlEvent::Offered(pool)
+                } else {
+                    SqlEvent::Withdrawn(pool)
+                };
+                self.record(EventKind::Replication {
+                    node,
+                    news: ReplicationEvent::Sql(event),
+                });
             }
-            let event = if passes {
-                SqlEvent::Offered(pool)
-            } else {
-                SqlEvent::Withdrawn(pool)
-            };
-            simulation.record(EventKind::Replication {
-                node,
-                news: ReplicationEvent::Sql(event),
-            });
         }
     }
 }

@@ -4,7 +4,9 @@
 //! store knows nothing of it. It becomes an open operation when its load or its commit arrives.
 //!
 //! ```text
-//! entries   what the cache holds: expiry, eviction and failover
+//! state     the cache, its messages and the operations that wait for it
+//! entries   what the cache holds
+//! eviction  how entries go without a client: expiry, eviction and failover
 //! messages  messages in flight, and their faults
 //! outage    a cache that is down for a while
 //! reads     lookup, load and fill
@@ -12,143 +14,28 @@
 //! ```
 
 mod entries;
+mod eviction;
 mod messages;
 mod outage;
 mod reads;
+pub(in crate::sim) mod state;
 mod writes;
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
-use self::entries::CacheEntries;
+use self::state::{CacheState, CacheTimer, CachedOperation, Caller, Phase, SentMessage, Wait};
 use super::state::{OpenOperation, OperationSource};
 use crate::{
     action::{ClientOperation, KeyOperation, SharedOperation},
     base::{ClientId, KeyId, NodeId, OperationId, SimTime},
     cache::{
-        CacheChange, CacheCommand, CacheEntry, CacheEvent, CacheEventKind, CacheFault,
-        CacheMessage, CacheMessageKind, CachePolicy, CacheView, WriteRule,
+        CacheChange, CacheCommand, CacheEntry, CacheEvent, CacheEventKind, CacheMessageKind,
+        CachePolicy, CacheView, WriteRule,
     },
     data::KeyState,
     protocol::{EventKind, OperationOutcome},
     sim::{Simulation, simulation::ScheduledEvent},
 };
-
-/// The cache, its messages and the operations that use it. A run has none until it turns a cache
-/// on, and keeps it afterwards so that operations in progress can end.
-#[derive(Debug, Clone, Default)]
-pub(in crate::sim) struct CacheState {
-    /// The current settings, or the last ones if the cache is off.
-    policy: Arc<CachePolicy>,
-    entries: CacheEntries,
-    is_down: bool,
-    /// The reader that holds the lease of each key.
-    leases: BTreeMap<KeyId, Caller>,
-    /// Under single flight, the read whose load the other readers of each key share.
-    flights: BTreeMap<KeyId, OperationId>,
-    /// The time of the last invalidation of each key.
-    invalidated: BTreeMap<KeyId, SimTime>,
-    operations: BTreeMap<OperationId, CachedOperation>,
-    /// The messages in flight or on hold, by their numbers.
-    messages: BTreeMap<u64, SentMessage>,
-    next_message: u64,
-    /// The faults that wait for a message to be sent, oldest first.
-    awaiting_faults: Vec<CacheFault>,
-}
-
-/// An operation as the sender of messages, which may outlive it.
-#[derive(Debug, Clone, Copy)]
-pub(in crate::sim) struct Caller {
-    op: OperationId,
-    client: ClientId,
-    key: KeyId,
-    source: OperationSource,
-    seed_key: u64,
-}
-
-#[derive(Debug, Clone)]
-struct SentMessage {
-    message: CacheMessage,
-    /// `None` for the watcher.
-    caller: Option<Caller>,
-}
-
-#[derive(Debug, Clone)]
-struct CachedOperation {
-    caller: Caller,
-    phase: Phase,
-    /// The time at which the client stops waiting for the cache.
-    deadline: SimTime,
-}
-
-/// What an operation waits for.
-#[derive(Debug, Clone)]
-enum Phase {
-    /// The operation has not reached the store.
-    BeforeStore {
-        request: ClientOperation,
-        /// The number of replicas that must answer it.
-        required: u16,
-        wait: Wait,
-    },
-    /// The store works on it, so it is an open operation.
-    AtStore { fills: bool },
-    /// The store has acknowledged the write with this outcome, and the invalidation is in flight.
-    Committed(OperationOutcome),
-}
-
-/// What an operation waits for before it reaches the store.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Wait {
-    /// Its own lookup, or its delete before the commit.
-    Cache,
-    /// The end of another reader's lease.
-    Lease { since: SimTime },
-    /// The end of another reader's load.
-    Flight,
-    /// Its own load or commit.
-    Store { fills: bool },
-}
-
-/// A scheduled event of the cache. It does nothing if its subject has changed since it was set.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::sim) enum CacheTimer {
-    /// The message with this number arrives.
-    Arrival(u64),
-    /// The entry of a key reaches the end of its TTL.
-    Expiry(KeyId),
-    /// A client stops waiting for the cache.
-    Deadline(OperationId),
-    /// A reader stops waiting for another reader's lease.
-    LeasePatience(OperationId),
-}
-
-impl CacheState {
-    /// Returns the state of a cache that starts empty, if there is a `policy`.
-    pub(in crate::sim) fn new(policy: Option<&Arc<CachePolicy>>) -> Option<Box<Self>> {
-        Some(Box::new(Self {
-            policy: Arc::clone(policy?),
-            ..Self::default()
-        }))
-    }
-
-    /// Returns a rough size of a clone, in the units of [`Simulation::weight`].
-    pub(in crate::sim) fn weight(&self) -> usize {
-        self.entries.weight() + self.invalidated.len() + self.operations.len() + self.messages.len()
-    }
-}
-
-impl CachedOperation {
-    fn wait(&self) -> Option<Wait> {
-        match self.phase {
-            Phase::BeforeStore { wait, .. } => Some(wait),
-            Phase::AtStore { .. } | Phase::Committed(_) => None,
-        }
-    }
-
-    fn is_at_store(&self) -> bool {
-        matches!(self.phase, Phase::AtStore { .. })
-    }
-}
 
 /// Questions about the cache.
 impl Simulation {

@@ -9,10 +9,13 @@
 
 use std::cmp::Reverse;
 
-use super::state::OpenOperation;
+use super::{
+    repetition::{DriverPhase, DriverState},
+    state::OpenOperation,
+};
 use crate::{
     action::{ClientOperation, NodeStatus, OperationKind, ReadPreference},
-    base::{NodeId, OperationId, SimDuration, SimTime},
+    base::{NodeId, OperationId, SimDuration},
     protocol::{
         EventKind, OperationOutcome,
         primary::{MongoError, ReplicaSetMember},
@@ -28,22 +31,6 @@ const SELECTION_TIMEOUT: SimDuration = SimDuration::secs(30);
 
 /// How long a driver takes to give up a frozen primary (MongoDB rule 6).
 const FREEZE_NOTICED_AFTER: SimDuration = SimDuration::secs(30);
-
-/// A driver's record of one operation.
-#[derive(Debug, Clone)]
-pub(in crate::sim) struct DriverState {
-    phase: DriverPhase,
-    /// The error of the first attempt, once that has failed.
-    first_error: Option<OperationOutcome>,
-}
-
-#[derive(Debug, Clone, Copy)]
-enum DriverPhase {
-    /// The driver knows no primary.
-    Selecting { since: SimTime },
-    /// The driver has sent the operation, and waits for the answer.
-    Sent { primary: NodeId },
-}
 
 impl OpenOperation {
     /// Returns true while the driver holds the operation back because it knows no primary.

@@ -1,10 +1,10 @@
 //! Repeats a read that found no value, if its client is set to do so
 //! (`docs/rules.md#reads-that-find-nothing`).
 
-use super::{driver::DriverState, state::OpenOperation};
+use super::{repetition::DriverState, state::OpenOperation};
 use crate::{
     action::{ClientOperation, ConsistencyLevel, MissHandling, ReadConsistency},
-    base::{NodeId, OperationId, SimDuration, SimTime},
+    base::{NodeId, OperationId, SimDuration},
     data::KeyState,
     protocol::{
         EventKind, OperationOutcome,
@@ -12,56 +12,6 @@ use crate::{
     },
     sim::{Simulation, simulation::ScheduledEvent},
 };
-
-/// What a read or a write needs to remember in order to be repeated.
-#[derive(Debug, Clone, Copy, Default)]
-pub(super) struct MissState {
-    /// The replica that the operation itself names. A repetition after a pause asks it again.
-    named_replica: Option<NodeId>,
-    /// The number of repetitions so far.
-    repetitions: u8,
-    /// The pause in which the client is, if any.
-    pause: Option<Pause>,
-    /// The timeout of the current repetition. Those of earlier attempts no longer count.
-    deadline: SimTime,
-}
-
-#[derive(Debug, Clone, Copy)]
-struct Pause {
-    length: SimDuration,
-    end: SimTime,
-}
-
-impl MissState {
-    pub(super) fn new(request: &ClientOperation) -> Self {
-        Self {
-            named_replica: request.node,
-            ..Self::default()
-        }
-    }
-
-    /// Begins a pause of `length` at `now`, and returns its end.
-    pub(super) fn begin_pause(&mut self, now: SimTime, length: SimDuration) -> SimTime {
-        let end = now + length;
-        self.pause = Some(Pause { length, end });
-        end
-    }
-
-    /// Returns the number of repetitions so far.
-    pub(super) fn repetitions(&self) -> u8 {
-        self.repetitions
-    }
-
-    /// Returns true between a miss and the next repetition, when no replica works on the read.
-    pub(super) fn is_paused(&self) -> bool {
-        self.pause.is_some()
-    }
-
-    /// Returns true if a timeout that fires at `now` belongs to an attempt that has ended.
-    pub(super) fn outdates_timeout(&self, now: SimTime) -> bool {
-        self.is_paused() || now < self.deadline
-    }
-}
 
 impl Simulation {
     /// Repeats a read if `found`, the answer of `source`, is a miss that its client does not

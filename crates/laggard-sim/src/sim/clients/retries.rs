@@ -5,40 +5,12 @@ use std::sync::Arc;
 
 use super::state::OpenOperation;
 use crate::{
-    action::{SharedOperation, TimeoutHandling, WriteRetries},
+    action::WriteRetries,
     base::{NodeId, OperationId},
     data::Version,
     protocol::{EventKind, OperationOutcome},
     sim::{Simulation, simulation::ScheduledEvent},
 };
-
-/// What a write needs to remember in order to be repeated.
-#[derive(Debug, Clone)]
-pub(in crate::sim) struct RetryState {
-    /// The client's rules when it began the write.
-    rules: WriteRetries,
-    /// The error of the first attempt, once that has failed.
-    first_error: Option<OperationOutcome>,
-}
-
-impl RetryState {
-    /// Returns `None` for a read, and if the client does not repeat writes.
-    #[inline]
-    pub(super) fn new(
-        op: OperationId,
-        action: &SharedOperation,
-        handling: TimeoutHandling,
-    ) -> Option<Box<Self>> {
-        let rules = handling.retries()?;
-        if action.is_read() || !op.can_be_repeated() {
-            return None;
-        }
-        Some(Box::new(Self {
-            rules,
-            first_error: None,
-        }))
-    }
-}
 
 impl OpenOperation {
     /// Returns the id under which replicas know the current attempt of this operation, `op`.

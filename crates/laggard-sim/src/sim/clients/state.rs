@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{driver::DriverState, misses::MissState, retries::RetryState};
+use super::repetition::{DriverState, MissState, RetryState};
 use crate::{
     action::{
         ClientChange, ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, KeyOperation,

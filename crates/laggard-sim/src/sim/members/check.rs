@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use thiserror::Error;
 
-use super::transfer::TransferKind;
+use super::transfer_state::TransferKind;
 use crate::{
     action::{FailoverMode, MemberChange, Membership, NewReplica, NodeFault, NodeStatus, Protocol},
     base::NodeId,

@@ -1,6 +1,6 @@
 //! The rings of a cluster and the progress of a change of members, as plain data.
 
-use super::transfer::TransferKind;
+use super::transfer_state::TransferKind;
 use crate::{
     base::{NodeId, SimTime, ZoneId},
     protocol::Ring,

@@ -8,8 +8,7 @@
 //! Each pair of databases has one job, for both directions. While the job is interrupted, the
 //! network drops its messages. While it waits, it sends none.
 
-use std::{collections::BTreeMap, sync::Arc};
-
+use super::broken_jobs::{BrokenJob, Interruption, JobEnds};
 use crate::{
     action::NodeStatus,
     base::{NodeId, RandomPurpose, RandomStream, SimDuration, SimTime},
@@ -33,37 +32,6 @@ const MAX_WAIT_AFTER_CUT: SimDuration = SimDuration::secs(100);
 const MAX_BACKOFF: SimDuration = SimDuration::secs(8 * 60 * 60);
 /// A shorter wait is not worth a line in the log.
 const MIN_REPORTED_WAIT: SimDuration = SimDuration::secs(1);
-
-/// The two databases of a job, in the order of their ids.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::sim) struct JobEnds(NodeId, NodeId);
-
-impl JobEnds {
-    fn new(one: NodeId, other: NodeId) -> Self {
-        Self(one.min(other), one.max(other))
-    }
-}
-
-/// The jobs that do not run.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(in crate::sim) struct BrokenJobs(Arc<BTreeMap<JobEnds, BrokenJob>>);
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct BrokenJob {
-    since: SimTime,
-    cause: Interruption,
-    /// The time of the try that will succeed, or `None` while the interruption lasts.
-    resumes_at: Option<SimTime>,
-}
-
-/// The reason why two databases do not reach each other.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Interruption {
-    /// One of them is down, so connections are refused.
-    Down,
-    /// A partition drops the packets in both directions.
-    Cut,
-}
 
 impl BrokenJob {
     /// Returns the time from the end of an interruption at `now` to the job's next try.
@@ -97,7 +65,7 @@ impl Simulation {
         }
         for one in self.node_ids() {
             for other in self.node_ids().filter(|other| *other > one) {
-                let ends = JobEnds(one, other);
+                let ends = JobEnds::new(one, other);
                 match self.interruption(ends) {
                     Some(cause) => self.interrupt_job(ends, cause),
                     None => self.schedule_job(ends),
@@ -106,7 +74,11 @@ impl Simulation {
         }
     }
 
-    fn interruption(&self, JobEnds(one, other): JobEnds) -> Option<Interruption> {
+    fn interruption(&self, ends: JobEnds) -> Option<Interruption> {
+        let JobEnds {
+            lower: one,
+            higher: other,
+        } = ends;
         if self.status(one) == NodeStatus::Crashed || self.status(other) == NodeStatus::Crashed {
             Some(Interruption::Down)
         } else if self.partitions.blocks(one, other) && self.partitions.blocks(other, one) {
@@ -118,7 +90,7 @@ impl Simulation {
 
     fn interrupt_job(&mut self, ends: JobEnds, cause: Interruption) {
         let now = self.now;
-        let before = self.broken_jobs.0.get(&ends).copied();
+        let before = self.broken_jobs.get(ends);
         let job = match before {
             // A job that has failed keeps its backoff until it has run again.
             Some(job)
@@ -137,37 +109,37 @@ impl Simulation {
             },
         };
         if before != Some(job) {
-            Arc::make_mut(&mut self.broken_jobs.0).insert(ends, job);
+            self.broken_jobs.insert(ends, job);
         }
     }
 
     /// Schedules the next try of a job whose interruption has just ended.
     fn schedule_job(&mut self, ends: JobEnds) {
-        let Some(&job) = self.broken_jobs.0.get(&ends) else {
+        let Some(job) = self.broken_jobs.get(ends) else {
             return;
         };
         if job.resumes_at.is_some() {
             return;
         }
-        let JobEnds(one, other) = ends;
-        let pair = u64::from(one.0) << 16 | u64::from(other.0);
+        let JobEnds { lower, higher } = ends;
+        let pair = u64::from(lower.0) << 16 | u64::from(higher.0);
         let draws = self
             .seed
             .stream(RandomPurpose::JobRestart, [pair, job.since.0]);
         let wait = job.wait_from(self.now, draws);
-        let jobs = Arc::make_mut(&mut self.broken_jobs.0);
         if wait == SimDuration::ZERO {
-            jobs.remove(&ends);
+            self.broken_jobs.remove(ends);
             return;
         }
 
         let at = self.now + wait;
         let resumes_at = Some(at);
-        jobs.insert(ends, BrokenJob { resumes_at, ..job });
+        self.broken_jobs
+            .insert(ends, BrokenJob { resumes_at, ..job });
         self.queue.push(at, ScheduledEvent::JobTry(ends));
         if wait >= MIN_REPORTED_WAIT {
             self.record(EventKind::JobWaits {
-                between: [one, other],
+                between: [lower, higher],
                 wait,
             });
         }
@@ -175,24 +147,21 @@ impl Simulation {
 
     /// Lets a job run again, unless it was interrupted since this try was scheduled.
     pub(in crate::sim) fn try_job(&mut self, ends: JobEnds) {
-        if self.job_resumes_at(ends.0, ends.1) == Some(self.now) {
-            Arc::make_mut(&mut self.broken_jobs.0).remove(&ends);
+        if self.job_resumes_at(ends.lower, ends.higher) == Some(self.now) {
+            self.broken_jobs.remove(ends);
         }
     }
 
     /// Returns the time at which the replication job between two databases resumes. Returns `None`
     /// if it runs, or if a crash or a partition still interrupts it.
     pub fn job_resumes_at(&self, one: NodeId, other: NodeId) -> Option<SimTime> {
-        self.broken_jobs
-            .0
-            .get(&JobEnds::new(one, other))?
-            .resumes_at
+        self.broken_jobs.get(JobEnds::new(one, other))?.resumes_at
     }
 
     /// Returns true if this message is not sent, because the job that would send it waits.
     #[inline]
     pub(super) fn waits_for_job(&self, from: NodeId, to: NodeId, body: &ProtocolMessage) -> bool {
-        !self.broken_jobs.0.is_empty()
+        !self.broken_jobs.is_empty()
             && matches!(body, ProtocolMessage::Leaderless(message) if message.belongs_to_job())
             && self.job_resumes_at(from, to).is_some()
     }
@@ -200,17 +169,17 @@ impl Simulation {
     /// Returns true if a waiting job will find a difference. Its try may come later than any
     /// look-ahead reaches.
     pub(in crate::sim) fn has_job_with_work(&self) -> bool {
-        let has_work = |(&JobEnds(one, other), job): (&JobEnds, &BrokenJob)| {
+        let has_work = |(&JobEnds { lower, higher }, job): (&JobEnds, &BrokenJob)| {
             job.resumes_at.is_some()
-                && self.differ(one, other)
-                && self.can_reach(one, other)
-                && self.can_reach(other, one)
+                && self.differ(lower, higher)
+                && self.can_reach(lower, higher)
+                && self.can_reach(higher, lower)
         };
-        self.settings.anti_entropy.is_some() && self.broken_jobs.0.iter().any(has_work)
+        self.settings.anti_entropy.is_some() && self.broken_jobs.iter().any(has_work)
     }
 
     /// Returns true if the job waits for its next try.
     pub(in crate::sim) fn is_job_waiting(&self, ends: JobEnds) -> bool {
-        self.job_resumes_at(ends.0, ends.1).is_some()
+        self.job_resumes_at(ends.lower, ends.higher).is_some()
     }
 }

@@ -3,32 +3,14 @@
 use crate::{
     base::NodeId,
     protocol::primary::{
-        ConnectionId, ConnectionState, LastEntry, MemberRole, ReplicaSetMember,
-        ReplicaSetMessage as Message,
+        ConnectionState, MemberRole, ReplicaSetMember, ReplicaSetMessage as Message,
         link::{Follower, PeerLink},
         member_context::MemberContext,
+        timing::CONTACT_PERIODS,
     },
 };
 
-use super::{CONTACT_PERIODS, MongoMessage};
-
-/// The state of a member that is not the primary.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Heartbeat {
-    pub(super) term: u64,
-    pub(super) last: LastEntry,
-    /// The oldest offset from which the sender can pass its log on.
-    pub(super) backlog_start: u64,
-    /// The end of the sender's log.
-    offset: u64,
-    commit_point: Option<u64>,
-    /// The connection on which the receiver copies from the sender, if it does.
-    session: Option<ConnectionId>,
-    /// True if the sender may pass its log on.
-    pub(super) has_usable_data: bool,
-    /// True if the sender is in direct contact with a primary.
-    pub(super) hears_primary: bool,
-}
+use super::message::{Heartbeat, MongoMessage};
 
 impl ReplicaSetMember {
     /// Sends a heartbeat to every other member. A primary that gets acknowledgements needs none.

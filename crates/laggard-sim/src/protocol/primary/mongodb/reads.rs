@@ -2,21 +2,11 @@
 
 use std::{mem, sync::Arc};
 
-use crate::{
-    base::SimTime,
-    protocol::{
-        ClientRequest, OperationOutcome,
-        primary::{MongoError, ReplicaSetMember, member_context::MemberContext, write::reply},
-    },
+use super::state::WaitingRead;
+use crate::protocol::{
+    ClientRequest, OperationOutcome,
+    primary::{MongoError, ReplicaSetMember, member_context::MemberContext, write::reply},
 };
-
-/// A read that waits for a commit point.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(in crate::protocol::primary) struct WaitingRead {
-    request: Arc<ClientRequest>,
-    /// The time after which its client no longer waits.
-    deadline: SimTime,
-}
 
 impl ReplicaSetMember {
     /// Sends `answer` to the client, unless the read must wait for a commit point.

@@ -3,6 +3,7 @@
 
 use std::cmp::Reverse;
 
+use super::state::Shutdown;
 use crate::{
     base::{NodeId, SimDuration},
     protocol::{
@@ -17,15 +18,6 @@ use crate::{
 /// How long a primary that shuts down waits for a successor
 /// (`shutdownTimeoutMillisForSignaledShutdown`).
 const SHUTDOWN_TIMEOUT: SimDuration = SimDuration::secs(15);
-
-/// The progress of a primary's clean shutdown.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Shutdown {
-    /// The primary refuses writes, and waits until a secondary has its whole log.
-    AwaitsSuccessor,
-    /// The process ends at this instant.
-    Exits,
-}
 
 impl ReplicaSetMember {
     /// Sets the takeover timer if `primary` has a lower priority than this member. The member waits

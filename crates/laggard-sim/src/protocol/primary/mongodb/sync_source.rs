@@ -17,7 +17,7 @@ use crate::{
     },
 };
 
-use super::{MongoMessage, RelayedAck};
+use super::message::{MongoMessage, RelayedAck};
 
 impl ReplicaSetMember {
     /// Returns true if this secondary may send its log to a member that holds `theirs`.

@@ -23,12 +23,9 @@ use super::super::{
     log::ENTRY_BYTES,
     member_context::MemberContext,
     regional::{DownstreamRegion, reject_outdated},
+    timing::MAX_SILENT_PERIODS,
 };
 use super::{LogPosition, RegionMessage, WriteBatch};
-
-/// If the leader of another region has been silent for this many periods, this region's leader
-/// tries another member of that region.
-pub(in super::super) const MAX_SILENT_PERIODS: u64 = 3;
 
 /// Whether to send a message without any writes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

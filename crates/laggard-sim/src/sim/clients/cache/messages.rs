@@ -1,6 +1,6 @@
 //! The messages of the cache: their delays, their arrival, and the faults that commands give them.
 
-use super::{CacheTimer, Caller, SentMessage};
+use super::state::{CacheTimer, Caller, SentMessage};
 use crate::{
     action::MessageFault,
     base::{ClientId, KeyId, OperationId, RandomPurpose, SimDuration},

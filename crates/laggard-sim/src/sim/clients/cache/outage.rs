@@ -1,6 +1,6 @@
 //! A cache that is down for a while (`docs/caches.md#an-outage-of-the-cache`).
 
-use super::{Caller, Wait};
+use super::state::{Caller, Wait};
 use crate::{
     base::KeyId,
     cache::{CacheEventKind, CacheMessage, CacheMessageKind},

@@ -1,6 +1,6 @@
 //! A read through the cache: its lookup, its load and its fill, with leases and single flight.
 
-use super::{CacheTimer, Caller, Phase, Wait};
+use super::state::{CacheTimer, Caller, Phase, Wait};
 use crate::{
     action::{ClientOperation, ConsistencyLevel, KeyOperation, ReadConsistency},
     base::{KeyId, NodeId, OperationId, SimDuration},

@@ -1,6 +1,6 @@
 //! A write past the cache: its invalidation and its second delete. Also the watcher of a log.
 
-use super::{Caller, Phase, Wait};
+use super::state::{Caller, Phase, Wait};
 use crate::{
     action::KeyOperation,
     base::{KeyId, NodeId},
