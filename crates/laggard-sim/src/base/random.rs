@@ -165,6 +165,18 @@ impl RandomStream {
         ((u128::from(self.bits()) * u128::from(bound)) >> 64) as u64
     }
 
+    /// Draws a uniform duration that is shorter than `bound`, or zero if `bound` is zero.
+    #[inline]
+    pub fn duration_below(&mut self, bound: SimDuration) -> SimDuration {
+        SimDuration(self.below(bound.as_nanos()))
+    }
+
+    /// Draws a uniform duration from `shortest` to `longest`, both included.
+    #[inline]
+    pub fn duration_between(&mut self, shortest: SimDuration, longest: SimDuration) -> SimDuration {
+        shortest + self.duration_below(longest.saturating_sub(shortest) + SimDuration::NANOSECOND)
+    }
+
     /// Draws a uniform index of a slice of length `len`.
     #[expect(
         clippy::cast_possible_truncation,

@@ -53,6 +53,9 @@ impl SimDuration {
     /// No time.
     pub const ZERO: Self = Self(0);
 
+    /// The shortest duration that is not zero.
+    pub const NANOSECOND: Self = Self(1);
+
     /// The longest duration, about 584 years. Sums and products stop there.
     pub const MAX: Self = Self(u64::MAX);
 

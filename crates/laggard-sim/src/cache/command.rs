@@ -45,7 +45,9 @@ impl CacheFault {
     /// Returns true if the fault names `message`.
     pub fn matches(&self, message: &CacheMessage) -> bool {
         self.message == message.kind
-            && self.client.is_none_or(|it| message.client == Some(it))
+            && self
+                .client
+                .is_none_or(|client| message.client == Some(client))
             && self.key.is_none_or(|key| key == message.key)
     }
 }

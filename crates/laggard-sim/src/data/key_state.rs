@@ -317,9 +317,10 @@ impl KeyState {
         let Self::One(held) = self else {
             return self.reflects_among_several(write, conflicts);
         };
-        held.id == write.id
-            || held.covers(write)
-            || conflicts.uses_timestamps() && held.last_write_order(write).is_gt()
+        if held.id == write.id || held.covers(write) {
+            return true;
+        }
+        conflicts.uses_timestamps() && held.last_write_order(write).is_gt()
     }
 
     #[inline(never)]
@@ -329,10 +330,11 @@ impl KeyState {
             // too.
             return state.seen().covers(write.dot) && state.seen().includes(&write.context);
         }
+        if self.contains(write) || self.covers(write) {
+            return true;
+        }
         let beats = |held: &Arc<Version>| held.last_write_order(write).is_gt();
-        self.contains(write)
-            || self.covers(write)
-            || conflicts.uses_timestamps() && self.all_versions().iter().any(beats)
+        conflicts.uses_timestamps() && self.all_versions().iter().any(beats)
     }
 
     /// Returns true if [`Self::merge`] would store anything of `other`.

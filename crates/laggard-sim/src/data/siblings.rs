@@ -23,7 +23,9 @@ impl SiblingSet {
         let add = |hash, version: &Arc<Version>| mix(hash ^ (u64::from(version.id.0) + 1));
         let mut ids: Vec<WriteId> = versions.iter().map(|version| version.id).collect();
         ids.sort_unstable();
-        let has_revisions = versions.iter().any(|it| it.revisions.head().is_some());
+        let has_revisions = versions
+            .iter()
+            .any(|version| version.revisions.head().is_some());
         let contexts = versions
             .iter()
             .flat_map(|version| version.context.entries());

@@ -94,7 +94,7 @@ impl LatencyDistribution {
         let duration = SimDuration::from_nanos_f64;
         match self {
             Self::Fixed(span) => *span,
-            Self::Uniform { min, max } => SimDuration(min.0 + stream.below(max.0 - min.0 + 1)),
+            Self::Uniform { min, max } => stream.duration_between(*min, *max),
             Self::Exponential { mean } => stream.exponential(*mean),
             Self::Normal { mean, deviation } => {
                 duration(mean.as_nanos_f64() + deviation.as_nanos_f64() * standard_normal(stream))
@@ -193,7 +193,7 @@ impl LatencyDistribution {
             | Self::Lognormal {
                 median: typical, ..
             } => *typical,
-            Self::Uniform { min, max } => SimDuration(min.0 / 2 + max.0 / 2),
+            Self::Uniform { min, max } => *min / 2 + *max / 2,
             Self::Pareto { scale, shape } => {
                 duration(scale.as_nanos_f64() * libm::pow(2.0, 1.0 / shape))
             }
@@ -251,8 +251,9 @@ fn interpolate(points: &[(Probability, SimDuration)], stream: &mut RandomStream)
     let (high_at, high) = points[above];
     let width = u64::from(high_at.per_million() - low_at.per_million()).max(1);
     let along = draw - u64::from(low_at.per_million());
-    let rise = u128::from(high.0.saturating_sub(low.0)) * u128::from(along) / u128::from(width);
-    SimDuration(low.0 + u64::try_from(rise).unwrap_or(u64::MAX / 2))
+    let rise =
+        u128::from(high.saturating_sub(low).as_nanos()) * u128::from(along) / u128::from(width);
+    low + SimDuration(u64::try_from(rise).unwrap_or(u64::MAX / 2))
 }
 
 #[cfg(test)]

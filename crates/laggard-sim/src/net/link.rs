@@ -387,12 +387,12 @@ impl Network {
         let delay = profile.delay.sample(&mut stream).scaled(percent);
 
         let mut retransmissions = seed.stream(RandomPurpose::Retransmission, identity);
-        let mut timeout = SimDuration(delay.0.saturating_mul(2).saturating_add(MIN_RTO.0));
+        let mut timeout = delay * 2 + MIN_RTO;
         let mut waited = SimDuration::ZERO;
         let mut tries = 0;
         while lost && tries < MAX_RETRANSMISSIONS {
-            waited = SimDuration(waited.0.saturating_add(timeout.0.min(MAX_RTO.0)));
-            timeout = SimDuration(timeout.0.saturating_mul(2));
+            waited = waited + timeout.min(MAX_RTO);
+            timeout = timeout * 2;
             tries += 1;
             lost = retransmissions.hits(profile.loss);
         }

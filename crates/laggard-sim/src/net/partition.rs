@@ -141,7 +141,10 @@ impl ActivePartitions {
     /// Returns the beginning of the oldest partition that blocks either direction between two nodes.
     pub(crate) fn separated_since(&self, a: NodeId, b: NodeId) -> Option<SimTime> {
         let ids = [self.first_partition(a, b), self.first_partition(b, a)];
-        let oldest = self.active.iter().find(|it| ids.contains(&Some(it.id)))?;
+        let oldest = self
+            .active
+            .iter()
+            .find(|partition| ids.contains(&Some(partition.id)))?;
         Some(oldest.since)
     }
 

@@ -56,8 +56,8 @@ impl FailureDetector {
 
         let phase = ctx
             .draws(RandomPurpose::HeartbeatPhase, u64::from(own))
-            .below(rules.gossip_every.0);
-        ctx.set_timer(Timer::Heartbeat, SimDuration(1 + phase));
+            .duration_below(rules.gossip_every);
+        ctx.set_timer(Timer::Heartbeat, SimDuration::NANOSECOND + phase);
     }
 
     /// Runs one round: marks silent nodes as down, and sends the counters to one other node.
@@ -69,7 +69,7 @@ impl FailureDetector {
 
         let own = ctx.me.index();
         let now = ctx.now();
-        let was_paused = now.since(self.last_round).0 > rules.gossip_every.0.saturating_mul(2);
+        let was_paused = now.since(self.last_round) > rules.gossip_every * 2;
         self.last_round = now;
         if was_paused {
             self.last_heard.fill(now);

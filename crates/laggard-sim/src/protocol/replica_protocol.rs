@@ -75,7 +75,7 @@ impl ReplicaContext<'_, '_> {
 
     /// Returns the time by the monotonic clock.
     pub(super) fn now(&self) -> SimTime {
-        SimTime(self.inputs.monotonic.0)
+        SimTime(self.inputs.monotonic.as_nanos())
     }
 
     /// Returns this replica's random stream for `purpose`. Each `number` gives an independent

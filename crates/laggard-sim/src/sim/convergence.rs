@@ -122,9 +122,8 @@ impl Simulation {
     pub(super) fn connected_replicas_differ(&self) -> bool {
         let differs = |from, to, key| {
             let held = self.held(from, key);
-            held.digest() != self.held(to, key).digest()
-                && self.is_owner(to, key)
-                && (!held.is_empty() || self.is_owner(from, key))
+            let keeps_key = || !held.is_empty() || self.is_owner(from, key);
+            held.digest() != self.held(to, key).digest() && self.is_owner(to, key) && keeps_key()
         };
         self.node_ids().any(|from| {
             self.node_ids().any(|to| {
@@ -157,12 +156,13 @@ impl Simulation {
         let may_write = |open: &OpenOperation| {
             open.version.is_none() || open.driver.is_some() || open.retry.is_some()
         };
+        let has_difference_to_repair = || replicas_compare() && self.connected_replicas_differ();
         let has_data_to_move = self.open.iter().any(|(_, open)| may_write(open))
             || arriving().any(has_data)
             || self.has_pending_deliveries()
             || self.has_hidden_writes()
             || self.transfer.is_some()
-            || replicas_compare() && self.connected_replicas_differ();
+            || has_difference_to_repair();
         !has_data_to_move
     }
 

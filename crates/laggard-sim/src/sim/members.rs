@@ -20,10 +20,7 @@ pub(super) mod view;
 
 use std::sync::Arc;
 
-use self::{
-    check::MemberError,
-    transfer_state::{Transfer, TransferKind},
-};
+use self::{check::MemberError, transfer_state::TransferKind};
 use super::{
     NetworkMessage, Simulation, clients::health_check::HealthCheck, replicas::node::SimulatedNode,
 };
@@ -267,7 +264,7 @@ impl Simulation {
         let was_joining = self
             .transfer
             .take()
-            .is_some_and(|it| it.kind == TransferKind::Join);
+            .is_some_and(|transfer| transfer.kind == TransferKind::Join);
         let ring = self.ring_of(self.topology.zone_of(node));
         self.members_mut().future[ring].remove(node);
         if was_joining || !self.settings.protocol.has_no_leader() {
@@ -387,8 +384,9 @@ impl Simulation {
     /// Returns true if `node` replaces a lost machine and does not have its copy yet.
     #[inline]
     pub(super) fn is_replacing(&self, node: NodeId) -> bool {
-        let is_it = |it: &Transfer| it.kind == TransferKind::Replacement && it.node == node;
-        self.transfer.as_deref().is_some_and(is_it)
+        self.transfer.as_deref().is_some_and(|transfer| {
+            transfer.kind == TransferKind::Replacement && transfer.node == node
+        })
     }
 
     /// Delivers a message in a cluster whose members have changed.

@@ -263,7 +263,7 @@ impl Simulation {
     pub fn skew(&self, node: NodeId) -> i64 {
         self.clock(node)
             .0
-            .saturating_sub(i64::try_from(self.now.0).unwrap_or(i64::MAX))
+            .saturating_sub(i64::try_from(self.now.as_nanos()).unwrap_or(i64::MAX))
     }
 
     /// Returns true if the replica `by` believes, rightly or wrongly, that `about` is up.
@@ -312,13 +312,14 @@ impl Simulation {
     /// Returns true if `client` waits for the answer to an operation that a command submitted.
     /// The operations of the workload do not count, because they overlap and may never all end.
     pub fn is_waiting(&self, client: ClientId) -> bool {
-        self.open
+        let wanted = (client, OperationSource::Command);
+        let waits_for_store = self
+            .open
             .iter()
-            .any(|(_, open)| open.client == client && open.source == OperationSource::Command)
-            || self.cache.is_some()
-                && self
-                    .cache_waiters()
-                    .any(|waiter| waiter == (client, OperationSource::Command))
+            .any(|(_, open)| (open.client, open.source) == wanted);
+        let waits_for_cache =
+            || self.cache.is_some() && self.cache_waiters().any(|waiter| waiter == wanted);
+        waits_for_store || waits_for_cache()
     }
 
     /// Returns true if an open operation that a command submitted has a deadline.

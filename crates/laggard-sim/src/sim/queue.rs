@@ -92,7 +92,7 @@ impl QueueKey {
     }
 
     fn tick(self) -> u64 {
-        self.at().0 >> TICK_BITS
+        self.at().as_nanos() >> TICK_BITS
     }
 
     fn list(self) -> usize {
@@ -100,7 +100,7 @@ impl QueueKey {
     }
 
     fn page(self) -> u64 {
-        self.at().0 >> PAGE_BITS
+        self.at().as_nanos() >> PAGE_BITS
     }
 }
 
@@ -203,7 +203,7 @@ impl<T> EventQueue<T> {
             self.free
         };
         let low = self.pushed << SLOT_BITS | u64::from(index);
-        let key = QueueKey(u128::from(at.0.min(MAX_TIME)) << 64 | u128::from(low));
+        let key = QueueKey(u128::from(at.as_nanos().min(MAX_TIME)) << 64 | u128::from(low));
         self.first = earlier(self.first, key);
         self.pushed += 1;
 
@@ -265,7 +265,7 @@ impl<T> EventQueue<T> {
 
     #[inline]
     pub(crate) fn next_at(&self) -> Option<SimTime> {
-        Some(self.first.at()).filter(|at| at.0 <= MAX_TIME)
+        Some(self.first.at()).filter(|at| at.as_nanos() <= MAX_TIME)
     }
 
     /// Removes the earliest event and returns it with its time.

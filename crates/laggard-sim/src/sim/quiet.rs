@@ -81,7 +81,7 @@ impl Simulation {
         let rhythm = self.idle_rhythm()?;
         let period = common_period(rhythm.periods, until.since(self.now));
         let delays = self.network.delay_range();
-        let longest_exchange = SimDuration(delays.longest.0.saturating_mul(MAX_HOPS));
+        let longest_exchange = delays.longest * MAX_HOPS;
 
         let copy = QuietCopy::new(self.clone(), longest_exchange, is_dispensable);
         let cycle = Cycle::watch(copy, period)?;
@@ -106,8 +106,8 @@ impl Simulation {
             .protocol
             .idle_rhythm(self.topology.member_count() as u64 - 1)?;
         if let Some(gossip) = self.settings.anti_entropy {
-            let all_peers = gossip.every.0.saturating_mul(others.max(1));
-            rhythm.periods.push(SimDuration(all_peers));
+            let all_peers = gossip.every * others.max(1);
+            rhythm.periods.push(all_peers);
         }
         if !self.health_checks.is_empty() {
             rhythm.periods.push(balancer::CHECK_INTERVAL);
@@ -130,21 +130,24 @@ impl Simulation {
         }
         // Around a partition, heartbeats may take detours that `jitter` does not allow for.
         let delays = self.network.delay_range();
-        delays.longest.0 - delays.shortest.0 >= jitter.0 || !self.partitions.active().is_empty()
+        delays.longest.saturating_sub(delays.shortest) >= jitter
+            || !self.partitions.active().is_empty()
     }
 }
 
 /// Returns a common multiple of as many `periods` as possible, of which many fit into `span`.
 fn common_period(mut periods: Vec<SimDuration>, span: SimDuration) -> SimDuration {
-    periods.retain(|period| period.0 > 0);
+    periods.retain(|period| *period > SimDuration::ZERO);
     periods.sort_unstable();
     let Some(&shortest) = periods.first() else {
         return SimDuration::secs(1);
     };
-    let limit = (span.0 / (2 * MIN_JUMP)).min(shortest.0.saturating_mul(MAX_PERIOD_RATIO));
+    let limit = (span / (2 * MIN_JUMP))
+        .min(shortest * MAX_PERIOD_RATIO)
+        .as_nanos();
     let mut common = 1;
-    for period in periods {
-        let multiple = (common / greatest_common_divisor(common, period.0)).checked_mul(period.0);
+    for period in periods.into_iter().map(SimDuration::as_nanos) {
+        let multiple = (common / greatest_common_divisor(common, period)).checked_mul(period);
         if let Some(multiple) = multiple.filter(|multiple| *multiple <= limit) {
             common = multiple;
         }

@@ -44,7 +44,7 @@ impl Simulation {
             let mut stream = self
                 .seed
                 .stream(RandomPurpose::GossipPhase, [index as u64, 0]);
-            let phase = SimDuration(stream.below(settings.every.0.max(1)));
+            let phase = stream.duration_below(settings.every);
             self.queue
                 .push(self.now + phase, ScheduledEvent::Gossip(NodeId::at(index)));
         }
@@ -179,7 +179,7 @@ impl Simulation {
 
     /// Returns the reading of every machine's monotonic clock.
     pub(crate) fn monotonic(&self) -> SimDuration {
-        SimDuration(self.now.0)
+        SimDuration(self.now.as_nanos())
     }
 
     /// Returns the reading of a replica's own clock: the true time, its drift and its skew.

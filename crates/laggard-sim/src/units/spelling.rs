@@ -18,9 +18,9 @@ pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> O
         let distance = damerau_levenshtein(&folded, &candidate);
         let length = candidate.chars().count();
         let near = distance <= (length / 3).max(1) && distance < length;
-        let begins = folded.chars().count() >= 3
-            && (candidate.starts_with(&folded)
-                || folded.starts_with(&candidate) && candidate.len() >= 3);
+        let is_cut_short = candidate.starts_with(&folded);
+        let has_extra_ending = folded.starts_with(&candidate) && candidate.len() >= 3;
+        let begins = folded.chars().count() >= 3 && (is_cut_short || has_extra_ending);
         (near || begins).then_some(((!near, distance), name))
     };
     valid

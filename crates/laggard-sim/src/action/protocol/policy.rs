@@ -29,14 +29,8 @@ pub trait ProtocolPolicy {
         false
     }
 
-    /// Returns the name of the replica that takes writes, in singular and plural, or `None` if
-    /// every replica does.
-    fn leader_roles(&self) -> Option<(&'static str, &'static str)>;
-
-    /// Returns the singular of [`Self::leader_roles`].
-    fn leader_role(&self) -> Option<&'static str> {
-        Some(self.leader_roles()?.0)
-    }
+    /// Returns the name of the replica that takes writes, or `None` if every replica does.
+    fn leader_role(&self) -> Option<&'static str>;
 
     /// Returns true if the protocol has this group of settings.
     fn supports(&self, settings: SettingGroup) -> bool;

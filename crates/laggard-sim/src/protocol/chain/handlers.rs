@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::{
     action::ClusterSettings,
-    base::{NodeId, OperationId, ProgressVisitor, RandomPurpose, SimDuration},
+    base::{NodeId, OperationId, ProgressVisitor, RandomPurpose},
     protocol::{
         ClientRequest, Placement, ProtocolMessage, ReplicaRole, RoleKind, Timer,
         replica_protocol::{ReplicaContext, ReplicaProtocol},
@@ -22,8 +22,8 @@ impl ReplicaProtocol for ChainReplica {
         self.configuration = ctx.inputs.master.configuration();
         let phase = ctx
             .draws(RandomPurpose::CronPhase, self.cause_count)
-            .below(period(ctx).0);
-        ctx.set_timer(Timer::Periodic, SimDuration(phase));
+            .duration_below(period(ctx));
+        ctx.set_timer(Timer::Periodic, phase);
     }
 
     fn on_request(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext) {

@@ -33,8 +33,8 @@ impl Default for ChainPolicy {
 }
 
 impl ProtocolPolicy for ChainPolicy {
-    fn leader_roles(&self) -> Option<(&'static str, &'static str)> {
-        Some(("head", "heads"))
+    fn leader_role(&self) -> Option<&'static str> {
+        Some("head")
     }
 
     fn supports(&self, _settings: SettingGroup) -> bool {
@@ -44,12 +44,12 @@ impl ProtocolPolicy for ChainPolicy {
     /// Returns two timeouts: one until the master removes a silent replica, and one until the tail
     /// gives up a handover.
     fn reaction_time(&self) -> SimDuration {
-        SimDuration(self.timeout.0.saturating_mul(2))
+        self.timeout * 2
     }
 
     fn idle_rhythm(&self, _others: u64) -> Option<IdleRhythm> {
         Some(IdleRhythm {
-            periods: vec![SimDuration(self.timeout.0 / TICKS_PER_TIMEOUT)],
+            periods: vec![self.timeout / TICKS_PER_TIMEOUT],
             jitter: SimDuration::ZERO,
         })
     }

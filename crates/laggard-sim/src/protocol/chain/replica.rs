@@ -79,7 +79,7 @@ fn timeout(ctx: &ReplicaContext) -> SimDuration {
 
 /// Returns the time between two periodic runs.
 pub(super) fn period(ctx: &ReplicaContext) -> SimDuration {
-    SimDuration((timeout(ctx).0 / TICKS_PER_TIMEOUT).max(1))
+    (timeout(ctx) / TICKS_PER_TIMEOUT).max(SimDuration::NANOSECOND)
 }
 
 fn position(ctx: &ReplicaContext) -> Option<ChainPosition> {

@@ -222,9 +222,7 @@ impl Calm {
         let others = usize::from(ctx.inputs.placement.nodes - 1).max(1);
         let Some(turn) = self.turn else {
             self.rounds += 1;
-            if self.rounds >= CALM_ROUNDS
-                && self.rounds.saturating_mul(settings.every.0) >= CALM_TIME.0
-            {
+            if self.rounds >= CALM_ROUNDS && settings.every * self.rounds >= CALM_TIME {
                 self.turn = Some(ctx.draws(RandomPurpose::GossipPeers, digest).index(others));
             }
             return None;

@@ -73,7 +73,7 @@ impl ProtocolPolicy for LeaderlessPolicy {
         true
     }
 
-    fn leader_roles(&self) -> Option<(&'static str, &'static str)> {
+    fn leader_role(&self) -> Option<&'static str> {
         None
     }
 
@@ -119,24 +119,24 @@ impl ProtocolPolicy for LeaderlessPolicy {
     /// Returns twice the time to detect a failure, because others may still pass on the last
     /// heartbeat of a silent replica.
     fn reaction_time(&self) -> SimDuration {
-        let silence = self.failure_detector.map_or(0, |rules| {
-            rules.timeout.0.saturating_add(rules.gossip_every.0)
+        let silence = self.failure_detector.map_or(SimDuration::ZERO, |rules| {
+            rules.timeout + rules.gossip_every
         });
-        SimDuration(silence.saturating_mul(2))
+        silence * 2
     }
 
     fn idle_rhythm(&self, others: u64) -> Option<IdleRhythm> {
         let Some(rules) = self.failure_detector else {
             return Some(IdleRhythm {
                 periods: Vec::new(),
-                jitter: SimDuration(u64::MAX),
+                jitter: SimDuration::MAX,
             });
         };
         // Each replica gets a heartbeat from each other one in this time.
-        let all_peers = rules.gossip_every.0.saturating_mul(others.max(1));
+        let all_peers = rules.gossip_every * others.max(1);
         Some(IdleRhythm {
-            periods: vec![SimDuration(all_peers)],
-            jitter: SimDuration(rules.timeout.0.saturating_sub(all_peers)),
+            periods: vec![all_peers],
+            jitter: rules.timeout.saturating_sub(all_peers),
         })
     }
 }

@@ -160,7 +160,7 @@ impl LeaderlessReplica {
     fn latency_percentile(&self, percent: u8, timeout: SimDuration) -> SimDuration {
         let mut sorted: Vec<SimDuration> = self.latencies.iter().copied().collect();
         sorted.sort_unstable();
-        percentile(&sorted, percent).unwrap_or(SimDuration(timeout.0 / 2))
+        percentile(&sorted, percent).unwrap_or(timeout / 2)
     }
 
     /// Records the latency of a read that began at `since`, if speculation depends on it.

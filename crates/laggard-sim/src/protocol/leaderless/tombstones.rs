@@ -38,7 +38,7 @@ pub(super) fn is_purgeable(held: &KeyState, clock: LocalTime, settings: &Cluster
     let (Some(rules), KeyState::One(version)) = (rules, held) else {
         return false;
     };
-    let grace = i64::try_from(rules.gc_grace.0).unwrap_or(i64::MAX);
+    let grace = i64::try_from(rules.gc_grace.as_nanos()).unwrap_or(i64::MAX);
     settings.clocks != ClockKind::Lamport
         && version.value.is_tombstone()
         && version.stamp.time.saturating_add(grace) <= clock.0

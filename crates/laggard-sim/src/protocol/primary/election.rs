@@ -83,8 +83,8 @@ impl ReplicaSetMember {
         // MongoDB: replElectionTimeoutOffsetLimitFraction, 0.15.
         let offset = ctx
             .draws(RandomPurpose::ElectionDelay, self.term)
-            .below(timeout.0 * 15 / 100);
-        Some(SimDuration(timeout.0 + offset))
+            .duration_below(timeout.scaled(15));
+        Some(timeout + offset)
     }
 
     pub(super) fn start_election_timer(&mut self, ctx: &mut MemberContext) {
@@ -106,7 +106,9 @@ impl ReplicaSetMember {
         let after = if self.is_primary() {
             timeout
         } else if silent < timeout {
-            SimDuration((timeout.0 - silent.0).min(timeout.0.div_ceil(CHECKS_PER_TIMEOUT)))
+            timeout
+                .saturating_sub(silent)
+                .min(timeout.div_ceil(CHECKS_PER_TIMEOUT))
         } else {
             match ctx.policy.priority(ctx.me) {
                 0 => {}

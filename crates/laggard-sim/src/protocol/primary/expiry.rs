@@ -13,7 +13,7 @@ use crate::{
 
 /// Returns the deadline of a write that the member accepts now.
 pub(super) fn deadline(ttl: SimDuration, ctx: &MemberContext) -> LocalTime {
-    LocalTime(ctx.inputs.clock.0.saturating_add_unsigned(ttl.0))
+    LocalTime(ctx.inputs.clock.0.saturating_add_unsigned(ttl.as_nanos()))
 }
 
 /// Applies the primary's delete of an expired key.

@@ -33,7 +33,7 @@ impl ReplicaSetMember {
         if let Some(resync) = running {
             // The first announcement may have been dropped.
             let elapsed = ctx.now().since(resync.since);
-            let remaining = SimDuration(ctx.policy.sync_duration.0.saturating_sub(elapsed.0));
+            let remaining = ctx.policy.sync_duration.saturating_sub(elapsed);
             return announce_copy(link, remaining, ctx);
         }
 

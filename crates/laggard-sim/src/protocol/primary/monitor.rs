@@ -284,12 +284,12 @@ impl Monitor {
         // Otherwise monitors with the same rounds would compete for ever. (Sentinel varies the
         // period of its timer for the same reason.)
         let wait = self.not_before.since(now);
-        let waits = self.is_objectively_down && (1..period.0).contains(&wait.0);
+        let waits = self.is_objectively_down && wait > SimDuration::ZERO && wait < period;
         ctx.set_timer(MemberTimer::Monitor, if waits { wait } else { period });
 
         // The monitor itself was paused, and knows nothing about the time in between (Sentinel:
         // TILT).
-        if now.since(self.last_run) > SimDuration(period.0 * 2) {
+        if now.since(self.last_run) > period * 2 {
             for member in &mut self.members {
                 member.last_heard = now;
             }
@@ -379,8 +379,8 @@ impl Monitor {
     fn delay_next_attempt(&mut self, term: u64, ctx: &MemberContext) {
         let jitter = ctx
             .draws(RandomPurpose::ElectionDelay, term << 1 | 1)
-            .below(MAX_JITTER.0);
-        self.not_before = ctx.now() + RETRY_AFTER + SimDuration(jitter);
+            .duration_below(MAX_JITTER);
+        self.not_before = ctx.now() + RETRY_AFTER + jitter;
     }
 
     /// Answers another monitor's request for a vote.

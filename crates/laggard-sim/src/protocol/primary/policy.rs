@@ -289,7 +289,9 @@ impl PrimaryPolicy {
 
     /// Returns how many of `members` have a vote.
     pub(super) fn voters(&self, members: &[NodeId]) -> usize {
-        let has_newcomer = self.newly_added().is_some_and(|it| members.contains(&it));
+        let has_newcomer = self
+            .newly_added()
+            .is_some_and(|newcomer| members.contains(&newcomer));
         members.len() - usize::from(has_newcomer)
     }
 
@@ -323,13 +325,8 @@ impl PrimaryPolicy {
 }
 
 impl ProtocolPolicy for PrimaryPolicy {
-    fn leader_roles(&self) -> Option<(&'static str, &'static str)> {
-        let plural = if self.regions.is_some() {
-            "leaders"
-        } else {
-            "primaries"
-        };
-        Some((self.leader_name(), plural))
+    fn leader_role(&self) -> Option<&'static str> {
+        Some(self.leader_name())
     }
 
     fn supports(&self, settings: SettingGroup) -> bool {
@@ -432,21 +429,19 @@ impl ProtocolPolicy for PrimaryPolicy {
     fn idle_rhythm(&self, _others: u64) -> Option<IdleRhythm> {
         let mut periods = vec![self.ack_every];
         // The shortest silence to which a member reacts, though it is due to hear every `ack_every`.
-        let mut silence = self
-            .connection_timeout()
-            .map_or(u64::MAX, |timeout| timeout.0);
+        let mut silence = self.connection_timeout().unwrap_or(SimDuration::MAX);
         if self.regions.is_some() {
-            silence = silence.min(self.ack_every.0.saturating_mul(MAX_SILENT_PERIODS));
+            silence = silence.min(self.ack_every * MAX_SILENT_PERIODS);
         }
         if self.mongodb.is_some() {
-            silence = silence.min(self.ack_every.0.saturating_mul(CONTACT_PERIODS));
+            silence = silence.min(self.ack_every * CONTACT_PERIODS);
         }
-        let mut jitter = u64::MAX;
+        let mut jitter = SimDuration::MAX;
         match &self.failover {
             FailoverMode::Manual => {}
             FailoverMode::Members { timeout } => {
-                silence = silence.min(timeout.0 - timeout.0.div_ceil(CHECKS_PER_TIMEOUT));
-                if silence <= self.ack_every.0 {
+                silence = silence.min(timeout.saturating_sub(timeout.div_ceil(CHECKS_PER_TIMEOUT)));
+                if silence <= self.ack_every {
                     return None;
                 }
             }
@@ -454,26 +449,23 @@ impl ProtocolPolicy for PrimaryPolicy {
                 periods.extend([monitors.period(), ROLE_CHECK_PERIOD]);
                 // A probe and its answer may both be late.
                 let silence = monitors.down_after.min(ROLE_CHECK_GRACE);
-                jitter = silence.0.saturating_sub(monitors.period().0) / 2;
+                jitter = silence.saturating_sub(monitors.period()) / 2;
             }
         }
         Some(IdleRhythm {
             periods,
-            jitter: SimDuration(jitter.min(silence.saturating_sub(self.ack_every.0))),
+            jitter: jitter.min(silence.saturating_sub(self.ack_every)),
         })
     }
 
     fn reaction_time(&self) -> SimDuration {
         let failover = match &self.failover {
-            FailoverMode::Manual => 0,
+            FailoverMode::Manual => SimDuration::ZERO,
             // Monitors also wait before another attempt, and before they demote an old primary.
-            FailoverMode::Monitors(monitors) => monitors
-                .down_after
-                .0
-                .saturating_add(SimDuration::secs(25).0),
+            FailoverMode::Monitors(monitors) => monitors.down_after + SimDuration::secs(25),
             // The primary steps down after one timeout, and a member stands for election after
             // another.
-            FailoverMode::Members { timeout } => timeout.0.saturating_mul(2),
+            FailoverMode::Members { timeout } => *timeout * 2,
         };
         // A leader tries the members of another region one by one, and each attempt takes a period.
         let members = self
@@ -487,7 +479,7 @@ impl ProtocolPolicy for PrimaryPolicy {
         } else {
             3
         };
-        SimDuration(failover.saturating_add(self.ack_every.0.saturating_mul(periods)))
+        failover + self.ack_every * periods
     }
 }
 

@@ -218,7 +218,7 @@ impl ReplicaSetMember {
 
         let phase = |kind: u64, period: SimDuration| {
             let mut draws = ctx.draws(RandomPurpose::CronPhase, (self.starts << 8) | kind);
-            SimDuration(draws.below(period.0))
+            draws.duration_below(period)
         };
         let cron = phase(0, ctx.policy.ack_every);
         let monitor_phase = ctx

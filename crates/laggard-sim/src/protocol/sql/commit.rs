@@ -213,8 +213,8 @@ impl SqlServer {
         if self.commits.unflushed.is_empty() {
             let delay = ctx
                 .draws(RandomPurpose::DiskFlush, self.log.end().writes)
-                .below(LAZY_FLUSH.0);
-            ctx.wake_after(SimDuration(delay), SqlTimer::FlushOwnLog);
+                .duration_below(LAZY_FLUSH);
+            ctx.wake_after(delay, SqlTimer::FlushOwnLog);
         }
         self.commits.unflushed.push(write);
     }

@@ -38,7 +38,8 @@ impl SqlServer {
         if !policy.dialect.traits().identifies_commits {
             return CommitToken(Awaited::Entries(self.awaited_position(policy, seed)));
         }
-        let has_write = |entry: &&SqlEntry| entry.version().is_some_and(|it| it.id == write);
+        let has_write =
+            |entry: &&SqlEntry| entry.version().is_some_and(|version| version.id == write);
         let entry = (self.role == SqlRole::Primary).then(|| {
             // If the entry has been purged, the end of the log stands for it.
             let own = self.log.newest_first().find(has_write);

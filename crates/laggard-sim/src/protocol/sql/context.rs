@@ -25,7 +25,7 @@ impl DurationRange {
 
     /// Draws a duration uniformly from the range.
     pub(super) fn sample(self, draws: &mut RandomStream) -> SimDuration {
-        SimDuration(self.shortest.0 + draws.below(self.longest.0 - self.shortest.0))
+        self.shortest + draws.duration_below(self.longest.saturating_sub(self.shortest))
     }
 }
 
@@ -79,7 +79,7 @@ impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
 
     /// Draws the duration of a task that begins now.
     pub(super) fn task_duration(&self, range: DurationRange) -> SimDuration {
-        range.sample(&mut self.draws(RandomPurpose::TaskDuration, self.now.0))
+        range.sample(&mut self.draws(RandomPurpose::TaskDuration, self.now.as_nanos()))
     }
 
     /// Returns the other servers.

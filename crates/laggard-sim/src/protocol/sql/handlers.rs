@@ -38,12 +38,12 @@ impl SqlServer {
     /// Sets the periodic timers of the host, each at its own random phase. Patroni's first round
     /// comes within `first_round`.
     fn start_host(&mut self, first_round: SimDuration, ctx: &mut SqlContext) {
-        let mut phases = ctx.draws(RandomPurpose::CronPhase, ctx.now.0);
+        let mut phases = ctx.draws(RandomPurpose::CronPhase, ctx.now.as_nanos());
         if ctx.policy.is_postgres() {
-            ctx.wake_after(SimDuration(phases.below(NOTE_INTERVAL.0)), SqlTimer::Note);
+            ctx.wake_after(phases.duration_below(NOTE_INTERVAL), SqlTimer::Note);
         }
         if ctx.policy.patroni.is_some() {
-            self.schedule_round(SimDuration(phases.below(first_round.0.max(1))), ctx);
+            self.schedule_round(phases.duration_below(first_round), ctx);
         }
     }
 

@@ -299,11 +299,11 @@ impl SqlServer {
         let range = match (self.upstream.needs, patroni_rewind) {
             (Some(CopyKind::Rewind), Some(shortest)) => DurationRange {
                 shortest,
-                longest: SimDuration(shortest.0 + PATRONI_REWIND_SPREAD.0),
+                longest: shortest + PATRONI_REWIND_SPREAD,
             },
             _ => COPY_TIME,
         };
-        self.rest_for(SimDuration(ctx.task_duration(range).0 - CLEAN_START.0), ctx);
+        self.rest_for(ctx.task_duration(range).saturating_sub(CLEAN_START), ctx);
     }
 
     /// Replaces the server's data by the copy that it asked for, and starts the database.

@@ -65,7 +65,7 @@ impl SqlServer {
             return;
         };
         let me = ctx.me;
-        let expires = next_round + SimDuration(rules.ttl.0.saturating_sub(rules.loop_wait.0));
+        let expires = next_round + rules.ttl.saturating_sub(rules.loop_wait);
         ctx.inputs.etcd.member_keys[me.index()] = expires;
         if self.patroni.holds_lock {
             ctx.inputs.etcd.lock = Some(LeaderLock {

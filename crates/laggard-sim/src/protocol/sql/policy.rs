@@ -356,8 +356,8 @@ impl SqlPolicy {
 }
 
 impl ProtocolPolicy for SqlPolicy {
-    fn leader_roles(&self) -> Option<(&'static str, &'static str)> {
-        Some(("primary", "primaries"))
+    fn leader_role(&self) -> Option<&'static str> {
+        Some("primary")
     }
 
     fn supports(&self, settings: SettingGroup) -> bool {
@@ -410,30 +410,28 @@ impl ProtocolPolicy for SqlPolicy {
 
     fn idle_rhythm(&self, _others: u64) -> Option<IdleRhythm> {
         let mut periods = Vec::from_iter(self.check_interval());
-        // TCP sends a keepalive again if it and its answer together are late by this much.
-        let late = MIN_RTO.0;
-        let mut jitter = late / 2;
+        // TCP sends a keepalive again if it and its answer together are late by `MIN_RTO`.
+        let mut jitter = MIN_RTO / 2;
         if let Some(timeout) = self.receiver_timeout {
-            let keepalive = timeout.0 / 2;
-            periods.push(SimDuration(keepalive));
+            let keepalive = timeout / 2;
+            periods.push(keepalive);
             let check = self.check_interval().unwrap_or_default();
-            jitter = jitter.min(keepalive.saturating_sub(check.0));
+            jitter = jitter.min(keepalive.saturating_sub(check));
         }
         if self.is_postgres() {
             periods.push(NOTE_INTERVAL);
             // The primary looks at a connection again when the standby's last report would be too
             // old, unless a keepalive is due before then.
             if let Some(timeout) = self.postgres.sender_timeout {
-                let keepalive = self.receiver_timeout.map_or(u64::MAX, |it| it.0 / 2);
+                let keepalive = self
+                    .receiver_timeout
+                    .map_or(SimDuration::MAX, |timeout| timeout / 2);
                 let report = self.check_interval().unwrap_or_default();
-                jitter = jitter.min(timeout.0.saturating_sub(keepalive).saturating_sub(report.0));
+                jitter = jitter.min(timeout.saturating_sub(keepalive).saturating_sub(report));
             }
         }
         periods.extend(self.patroni.map(|rules| rules.loop_wait));
-        Some(IdleRhythm {
-            periods,
-            jitter: SimDuration(jitter),
-        })
+        Some(IdleRhythm { periods, jitter })
     }
 
     /// Returns the longest time to reconnect. It is the sum of the time until both sides give up a
@@ -460,5 +458,7 @@ impl ProtocolPolicy for SqlPolicy {
 
 /// Returns the sum of `spans`, or the longest duration if that overflows.
 fn total(spans: &[SimDuration]) -> SimDuration {
-    SimDuration(spans.iter().map(|span| span.0).fold(0, u64::saturating_add))
+    spans
+        .iter()
+        .fold(SimDuration::ZERO, |sum, span| sum + *span)
 }

@@ -244,9 +244,11 @@ impl Simulation {
             return Some(MonitoredLag::Unknown);
         }
         let next = server.log.next(server.replay.applied);
-        let age = next.map_or(0, |entry| self.position().time.since(entry.written_at).0);
+        let age = next.map_or(SimDuration::ZERO, |entry| {
+            self.position().time.since(entry.written_at)
+        });
         // `Seconds_Behind_Master` counts whole seconds.
-        let seconds = age / SimDuration::secs(1).0;
+        let seconds = age.whole(SimDuration::secs(1));
         Some(MonitoredLag::Of(SimDuration::secs(seconds)))
     }
 

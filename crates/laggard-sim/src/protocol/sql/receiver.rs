@@ -22,7 +22,7 @@ const CONNECT_SECONDS: u64 = 129;
 /// timeouts, and 1, 3, 7 … 63 s with none (PostgreSQL rule 4, MariaDB rule 3).
 fn next_syn(elapsed: SimDuration, linear: u64) -> Option<SimDuration> {
     let doubling = (1..=SYN_RETRIES).map(|retry| linear + (1 << retry) - 1);
-    let seconds = elapsed.0 / SimDuration::secs(1).0;
+    let seconds = elapsed.whole(SimDuration::secs(1));
     (seconds + 1..=linear)
         .chain(doubling)
         .map(SimDuration::secs)

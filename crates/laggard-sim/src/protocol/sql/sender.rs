@@ -31,14 +31,10 @@ fn retransmission_timeout(to: NodeId, retries: u32, ctx: &SqlContext) -> SimDura
     let one_way = |from, to| {
         network
             .tail_latency(from, to)
-            .0
-            .min(network.typical(from, to).0.saturating_mul(4))
+            .min(network.typical(from, to) * 4)
     };
-    let first = MIN_RTO
-        .0
-        .saturating_add(one_way(ctx.me, to))
-        .saturating_add(one_way(to, ctx.me));
-    SimDuration(first.saturating_mul(1 << retries).min(MAX_RTO.0.max(first)))
+    let first = MIN_RTO + one_way(ctx.me, to) + one_way(to, ctx.me);
+    (first * (1_u64 << retries)).min(MAX_RTO.max(first))
 }
 
 impl SqlServer {
@@ -385,7 +381,7 @@ fn is_buffer_full(link: &StandbyLink, end: SqlPosition, ctx: &SqlContext) -> boo
 /// Returns the time at which an idle connection needs a keepalive. A standby without a timeout
 /// needs none.
 fn next_keepalive(link: &StandbyLink, ctx: &SqlContext) -> Option<SimTime> {
-    Some(link.last_sent + SimDuration(ctx.policy.receiver_timeout?.0 / 2))
+    Some(link.last_sent + ctx.policy.receiver_timeout? / 2)
 }
 
 /// Returns the time at which the sender gives up a connection. MariaDB does so only if it cannot

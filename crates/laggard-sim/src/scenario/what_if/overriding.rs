@@ -34,7 +34,9 @@ impl PresetChange {
     /// Adds an assignment for each setting of the cache that both this change and `change` have.
     fn override_cache_change(&mut self, change: &CacheChange) {
         for set in self.set.clone() {
-            let Some((key, _)) = set.strip_prefix("cache.").and_then(|it| it.split_once('='))
+            let Some((key, _)) = set
+                .strip_prefix("cache.")
+                .and_then(|rest| rest.split_once('='))
             else {
                 continue;
             };

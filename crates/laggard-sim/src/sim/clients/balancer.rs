@@ -249,7 +249,7 @@ impl Simulation {
         }
 
         let mut stream = self.seed.stream(RandomPurpose::HealthCheckPhase, [0, 0]);
-        let phase = SimDuration(stream.below(CHECK_INTERVAL.0));
+        let phase = stream.duration_below(CHECK_INTERVAL);
         self.queue.push(now + phase, ScheduledEvent::HealthCheck);
     }
 

@@ -305,7 +305,10 @@ impl Simulation {
     fn on_cache_deadline(&mut self, op: OperationId) {
         let now = self.now;
         let operations = &self.cache_mut().operations;
-        let Some(operation) = operations.get(&op).filter(|it| it.deadline <= now) else {
+        let Some(operation) = operations
+            .get(&op)
+            .filter(|operation| operation.deadline <= now)
+        else {
             return;
         };
         let caller = operation.caller;

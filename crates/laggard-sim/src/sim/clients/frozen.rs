@@ -80,7 +80,7 @@ impl Simulation {
         let node = request.client;
         let mut dependencies = request.dependencies.iter().flat_map(|all| all.iter());
         if request.action.is_read()
-            || dependencies.any(|it| self.dependency_check(node).is_unmet(it))
+            || dependencies.any(|dependency| self.dependency_check(node).is_unmet(dependency))
         {
             return;
         }

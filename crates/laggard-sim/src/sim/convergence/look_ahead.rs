@@ -104,7 +104,10 @@ fn next_checkpoint(simulation: &Simulation) -> RunPosition {
         .max(CHECKPOINT_TIME);
     RunPosition {
         step: next_multiple(simulation.step, CHECKPOINT_STEPS),
-        time: SimTime(next_multiple(simulation.now.0, interval.0)),
+        time: SimTime(next_multiple(
+            simulation.now.as_nanos(),
+            interval.as_nanos(),
+        )),
     }
 }
 

@@ -154,9 +154,15 @@ impl Simulation {
         self.expect_member(node)?;
         let is_down = self.status(node) == NodeStatus::Crashed;
         match self.transfer.as_deref() {
-            Some(it) if it.node == node && it.kind == TransferKind::Join => return Ok(()),
+            Some(transfer) if transfer.node == node && transfer.kind == TransferKind::Join => {
+                return Ok(());
+            }
             // The survivors finish what the leaving node has begun.
-            Some(it) if it.node == node && it.kind == TransferKind::Decommission && is_down => {
+            Some(transfer)
+                if transfer.node == node
+                    && transfer.kind == TransferKind::Decommission
+                    && is_down =>
+            {
                 return Ok(());
             }
             _ => self.expect_no_transfer()?,
@@ -236,7 +242,7 @@ impl Simulation {
         if self
             .transfer
             .as_ref()
-            .is_some_and(|it| it.node == node && it.kind == TransferKind::Removal)
+            .is_some_and(|transfer| transfer.node == node && transfer.kind == TransferKind::Removal)
         {
             return Err(MemberError::HasLeft(self.replica_name(node)));
         }
@@ -253,9 +259,9 @@ impl Simulation {
     pub(in crate::sim) fn expect_no_transfer(&self) -> Result<(), MemberError> {
         match self.transfer.as_deref() {
             None => Ok(()),
-            Some(it) => Err(MemberError::Busy(
-                self.replica_name(it.node),
-                self.membership(it.node),
+            Some(transfer) => Err(MemberError::Busy(
+                self.replica_name(transfer.node),
+                self.membership(transfer.node),
             )),
         }
     }

@@ -39,7 +39,7 @@ impl Simulation {
     pub(in crate::sim) fn is_transfer_scheduled(&self) -> bool {
         self.transfer
             .as_ref()
-            .is_some_and(|it| it.wakes_at.is_some())
+            .is_some_and(|transfer| transfer.wakes_at.is_some())
     }
 
     fn transfer_delay(&self) -> SimDuration {
@@ -127,7 +127,10 @@ impl Simulation {
     #[cold]
     pub(in crate::sim) fn continue_transfer(&mut self) {
         let now = self.now;
-        let Some(mut transfer) = self.transfer.take_if(|it| it.wakes_at == Some(now)) else {
+        let Some(mut transfer) = self
+            .transfer
+            .take_if(|transfer| transfer.wakes_at == Some(now))
+        else {
             return;
         };
         transfer.wakes_at = None;
@@ -143,7 +146,7 @@ impl Simulation {
             Stage::Copying => {}
         }
 
-        let is_copied = transfer.moves.iter().all(|it| it.is_copied);
+        let is_copied = transfer.moves.iter().all(|key_move| key_move.is_copied);
         if is_copied && (transfer.kind == TransferKind::Removal || self.is_up(node)) {
             return self.finish_copy(transfer);
         }
@@ -157,16 +160,19 @@ impl Simulation {
     /// no stream can go on.
     fn send_batches(&mut self, transfer: &mut Transfer) -> bool {
         let mut streams: BTreeMap<(NodeId, NodeId), Stream> = BTreeMap::new();
-        for it in &mut transfer.moves {
-            if !it.is_copied && !it.is_handover && !self.can_reach(it.from, it.to) {
-                it.from = self
-                    .nearest_survivor(it.key, it.to, transfer.node)
-                    .unwrap_or(it.from);
+        for key_move in &mut transfer.moves {
+            if !key_move.is_copied
+                && !key_move.is_handover
+                && !self.can_reach(key_move.from, key_move.to)
+            {
+                key_move.from = self
+                    .nearest_survivor(key_move.key, key_move.to, transfer.node)
+                    .unwrap_or(key_move.from);
             }
-            let stream = streams.entry((it.from, it.to)).or_default();
+            let stream = streams.entry((key_move.from, key_move.to)).or_default();
             stream.total += 1;
-            if !it.is_copied {
-                stream.remaining.push(it.key);
+            if !key_move.is_copied {
+                stream.remaining.push(key_move.key);
             }
         }
 
@@ -207,12 +213,20 @@ impl Simulation {
         else {
             return;
         };
-        let Some(transfer) = self.transfer.as_mut().filter(|it| it.first_step < *batch) else {
+        let Some(transfer) = self
+            .transfer
+            .as_mut()
+            .filter(|transfer| transfer.first_step < *batch)
+        else {
             return;
         };
-        for it in transfer.moves.iter_mut().filter(|it| it.to == message.to) {
-            it.is_copied |= contents
-                .binary_search_by_key(&it.key, |(key, _)| *key)
+        for key_move in transfer
+            .moves
+            .iter_mut()
+            .filter(|key_move| key_move.to == message.to)
+        {
+            key_move.is_copied |= contents
+                .binary_search_by_key(&key_move.key, |(key, _)| *key)
                 .is_ok();
         }
     }
@@ -259,10 +273,11 @@ impl Simulation {
             return self.apply_node_fault(NodeFault::Destroy, node);
         }
 
-        for it in &mut transfer.moves {
-            let has_lost_copy = is_down(it.to) && self.nodes[it.to.index()].has_blank_disk;
+        for key_move in &mut transfer.moves {
+            let has_lost_copy =
+                is_down(key_move.to) && self.nodes[key_move.to.index()].has_blank_disk;
             if has_lost_copy && transfer.stage != Stage::Lingering {
-                it.is_copied = false;
+                key_move.is_copied = false;
             }
         }
         if transfer.wakes_at.is_none() {

@@ -80,21 +80,21 @@ impl Simulation {
     pub fn transfer(&self) -> Option<TransferView> {
         let transfer = self.transfer.as_deref()?;
         let mut streams: Vec<StreamView> = Vec::new();
-        for it in &transfer.moves {
+        for key_move in &transfer.moves {
             let known = streams
                 .iter()
-                .position(|stream| stream.from == it.from && stream.to == it.to);
+                .position(|stream| stream.from == key_move.from && stream.to == key_move.to);
             let index = known.unwrap_or(streams.len());
             if known.is_none() {
                 streams.push(StreamView {
-                    from: it.from,
-                    to: it.to,
+                    from: key_move.from,
+                    to: key_move.to,
                     copied: 0,
                     total: 0,
                 });
             }
             streams[index].total += 1;
-            if it.is_copied {
+            if key_move.is_copied {
                 streams[index].copied += 1;
             }
         }

@@ -31,9 +31,7 @@ const INITIAL_RTO: SimDuration = SimDuration::millis(210);
 impl StalledConnection {
     /// Returns the first retransmission after `now`.
     fn next_retry(since: SimTime, now: SimTime) -> SimTime {
-        let tries = iter::successors(Some(INITIAL_RTO), |before| {
-            Some(SimDuration(2 * before.0 + INITIAL_RTO.0))
-        });
+        let tries = iter::successors(Some(INITIAL_RTO), |before| Some(*before * 2 + INITIAL_RTO));
         tries
             .map(|after| since + after)
             .find(|at| *at > now)

@@ -39,19 +39,19 @@ impl BrokenJob {
         let away = now.since(self.since);
         match self.cause {
             Interruption::Cut => {
-                let least = (away.0 / 4).min(MIN_WAIT_AFTER_CUT.0);
-                let most = (away.0 / 2).min(MAX_WAIT_AFTER_CUT.0);
-                SimDuration(least + draws.below(most - least + 1))
+                let least = (away / 4).min(MIN_WAIT_AFTER_CUT);
+                let most = (away / 2).min(MAX_WAIT_AFTER_CUT);
+                draws.duration_between(least, most)
             }
             Interruption::Down if away < REQUEST_RETRIES => SimDuration::ZERO,
             Interruption::Down => {
-                let mut backoff = FIRST_BACKOFF.0;
-                let mut next_try = backoff + draws.below(SCHEDULER_WAIT.0);
-                while next_try < away.0 {
-                    backoff = (2 * backoff).min(MAX_BACKOFF.0);
-                    next_try = next_try.saturating_add(backoff);
+                let mut backoff = FIRST_BACKOFF;
+                let mut next_try = backoff + draws.duration_below(SCHEDULER_WAIT);
+                while next_try < away {
+                    backoff = (backoff * 2).min(MAX_BACKOFF);
+                    next_try = next_try + backoff;
                 }
-                SimDuration(next_try - away.0)
+                next_try.saturating_sub(away)
             }
         }
     }
@@ -125,7 +125,7 @@ impl Simulation {
         let pair = u64::from(lower.0) << 16 | u64::from(higher.0);
         let draws = self
             .seed
-            .stream(RandomPurpose::JobRestart, [pair, job.since.0]);
+            .stream(RandomPurpose::JobRestart, [pair, job.since.as_nanos()]);
         let wait = job.wait_from(self.now, draws);
         if wait == SimDuration::ZERO {
             self.broken_jobs.remove(ends);

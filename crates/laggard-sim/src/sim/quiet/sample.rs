@@ -219,12 +219,14 @@ impl SplitSample<'_> {
         shift: SimDuration,
     ) -> Option<(Vec<PendingTimer>, Vec<PendingTimer>)> {
         let before = &earlier.rest.timers;
-        let (fired, unfired) = before.split_at(before.partition_point(|it| it.due <= self.rest.at));
+        let (fired, unfired) =
+            before.split_at(before.partition_point(|timer| timer.due <= self.rest.at));
         let mut rhythmic = Vec::new();
         let mut waiting = Vec::new();
         for timer in &self.rest.timers {
             let is_next = |list: &[PendingTimer], index: usize, shift| {
-                list.get(index).is_some_and(|it| timer.repeats(it, shift))
+                list.get(index)
+                    .is_some_and(|other| timer.repeats(other, shift))
             };
             if is_next(unfired, waiting.len(), SimDuration::ZERO) {
                 waiting.push(timer.clone());
@@ -260,7 +262,7 @@ impl<'a> Cycle<'a> {
             growth.push(match kind {
                 Growth::Counter => after.checked_sub(before)?,
                 Growth::Instant if after == before => 0,
-                Growth::Instant => period.0,
+                Growth::Instant => period.as_nanos(),
             });
         }
         let first = &split_start.rest.copy;
@@ -302,7 +304,12 @@ impl<'a> Cycle<'a> {
     /// value comes to depend only on messages that were sent after the jump.
     fn checked_periods(&self) -> u64 {
         if self.sends_messages() {
-            1 + self.end.copy.longest_exchange.0.div_ceil(self.period.0)
+            1 + self
+                .end
+                .copy
+                .longest_exchange
+                .as_nanos()
+                .div_ceil(self.period.as_nanos())
         } else {
             1
         }
@@ -313,7 +320,10 @@ impl<'a> Cycle<'a> {
     pub(super) fn periods_before(&self, until: SimTime) -> u64 {
         let waiting = self.waiting.iter().map(|timer| timer.due);
         let limit = waiting.fold(until, SimTime::min);
-        let periods = limit.since(self.end.at).0.saturating_sub(1) / self.period.0;
+        let periods = limit
+            .since(self.end.at)
+            .saturating_sub(SimDuration::NANOSECOND)
+            .whole(self.period);
         periods.saturating_sub(self.checked_periods())
     }
 
@@ -322,7 +332,7 @@ impl<'a> Cycle<'a> {
     pub(super) fn jump(&self, periods: u64) -> Option<QuietCopy<'a>> {
         let mut copy = self.land(periods)?;
         let checked = self.checked_periods();
-        copy.run_until(copy.simulation.now + SimDuration(checked * self.period.0))?;
+        copy.run_until(copy.simulation.now + self.period * checked)?;
 
         let last = copy.sample()?.split();
         let all = periods + checked;
@@ -337,7 +347,7 @@ impl<'a> Cycle<'a> {
             })
         });
         let end = &self.end.copy;
-        let shift = SimDuration(all * self.period.0);
+        let shift = self.period * all;
         let is_same = has_grown_evenly
             && last.sort_timers(&self.split_end, shift).is_some()
             && last.rest.copy.rhythmic_steps == end.rhythmic_steps + all * self.rhythmic_steps
@@ -348,7 +358,7 @@ impl<'a> Cycle<'a> {
 
     /// Returns the copy right after a jump over `periods`, or `None` if a chore has work by then.
     fn land(&self, periods: u64) -> Option<QuietCopy<'a>> {
-        let shift = SimDuration(periods * self.period.0);
+        let shift = self.period * periods;
         let landing = self.end.at + shift;
         let mut copy = self.end.copy.clone();
         for (idle, count) in &self.traffic {
@@ -378,9 +388,9 @@ impl<'a> Cycle<'a> {
                 unmoved.push(timer);
                 continue;
             }
-            let firings = landing.since(timer.due).0 / interval.0 + 1;
+            let firings = landing.since(timer.due).whole(*interval) + 1;
             steps += firings;
-            let due = timer.due + SimDuration(firings * interval.0);
+            let due = timer.due + *interval * firings;
             moved.push((*interval, due, timer.event.clone()));
         }
         simulation.step += steps;

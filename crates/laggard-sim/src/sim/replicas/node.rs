@@ -87,7 +87,7 @@ impl SimulatedNode {
     /// Returns the reading of this machine's wall clock at the true time `now`, with drift and
     /// skew.
     pub(in crate::sim) fn clock(&self, now: SimTime) -> LocalTime {
-        let now = i64::try_from(now.0).unwrap_or(i64::MAX / 4);
+        let now = i64::try_from(now.as_nanos()).unwrap_or(i64::MAX / 4);
         let drifted = if self.drift == 0 {
             0
         } else {

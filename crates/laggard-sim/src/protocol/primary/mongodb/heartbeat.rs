@@ -54,8 +54,8 @@ impl ReplicaSetMember {
 
     /// Returns true if `node` has missed no more than one heartbeat.
     pub(super) fn is_in_contact(&self, node: NodeId, ctx: &MemberContext) -> bool {
-        let limit = ctx.policy.ack_every.0.saturating_mul(CONTACT_PERIODS);
-        ctx.is_believed_up(node) && self.silence_of(node, ctx).0 <= limit
+        let limit = ctx.policy.ack_every * CONTACT_PERIODS;
+        ctx.is_believed_up(node) && self.silence_of(node, ctx) <= limit
     }
 
     pub(super) fn on_heartbeat(

@@ -38,7 +38,7 @@ impl ReplicaSetMember {
             .filter(|node| policy.priority(**node) > own)
             .count();
         self.mongo.takeover_term = Some(self.term);
-        let delay = SimDuration(timeout.0.saturating_mul(rank as u64 + 1));
+        let delay = timeout * (rank as u64 + 1);
         ctx.set_timer(MemberTimer::Takeover, delay);
     }
 

@@ -88,10 +88,8 @@ impl ReplicaSetMember {
             return true;
         };
         // With the defaults this is 14 s, as measured (MongoDB rule 9).
-        let patience = timeout
-            .0
-            .saturating_add(ctx.policy.ack_every.0.saturating_mul(2));
-        if !ctx.is_believed_up(source) || self.silence_of(source, ctx).0 > patience {
+        let patience = timeout + ctx.policy.ack_every * 2;
+        if !ctx.is_believed_up(source) || self.silence_of(source, ctx) > patience {
             return false;
         }
         self.mongo.chained_to.is_none()

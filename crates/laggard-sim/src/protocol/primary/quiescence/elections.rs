@@ -3,7 +3,7 @@
 
 use crate::{
     action::{FailoverMode, PrimaryPolicy, majority},
-    base::{NodeId, Probability, SimDuration},
+    base::{NodeId, Probability},
     protocol::primary::ReplicaSetMember,
     sim::Simulation,
 };
@@ -22,11 +22,12 @@ impl Simulation {
                     .node_ids()
                     .any(|node| self.keeps_standing(node, policy)));
         let takes_data = |receiver, source| {
+            let may_lead_region = || policy.regions.is_some() && self.may_lead(receiver, policy);
+            let copies_from_source = || self.group(source).contains(&receiver) || may_lead_region();
             self.can_talk(receiver, source)
                 && self.differ(receiver, source)
                 && !policy.arbiters().contains(&receiver)
-                && (self.group(source).contains(&receiver)
-                    || (policy.regions.is_some() && self.may_lead(receiver, policy)))
+                && copies_from_source()
         };
         let mut sources = self
             .node_ids()
@@ -53,9 +54,7 @@ impl Simulation {
             FailoverMode::Manual => return false,
             FailoverMode::Monitors(monitors) => monitors.down_after,
             // The silence begins with the last ping.
-            FailoverMode::Members { timeout } => {
-                SimDuration(timeout.0.saturating_sub(policy.ack_every.0))
-            }
+            FailoverMode::Members { timeout } => timeout.saturating_sub(policy.ack_every),
         };
         let is_unreliable = |from, to| {
             self.network().profile(from, to).loss != Probability::NEVER

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use crate::{
     action::ReadConsistency,
-    base::{NodeId, OperationTable, SimDuration},
+    base::{NodeId, OperationTable},
     data::Version,
     protocol::in_order::replace_all,
 };
@@ -88,7 +88,7 @@ impl ReplicaSetMember {
     /// Tries another member of each region whose connection is not up or has gone silent.
     fn reconnect_silent_regions(&mut self, ctx: &mut MemberContext) {
         let now = ctx.now();
-        let timeout = SimDuration(ctx.policy.ack_every.0 * MAX_SILENT_PERIODS);
+        let timeout = ctx.policy.ack_every * MAX_SILENT_PERIODS;
         let mut lost = Vec::new();
         for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
             let members = &ctx.policy.groups[region].members;

@@ -94,7 +94,11 @@ impl CacheEntries {
     }
 
     fn forget_replicated(&mut self, now: SimTime) {
-        while self.changes.front().is_some_and(|it| it.replicated <= now) {
+        while self
+            .changes
+            .front()
+            .is_some_and(|change| change.replicated <= now)
+        {
             self.changes.pop_front();
         }
     }

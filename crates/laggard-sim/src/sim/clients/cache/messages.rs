@@ -136,14 +136,19 @@ impl Simulation {
         let faults = &self.cache.as_ref()?.awaiting_faults;
         faults.iter().position(|awaiting| {
             awaiting.message == delivery.message
-                && delivery.client.is_none_or(|it| awaiting.client == Some(it))
-                && delivery.key.is_none_or(|it| awaiting.key == Some(it))
+                && delivery
+                    .client
+                    .is_none_or(|client| awaiting.client == Some(client))
+                && delivery.key.is_none_or(|key| awaiting.key == Some(key))
         })
     }
 
     /// Checks that `fault` has a message, or can wait for one.
     pub(in crate::sim) fn check_cache_fault(&self, fault: &CacheFault) -> Result<(), CommandError> {
-        let awaiting = self.cache.as_ref().map_or(0, |it| it.awaiting_faults.len());
+        let awaiting = self
+            .cache
+            .as_ref()
+            .map_or(0, |cache| cache.awaiting_faults.len());
         match fault.fault {
             MessageFault::Duplicate => Err(CommandError::NoDuplicates),
             MessageFault::Delay(SimDuration::ZERO) => Err(CommandError::ZeroDelay),

@@ -248,7 +248,9 @@ impl Simulation {
     fn waiting_readers(&mut self, key: KeyId, is_wanted: impl Fn(Wait) -> bool) -> Vec<Caller> {
         let operations = self.cache_mut().operations.values();
         operations
-            .filter(|it| it.caller.key == key && it.wait().is_some_and(&is_wanted))
+            .filter(|operation| {
+                operation.caller.key == key && operation.wait().is_some_and(&is_wanted)
+            })
             .map(|operation| operation.caller)
             .collect()
     }
