@@ -25,7 +25,7 @@ use crate::check::{
 };
 
 /// The start of the reason for an unknown verdict if no read could be judged.
-pub(super) const NOTHING_READ: &str = "nothing was read";
+const NOTHING_READ: &str = "nothing was read";
 
 /// How many operations are judged together.
 pub(super) const WINDOW: usize = 256;
@@ -368,6 +368,11 @@ impl<'a> CheckableHistory<'a> {
         format!("{order} explains what {} read", readers.join(" and "))
     }
 
+    /// Returns true if no read can be judged.
+    pub(super) fn has_no_read(&self) -> bool {
+        self.calls.iter().all(RegisterOperation::is_write)
+    }
+
     /// Returns the verdict for a model without a known violation. It holds only if no operation is
     /// forgotten and no search gave up.
     pub(super) fn not_violated(
@@ -377,7 +382,7 @@ impl<'a> CheckableHistory<'a> {
         given_up: usize,
         seen: usize,
     ) -> PropertyVerdict {
-        let has_no_read = seen == 0 || self.calls.iter().all(RegisterOperation::is_write);
+        let has_no_read = seen == 0 || self.has_no_read();
         let why = if has_no_read && self.unjudged == 0 {
             NOTHING_READ.to_owned()
         } else if has_no_read {

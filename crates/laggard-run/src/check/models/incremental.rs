@@ -12,7 +12,7 @@ use laggard_history::models::{
 use laggard_sim::{KeyId, RunPosition, Simulation, action::SessionGuarantee, data::ValueKind};
 use strum::VariantArray;
 
-use super::checkable_history::{CheckableHistory, NOTHING_READ, STEPS_TO_SHRINK};
+use super::checkable_history::{CheckableHistory, STEPS_TO_SHRINK};
 use crate::check::{
     Ledger, PropertyVerdict, Verdict, VerdictSubject, run_history::RunHistory, summary::MAX_KEYS,
 };
@@ -40,6 +40,7 @@ pub struct ConsistencyChecker {
 struct LastCheck {
     generation: u64,
     revision: u64,
+    has_no_read: bool,
     verdicts: Vec<PropertyVerdict>,
 }
 
@@ -68,6 +69,14 @@ fn is_violated(judged: &PropertyVerdict) -> bool {
 
 fn is_model(judged: &PropertyVerdict) -> bool {
     matches!(judged.subject, VerdictSubject::Model(_))
+}
+
+/// Returns true for the verdict on one of the three session guarantees that PRAM combines.
+fn is_part_of_pram(judged: &PropertyVerdict) -> bool {
+    let VerdictSubject::Guarantee(guarantee) = judged.subject else {
+        return false;
+    };
+    guarantee != SessionGuarantee::WritesFollowReads
 }
 
 /// The largest k that is certainly too small; 0 if there is none.
@@ -159,7 +168,6 @@ impl ConsistencyChecker {
     /// of the guarantees as clients observe them, whereas the ledger also judges them at the
     /// replicas.
     fn reconcile(&self, all: &mut [PropertyVerdict], now: RunPosition) {
-        let is_part = |judged: &PropertyVerdict| matches!(judged.subject, VerdictSubject::Guarantee(part) if part != SessionGuarantee::WritesFollowReads);
         let pram = all
             .iter()
             .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));
@@ -167,9 +175,12 @@ impl ConsistencyChecker {
             return;
         };
         // Without a read, no client can observe a violation.
-        let unseen = pram == Verdict::Holds
-            || matches!(&pram, Verdict::Unknown(why) if why.starts_with(NOTHING_READ));
-        let is_broken = |judged: &PropertyVerdict| is_part(judged) && is_violated(judged);
+        let unseen = match pram {
+            Verdict::Holds => true,
+            Verdict::Unknown(_) => self.last.as_ref().is_some_and(|last| last.has_no_read),
+            Verdict::Violated(_) => false,
+        };
+        let is_broken = |judged: &PropertyVerdict| is_part_of_pram(judged) && is_violated(judged);
         if unseen {
             for judged in all.iter_mut().filter(|judged| is_broken(judged)) {
                 judged.says = format!(
@@ -179,7 +190,9 @@ impl ConsistencyChecker {
             }
         } else if matches!(pram, Verdict::Violated(_))
             && !all.iter().any(is_broken)
-            && let Some(blamed) = self.violations_by(now).find(|judged| is_part(judged))
+            && let Some(blamed) = self
+                .violations_by(now)
+                .find(|judged| is_part_of_pram(judged))
             && let Some(judged) = all
                 .iter_mut()
                 .find(|judged| judged.subject == blamed.subject)
@@ -239,6 +252,7 @@ impl ConsistencyChecker {
         self.last = Some(LastCheck {
             generation,
             revision: history.revision,
+            has_no_read: checkable.has_no_read(),
             verdicts: judged.clone(),
         });
         judged
