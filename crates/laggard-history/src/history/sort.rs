@@ -92,9 +92,12 @@ impl History {
     /// effect.
     pub fn failed<'a>(&'a self, object: &'a ObjectHistory) -> impl Iterator<Item = Operation> + 'a {
         let recorded = self.uninformative.iter().rev();
-        let failed =
-            recorded.filter(|it| it.outcome == HistoryOutcome::Fail && it.key == object.key);
-        failed.filter_map(|it| Some(completed(it, action(self.model, it).ok()??)))
+        let failed = recorded.filter(|operation| {
+            operation.outcome == HistoryOutcome::Fail && operation.key == object.key
+        });
+        failed.filter_map(|operation| {
+            Some(completed(operation, action(self.model, operation).ok()??))
+        })
     }
 }
 
@@ -148,18 +151,28 @@ fn with_fitting_model(
 fn split_key(operation: &mut RecordedOperation) -> ModelResult<()> {
     (operation.key, operation.argument) = split_tuple(take(&mut operation.argument));
     if operation.outcome == HistoryOutcome::Ok {
-        let is_keyed = matches!(&operation.result, HistoryValue::List(tuple)
-            if tuple.first() == operation.key.as_ref()
-                && (tuple.len() == 2 || tuple.len() == 3 && operation.function == "cas"));
-        if !is_keyed {
+        if !result_has_key(operation) {
             return Err(key_mismatch(
                 operation,
                 operation.key.as_ref().unwrap_or(&Nil),
             ));
         }
-        operation.result = split_tuple(take(&mut operation.result)).1;
+        (_, operation.result) = split_tuple(take(&mut operation.result));
     }
     Ok(())
+}
+
+/// Returns true if the result is `[key value]`, or `[key old new]` for a compare-and-set.
+fn result_has_key(operation: &RecordedOperation) -> bool {
+    let HistoryValue::List(tuple) = &operation.result else {
+        return false;
+    };
+    let has_right_length = match tuple.len() {
+        2 => true,
+        3 => operation.function == "cas",
+        _ => false,
+    };
+    has_right_length && tuple.first() == operation.key.as_ref()
 }
 
 /// Splits `[key value]` into the key and the value. `[key old new]` is treated like `[key [old

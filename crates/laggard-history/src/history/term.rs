@@ -62,7 +62,12 @@ impl HistoryValue {
 
     /// True for two unequal values that look like one number: `1` and `"1"`, `1` and `1.0`.
     pub(crate) fn is_same_number(&self, other: &Self) -> bool {
-        let digits = |term: &Self| match term {
+        self != other && self.digits().is_some_and(|own| other.digits() == Some(own))
+    }
+
+    /// Returns the value as a number without a suffix or trailing zeros, if it looks like one.
+    fn digits(&self) -> Option<String> {
+        match self {
             Self::Integer(number) => Some(number.to_string()),
             Self::Number(text) | Self::Text(text) => {
                 let text = text.trim_end_matches(['M', 'N']);
@@ -78,8 +83,7 @@ impl HistoryValue {
                 is_number.then(|| whole.to_owned())
             }
             _ => None,
-        };
-        self != other && digits(self).is_some_and(|own| digits(other) == Some(own))
+        }
     }
 }
 

@@ -171,7 +171,8 @@ fn search<M: StateMachine>(
         steps: search.steps,
         bytes: search.bytes(),
     };
-    let (mut low, mut high) = search.return_bounds();
+    let mut low = search.most_returns_passed();
+    let mut high = search.latest_failing_return();
     match result {
         LinearizationResult::Order => return report,
         LinearizationResult::NoOrder { .. } => {}
@@ -280,13 +281,23 @@ pub(super) fn known_at_return(ops: &[EncodedOperation], culprit: u32) -> Vec<u32
 /// Returns the operations that may explain the result of `culprit`, because that result contains
 /// their value or lacks their effect.
 fn suspects(kind: &ObjectEncoding, ops: &[EncodedOperation], culprit: u32) -> Vec<u32> {
+    let result = &ops[culprit as usize];
+    (0..)
+        .take(ops.len())
+        .filter(|op| *op != culprit && bears_on(kind, &ops[*op as usize], result))
+        .take(MAX_SUSPECTS)
+        .collect()
+}
+
+/// Returns true if the result of `culprit` contains the value of `op`, or lacks its effect.
+fn bears_on(kind: &ObjectEncoding, op: &EncodedOperation, culprit: &EncodedOperation) -> bool {
     let EncodedOperation {
         action: due,
         invoked,
         ..
-    } = ops[culprit as usize];
-    let before = |op: &EncodedOperation| op.returned.is_some_and(|at| at < invoked);
-    let bears = |op: &EncodedOperation| match (kind.with_known_initial(), due, op.action) {
+    } = *culprit;
+    let is_earlier = op.returned.is_some_and(|at| at < invoked);
+    match (kind.with_known_initial(), due, op.action) {
         (ObjectEncoding::Register { .. }, _, action) => {
             due.observed_value().is_some() && due.observed_value() == action.written_value()
         }
@@ -294,22 +305,17 @@ fn suspects(kind: &ObjectEncoding, ops: &[EncodedOperation], culprit: u32) -> Ve
             ObjectEncoding::Text { texts, .. },
             EncodedAction::Read(saw),
             EncodedAction::Append(piece),
-        ) => before(op) && !texts[saw as usize].contains(&texts[piece as usize]),
+        ) => is_earlier && !texts[saw as usize].contains(&texts[piece as usize]),
         (
             ObjectEncoding::Set { reads, .. },
             EncodedAction::Read(saw),
             action @ (EncodedAction::Add(member) | EncodedAction::Remove(member)),
         ) => {
             let is_removed = action == EncodedAction::Remove(member);
-            before(op) && reads[saw as usize].binary_search(&member).is_ok() == is_removed
+            is_earlier && reads[saw as usize].binary_search(&member).is_ok() == is_removed
         }
         _ => false,
-    };
-    (0..)
-        .take(ops.len())
-        .filter(|op| *op != culprit && bears(&ops[*op as usize]))
-        .take(MAX_SUSPECTS)
-        .collect()
+    }
 }
 
 /// The history if only the operations `kept` are known: any other change may have happened at any time, or never.

@@ -280,8 +280,11 @@ impl HistoryVerdict {
     /// Returns the verdict on the whole history. One violated object is enough, and objects that
     /// were never read are ignored.
     pub fn overall(&self) -> OverallVerdict {
-        let is_open = |it: &ObjectVerdict| {
-            matches!(it, ObjectVerdict::Exhausted(_) | ObjectVerdict::Abandoned)
+        let is_open = |verdict: &ObjectVerdict| {
+            matches!(
+                verdict,
+                ObjectVerdict::Exhausted(_) | ObjectVerdict::Abandoned
+            )
         };
         if self.count(OverallVerdict::Violated) > 0 {
             OverallVerdict::Violated

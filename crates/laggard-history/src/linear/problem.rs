@@ -126,8 +126,8 @@ impl EncodedHistory {
             Self::of_set(object, initial)
         } else if model == ObjectModel::Counter {
             let number = |value: &HistoryValue| {
-                if let HistoryValue::Integer(it) = value {
-                    *it
+                if let HistoryValue::Integer(integer) = value {
+                    *integer
                 } else {
                     0
                 }
@@ -144,7 +144,7 @@ impl EncodedHistory {
         } else if object
             .operations
             .iter()
-            .any(|it| matches!(it.action, ObjectAction::Append(_)))
+            .any(|operation| matches!(operation.action, ObjectAction::Append(_)))
         {
             let mut texts = Interner::new();
             let mut intern = |value: &HistoryValue| match value {
@@ -175,20 +175,10 @@ impl EncodedHistory {
     fn of_set(object: &ObjectHistory, initial: &HistoryValue) -> Self {
         let mut members = Interner::new();
         let mut reads = Interner::new();
-        let all = |term: &HistoryValue, members: &mut Interner<HistoryValue>| match term {
-            HistoryValue::Set(list) | HistoryValue::List(list) => {
-                let mut numbers: Vec<u32> =
-                    list.iter().map(|member| members.intern(member)).collect();
-                numbers.sort_unstable();
-                numbers.dedup();
-                numbers
-            }
-            other => vec![members.intern(other)],
-        };
-        let initial = all(initial, &mut members);
+        let initial = intern_members(initial, &mut members);
         let ops = encode_all(object, |action| match action {
             ObjectAction::Read(value) => {
-                EncodedAction::Read(reads.intern(&all(value, &mut members)))
+                EncodedAction::Read(reads.intern(&intern_members(value, &mut members)))
             }
             change => change.map(|member| members.intern(member)),
         });
@@ -231,5 +221,18 @@ impl Default for Budget {
             steps: 100_000_000,
             memory: 1 << 30,
         }
+    }
+}
+
+/// Returns the sorted numbers of the members of a set. Any other value counts as one member.
+fn intern_members(term: &HistoryValue, members: &mut Interner<HistoryValue>) -> Vec<u32> {
+    match term {
+        HistoryValue::Set(list) | HistoryValue::List(list) => {
+            let mut numbers: Vec<u32> = list.iter().map(|member| members.intern(member)).collect();
+            numbers.sort_unstable();
+            numbers.dedup();
+            numbers
+        }
+        other => vec![members.intern(other)],
     }
 }

@@ -96,7 +96,7 @@ fn mark_text(ops: &[EncodedOperation], texts: &[String], stays: &mut [bool]) {
     let parts_of = |length: usize| {
         let mut parts: Vec<&[u8]> = seen
             .iter()
-            .flat_map(|it| it.as_bytes().windows(length.max(1)))
+            .flat_map(|text| text.as_bytes().windows(length.max(1)))
             .collect();
         parts.sort_unstable();
         parts.dedup();

@@ -147,10 +147,15 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
             + self.choices.capacity() * size_of::<SearchChoice>()
     }
 
-    /// Returns the largest number of returns that any order passed, and the latest return at which
-    /// an order failed. The second number is never below the first.
-    pub(super) fn return_bounds(&self) -> (usize, usize) {
-        (self.max_passed, self.failing_return.max(self.max_passed))
+    /// Returns the largest number of returns that any order passed.
+    pub(super) fn most_returns_passed(&self) -> usize {
+        self.max_passed
+    }
+
+    /// Returns the latest return at which an order failed. It is never below
+    /// [`Self::most_returns_passed`].
+    pub(super) fn latest_failing_return(&self) -> usize {
+        self.failing_return.max(self.max_passed)
     }
 
     pub(super) fn run(&mut self, budget: Budget) -> LinearizationResult {
@@ -164,7 +169,7 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
             }
             if !self.choose() {
                 return LinearizationResult::NoOrder {
-                    due: self.plan.due[self.return_bounds().1],
+                    due: self.plan.due[self.latest_failing_return()],
                 };
             }
             if self.steps > budget.steps {
@@ -200,9 +205,9 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
         self.key.push(self.next as u64);
         self.key.push(self.machine.state());
         self.key.extend_from_slice(&self.done);
-        let (compared, fresh) = self.seen.insert(&self.key, self.used, &self.sets);
-        self.steps += compared;
-        fresh
+        let visit = self.seen.insert(&self.key, self.used, &self.sets);
+        self.steps += visit.compared;
+        visit.is_new
     }
 
     fn order_reads(&mut self) {

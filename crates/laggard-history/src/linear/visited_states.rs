@@ -41,6 +41,24 @@ fn hash_words(words: &[u64]) -> u64 {
     sum ^ (sum >> 32)
 }
 
+/// The result of [`VisitedStates::insert`].
+#[derive(Clone, Copy)]
+pub(super) struct Visit {
+    /// The number of comparisons with earlier states.
+    pub(super) compared: u64,
+    /// True if the state is worth exploring.
+    pub(super) is_new: bool,
+}
+
+/// The word that follows the key of an entry.
+#[derive(Clone, Copy)]
+struct EntryTail {
+    /// The number of the entry's set of used operations.
+    used: u32,
+    /// The next entry with the same key, or [`NONE`].
+    next: u32,
+}
+
 impl VisitedStates {
     pub(super) fn new(window_words: usize) -> Self {
         let key_words = window_words + 2;
@@ -62,22 +80,20 @@ impl VisitedStates {
         &self.entries[start..start + self.key_words]
     }
 
-    fn tail_of(&self, entry: u32) -> (u32, u32) {
+    #[expect(
+        clippy::cast_possible_truncation,
+        reason = "two numbers of 32 bits in a word"
+    )]
+    fn tail_of(&self, entry: u32) -> EntryTail {
         let word = self.entries[entry as usize * self.stride() + self.key_words];
-        #[expect(
-            clippy::cast_possible_truncation,
-            reason = "two numbers of 32 bits in a word"
-        )]
-        ((word >> 32) as u32, word as u32)
+        EntryTail {
+            used: (word >> 32) as u32,
+            next: word as u32,
+        }
     }
 
-    /// Adds a state. Returns how many earlier ones were compared, and true if the new one is worth exploring.
-    pub(super) fn insert(
-        &mut self,
-        key: &[u64],
-        used: u32,
-        sets: &UsedOperationSets,
-    ) -> (u64, bool) {
+    /// Adds a state, unless an earlier one makes it needless.
+    pub(super) fn insert(&mut self, key: &[u64], used: u32, sets: &UsedOperationSets) -> Visit {
         if (self.keys as usize + 1) * 4 > self.table.len() * 3 {
             self.grow();
         }
@@ -86,12 +102,15 @@ impl VisitedStates {
         let mut compared = 1;
         let mut entry = first;
         while entry != NONE {
-            let (tried, next) = self.tail_of(entry);
-            if sets.contains(used, tried) {
-                return (compared, false);
+            let tail = self.tail_of(entry);
+            if sets.contains(used, tail.used) {
+                return Visit {
+                    compared,
+                    is_new: false,
+                };
             }
             compared += 1;
-            entry = next;
+            entry = tail.next;
         }
         if first == NONE {
             self.keys += 1;
@@ -100,7 +119,10 @@ impl VisitedStates {
         self.entries.push(u64::from(used) << 32 | u64::from(first));
         self.table[at] = self.count;
         self.count += 1;
-        (compared, true)
+        Visit {
+            compared,
+            is_new: true,
+        }
     }
 
     /// The slot of a key, or the free one where it belongs.
@@ -193,22 +215,22 @@ mod tests {
         let b = sets.with(0, 2);
         let both = sets.with(a, 2);
         assert_eq!(both, sets.with(b, 1));
-        assert!(seen.insert(&[7, 1], a, &sets).1);
-        assert!(!seen.insert(&[7, 1], a, &sets).1);
+        assert!(seen.insert(&[7, 1], a, &sets).is_new);
+        assert!(!seen.insert(&[7, 1], a, &sets).is_new);
         assert!(
-            !seen.insert(&[7, 1], both, &sets).1,
+            !seen.insert(&[7, 1], both, &sets).is_new,
             "less is left than when it was tried"
         );
-        assert!(seen.insert(&[7, 1], b, &sets).1);
-        assert!(seen.insert(&[7, 1], 0, &sets).1, "more is left");
-        assert!(seen.insert(&[7, 2], both, &sets).1, "another place");
+        assert!(seen.insert(&[7, 1], b, &sets).is_new);
+        assert!(seen.insert(&[7, 1], 0, &sets).is_new, "more is left");
+        assert!(seen.insert(&[7, 2], both, &sets).is_new, "another place");
     }
 
     #[test]
     fn nothing_noted_is_forgotten_as_the_table_grows() {
         let sets = UsedOperationSets::new();
         let mut seen = VisitedStates::new(0);
-        assert!((0..5_000).all(|n| seen.insert(&[n, n % 7], 0, &sets).1));
-        assert!((0..5_000).all(|n| !seen.insert(&[n, n % 7], 0, &sets).1));
+        assert!((0..5_000).all(|n| seen.insert(&[n, n % 7], 0, &sets).is_new));
+        assert!((0..5_000).all(|n| !seen.insert(&[n, n % 7], 0, &sets).is_new));
     }
 }

@@ -298,25 +298,26 @@ impl Violation<'_> {
         ))
     }
 
+    /// Returns true if `addition` added something before the culprit began, the culprit did not see
+    /// it, and no other operation can have erased it in between.
+    fn is_missing(&self, addition: &Operation) -> bool {
+        let adds = matches!(
+            addition.action,
+            ObjectAction::Append(_) | ObjectAction::Add(_)
+        );
+        let may_follow =
+            |other: &Operation| !std::ptr::eq(other, addition) && !is_before(other, addition);
+        adds && is_before(addition, self.culprit)
+            && !may_explain(&addition.action, self.saw)
+            && !self
+                .others
+                .iter()
+                .any(|other| may_follow(other) && can_erase(other))
+    }
+
     fn reason(&self) -> Option<String> {
-        let Self {
-            culprit,
-            saw,
-            others,
-            ..
-        } = self;
-        let is_gone = |missing: &Operation| {
-            let after =
-                |other: &&&Operation| !std::ptr::eq(**other, missing) && !is_before(other, missing);
-            is_before(missing, culprit)
-                && matches!(
-                    missing.action,
-                    ObjectAction::Append(_) | ObjectAction::Add(_)
-                )
-                && !may_explain(&missing.action, saw)
-                && !others.iter().filter(after).any(|other| can_erase(other))
-        };
-        if let Some(missing) = others.iter().find(|other| is_gone(other)) {
+        let Self { saw, others, .. } = self;
+        if let Some(missing) = others.iter().find(|other| self.is_missing(other)) {
             return Some(format!(
                 "Before it began, {}, and that is missing.",
                 past_action_text(missing)

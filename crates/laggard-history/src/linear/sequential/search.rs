@@ -376,7 +376,7 @@ impl OrderPrefix for SequentialPrefix<'_> {
             .extend(self.objects.iter_mut().map(|object| object.state()));
         // `VisitedStates` expects two more words in each key.
         self.key.extend([0, 0]);
-        let (_, is_new) = self.seen.insert(&self.key, 0, &self.nothing_used);
+        let is_new = self.seen.insert(&self.key, 0, &self.nothing_used).is_new;
         *steps += 1 + self.lanes.all.len() as u64 / 16;
         if self.seen.bytes() > self.max_bytes {
             return Err(ExhaustedResource::Memory);
