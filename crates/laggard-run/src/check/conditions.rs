@@ -207,7 +207,7 @@ impl<'a> ConditionJudge<'a> {
             return Verdict::Unknown("that replica has not been added yet".into());
         }
         let held = self.simulation.held(node, key);
-        let other = || {
+        let mismatch = || {
             format!(
                 "{}, expected {}",
                 self.replica_text(node, key),
@@ -215,14 +215,14 @@ impl<'a> ConditionJudge<'a> {
             )
         };
         self.verdict(
-            (!satisfies(held, expected)).then_some(&other),
+            (!satisfies(held, expected)).then_some(&mismatch),
             self.simulation.position(),
         )
     }
 
     fn judge_cached(&self, key: KeyId, expected: &ReplicaCondition) -> Verdict {
         let held = self.simulation.cached(key).cloned().unwrap_or_default();
-        let other = || {
+        let mismatch = || {
             format!(
                 "{}, expected {}",
                 self.cache_text(key),
@@ -230,20 +230,20 @@ impl<'a> ConditionJudge<'a> {
             )
         };
         self.verdict(
-            (!satisfies(&held, expected)).then_some(&other),
+            (!satisfies(&held, expected)).then_some(&mismatch),
             self.simulation.position(),
         )
     }
 
     fn judge_primary(&self, node: NodeId) -> Verdict {
         let is_other = self.simulation.primaries().all(|primary| primary != node);
-        let other = || {
+        let mismatch = || {
             format!(
                 "{} does not act as the primary",
                 self.simulation.names().node(node)
             )
         };
-        self.verdict(is_other.then_some(&other), self.simulation.position())
+        self.verdict(is_other.then_some(&mismatch), self.simulation.position())
     }
 
     fn judge_availability(&self, share: Probability, at: RunPosition) -> Verdict {
@@ -308,12 +308,12 @@ impl<'a> ConditionJudge<'a> {
         };
         match condition {
             ReadCondition::Returns(values) => {
-                let other = || {
+                let mismatch = || {
                     let wanted = list_values(values.iter());
                     format!("{}, expected {wanted}", last_read_text(&read.found))
                 };
                 self.verdict(
-                    (!same_values(read.found.versions(), values)).then_some(&other),
+                    (!same_values(read.found.versions(), values)).then_some(&mismatch),
                     read.position,
                 )
             }
@@ -323,12 +323,12 @@ impl<'a> ConditionJudge<'a> {
                     .as_ref()
                     .map_or(0, |staleness| staleness.versions);
                 let at = self.simulation.position();
-                let other = || {
+                let mismatch = || {
                     format!(
                         "versions by which the last read was behind: {behind}, expected {wanted}"
                     )
                 };
-                self.verdict((!wanted.contains(behind)).then_some(&other), at)
+                self.verdict((!wanted.contains(behind)).then_some(&mismatch), at)
             }
         }
     }
@@ -361,14 +361,14 @@ impl<'a> ConditionJudge<'a> {
             OperationCondition::Outcome(wanted) => outcome == wanted,
             OperationCondition::TookAtLeast(span) => took >= span,
         };
-        let other = || {
+        let mismatch = || {
             format!(
                 "the last {} took {took} and was {}",
                 operation.act.verb(),
                 outcome.description()
             )
         };
-        self.verdict((!holds).then_some(&other), returned.position)
+        self.verdict((!holds).then_some(&mismatch), returned.position)
     }
 
     fn judge_history(&self, model: HistoryModel) -> Verdict {

@@ -24,8 +24,9 @@ impl TimePrecision {
     pub fn of(times: impl IntoIterator<Item = SimTime>) -> Self {
         let mut before = SimTime::ZERO;
         let is_close = |one: SimTime, other: SimTime| {
-            one.0 / HUNDREDTH.0 == other.0 / HUNDREDTH.0
-                && one.0 / MILLISECOND.0 != other.0 / MILLISECOND.0
+            let (one, other) = (one.since(SimTime::ZERO), other.since(SimTime::ZERO));
+            one.whole(HUNDREDTH) == other.whole(HUNDREDTH)
+                && one.whole(MILLISECOND) != other.whole(MILLISECOND)
         };
         let needs_more =
             |at| is_close(std::mem::replace(&mut before, at), at) || is_close(SimTime::ZERO, at);

@@ -113,8 +113,8 @@ impl Timeline {
     /// Moves the playhead without changing the log. A position after the end is reached by running
     /// on.
     pub fn seek(&mut self, to: RunPosition) {
-        let mut all = usize::MAX;
-        self.seek_within(to, &mut all);
+        let mut unlimited_steps = usize::MAX;
+        self.seek_within(to, &mut unlimited_steps);
     }
 
     /// Moves towards `to` and subtracts the steps that this takes from `steps`. True once it is there.
@@ -146,8 +146,8 @@ impl Timeline {
 
     /// Moves the playhead to a time, after all its events.
     pub fn seek_time(&mut self, time: SimTime) {
-        let mut all = usize::MAX;
-        self.seek_time_within(time, &mut all);
+        let mut unlimited_steps = usize::MAX;
+        self.seek_time_within(time, &mut unlimited_steps);
     }
 
     /// Moves towards `time` and subtracts the steps that this takes from `steps`. Returns true once
