@@ -71,6 +71,12 @@ impl ActorIds {
         (node, epoch + self.early_epochs_of(node, early))
     }
 
+    /// Returns the replica of `actor`, whatever its epoch.
+    pub fn node_of(self, actor: NodeId) -> NodeId {
+        let (node, _epoch) = self.replica_of(actor);
+        node
+    }
+
     fn early_epochs_of(self, node: NodeId, early: u16) -> u16 {
         if node.0 < self.founders { early } else { 0 }
     }

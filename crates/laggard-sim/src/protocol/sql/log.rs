@@ -68,9 +68,16 @@ impl SqlEntry {
 /// The shape of a log without its entries, which is enough to find where two logs diverge.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct LogHistory {
-    /// Each timeline with the position before its first entry. Never empty.
-    timelines: Vec<(TimelineId, SqlPosition)>,
+    /// The oldest first. Never empty.
+    timelines: Vec<TimelineStart>,
     pub(super) end: SqlPosition,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct TimelineStart {
+    id: TimelineId,
+    /// The position before the first entry of the timeline.
+    position: SqlPosition,
 }
 
 impl LogHistory {
@@ -85,7 +92,7 @@ impl LogHistory {
         let limit = |log: &Self| {
             log.timelines
                 .get(shared)
-                .map_or(log.end, |(_, start)| *start)
+                .map_or(log.end, |start| start.position)
         };
         limit(self).min(limit(other))
     }
@@ -94,12 +101,12 @@ impl LogHistory {
     pub(super) fn timeline_of(&self, number: u64) -> TimelineId {
         let begun = self
             .timelines
-            .partition_point(|(_, start)| start.entries < number);
-        self.timelines[begun.saturating_sub(1)].0
+            .partition_point(|start| start.position.entries < number);
+        self.timelines[begun.saturating_sub(1)].id
     }
 
     pub(super) fn last_timeline(&self) -> TimelineId {
-        self.timelines[self.timelines.len() - 1].0
+        self.timelines[self.timelines.len() - 1].id
     }
 }
 
@@ -119,7 +126,10 @@ impl SqlLog {
     pub(super) fn new(first: TimelineId) -> Self {
         let start = SqlPosition::default();
         let history = LogHistory {
-            timelines: vec![(first, start)],
+            timelines: vec![TimelineStart {
+                id: first,
+                position: start,
+            }],
             end: start,
         };
         Self {
@@ -144,9 +154,10 @@ impl SqlLog {
 
     pub(super) fn push(&mut self, entry: SqlEntry) {
         if entry.timeline != self.history.last_timeline() {
-            self.history
-                .timelines
-                .push((entry.timeline, self.history.end));
+            self.history.timelines.push(TimelineStart {
+                id: entry.timeline,
+                position: self.history.end,
+            });
         }
         self.history.end = entry.end;
         match self.chunks.back_mut() {
@@ -212,7 +223,7 @@ impl SqlLog {
             .history
             .timelines
             .iter()
-            .take_while(|(_, start)| *start < end)
+            .take_while(|start| start.position < end)
             .count();
         self.history.timelines.truncate(timelines.max(1));
         self.history.end = end;

@@ -205,6 +205,14 @@ impl<'a> Sample<'a> {
     }
 }
 
+/// The timers of a sample, by what they did during one period.
+struct SortedTimers {
+    /// Those that fired, and were set again.
+    rhythmic: Vec<PendingTimer>,
+    /// Those that have not fired.
+    waiting: Vec<PendingTimer>,
+}
+
 impl SplitSample<'_> {
     fn has_same_rest(&self, other: &Self) -> bool {
         let one = &self.rest.copy.simulation;
@@ -213,11 +221,7 @@ impl SplitSample<'_> {
 
     /// Sorts the timers into the rhythmic and the waiting ones. Returns `None` unless each timer of
     /// `earlier` still waits, or has come back after `shift`.
-    fn sort_timers(
-        &self,
-        earlier: &Self,
-        shift: SimDuration,
-    ) -> Option<(Vec<PendingTimer>, Vec<PendingTimer>)> {
+    fn sort_timers(&self, earlier: &Self, shift: SimDuration) -> Option<SortedTimers> {
         let before = &earlier.rest.timers;
         let (fired, unfired) =
             before.split_at(before.partition_point(|timer| timer.due <= self.rest.at));
@@ -238,7 +242,7 @@ impl SplitSample<'_> {
         }
         let is_complete = self.rest.timers.len() == before.len()
             && self.rest.chores.len() == earlier.rest.chores.len();
-        is_complete.then_some((rhythmic, waiting))
+        is_complete.then_some(SortedTimers { rhythmic, waiting })
     }
 }
 
@@ -254,7 +258,10 @@ impl<'a> Cycle<'a> {
         if !split_end.has_same_rest(&split_start) {
             return None;
         }
-        let (rhythmic, mut waiting) = split_end.sort_timers(&split_start, period)?;
+        let SortedTimers {
+            rhythmic,
+            mut waiting,
+        } = split_end.sort_timers(&split_start, period)?;
         end.timers = rhythmic;
 
         let mut growth = Vec::new();

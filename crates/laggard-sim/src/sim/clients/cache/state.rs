@@ -109,7 +109,7 @@ impl CacheState {
         }))
     }
 
-    /// Returns a rough size of a clone, in the units of [`Simulation::weight`].
+    /// Returns a rough size of a clone, in the units of [`crate::Simulation::weight`].
     pub(in crate::sim) fn weight(&self) -> usize {
         self.entries.weight() + self.invalidated.len() + self.operations.len() + self.messages.len()
     }
