@@ -39,7 +39,7 @@ pub use ledger::{
     Atomicity, Availability, Displacement, FinishedOperation, GuaranteeCounts, Ledger, Loss,
     ReadRecord, Tally, WriteAcknowledgement, WriteRecord,
 };
-pub use meters::{Meters, Reads};
+pub use meters::{AgeClass, Meters, Reads};
 pub use models::ConsistencyChecker;
 pub use prediction::{
     CoordinatorModel, ForecastError, ForecastResult, StalenessForecast, TrialResult,

@@ -198,8 +198,8 @@ impl<'a> ConditionJudge<'a> {
     }
 
     fn availability_text(&self) -> String {
-        let (ok, all) = self.ledger.availability();
-        format!("{ok} of {all} operations were answered")
+        let Availability { answered, ended } = self.ledger.availability();
+        format!("{answered} of {ended} operations were answered")
     }
 
     fn judge_replica(&self, node: NodeId, key: KeyId, expected: &ReplicaCondition) -> Verdict {
@@ -247,15 +247,12 @@ impl<'a> ConditionJudge<'a> {
     }
 
     fn judge_availability(&self, share: Probability, at: RunPosition) -> Verdict {
-        let Availability {
-            answered: ok,
-            ended: all,
-        } = self.ledger.availability();
-        if all == 0 {
+        let Availability { answered, ended } = self.ledger.availability();
+        if ended == 0 {
             return Verdict::Unknown("no operation has finished".into());
         }
         let is_enough =
-            u128::from(ok) * 1_000_000 >= u128::from(all) * u128::from(share.per_million());
+            u128::from(answered) * 1_000_000 >= u128::from(ended) * u128::from(share.per_million());
         let few = || format!("{}, expected at least {share}", self.availability_text());
         self.verdict((!is_enough).then_some(&few), at)
     }

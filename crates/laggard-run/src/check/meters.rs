@@ -24,6 +24,18 @@ pub struct Reads {
     pub stale: u64,
 }
 
+/// The reads in one range of ages. The age of a read is the time since the last acknowledged write
+/// of its key.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct AgeClass {
+    /// The least age in the class.
+    pub start: SimDuration,
+    /// The least age of the next class.
+    pub end: SimDuration,
+    /// The reads of these ages.
+    pub reads: Reads,
+}
+
 /// The number of age classes. The first ends at one millisecond, and each further class doubles the
 /// upper bound.
 const AGES: usize = 24;
@@ -82,25 +94,20 @@ impl Meters {
         sent
     }
 
-    /// Returns the bounds of each age class, as (start, exclusive end).
-    pub fn ages() -> impl Iterator<Item = (SimDuration, SimDuration)> {
-        (0..AGES).map(|class| {
-            let upper = 1_000_000 << class;
-            (
-                SimDuration(if class == 0 { 0 } else { upper / 2 }),
-                SimDuration(upper),
-            )
-        })
-    }
-
-    /// Returns the reads by age class, as (start, exclusive end, reads). The age of a read is the time
-    /// since the last acknowledged write of its key. Empty classes are left out.
-    pub fn staleness_by_age(&self) -> Vec<(SimDuration, SimDuration, Reads)> {
-        let classes = Self::ages()
-            .zip(&self.ages)
-            .filter(|(_, reads)| reads.all > 0);
+    /// Returns the reads by age, the youngest first. Classes without a read are left out.
+    pub fn staleness_by_age(&self) -> Vec<AgeClass> {
+        let classes = self.ages.iter().enumerate();
         classes
-            .map(|((from, upper), reads)| (from, upper, *reads))
+            .filter(|(_, reads)| reads.all > 0)
+            .map(|(class, &reads)| {
+                let end = SimDuration::millis(1 << class);
+                let start = if class == 0 {
+                    SimDuration::ZERO
+                } else {
+                    end / 2
+                };
+                AgeClass { start, end, reads }
+            })
             .collect()
     }
 }

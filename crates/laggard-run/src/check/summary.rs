@@ -360,19 +360,16 @@ impl Ledger {
     }
 
     fn availability_verdict(&self, simulation: &Simulation) -> PropertyVerdict {
-        let Availability {
-            answered: ok,
-            ended: all,
-        } = self.availability();
+        let Availability { answered, ended } = self.availability();
         let first = self.first_anomaly(AnomalyKind::Unavailable);
         let mut says = sentence!(
-            "{ok} of {} answered without error",
-            pluralize(all, "operation")
+            "{answered} of {} answered without error",
+            pluralize(ended, "operation")
         );
         if let Some(sides) = self.availability_by_side(simulation) {
             says.extend(["; while partitioned: ", &sides]);
         }
-        let nothing = (all == 0).then_some("no operation has finished");
+        let nothing = (ended == 0).then_some("no operation has finished");
         judged(VerdictSubject::Availability, nothing, first, says)
     }
 }

@@ -178,9 +178,9 @@ fn the_staleness_forecast_allows_for_coordinators_without_a_copy() {
         timeline.replay_to(&headless, headless.end());
         let prediction =
             StalenessForecast::of(timeline.simulation(), KeyId(0), seed).expect("quorums");
-        for (from, upper, reads) in timeline.meters().staleness_by_age() {
-            measured += 1_000 * reads.stale;
-            predicted += reads.all * prediction.stale_between(from, upper);
+        for class in timeline.meters().staleness_by_age() {
+            measured += 1_000 * class.reads.stale;
+            predicted += class.reads.all * prediction.stale_between(class.start, class.end);
         }
     }
     assert!(
