@@ -380,7 +380,7 @@ impl WithTimeline {
 impl Subject for WithTimeline {
     fn run_to(&mut self, messages: u64) {
         while steps_for(messages, self.0.simulation().scenario()) > self.0.position().step {
-            self.0.step_within(SimTime(u64::MAX));
+            self.0.step_within(SimTime::MAX);
         }
     }
 }
@@ -409,7 +409,7 @@ impl Subject for Watched {
     fn run_to(&mut self, messages: u64) {
         let steps = steps_for(messages, self.laboratory.timeline().simulation().scenario());
         while steps > self.laboratory.timeline().position().step {
-            self.laboratory.advance(SimTime(u64::MAX), 256);
+            self.laboratory.advance(SimTime::MAX, 256);
             // Use the wall clock, because reading the CPU time costs as much as dozens of steps.
             if wall_time().saturating_sub(self.looked) >= Duration::from_millis(50) {
                 let snapshot = self.laboratory.snapshot();
@@ -447,7 +447,7 @@ fn measure_seeks() {
     let mut timeline = Timeline::new(w1(5, DELAY), Seed(42));
     let mut positions = vec![RunPosition::default()];
     while timeline.position().step < SEEK_STEPS {
-        timeline.step_within(SimTime(u64::MAX));
+        timeline.step_within(SimTime::MAX);
         positions.push(timeline.position());
     }
     let mut stream = Seed(7).stream(RandomPurpose::Workload, [0, 0]);

@@ -300,7 +300,7 @@ workload: {rate: 100/s, reads: 60%, keys: [x, y, z]}
             + (timeline.history().operations.len() as u64)
             < operations
         {
-            timeline.step_within(laggard_sim::SimTime(u64::MAX));
+            timeline.step_within(laggard_sim::SimTime::MAX);
         }
         let time = |judge: &mut ConsistencyChecker, timeline: &Timeline| {
             let start = Instant::now();

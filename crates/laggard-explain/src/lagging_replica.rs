@@ -25,7 +25,7 @@ pub fn lagging_replica(timeline: &Timeline, anomaly: &Anomaly) -> NodeId {
         .and_then(|write| timeline.ledger().record(anomaly.key, write));
     let has_it_since = |node: NodeId| {
         let since = record.and_then(|record| record.reflected(node));
-        since.unwrap_or(SimTime(u64::MAX))
+        since.unwrap_or(SimTime::MAX)
     };
     answered
         .iter()

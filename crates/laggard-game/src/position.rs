@@ -135,7 +135,7 @@ impl GamePosition {
                 .map_or(timeline.beginning(), |last| last.position),
         );
         let mut reached = None;
-        while timeline.position().step < end.step && timeline.step_within(SimTime(u64::MAX)) {
+        while timeline.position().step < end.step && timeline.step_within(SimTime::MAX) {
             if timeline.meets(&self.run.level.reached) {
                 reached.get_or_insert(timeline.position());
             } else {

@@ -102,7 +102,7 @@ impl GameRun {
     /// Advances by one event, one script step, or a second without either. An event that is not a
     /// turn in this level counts as background.
     pub(super) fn step(&mut self) -> StepOutcome {
-        self.step_within(SimTime(u64::MAX))
+        self.step_within(SimTime::MAX)
     }
 
     /// Advances to `time`, but not through the events at that time. Returns false if the script

@@ -330,7 +330,7 @@ impl Laboratory {
     pub(crate) fn fast_forward_to(&self) -> Option<SimTime> {
         let is_replaying = self.replay.is_some() || self.comparison_lags();
         if is_replaying {
-            Some(SimTime(u64::MAX))
+            Some(SimTime::MAX)
         } else {
             self.fast_forward_to
         }

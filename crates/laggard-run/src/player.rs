@@ -181,7 +181,7 @@ impl Player {
                 self.stage = Stage::Answers;
             }
             Stage::Answers => {
-                if !expects_answers(timeline) || !timeline.step_within(SimTime(u64::MAX)) {
+                if !expects_answers(timeline) || !timeline.step_within(SimTime::MAX) {
                     self.stage = Stage::Ended;
                     return Progress::Ended;
                 }

@@ -197,7 +197,7 @@ impl Draft {
         faults.sort();
         faults.dedup();
         self.entries.shared_sort_by_key(|entry| {
-            let time = entry.step.at.unwrap_or(SimTime(u64::MAX));
+            let time = entry.step.at.unwrap_or(SimTime::MAX);
             (
                 time,
                 entry.order,

@@ -140,7 +140,7 @@ impl Experiment<'_> {
             let original = &timed.original;
             let command = (!omitted.contains(&original.position)).then(|| original.command.clone());
             replay
-                .repeat(timed, command, SimTime(u64::MAX), &mut steps)
+                .repeat(timed, command, SimTime::MAX, &mut steps)
                 .ok()?;
         }
 

@@ -185,9 +185,7 @@ impl Playback {
                 if let Some(timed) = commands.get(self.replay.repeated.len()) {
                     // Without a time limit, this fails only if the steps run out. The next call
                     // resumes.
-                    let _ = self
-                        .replay
-                        .repeat_changed(timed, SimTime(u64::MAX), &mut steps);
+                    let _ = self.replay.repeat_changed(timed, SimTime::MAX, &mut steps);
                 } else if let Some(end) = *end {
                     let last = self.replay.repeated.last();
                     let end = last.map_or(end, |last| {

@@ -530,7 +530,7 @@ impl CommandReplay {
         )?;
         let is_over =
             |run: &Timeline| is_answered(run) || !run.simulation().has_command_with_timeout();
-        self.run_until(is_over, SimTime(u64::MAX), limit, steps)
+        self.run_until(is_over, SimTime::MAX, limit, steps)
     }
 
     fn await_operation(

@@ -116,7 +116,7 @@ impl TimedCommand {
             message: None,
             script_step: None,
             follows: Vec::new(),
-            follows_until: SimTime(u64::MAX),
+            follows_until: SimTime::MAX,
             latest_writes: previous
                 .map_or_else(Vec::new, |previous| previous.latest_writes.clone()),
         };
@@ -214,7 +214,7 @@ impl TimedCommand {
             }
             next_step = step.map_or(next_step, |step| step + 1);
         }
-        SimTime(u64::MAX)
+        SimTime::MAX
     }
 
     /// Lists the writes that the command may wait for, and updates the latest write of its client.

@@ -285,7 +285,7 @@ fn complete(
         if operation.answer.is_some() {
             return Ok(operation.clone());
         }
-        if !timeline.step_within(SimTime(u64::MAX)) {
+        if !timeline.step_within(SimTime::MAX) {
             break;
         }
     }

@@ -117,7 +117,7 @@ fn perform(main: &mut Timeline, action: UserAction, number: u64) {
             main.advance_to(to);
         }
         UserAction::Step => {
-            main.step_within(SimTime(u64::MAX));
+            main.step_within(SimTime::MAX);
         }
         UserAction::Back => {
             let _ = main.step_back();

@@ -74,7 +74,7 @@ impl Laboratory {
     }
 
     fn session_step(&mut self, player: &mut Player, failure: &mut Option<String>) -> bool {
-        let has_no_deadline = |target: &RunTarget| target.limit() == SimTime(u64::MAX);
+        let has_no_deadline = |target: &RunTarget| target.limit() == SimTime::MAX;
         if player.target().is_some_and(has_no_deadline) && self.timeline.next_at().is_none() {
             *failure = Some("the session waits for an event that never comes".into());
             return false;
