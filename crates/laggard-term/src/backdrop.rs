@@ -15,6 +15,7 @@ use crate::{
 pub enum BackgroundQuery {
     /// The theme is settled, so any answer is ignored.
     Known,
+    /// The terminal has not been asked yet.
     Unasked,
     /// The answer may still come.
     Asked,

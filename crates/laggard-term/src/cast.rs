@@ -43,6 +43,7 @@ pub struct AsciicastWriter {
 }
 
 impl AsciicastWriter {
+    /// Returns a writer for this version of the format.
     pub fn new(version: AsciicastVersion) -> Self {
         Self {
             version,

@@ -9,10 +9,15 @@ const MAX_BYTES: usize = 65_536;
 /// The reason why a text is not copied.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CopyError {
+    /// The text is empty.
     #[error("there is nothing to copy")]
     Empty,
+    /// The text is longer than a terminal accepts.
     #[error("too long for a clipboard: {bytes} bytes, at most {MAX_BYTES}")]
-    TooLong { bytes: usize },
+    TooLong {
+        /// The length of the text.
+        bytes: usize,
+    },
 }
 
 /// Returns the bytes that make the terminal copy `text`.

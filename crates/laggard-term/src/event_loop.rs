@@ -27,8 +27,11 @@ pub const FRAME_INTERVAL: Duration = Duration::from_micros(33_334);
 /// The input that the loop passes on to its application.
 #[derive(Debug)]
 pub enum UserInput {
+    /// A key press or its repetition.
     Key(KeyEvent),
+    /// Text that the user has pasted.
     Paste(String),
+    /// An action of the mouse or its wheel.
     Mouse(MouseEvent),
 }
 

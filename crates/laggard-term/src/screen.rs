@@ -58,6 +58,7 @@ impl Screen {
         }
     }
 
+    /// Returns the area of the next frame.
     pub fn area(&self) -> Rect {
         self.next.area
     }

@@ -58,6 +58,7 @@ pub(crate) struct Display {
 }
 
 /// The program's end of the [`Display`].
+#[derive(Debug)]
 struct Output {
     display: Rc<RefCell<Display>>,
 }

@@ -295,7 +295,9 @@ fn parse_background(text: &str) -> Option<ThemeKind> {
 pub enum InputEvent {
     /// A key press or its repetition, never a release.
     Key(KeyEvent),
+    /// An action of the mouse or its wheel.
     Mouse(MouseEvent),
+    /// Text that the user has pasted.
     Paste(String),
     /// The terminal may have a new size.
     Resize(Size),

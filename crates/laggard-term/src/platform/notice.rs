@@ -44,6 +44,7 @@ pub enum MouseCapture {
     /// Presses, drags and the wheel come in as events.
     #[default]
     On,
+    /// The terminal handles the mouse itself.
     Off,
 }
 

@@ -24,6 +24,7 @@ pub struct AnimatedSvg {
 }
 
 impl AnimatedSvg {
+    /// Returns an animation without frames, in this theme and size.
     pub fn new(kind: ThemeKind, size: Size) -> Self {
         Self {
             kind,

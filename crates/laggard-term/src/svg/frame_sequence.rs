@@ -21,7 +21,9 @@ use crate::theme::ThemeKind;
 /// One frame, in the light and in the dark theme.
 #[derive(Debug, Clone)]
 pub struct ThemedFrame {
+    /// The frame in the light theme.
     pub light: Buffer,
+    /// The frame in the dark theme.
     pub dark: Buffer,
 }
 
@@ -37,6 +39,7 @@ pub struct FrameSequence {
 }
 
 impl FrameSequence {
+    /// Appends `frame` to the sequence.
     pub fn add(&mut self, frame: &ThemedFrame) {
         self.size = frame.light.area.as_size();
         let light = self.record_colours(frame);

@@ -7,6 +7,7 @@ use ratatui::style::Color;
 /// How many colours the terminal has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ColourDepth {
+    /// No colours.
     #[default]
     None,
     /// The ANSI colours, which the user can choose.
@@ -72,11 +73,13 @@ pub struct ColourByDepth {
 }
 
 impl ColourByDepth {
+    /// Black at every depth.
     pub const BLACK: Self = Self {
         full: Rgb::BLACK,
         indexed: 16,
         sixteen: Color::Black,
     };
+    /// White at every depth.
     pub const WHITE: Self = Self {
         full: Rgb::WHITE,
         indexed: 231,

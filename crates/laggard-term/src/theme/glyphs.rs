@@ -3,6 +3,10 @@
 
 /// What `--glyphs` chooses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+#[expect(
+    missing_docs,
+    reason = "clap would print the doc comments of the variants in `--help`"
+)]
 pub enum GlyphChoice {
     // Unicode if the locale is UTF-8 and the terminal is not a simple console.
     Auto,
@@ -59,6 +63,7 @@ impl Default for &Glyphs {
 }
 
 impl Glyphs {
+    /// Returns whether these are the glyphs that need only ASCII.
     pub fn is_ascii(&self) -> bool {
         self == &ASCII
     }

@@ -116,7 +116,9 @@ pub fn visible_modifier(modifier: Modifier) -> Modifier {
 /// A theme at a depth of colour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Theme {
+    /// The theme that gives each role its colour.
     pub kind: ThemeKind,
+    /// How many colours the terminal shows.
     pub depth: ColourDepth,
 }
 

@@ -16,16 +16,21 @@ use super::{
 /// The styles of one frame.
 #[derive(Clone, Copy, Debug)]
 pub struct Styles<'a> {
+    /// The colours of the roles.
     pub theme: Theme,
+    /// The characters for shapes and lines.
     pub glyphs: &'static Glyphs,
+    /// The colours of the values.
     pub colours: &'a ValueColours,
 }
 
 impl Styles<'_> {
+    /// Returns the style of `role`.
     pub fn style(self, role: ColourRole) -> Style {
         self.theme.style(role)
     }
 
+    /// Returns `text` in the style of `role`.
     pub fn span(self, text: impl Into<String>, role: ColourRole) -> Span<'static> {
         Span::styled(text.into(), self.style(role))
     }
