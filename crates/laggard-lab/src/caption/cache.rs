@@ -263,6 +263,9 @@ impl Snapshot {
         if message.is_held {
             return format!("{subject} waits until it is delivered.");
         }
+        if self.is_cache_down() && !message.kind.is_for_store() {
+            return format!("{subject} will fail, because the cache is down.");
+        }
         let left = message.arrives.since(self.run.position().time);
         format!("{subject} arrives in {}.", short_duration(left))
     }

@@ -77,6 +77,11 @@ pub enum CacheMessageKind {
 }
 
 impl CacheMessageKind {
+    /// Returns true if the message goes to the store, and false if it goes to the cache.
+    pub fn is_for_store(self) -> bool {
+        matches!(self, Self::Load | Self::Commit)
+    }
+
     /// Returns the word for this kind in presets and JSON.
     pub fn name(self) -> &'static str {
         self.into()

@@ -93,11 +93,7 @@ impl Simulation {
         let Some(SentMessage { message, caller }) = messages.remove(&number) else {
             return;
         };
-        let is_for_store = matches!(
-            message.kind,
-            CacheMessageKind::Load | CacheMessageKind::Commit
-        );
-        if self.is_cache_down() && !is_for_store {
+        if self.is_cache_down() && !message.kind.is_for_store() {
             return self.refuse_cache_message(&message, caller);
         }
         let Some(caller) = caller else {
