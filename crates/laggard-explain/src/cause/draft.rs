@@ -26,12 +26,19 @@ pub(super) enum Role {
     Detail,
 }
 
+/// The place of an entry among those of the same instant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum OrderInInstant {
+    /// The number of the simulation's step in which the event happened.
+    Step(u64),
+    Last,
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct Entry {
     role: Role,
     step: CauseStep,
-    /// The number of the simulation's step, which orders the entries of one instant.
-    order: u64,
+    order: OrderInInstant,
     /// The command that the entry reports, if it is a fault.
     commands: Vec<RunPosition>,
 }
@@ -83,15 +90,15 @@ impl Draft {
             kind,
             parts: sentence.into().0,
         };
-        self.push(role, step, at.step)
+        self.push(role, step, OrderInInstant::Step(at.step))
     }
 
     /// Adds a step that comes last in its instant, or last of all if it has no time.
     pub(super) fn add_step(&mut self, role: Role, step: CauseStep) -> &mut Entry {
-        self.push(role, step, u64::MAX)
+        self.push(role, step, OrderInInstant::Last)
     }
 
-    fn push(&mut self, role: Role, step: CauseStep, order: u64) -> &mut Entry {
+    fn push(&mut self, role: Role, step: CauseStep, order: OrderInInstant) -> &mut Entry {
         let index = self.entries.len();
         self.entries.push(Entry {
             role,
