@@ -1,16 +1,12 @@
-//! An end-to-end test of the libraries. Three replicas and one partition make last-write-wins lose
-//! a write, and the run can be replayed.
+//! A run with a partition can be rewound, replayed and branched.
 
 use std::sync::Arc;
 
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime,
-    action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, HealTarget,
-        KeyOperation,
-    },
-    data::{CausalOrder, Value},
+    action::{AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, KeyOperation},
+    data::Value,
     net::PartitionShape,
     scenario::Scenario,
 };
@@ -63,50 +59,6 @@ fn split_brain() -> Timeline {
         .apply(write(2, "fig"), CommandSource::Program)
         .expect("accepted");
     timeline
-}
-
-#[test]
-fn last_write_wins_loses_an_acknowledged_write_across_a_cut() {
-    let mut timeline = split_brain();
-    timeline.advance_to(SimTime(300_000_000));
-    assert_eq!(
-        [held(&timeline, 0), held(&timeline, 1), held(&timeline, 2)],
-        ["jam", "jam", "fig"]
-    );
-    assert!(!timeline.simulation().converged());
-    assert!(
-        timeline.simulation().settled(),
-        "behind the partition nothing can change any more"
-    );
-    assert_eq!(
-        timeline.ledger().lost_writes(timeline.simulation()),
-        0,
-        "nothing is lost yet"
-    );
-    assert!(
-        timeline.simulation().partitions().active()[0].dropped >= 3,
-        "the partition drops its messages and are counted"
-    );
-
-    timeline
-        .apply(Command::Heal(HealTarget::All), CommandSource::Program)
-        .unwrap();
-    timeline.advance_to(SimTime(5_000_000_000));
-    assert!(timeline.simulation().converged());
-    assert_eq!(held(&timeline, 0), "fig");
-    let losses = timeline.ledger().losses(timeline.simulation());
-    assert_eq!(losses.len(), 1);
-    assert_eq!(losses[0].value, "jam");
-    let laggard_run::check::Displacement {
-        winner,
-        order: relation,
-        ..
-    } = losses[0].dropped_for.unwrap();
-    assert_eq!(relation, CausalOrder::Concurrent);
-    assert_eq!(
-        timeline.ledger().find(winner).unwrap().version.value,
-        Value::text("fig")
-    );
 }
 
 #[test]

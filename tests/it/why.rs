@@ -44,11 +44,6 @@ fn laggard(preset: &str, arguments: &[&str]) -> Output {
 
 /// Returns the explanation of `what`, and the changes that prevent it.
 fn why(preset: &str, what: &str) -> (String, Vec<String>) {
-    why_allowing(u64::MAX, preset, what)
-}
-
-/// Works like [`why`], but leaves out the changes that cost more than `errors` operations.
-fn why_allowing(errors: u64, preset: &str, what: &str) -> (String, Vec<String>) {
     let output = laggard(preset, &["--why", what, "--json"]);
     assert!(output.status.success(), "{output:?}");
     let printed: Value = serde_json::from_slice(&output.stdout).expect("JSON");
@@ -57,12 +52,10 @@ fn why_allowing(errors: u64, preset: &str, what: &str) -> (String, Vec<String>) 
         .iter()
         .map(|line| line.as_str().expect("text").to_owned())
         .collect();
-    let helps =
-        |fix: &&Value| fix["failures"].as_u64() <= Some(errors) && fix["error_instead"] == false;
     let fixes = list("fixes");
     let sets = fixes
         .iter()
-        .filter(helps)
+        .filter(|fix| fix["error_instead"] == false)
         .map(|fix| fix["set"][0].as_str().expect("text").to_owned());
     (sentences.join("\n"), sets.collect())
 }
@@ -81,24 +74,8 @@ fn lost(preset: &str, set: &str) -> u64 {
 }
 
 #[test]
-fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
+fn better_clocks_save_the_write_that_a_fast_clock_loses_and_no_quorum_does() {
     let ahead = include_str!("../cases/lost-writes/clock-decides-not-quorum.yaml");
-    let unheard = include_str!("../cases/lost-writes/clock-decides-unheard.yaml");
-    // A hybrid clock helps only if the second writer has received a message from the first.
-    for (preset, hybrid_clocks_help) in [(ahead, true), (unheard, false)] {
-        let (printed, sets) = why_allowing(0, preset, "w2");
-        assert!(printed.contains("v3 is lost"), "{printed}");
-        assert!(sets.contains(&"clocks=right".into()), "{sets:?}");
-        assert_eq!(
-            sets.contains(&"cluster.clocks=hlc".into()),
-            hybrid_clocks_help,
-            "{sets:?}"
-        );
-        assert!(
-            !sets.iter().any(|set| set.starts_with("levels=")),
-            "{sets:?}"
-        );
-    }
     for (set, losses) in [
         ("clocks=right", 0),
         ("cluster.clocks=hlc", 0),
@@ -107,63 +84,6 @@ fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
     ] {
         assert_eq!(lost(ahead, set), losses, "{set}");
     }
-}
-
-#[test]
-fn a_forgotten_delete_needs_a_longer_grace_or_a_new_replica() {
-    let (_, sets) = why_allowing(
-        0,
-        include_str!("../cases/lost-writes/tombstone-forgotten.yaml"),
-        "w1",
-    );
-    assert_eq!(
-        sets,
-        [
-            "leaderless.tombstones.gc_grace=10d",
-            "replace_instead_of_restart=c"
-        ]
-    );
-}
-
-#[test]
-fn a_partition_is_to_be_healed_and_a_quorum_prevents_the_stale_read_by_refusing_nobody() {
-    let preset = "
-title: Behind a partition
-cluster: {replication: {leaderless: {write: one, read: one, anti_entropy: {every: 1s}}}}
-clients: [{name: p, at: a}, {name: q, at: b}]
-data: {x: 0}
-script:
-  - partition: {between: [a, b]}
-  - partition: {between: [b, c]}
-  - write: {by: p, key: x, value: 1}
-  - pause: 1s
-";
-    let (printed, sets) = why_allowing(0, preset, "b");
-    assert!(
-        printed.contains("What will fix it: heal the partition;"),
-        "{printed}"
-    );
-    assert!(
-        !sets.iter().any(|set| set.starts_with("levels=")),
-        "b alone is no quorum: {sets:?}"
-    );
-}
-
-#[test]
-fn a_write_that_overtook_an_earlier_one_names_the_broken_guarantee() {
-    let preset = "
-title: A reply before its question
-network: {latency: 5ms, links: [{from: a, to: c, latency: 600ms}]}
-script:
-  - write: {key: question, value: why, at: a}
-  - pause: 50ms
-  - write: {key: reply, value: because, at: b}
-  - pause: 1s
-";
-    let (printed, sets) = why(preset, "reply:v1");
-    assert!(printed.contains("monotonic writes"), "{printed}");
-    let token = "every_client.guarantees=[monotonic_writes]".to_owned();
-    assert!(sets.contains(&token), "{sets:?}");
 }
 
 #[test]

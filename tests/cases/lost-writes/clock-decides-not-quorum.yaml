@@ -7,4 +7,9 @@ script:
   - until: converged
   - write: {by: q, key: x, value: 2}
   - pause: 1s
+# says: so 2 v3 is lost
+# says: --set clocks=right
+# says: --set cluster.clocks=hlc
+# never says: --set levels=
+# never says: --set 'levels=
 expect: [{lost_writes: 1}]

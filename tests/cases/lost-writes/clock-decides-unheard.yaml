@@ -18,4 +18,9 @@ script:
   - until: converged
   - read: {by: three, key: x}
     claim: {all: [{read: last, returns: first}, {read: last, stale: false}]}
+# says: so second v3 is lost
+# says: --set clocks=right
+# never says: cluster.clocks=hlc
+# never says: --set levels=
+# never says: --set 'levels=
 expect: [{lost_writes: 1}]

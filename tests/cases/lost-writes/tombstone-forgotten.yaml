@@ -10,3 +10,5 @@ script:
   - repair: all
   - until: converged
 expect: [{replica: a, key: x, holds: 1}, {lost_writes: 1}]
+# says: --set leaderless.tombstones.gc_grace=10d
+# says: --set replace_instead_of_restart=c

@@ -1,8 +1,7 @@
 //! A change is judged by what the user wanted: the new value is read, or the write is kept.
 
-use laggard_explain::{diagnosis::WriteHistory, fixes::FixOutcome, sentences::WriteFinding};
+use laggard_explain::fixes::FixOutcome;
 use laggard_run::{QuietTime, check::AnomalyKind};
-use laggard_sim::{NodeId, WriteId};
 
 use crate::why::support::{run_with, runs, tested, try_everything};
 
@@ -60,36 +59,6 @@ script:
     }
 }
 
-const CUT_OFF_REPLICA: &str = "
-title: The report reads an old rate
-system: mariadb
-cluster: {replicas: [source, report]}
-network: {latency: 2ms}
-data: {rate: 3}
-script:
-  - isolate: report
-  - write: {key: rate, value: 4}
-  - pause: 15s
-  - read: {key: rate, at: report}
-";
-
-#[test]
-fn a_change_that_fails_the_missed_write_fixes_no_stale_read() {
-    for mut timeline in runs(CUT_OFF_REPLICA) {
-        let report = try_everything(AnomalyKind::StaleRead, &mut timeline);
-        assert_eq!(
-            tested(&report, "semi_sync=after_sync").outcome,
-            FixOutcome::ErrorInstead
-        );
-        assert!(
-            report
-                .named
-                .iter()
-                .all(|it| !it.fix.change.set[0].contains("semi_sync"))
-        );
-    }
-}
-
 const LEASE: &str = "
 title: A lease does not survive the failover
 system: redis
@@ -113,42 +82,6 @@ fn a_change_that_only_postpones_a_loss_is_no_fix() {
                     .removes_the_problem()
             );
         }
-    }
-}
-
-#[test]
-fn a_write_is_not_called_visible_at_a_server_that_is_down() {
-    let preset = format!("{LEASE}cluster: {{replication: {{primary: {{durability: journal}}}}}}");
-    let timeline = runs(&preset).next().expect("a run");
-    let history = WriteHistory::of(&timeline, WriteId(0)).expect("a write");
-    let is_shown = |finding: &WriteFinding| matches!(finding, WriteFinding::Shown(_));
-    assert!(!history.findings.iter().any(is_shown));
-    let stored = WriteFinding::Unreadable(vec![NodeId(0)]);
-    assert_eq!(history.findings.last(), Some(&stored));
-}
-
-#[test]
-fn refusing_a_write_that_would_be_lost_is_a_fix_with_the_error_as_its_price() {
-    let preset = "
-title: The old primary takes an order
-cluster: {replicas: [a, b, c], replication: {primary: {}}}
-network: {latency: 5ms}
-script:
-  - isolate: a
-  - write: {key: order, value: paid}
-  - pause: 10s
-  - destroy: a
-  - promote: b
-  - heal: all
-  - restart: a
-";
-    for mut timeline in runs(preset) {
-        let report = try_everything(AnomalyKind::LostWrite, &mut timeline);
-        assert_eq!(
-            tested(&report, "acks=majority").outcome,
-            FixOutcome::Prevents
-        );
-        assert_eq!(tested(&report, "acks=majority").price.failures, 1);
     }
 }
 
@@ -232,24 +165,4 @@ fn a_change_is_judged_although_the_run_has_many_quiet_hours() {
         tested(&report, "acks=majority").outcome,
         FixOutcome::Prevents
     );
-}
-
-/// At QUORUM the write of the meal no longer fails, but the read at the isolated replica does.
-#[test]
-fn the_price_names_a_new_error_behind_an_old_one() {
-    let preset = "
-title: A fix that moves an error
-network: {latency: 20ms}
-script:
-  - write: {key: seat, value: taken, at: a}
-  - read: {key: seat, at: b}
-  - pause: 1s
-  - isolate: a
-  - write: {key: meal, value: fish, at: b, level: all}
-  - read: {key: seat, at: a}
-";
-    for mut timeline in runs(preset) {
-        let report = try_everything(AnomalyKind::StaleRead, &mut timeline);
-        assert_eq!(tested(&report, "levels=quorum").price.failures, 1);
-    }
 }

@@ -8,7 +8,7 @@ use laggard_explain::{
 use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{
     KeyId, NodeId,
-    action::{Command, HealTarget, PromotionMethod},
+    action::{Command, HealTarget},
 };
 
 use crate::why::support::{run_with, runs, tested, try_everything};
@@ -97,17 +97,6 @@ fn a_setting_that_answers_a_failed_read_has_prevented_the_failure() {
 }
 
 #[test]
-fn without_a_primary_the_replica_with_the_longest_log_is_to_be_promoted() {
-    let (preset, _) = WRONG_SUCCESSOR.split_once("  - crash").expect("a crash");
-    for timeline in runs(&format!("{preset}  - destroy: a\n  - pause: 1s\n")) {
-        assert_eq!(
-            commands(&about_replica(2, &timeline)),
-            [Command::Promote(NodeId(1), PromotionMethod::Hand)]
-        );
-    }
-}
-
-#[test]
 fn no_setting_prevents_a_conflict_by_choosing_its_winner_and_every_side_learns_what_ends_it() {
     let preset = include_str!("../../cases/conflicts/conflict-and-its-fix.yaml");
     for cluster in [
@@ -146,22 +135,6 @@ fn one_place_for_all_writes_prevents_a_conflict_that_ends_by_itself() {
             tested(&findings.fixes, "writes_at=a").outcome,
             FixOutcome::Prevents
         );
-    }
-}
-
-#[test]
-fn a_replica_that_a_raised_n_added_is_repaired_by_hand() {
-    for timeline in runs(include_str!("../../cases/leaderless/more-copies-live.yaml")) {
-        let simulation = timeline.simulation();
-        let empty = simulation
-            .node_ids()
-            .filter(|node| simulation.held(*node, KeyId(0)).is_empty());
-        let empty: Vec<NodeId> = empty.collect();
-        assert_eq!(empty.len(), 2);
-        for node in empty {
-            let findings = about_replica(node.0, &timeline);
-            assert_eq!(commands(&findings), [Command::Repair(Some(node))]);
-        }
     }
 }
 

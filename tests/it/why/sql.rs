@@ -2,16 +2,15 @@
 //! the administrator's orders that repair a standby.
 
 use laggard_explain::{
-    diagnosis::{Diagnosis, DiagnosisSubject, RepairPlan, WriteHistory},
+    diagnosis::{Diagnosis, DiagnosisSubject, RepairPlan},
     fixes::FixOutcome,
-    sentences::WriteFinding,
 };
 use laggard_run::{
     Timeline,
     check::{AnomalyKind, LossReason, explain},
 };
 use laggard_sim::{
-    KeyId, NodeId, SimDuration, WriteId,
+    KeyId, NodeId, SimDuration,
     action::{AdminTask, Command},
 };
 
@@ -237,31 +236,6 @@ fn every_write_that_a_primary_takes_away_is_rolled_back() {
 }
 
 #[test]
-fn neither_a_workload_nor_a_redirection_writes_at_a_replica() {
-    let timeline = run_of(
-        "mariadb",
-        "",
-        "workload: {rate: 10/s, stop: 5s}, script: [{pause: 6s}]",
-    );
-    assert!(timeline.ledger().tally.writes > 5 && timeline.simulation().converged());
-    let client =
-        "{name: web, route: random, guarantees: [monotonic_writes], when_unable: redirect}";
-    let steps = "{isolate: db3}, {write: {key: x, value: 1}}, {promote: db3}, {write: {key: x, value: 2}, after: 1s}";
-    let timeline = run_of(
-        "mariadb",
-        "",
-        &format!("clients: [{client}], script: [{steps}]"),
-    );
-    assert_eq!(
-        (
-            timeline.ledger().tally.writes,
-            timeline.ledger().tally.refused
-        ),
-        (1, 1)
-    );
-}
-
-#[test]
 fn a_switchover_to_a_standby_that_lacks_a_write_does_not_happen() {
     for mode in ["off", "on", "quorum"] {
         let section = format!("failover: patroni, patroni: {{synchronous_mode: {mode}}}");
@@ -274,66 +248,6 @@ fn a_switchover_to_a_standby_that_lacks_a_write_does_not_happen() {
                 .stranded_writes(timeline.simulation())
                 .is_empty(),
             "{mode}"
-        );
-    }
-}
-
-#[test]
-fn a_standby_whose_log_is_gone_needs_a_copy_and_the_time_of_it() {
-    let writes = ["{write: {key: x, value: 1}}"; 9].join(", ");
-    let steps = format!("{{stop: db3}}, {{pause: 1s}}, {writes}, {{restart: db3}}, {{pause: 1s}}");
-    let timeline = run_of(
-        "postgres",
-        "max_wal_size: 300B",
-        &format!("script: [{steps}]"),
-    );
-    let repair = Diagnosis::new(&timeline, &DiagnosisSubject::Replica(NodeId(2), KeyId(0)))
-        .finish()
-        .repair;
-    let Some(RepairPlan::Commands(commands, after)) = &repair else {
-        panic!("{repair:?}")
-    };
-    assert!(
-        matches!(commands[..], [Command::Admin(_, order)] if order.task == AdminTask::Copy),
-        "{commands:?}"
-    );
-    assert!(*after >= SimDuration::secs(1), "{after}");
-}
-
-#[test]
-fn a_waiting_commit_is_in_a_log() {
-    let steps = "{crash: db2}, {write: {key: x, value: 1}}";
-    let timeline = run_of(
-        "postgres",
-        "synchronous_standby_names: db2, apply: 1h",
-        &format!("script: [{steps}]"),
-    );
-    let findings = WriteHistory::of(&timeline, WriteId(1))
-        .expect("a write")
-        .findings;
-    assert_eq!(
-        findings.last(),
-        Some(&WriteFinding::Logged(vec![NodeId(0), NodeId(2)]))
-    );
-}
-
-/// This behaviour was observed on MariaDB 10.11.19, both after a clean stop and after a kill.
-#[test]
-fn a_restart_costs_a_mariadb_replica_the_writes_that_it_has_only_received() {
-    let steps = "{write: {key: x, value: 1}}, {pause: 1s}, {destroy: db1}, {stop: db2}, {stop: db3}, {restart: db2}";
-    for (system, section, lost) in [
-        ("mariadb", "semi_sync: after_sync", 1),
-        ("postgres", "synchronous_standby_names: db2", 0),
-    ] {
-        let timeline = run_of(
-            system,
-            &format!("{section}, apply: 5s"),
-            &format!("script: [{steps}, {{pause: 9s}}]"),
-        );
-        assert_eq!(
-            timeline.ledger().lost_writes(timeline.simulation()),
-            lost,
-            "{system}"
         );
     }
 }

@@ -125,16 +125,6 @@ fn a_condition_refuses_the_older_write_that_came_later() {
     }
 }
 
-#[test]
-fn a_replica_that_still_misses_the_write_is_explained_after_it() {
-    for timeline in runs("title: T\nscript: [{isolate: c}, {write: {key: x, value: 1}}]") {
-        assert!(matches!(
-            history(&timeline, 0).subject,
-            Some(DiagnosisSubject::Replica(NodeId(2), _))
-        ));
-    }
-}
-
 /// No copy vanishes without a cause, in any protocol.
 #[test]
 fn every_replica_that_a_write_reached_holds_it_or_has_a_reason() {

@@ -174,7 +174,6 @@ mod replication;
 mod retries;
 mod revisions;
 mod saved;
-mod scenarios;
 mod schedule;
 mod sessions;
 mod sql;

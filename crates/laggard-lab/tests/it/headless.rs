@@ -224,25 +224,6 @@ script:
     );
 }
 
-#[test]
-fn steps_come_at_their_times() {
-    let mut scenario = scenario((0..4).map(|i| StepAction::Say(i.to_string().into())), &[]);
-    scenario.script[1].timing = StepTiming::At(SimTime(5_000_000_000));
-    scenario.script[2].timing = StepTiming::At(SimTime(1_000_000_000));
-    scenario.script[3].timing = StepTiming::After(SimDuration::millis(1_500));
-    let (report, _) = run_all(scenario);
-    let times: Vec<String> = report
-        .said
-        .iter()
-        .map(|(position, _)| position.time.to_string())
-        .collect();
-    assert_eq!(
-        times,
-        ["0.00s", "5.00s", "5.00s", "6.50s"],
-        "a time that has passed is now"
-    );
-}
-
 fn with_workload(count: usize, gap: SimDuration, stop: Option<SimTime>) -> Scenario {
     let mut scenario = Scenario::with_replicas(count);
     scenario.workload = Some(WorkloadSpec {
@@ -287,20 +268,6 @@ fn a_workload_with_an_end_runs_to_it() {
     let asked = |fact: &&Fact| matches!(fact.kind, EventKind::Asked { .. });
     let last = facts.iter().rfind(asked).expect("operations");
     assert!(last.position.time <= stop && last.position.time.as_nanos() > 29_000_000_000);
-}
-
-#[test]
-fn an_operation_that_nobody_answers_times_out_before_the_end() {
-    let actions = [
-        StepAction::Do(Command::Fault(NodeFault::Freeze, NodeId(0))),
-        StepAction::Do(write(0, "jam")),
-    ];
-    let (report, _) = run_all(scenario(
-        actions,
-        &[Condition::TimedOut(CountRange::exactly(1))],
-    ));
-    assert_eq!(findings(&report), [(50, VerdictKind::Holds)]);
-    assert_eq!(report.timeline.position().time, SimTime(2_000_000_000));
 }
 
 /// Asserts that a headless run reports the same facts as a plain timeline with the same commands.

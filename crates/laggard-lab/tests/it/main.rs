@@ -1,7 +1,6 @@
 //! The integration tests of `laggard-lab`. The tests of the engine are in `laggard-engine-tests`.
 
 mod actor;
-mod causes;
 mod cost;
 mod headless;
 mod narration;

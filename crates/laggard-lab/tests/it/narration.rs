@@ -1,4 +1,5 @@
-//! The exact line that the narrator prints for each kind of event.
+//! The narrator's lines for a finished run, and for all kinds of partitions and settings. The lines
+//! of other events are checked in `tests/cases/events`.
 
 use std::sync::Arc;
 
@@ -7,11 +8,10 @@ use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, KeyId, NodeId, Probability, Seed, SimDuration, SimTime,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
-        DigestKind, HealTarget, KeyOperation, NodeFault, NodeStatus, SessionGuarantee,
-        SettingChange, WorkloadSwitch,
+        AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, DigestKind,
+        HealTarget, KeyOperation, SettingChange, WorkloadSwitch,
     },
-    data::{Timestamp, Value},
+    data::Value,
     describe_skew,
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     scenario::{Scenario, WorkloadSpec},
@@ -34,32 +34,8 @@ fn submit(at: NodeId, action: KeyOperation) -> Command {
     })
 }
 
-fn stamped(at: NodeId, value: Value, stamp: Option<i64>) -> Command {
-    submit(
-        at,
-        KeyOperation::Write {
-            value,
-            context: CausalContext::Last,
-            stamp: stamp.map(Timestamp::at),
-            ttl: None,
-        },
-    )
-}
-
 fn write(at: NodeId, value: &str) -> Command {
-    stamped(at, Value::text(value), None)
-}
-
-fn read(at: NodeId) -> Command {
-    submit(at, KeyOperation::Read)
-}
-
-/// Returns the commands that set the write level and the read level.
-fn level(level: ConsistencyLevel) -> [Command; 2] {
-    [
-        Command::Set(SettingChange::WriteLevel(level)),
-        Command::Set(SettingChange::ReadLevel(level)),
-    ]
+    submit(at, write_action(Value::text(value)))
 }
 
 fn three_replicas() -> Scenario {
@@ -69,17 +45,6 @@ fn three_replicas() -> Scenario {
         replica.name = name.into();
     }
     scenario.clients[0].name = "alice".into();
-    scenario
-}
-
-fn gossiping() -> Scenario {
-    let mut scenario = three_replicas();
-    scenario.settings.anti_entropy = Some(AntiEntropy {
-        every: SimDuration::millis(500),
-        style: AntiEntropyMode::PushPull,
-        fan_out: 2,
-        digest: DigestKind::Full,
-    });
     scenario
 }
 
@@ -120,107 +85,6 @@ fn at_once(commands: impl IntoIterator<Item = Command>) -> Vec<(u64, Command)> {
 }
 
 #[test]
-fn a_coordinator_that_receives_its_write_later_has_a_line() {
-    let commands = [
-        (0, write(A, "jam")),
-        (1_000, Command::Fault(NodeFault::Destroy, A)),
-        (0, Command::Fault(NodeFault::Restart, A)),
-    ];
-    let lines = narrate(gossiping(), commands, &[EventCategory::Stored]);
-    let own = lines
-        .iter()
-        .filter(|line| line.starts_with("ams has") && line.contains("jam"));
-    assert_eq!(own.count(), 1, "{lines:?}");
-}
-
-#[test]
-fn a_write_and_its_acknowledgement() {
-    let [quorum, _] = level(ConsistencyLevel::Quorum);
-    let lines = narrate(
-        three_replicas(),
-        at_once([quorum, write(A, "jam")]),
-        &[
-            EventCategory::Write,
-            EventCategory::Stored,
-            EventCategory::Acknowledged,
-        ],
-    );
-    let expected = [
-        "alice wrote x=jam (v2) at ams",
-        "lon has x=jam (v2)",
-        "nyc has x=jam (v2)",
-        "ams acknowledged jam (v2) to alice",
-    ];
-    assert_eq!(lines, expected);
-}
-
-#[test]
-fn a_write_acknowledged_at_once_needs_no_second_line() {
-    assert_eq!(
-        narrate(
-            three_replicas(),
-            at_once([write(A, "jam")]),
-            &[EventCategory::Acknowledged]
-        ),
-        [""; 0]
-    );
-}
-
-#[test]
-fn a_delete() {
-    let commands = [(0, stamped(A, Value::Tombstone, None)), (200, read(C))];
-    let lines = narrate(
-        three_replicas(),
-        commands,
-        &[
-            EventCategory::Write,
-            EventCategory::Stored,
-            EventCategory::Read,
-        ],
-    );
-    let expected = [
-        "alice deleted x (v2) at ams",
-        "lon has x=(deleted) (v2)",
-        "nyc has x=(deleted) (v2)",
-        "alice read (deleted) at nyc",
-    ];
-    assert_eq!(lines, expected);
-}
-
-#[test]
-fn reads_fresh_and_stale() {
-    let commands = [
-        (0, read(C)),
-        (0, write(A, "jam")),
-        (10, read(C)),
-        (100, read(C)),
-    ];
-    let lines = narrate(
-        three_replicas(),
-        commands,
-        &[EventCategory::Read, EventCategory::StaleRead],
-    );
-    let expected = [
-        "alice read tea at nyc",
-        "alice read tea at nyc  STALE: 1 version behind",
-        "alice read jam at nyc",
-    ];
-    assert_eq!(lines, expected);
-
-    let commands = [(0, write(A, "jam")), (10, write(A, "fig")), (10, read(C))];
-    assert_eq!(
-        narrate(three_replicas(), commands, &[EventCategory::StaleRead]),
-        ["alice read tea at nyc  STALE: 2 versions behind"]
-    );
-
-    let nothing = Scenario::with_replicas(1);
-    assert_eq!(
-        narrate(nothing, at_once([read(A)]), &[EventCategory::Read]),
-        ["you read nothing at n1"]
-    );
-}
-
-#[test]
 fn of_two_concurrent_writes_each_replica_says_which_it_dropped() {
     let lines = narrate(
         three_replicas(),
@@ -234,157 +98,6 @@ fn of_two_concurrent_writes_each_replica_says_which_it_dropped() {
         "lon took fig (v3), dropped jam (v2): one client wrote both; fig (v3) came later",
     ];
     assert_eq!(lines, expected);
-}
-
-#[test]
-fn equal_stamps_are_called_equal() {
-    let stamp = Some(1);
-    let commands = [
-        (0, stamped(A, Value::text("jam"), stamp)),
-        (10, stamped(C, Value::text("fig"), stamp)),
-    ];
-    let lines = narrate(three_replicas(), commands, &[EventCategory::WriteDiscarded]);
-    assert_eq!(
-        lines[0],
-        "nyc took jam (v2), dropped fig (v3): concurrent; equal timestamps, so the value decides"
-    );
-}
-
-#[test]
-fn a_write_that_loses_to_what_it_was_written_after_says_so() {
-    let behind = Command::Skew {
-        node: A,
-        offset: -5_000_000_000,
-    };
-    let commands = [(0, write(C, "tea")), (200, behind), (0, write(A, "jam"))];
-    let lines = narrate(three_replicas(), commands, &[EventCategory::WriteDiscarded]);
-    let why = "it came later, but the clock of ams was 5 s behind";
-    let expected =
-        ["ams", "lon", "nyc"].map(|node| format!("{node} kept tea (v2), dropped jam (v3): {why}"));
-    assert_eq!(lines, expected);
-}
-
-#[test]
-fn dropped_messages_name_the_partition_the_crash_or_the_link() {
-    let loss = LinkChange::Loss(Probability::ALWAYS);
-    let commands = [
-        Command::SetLink {
-            scope: LinkSelector::OneWay { from: A, to: B },
-            change: loss,
-        },
-        write(A, "jam"),
-        Command::Fault(NodeFault::Crash, C),
-    ];
-    assert_eq!(
-        narrate(
-            three_replicas(),
-            at_once(commands),
-            &[EventCategory::MessageDropped]
-        ),
-        [
-            "ams→lon jam (v2): the link lost it",
-            "ams→nyc jam (v2): nyc is down"
-        ]
-    );
-
-    let [quorum, _] = level(ConsistencyLevel::Quorum);
-    let isolate = Command::Partition {
-        name: None,
-        shape: PartitionShape::Isolate(A),
-    };
-    let lines = narrate(
-        three_replicas(),
-        [(0, quorum), (0, write(A, "jam")), (100, isolate)],
-        &[EventCategory::MessageDropped],
-    );
-    assert_eq!(
-        lines,
-        [
-            "lon→ams ack: partition 1 stopped it",
-            "nyc→ams ack: partition 1 stopped it"
-        ]
-    );
-}
-
-#[test]
-fn dropped_gossip_is_narrated_only_if_it_carried_a_missing_write() {
-    let isolate = Command::Partition {
-        name: None,
-        shape: PartitionShape::Isolate(C),
-    };
-    assert_eq!(
-        narrate(
-            gossiping(),
-            at_once([isolate.clone()]),
-            &[EventCategory::MessageDropped]
-        ),
-        [""; 0]
-    );
-
-    let mut lines = narrate(
-        gossiping(),
-        at_once([isolate, write(A, "jam")]),
-        &[EventCategory::MessageDropped],
-    );
-    assert_eq!(lines[0], "ams→nyc jam (v2): partition 1 stopped it");
-
-    lines.sort_unstable();
-    lines.dedup();
-    let expected = [
-        "ams→nyc gossip with jam (v2): partition 1 stopped it",
-        "ams→nyc jam (v2): partition 1 stopped it",
-        "lon→nyc gossip with jam (v2): partition 1 stopped it",
-    ];
-    assert_eq!(lines, expected, "nyc's own gossip has nothing to teach");
-}
-
-#[test]
-fn failures_say_what_is_certain_and_what_is_not() {
-    let fails = |scenario: Scenario, commands: Vec<(u64, Command)>| {
-        narrate(scenario, commands, &[EventCategory::Failed])
-    };
-    let [write_all, read_all] = level(ConsistencyLevel::All);
-    let down = [
-        Command::Fault(NodeFault::Crash, C),
-        write_all.clone(),
-        write(A, "jam"),
-        write(C, "fig"),
-    ];
-    assert_eq!(
-        fails(three_replicas(), at_once(down)),
-        [
-            "write by alice at ams failed: UNAVAILABLE, 3 must answer, and ams counts 2 as up; nothing was done",
-            "write by alice at nyc failed: nyc is down; nothing was done",
-        ]
-    );
-
-    let silent = [
-        Command::Fault(NodeFault::Freeze, C),
-        write_all.clone(),
-        read_all,
-        write(A, "jam"),
-        read(B),
-    ];
-    assert_eq!(
-        fails(three_replicas(), at_once(silent)),
-        [
-            "write by alice at ams failed: TIMEOUT, ams had 2 of 3 answers in time; it may have happened",
-            "read by alice at lon failed: TIMEOUT, lon had 2 of 3 answers in time",
-        ]
-    );
-
-    let crash = vec![
-        (0, write_all),
-        (0, write(A, "jam")),
-        (10, Command::Fault(NodeFault::Crash, A)),
-    ];
-    let text = "write by alice at ams failed: ams crashed before it answered; it may have happened";
-    assert_eq!(fails(three_replicas(), crash), [text]);
-
-    let mut faithful = three_replicas();
-    faithful.clients[0].policy.guarantees = vec![SessionGuarantee::ReadYourWrites];
-    let text = "read by alice at nyc failed: nyc lacks what this client has read or written (read your writes); nothing was done";
-    assert_eq!(fails(faithful, at_once([write(A, "jam"), read(C)])), [text]);
 }
 
 #[test]
@@ -438,49 +151,6 @@ fn partitions_say_what_they_separate() {
         None,
         PartitionShape::OneWay { from: A, to: C },
         "partition 1: the direction ams→nyc",
-    );
-}
-
-#[test]
-fn a_heal_counts_the_dropped_messages() {
-    let partition = Command::Partition {
-        name: None,
-        shape: PartitionShape::Isolate(C),
-    };
-    let commands = [
-        (0, partition),
-        (0, write(A, "jam")),
-        (100, Command::Heal(HealTarget::All)),
-    ];
-    assert_eq!(
-        narrate(three_replicas(), commands, &[EventCategory::Healed]),
-        ["partition 1 healed; it had stopped 1 message"]
-    );
-}
-
-#[test]
-fn crashes_and_freezes() {
-    let commands = [
-        (0, Command::Fault(NodeFault::Crash, B)),
-        (0, Command::Fault(NodeFault::Restart, B)),
-        (0, Command::Fault(NodeFault::Freeze, C)),
-        (0, write(A, "jam")),
-        (0, write(B, "fig")),
-        (100, Command::Fault(NodeFault::Thaw, C)),
-    ];
-    let lines = narrate(
-        three_replicas(),
-        commands,
-        &NodeStatus::ALL.map(EventCategory::Stands),
-    );
-    assert_eq!(
-        lines,
-        [
-            "lon crashed",
-            "lon is up again",
-            "nyc froze",
-            "nyc thawed: 2 messages had waited"
-        ]
     );
 }
 

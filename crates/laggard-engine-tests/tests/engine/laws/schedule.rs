@@ -11,7 +11,6 @@ use laggard_sim::{
     },
     data::{KeyState, Value, Version},
     net::PartitionShape,
-    protocol::CoordinatorAction,
     scenario::Scenario,
 };
 
@@ -162,14 +161,6 @@ pub(crate) fn outcomes(facts: &[Fact]) -> Vec<OperationOutcome> {
         _ => None,
     };
     facts.iter().filter_map(outcome).collect()
-}
-
-pub(crate) fn coordinator_actions(facts: &[Fact]) -> Vec<CoordinatorAction> {
-    let effort = |fact: &Fact| match &fact.kind {
-        EventKind::CoordinatorActed { effort, .. } => Some(*effort),
-        _ => None,
-    };
-    facts.iter().filter_map(effort).collect()
 }
 
 /// Returns the nodes that are replicas of key 0, and those that are not.

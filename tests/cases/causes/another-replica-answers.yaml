@@ -1,0 +1,13 @@
+# one seed: With this seed, b passes the read on to c.
+# says: asked b, but c answered
+# says: will reach c.
+# says: c is STALE
+# never says: b is STALE
+title: The replica that answered is explained, and not the one that was asked
+system: dynamodb
+seed: 3
+network: {latency: 1ms, links: [{from: a, to: c, latency: 300ms}]}
+script:
+  - write: {key: x, value: 1}
+  - {read: {key: x, at: b}, after: 10ms}
+expect: [{stale_reads: 1}]

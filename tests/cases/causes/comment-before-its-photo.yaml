@@ -1,0 +1,12 @@
+# says: Why is "writes follow reads" broken?
+# says: The earlier write is in flight, and will reach c.
+# says: c is STALE
+title: Writes follow reads is broken because the write that was read is still in flight
+network: {latency: 5ms, links: [{from: a, to: c, latency: 700ms}]}
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+script:
+  - write: {by: ann, key: photo, value: cat}
+  - {read: {by: ben, key: photo}, after: 50ms}
+  - write: {by: ben, key: comment, value: nice}
+  - pause: 2s
+expect: [{violated: writes_follow_reads}]

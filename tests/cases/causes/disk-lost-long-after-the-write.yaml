@@ -1,0 +1,10 @@
+# says: b lost its disk. 32 s You asked only b
+# says: that it lacks is 32s old
+# never says: behind for
+title: A replica that has just lost its disk has not been behind since the write
+script:
+  - write: {key: x, value: 1}
+  - {destroy: b, after: 30s}
+  - restart: b
+  - {read: {key: x, at: b}, after: 2s}
+expect: [{stale_reads: 1}]

@@ -1,0 +1,12 @@
+# why: last-read
+# says: so 2 v1 is lost. 2.1 s The replicas have nothing, but the cache has 2 v1.
+title: The explanation of a hit says that the store has lost its value
+system: redis
+cache: {}
+script:
+  - isolate: a
+  - write: {key: x, value: 2}
+  - read: {key: x}
+  - {destroy: a, after: 100ms}
+  - {read: {key: x}, after: 2s}
+expect: [{read: last, returns: 2}, {lost_writes: 1}]

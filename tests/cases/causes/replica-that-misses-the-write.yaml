@@ -1,0 +1,8 @@
+# why: v1
+# says: --why v1, at 1.00s Why is c behind?
+title: The explanation of a write names the replica that still misses it
+script:
+  - isolate: c
+  - write: {key: x, value: 1}
+  - pause: 1s
+expect: [{replica: c, key: x, holds: null}]

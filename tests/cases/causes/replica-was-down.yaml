@@ -1,0 +1,8 @@
+# says: c was down when its copy arrived. 1 s You asked only c
+title: A read is stale because its replica was down during the write
+script:
+  - crash: c
+  - write: {key: x, value: 1, at: a}
+  - {restart: c, after: 1s}
+  - read: {key: x, at: c}
+expect: [{stale_reads: 1}]

@@ -1,0 +1,12 @@
+# why: v1
+# says: It is stored at a, where nobody can read it
+# never says: Now it is visible
+title: A write is not called visible at a server that is down
+system: redis
+cluster: {replication: {primary: {durability: journal}}}
+script:
+  - isolate: a
+  - write: {key: lease, value: mine}
+  - crash: a
+  - pause: 50s
+expect: [{replica: b, key: lease, holds: null}]

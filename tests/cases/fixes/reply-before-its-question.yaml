@@ -1,0 +1,11 @@
+# says: Why is "monotonic writes" broken?
+# says: The earlier write is in flight, and will reach c.
+# says: c is STALE
+# says: --set 'every_client.guarantees=[monotonic_writes]'
+title: A write that overtakes an earlier one breaks monotonic writes, and that guarantee is its fix
+network: {latency: 5ms, links: [{from: a, to: c, latency: 600ms}]}
+script:
+  - write: {key: question, value: why, at: a}
+  - {write: {key: reply, value: because, at: b}, after: 50ms}
+  - pause: 1s
+expect: [{violated: monotonic_writes}]

@@ -1,0 +1,10 @@
+# says: a passed the request for x on to b
+# says: a acknowledged jam (v1) to you
+# never says: (v2)
+title: A forwarded write that the link duplicates is accepted once, and its client gets the answer
+cluster: {replicas: 4, conflicts: siblings, replication: {leaderless: {n: 2}}}
+network: {latency: 10ms, duplicate: 100%}
+script:
+  - write: {at: a, key: x, value: jam, level: all}
+  - pause: 1s
+expect: [{write: last, outcome: ok}, {replica: b, key: x, siblings: 1}, converged]

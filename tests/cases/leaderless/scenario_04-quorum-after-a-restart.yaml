@@ -1,0 +1,12 @@
+# says: UNAVAILABLE, 2 must answer, and a counts 1 as up
+title: A quorum write sends nothing while its quorum is down, and succeeds after a restart
+data: {x: 1}
+script:
+  - crash: b
+  - crash: c
+  - write: {at: a, key: x, value: 2, level: quorum}
+    claim: {all: [{refused: 1}, {in_flight: 0}]}
+  - restart: b
+  - write: {at: a, key: x, value: 3, level: quorum}
+  - pause: 1s
+expect: [{write: last, outcome: ok}, {replica: b, key: x, holds: 3}]

@@ -1,0 +1,10 @@
+# why: a
+# says: a has a copy of balance, but does not own it
+# says: d joined without bootstrap, so it copied nothing. 0 s You asked only d
+title: A former owner still has its copy, and a replica that joined without bootstrap has none
+system: cassandra
+data: {balance: 1}
+script:
+  - add_replica: {name: d, bootstrap: false, before: b}
+  - read: {key: balance, at: d}
+expect: [{stale_reads: 1}]
