@@ -13,11 +13,11 @@ mod judge;
 mod linear;
 mod links;
 mod many_runs;
-mod milestone;
 mod mutants;
 mod play;
 mod presets;
 mod recording;
+mod rewind;
 mod staleness;
 mod why;
 

@@ -1,13 +1,13 @@
 //! Tests of `laggard run PRESET --why` and `--set`. Many cover mistakes that rule-based
 //! explanations once made.
 
-mod caches_and_members;
 mod instants;
 mod judgement;
 mod law;
 mod names;
 mod prevention;
 mod replay;
+mod retries;
 mod sql;
 pub(crate) mod support;
 mod writes;
