@@ -224,7 +224,7 @@ fn the_page_has_every_sentence_and_question_and_loads_nothing_external() {
     let elsewhere = Regex::new(r"https?:|url\(|@import|fetch")
         .expect("a pattern")
         .find(&page);
-    assert_eq!(elsewhere.map(|it| it.as_str()), None);
+    assert_eq!(elsewhere.map(|found| found.as_str()), None);
 }
 
 #[test]
@@ -336,7 +336,10 @@ fn a_list_on_paper_has_its_lessons_in_its_order() {
         .output()
         .expect("a program");
     let sheet = String::from_utf8_lossy(&output.stdout);
-    let titles: Vec<_> = sheet.lines().filter(|it| it.starts_with("# ")).collect();
+    let titles: Vec<_> = sheet
+        .lines()
+        .filter(|line| line.starts_with("# "))
+        .collect();
     assert!(
         matches!(titles[..], [first, second] if first.ends_with("Redis") && second.ends_with("own writes")),
         "{titles:?}"

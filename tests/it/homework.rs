@@ -23,7 +23,7 @@ fn solved(lessons: &[String], student: &str) -> Homework {
     homework.answers = homework
         .questions
         .iter()
-        .map(|it| Some(it.answer))
+        .map(|question| Some(question.answer))
         .collect();
     homework
 }
@@ -53,7 +53,8 @@ fn thirty_right_homeworks_pass_and_no_copy_does() {
             assert!(!homework.score().passes(), "{number} copies the letters");
             for (index, theirs) in original.questions.iter().enumerate() {
                 let mut choices = homework.questions[index].choices.iter();
-                let same = choices.position(|it| it.text == theirs.choices[theirs.answer].text);
+                let same =
+                    choices.position(|choice| choice.text == theirs.choices[theirs.answer].text);
                 homework.answers[index] = same.or(Some(theirs.answer));
             }
             assert!(!homework.score().passes(), "{number} copies the words");

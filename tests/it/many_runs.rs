@@ -94,7 +94,7 @@ fn a_row_has_the_counts_of_the_single_run_with_its_seed_and_settings() {
         rows.iter()
             .map(|row| row["seed"].as_u64())
             .collect::<Vec<_>>(),
-        [7, 8, 9].map(|it| [Some(it); 4]).concat()
+        [7, 8, 9].map(|seed| [Some(seed); 4]).concat()
     );
     for row in rows {
         let sets = ["network.loss", "network.latency"]
@@ -149,8 +149,8 @@ fn only_successful_operations_are_timed() {
 
 #[test]
 fn csv_has_the_values_of_json_lines() {
-    let [csv, lines] =
-        ["csv", "jsonl"].map(|it| printed(&[&SWEEP[..4], &["--seeds", "1..3", "--format", it]]));
+    let [csv, lines] = ["csv", "jsonl"]
+        .map(|format| printed(&[&SWEEP[..4], &["--seeds", "1..3", "--format", format]]));
     let names: Vec<&str> = csv.lines().next().expect("a header").split(',').collect();
     assert_eq!(csv.lines().count(), 7);
     for (line, row) in csv.lines().skip(1).zip(objects(&lines)) {
@@ -191,7 +191,7 @@ fn run_with_seeds_counts_the_runs_that_go_wrong_and_names_the_first() {
         .expect("a line");
     let numbers: Vec<&str> = line
         .split(|c: char| !c.is_ascii_digit())
-        .filter(|it| !it.is_empty())
+        .filter(|digits| !digits.is_empty())
         .collect();
     assert_eq!(
         numbers,
@@ -300,7 +300,7 @@ fn wrong_usage_is_refused_with_2_and_names_the_mistake() {
     let many = format!(
         "seed_of_nothing={}",
         (0..1_001)
-            .map(|it| it.to_string())
+            .map(|number| number.to_string())
             .collect::<Vec<_>>()
             .join(",")
     );

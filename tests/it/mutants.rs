@@ -163,7 +163,10 @@ fn whatever_comes_of_a_preset_is_refused_or_judged() {
     });
     let mut played = played.into_inner().expect("no panic");
     played.sort_by(|a, b| b.time.total_cmp(&a.time));
-    let refused = played.iter().filter(|it| it.exit == Some(2)).count();
+    let refused = played
+        .iter()
+        .filter(|mutant| mutant.exit == Some(2))
+        .count();
     println!("{refused} of {count} were refused; those that took longest:");
     for Played {
         number,

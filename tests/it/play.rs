@@ -72,7 +72,7 @@ fn the_search_confirms_every_level() {
         assert_eq!(report.exit_code(), 0, "{name}: {:?}", report.findings);
         let results = check_level(&scenario);
         assert!(
-            !results.is_empty() && results.iter().all(|it| it.verdict.holds()),
+            !results.is_empty() && results.iter().all(|result| result.verdict.holds()),
             "{name}: {results:?}"
         );
     }
@@ -126,10 +126,11 @@ fn the_game_has_its_levels() {
     let levels = shipped();
     let systems: BTreeSet<&str> = levels
         .iter()
-        .filter_map(|it| Some(laggard_preset::systems::profile_of(it.scenario.system?).name))
+        .filter_map(|named| Some(laggard_preset::systems::profile_of(named.scenario.system?).name))
         .collect();
-    let is_unwinnable = |it: &&NamedLevel| {
-        it.scenario
+    let is_unwinnable = |named: &&NamedLevel| {
+        named
+            .scenario
             .level
             .as_ref()
             .is_some_and(|level| level.least_moves.is_none())
@@ -258,7 +259,7 @@ fn check_refuses_what_a_level_claims_wrongly() {
         assert_eq!(
             results
                 .iter()
-                .map(|it| it.verdict.holds())
+                .map(|result| result.verdict.holds())
                 .collect::<Vec<_>>(),
             verdicts,
             "{play}: {results:?}"
@@ -296,7 +297,7 @@ fn a_wrong_play_section_is_refused_at_its_place() {
         ),
     ] {
         let problems = laggard_preset::parse("level", text.as_bytes()).expect_err(&text);
-        assert!(problems.list().iter().any(|it| it.path.keys().last() == Some(place)), "{place}: {problems}");
+        assert!(problems.list().iter().any(|problem| problem.path.keys().last() == Some(place)), "{place}: {problems}");
     }
 }
 
@@ -305,7 +306,11 @@ fn answers(timeline: &Timeline) -> String {
     format!(
         "{:?}",
         operations
-            .map(|it| (it.invoked, it.returned, it.answer.clone()))
+            .map(|operation| (
+                operation.invoked,
+                operation.returned,
+                operation.answer.clone()
+            ))
             .collect::<Vec<_>>()
     )
 }
@@ -364,7 +369,7 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
             .history()
             .operations
             .iter()
-            .map(|it| (it.invoked.time(), it.answer.clone()))
+            .map(|operation| (operation.invoked.time(), operation.answer.clone()))
             .collect::<Vec<_>>()
     };
     let mut position = first_position(&scenario);

@@ -16,7 +16,7 @@ fn join(server: &Server, name: &str) -> Option<String> {
     let cookie = header(&answer, "set-cookie")?
         .split(';')
         .next()
-        .filter(|it| it.starts_with("laggard="))?;
+        .filter(|cookie| cookie.starts_with("laggard="))?;
     Some(format!("{CLASS}\r\nCookie: {cookie}"))
 }
 

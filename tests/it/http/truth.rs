@@ -107,7 +107,7 @@ fn an_outside_checker_finds_the_same_violations() {
         let verdicts = state["verdicts"].as_array().expect("a list");
         let own = verdicts
             .iter()
-            .find(|it| it["judged"] == "linearizable (each key)")
+            .find(|verdict| verdict["judged"] == "linearizable (each key)")
             .expect("a verdict");
         let outside = judged(&history);
         let inside = &own["verdict"];

@@ -103,8 +103,9 @@ impl CorrectStore {
         let Some(conditions) = request["Txn"]["Conditions"].as_array() else {
             return json!({"Range": self.read(&request["Range"])});
         };
-        let failure = conditions.iter().any(|it| {
-            it["ExpectedRevision"] != self.revision_of(it["Key"].as_str().expect("a key"))
+        let failure = conditions.iter().any(|condition| {
+            condition["ExpectedRevision"]
+                != self.revision_of(condition["Key"].as_str().expect("a key"))
         });
         let steps = &request["Txn"][if failure {
             "OperationsOnFailure"

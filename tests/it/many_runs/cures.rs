@@ -37,10 +37,16 @@ fn run_with_the_same_seeds_gives_each_row_again() {
         for (number, change) in (1..).zip(changes) {
             let start = format!("{number}. ");
             let expected = table.lines().find(|line| line.starts_with(&start));
-            let sets: Vec<&str> = change.iter().flat_map(|it| ["--set", it]).collect();
+            let sets: Vec<&str> = change
+                .iter()
+                .flat_map(|assignment| ["--set", assignment])
+                .collect();
             let run = output(&[&["run", preset, "--seeds", seeds], &sets]);
             let text = String::from_utf8_lossy(&run.stdout);
-            let row = text.split("\n\n").nth(1).and_then(|it| it.lines().last());
+            let row = text
+                .split("\n\n")
+                .nth(1)
+                .and_then(|paragraph| paragraph.lines().last());
             assert_eq!(
                 figures(row.expect("a table"), 0),
                 figures(expected.expect("a row"), 1),

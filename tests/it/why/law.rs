@@ -178,7 +178,7 @@ fn is_removed(text: &str, run: &Timeline, subject: &DiagnosisSubject, change: &[
     let before = Answers::of(run);
     let (own, write) = before.lines_of(anomaly);
     let mut anomalies = fixed.ledger().anomalies().iter();
-    if anomalies.any(|it| it.kind == anomaly.kind && after.lines_of(it) == (own, write)) {
+    if anomalies.any(|other| other.kind == anomaly.kind && after.lines_of(other) == (own, write)) {
         return false;
     }
     match (anomaly.kind, own) {
@@ -223,17 +223,24 @@ impl Answers {
 
     /// Returns the lines of the operation and of the write that an anomaly names.
     fn lines_of(&self, anomaly: &Anomaly) -> (Option<usize>, Option<usize>) {
-        let own = self.0.iter().find(|(_, it)| Some(it.op) == anomaly.op);
+        let own = self
+            .0
+            .iter()
+            .find(|(_, operation)| Some(operation.op) == anomaly.op);
         (
             own.map(|(line, _)| *line),
-            anomaly.write.and_then(|it| self.line_of(it)),
+            anomaly.write.and_then(|write| self.line_of(write)),
         )
     }
 
     fn line_of(&self, write: WriteId) -> Option<usize> {
-        let has_made =
-            |it: &RunOperation| it.all_accepted().iter().any(|it| it.version.id == write);
-        let (line, _) = self.0.iter().find(|(_, it)| has_made(it))?;
+        let has_made = |operation: &RunOperation| {
+            operation
+                .all_accepted()
+                .iter()
+                .any(|attempt| attempt.version.id == write)
+        };
+        let (line, _) = self.0.iter().find(|(_, operation)| has_made(operation))?;
         Some(*line)
     }
 
@@ -241,7 +248,7 @@ impl Answers {
         let writes = self
             .0
             .iter()
-            .filter(move |(_, it)| it.key == key && !it.act.is_read());
+            .filter(move |(_, operation)| operation.key == key && !operation.act.is_read());
         writes.map(|(line, _)| *line)
     }
 
@@ -264,7 +271,7 @@ impl Answers {
             Some(OperationOutcome::Found(found)) if !found.is_empty() => found
                 .all_versions()
                 .iter()
-                .map(|it| it.value.clone())
+                .map(|version| version.value.clone())
                 .collect(),
             _ => vec![Value::Tombstone],
         }

@@ -110,7 +110,7 @@ fn no_setting_prevents_a_conflict_by_choosing_its_winner_and_every_side_learns_w
                 assert!(findings.conflict_with.is_some(), "{cluster}: {findings:#?}");
                 assert_eq!(commands(&findings)[0], Command::Heal(HealTarget::All));
                 let mut named = findings.fixes.named.iter();
-                assert!(named.all(|it| !it.fix.change.set[0].contains("clocks")));
+                assert!(named.all(|tested| !tested.fix.change.set[0].contains("clocks")));
                 // A write that times out is stored anyway, so the conflict remains.
                 assert_eq!(
                     tested(&findings.fixes, "levels=quorum").outcome,

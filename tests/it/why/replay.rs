@@ -45,11 +45,11 @@ fn played(scenario: &Arc<Scenario>, seed: Seed, change: &PresetChange) -> Labora
 
 /// When each operation began and ended, and its answer.
 fn operations(history: &RunHistory) -> Vec<String> {
-    let times = history.operations.iter().map(|it| {
+    let times = history.operations.iter().map(|operation| {
         (
-            it.invoked.time(),
-            it.returned.map(|end| end.time()),
-            &it.answer,
+            operation.invoked.time(),
+            operation.returned.map(|end| end.time()),
+            &operation.answer,
         )
     });
     times.map(|operation| format!("{operation:?}")).collect()

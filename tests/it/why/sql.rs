@@ -35,7 +35,7 @@ script:
 #[test]
 fn each_fix_of_the_saved_profile_has_its_own_price() {
     let about = |took: Option<SimDuration>, millis| {
-        took.is_some_and(|it| (millis..millis + 5).contains(&(it.0 / 1_000_000)))
+        took.is_some_and(|took| (millis..millis + 5).contains(&(took.0 / 1_000_000)))
     };
     for system in ["postgres", "mariadb"] {
         for mut timeline in runs(&saved_profile(system)).take(3) {

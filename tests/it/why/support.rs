@@ -52,7 +52,7 @@ pub(crate) fn try_everything(kind: AnomalyKind, timeline: &mut Timeline) -> FixR
 #[track_caller]
 pub(crate) fn tested<'a>(report: &'a FixReport, setting: &str) -> &'a TestedFix {
     let mut all = report.named.iter().chain(&report.others);
-    all.find(|it| it.fix.change.set[0].contains(setting))
+    all.find(|tested| tested.fix.change.set[0].contains(setting))
         .expect(setting)
 }
 

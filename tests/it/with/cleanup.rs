@@ -140,7 +140,8 @@ fn the_command_and_its_children_end_when_the_program_is_killed() {
     output.read_exact(&mut [0]).expect("the command runs");
     // The watchdog starts just after the command.
     let is_watchdog = |id: &str| {
-        fs::read_to_string(format!("/proc/{id}/cmdline")).is_ok_and(|it| it.contains("family"))
+        fs::read_to_string(format!("/proc/{id}/cmdline"))
+            .is_ok_and(|command| command.contains("family"))
     };
     let children = format!("/proc/{0}/task/{0}/children", child.id());
     while !fs::read_to_string(&children)

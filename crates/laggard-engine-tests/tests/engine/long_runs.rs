@@ -23,7 +23,7 @@ fn a_run_that_is_too_long_says_what_was_cut_off() {
     let findings: Vec<String> = report
         .findings
         .iter()
-        .map(|it| format!("{}: {:?}", it.what, it.verdict))
+        .map(|finding| format!("{}: {:?}", finding.what, finding.verdict))
         .collect();
     assert_eq!(findings.len(), 2, "{findings:?}");
     assert!(

@@ -87,9 +87,9 @@ fn a_strategy_is_tried_for_the_whole_run_although_a_step_chose_another() {
     ];
     let preset = shop("1ms", "fill: lease", &steps);
     let explained = explain(preset.clone());
-    let mut changes = explained.fixes.iter().map(|it| &it.fix.change);
+    let mut changes = explained.fixes.iter().map(|tested| &tested.fix.change);
     let lease = changes
-        .find(|it| it.description == "a lease for each fill")
+        .find(|change| change.description == "a lease for each fill")
         .expect("a lease");
     let run = play(preset.with_changes(&lease.set).expect("a preset"));
     assert_eq!(run.ledger().tally.stale_reads, 0);
@@ -102,7 +102,9 @@ fn the_figures_of_a_run_have_the_hit_rate_and_the_load_on_the_store() {
     let mut pooled = PooledFigures::default();
     pooled.add(Seed(1), &figures);
     let text = |name: &str| {
-        let figure = Figure::all().find(|it| it.name == name).expect("a figure");
+        let figure = Figure::all()
+            .find(|figure| figure.name == name)
+            .expect("a figure");
         figure.text(pooled.estimates().get(figure).expect("a value"))
     };
     assert_eq!([text("cache_hits"), text("cache_loads")], ["75 %", "25 %"]);

@@ -96,7 +96,10 @@ fn stale_reads_keep_their_measured_order_and_size() {
         } else if cell.measured == 0.0 {
             assert!(cell.simulated == 0.0, "{}", cell.name);
         }
-        for lower in cells.iter().filter(|it| cell.measured > 2.0 * it.measured) {
+        for lower in cells
+            .iter()
+            .filter(|other| cell.measured > 2.0 * other.measured)
+        {
             assert!(
                 cell.simulated > lower.simulated,
                 "{} against {}",

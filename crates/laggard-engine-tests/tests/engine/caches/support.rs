@@ -45,7 +45,9 @@ pub(super) fn play(scenario: Scenario) -> Timeline {
 
 pub(super) fn reads(run: &Timeline) -> Vec<&RunOperation> {
     let operations = run.history().operations.iter();
-    operations.filter(|it| it.act.is_read()).collect()
+    operations
+        .filter(|operation| operation.act.is_read())
+        .collect()
 }
 
 pub(super) fn found(read: &RunOperation) -> &KeyState {

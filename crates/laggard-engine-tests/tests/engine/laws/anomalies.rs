@@ -195,7 +195,8 @@ impl Observer for LogObserver {
                 }
                 AnomalyKind::LostUpdate => {
                     let is_acknowledged = write.is_some_and(|write| write.acked.is_some());
-                    if !is_acknowledged || anomaly.write.is_some_and(|it| lost.contains(&it)) {
+                    if !is_acknowledged || anomaly.write.is_some_and(|write| lost.contains(&write))
+                    {
                         mistakes.push(format!("not overwritten: {anomaly:?} {write:?}"));
                     }
                 }

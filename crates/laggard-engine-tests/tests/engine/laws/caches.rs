@@ -250,7 +250,7 @@ fn an_entry_is_outdated_exactly_if_it_differs_from_the_store_at_rest() {
                 for (key, entry) in simulation.cache_entries() {
                     let owner = simulation.owners(key).next().expect("a replica");
                     let differs = shown(&entry.value) != shown(&simulation.shown(owner, key));
-                    prop_assert_eq!(entries.iter().any(|it| it.key == key), differs);
+                    prop_assert_eq!(entries.iter().any(|outdated| outdated.key == key), differs);
                 }
             }
 
@@ -261,10 +261,10 @@ fn an_entry_is_outdated_exactly_if_it_differs_from_the_store_at_rest() {
                 .settings()
                 .cache
                 .as_ref()
-                .is_some_and(|it| it.capacity.is_some());
+                .is_some_and(|cache| cache.capacity.is_some());
             for entry in entries
                 .iter()
-                .filter(|it| it.expires.is_none() && !has_limit)
+                .filter(|entry| entry.expires.is_none() && !has_limit)
             {
                 prop_assert_eq!(simulation.cached(entry.key), Some(&entry.cached));
             }
@@ -372,7 +372,11 @@ fn every_stale_answer_of_the_cache_has_a_named_race_while_the_store_has_no_fault
         let mut steps = vec![Move::Apply(Command::Set(SettingChange::Cache(Some(
             change,
         ))))];
-        steps.extend(moves.iter().map(|it| any_cache_move(&mut Dice::new(it))));
+        steps.extend(
+            moves
+                .iter()
+                .map(|rolls| any_cache_move(&mut Dice::new(rolls))),
+        );
         steps.push(Move::Apply(Command::Workload(WorkloadSwitch::Stop)));
         play(&mut timeline, &steps);
         for read in timeline.history().operations.iter() {

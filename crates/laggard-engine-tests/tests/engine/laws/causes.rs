@@ -77,7 +77,7 @@ fn without(text: &str, run: &Timeline, anomaly: &Anomaly, cause: &Cause) -> Stri
     let last = run
         .log()
         .iter()
-        .rfind(|it| it.position.step < anomaly.position.step);
+        .rfind(|logged| logged.position.step < anomaly.position.step);
     let last = last.expect("a command before the anomaly");
     lines.truncate(line_of(last) + 1);
     let seconds = anomaly
@@ -114,7 +114,7 @@ fn every_anomaly_has_a_cause_and_is_gone_without_the_faults_that_it_names() {
             let other = play(&changed);
             let mut anomalies = other.ledger().anomalies().iter();
             let wanted = identity(&run, anomaly);
-            let recurs = anomalies.any(|it| identity(&other, it) == wanted);
+            let recurs = anomalies.any(|candidate| identity(&other, candidate) == wanted);
             assert!(!recurs, "{context}\nIt also happens in:\n{changed}");
             tested += 1;
         }

@@ -407,7 +407,7 @@ fn replay_with(
             }
         }
 
-        let earlier = timeline.log()[..index].iter().map(|it| &it.command);
+        let earlier = timeline.log()[..index].iter().map(|logged| &logged.command);
         let Some(command) = commands.applied_to(&logged.command, &earlier) else {
             continue;
         };
@@ -547,7 +547,8 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
                                         laggard_sim::action::SessionGuarantee::ReadYourWrites
                                     )
                             );
-                            let still_misses = finding.is_some_and(|it| !it.returns_missed_write);
+                            let still_misses =
+                                finding.is_some_and(|finding| !finding.returns_missed_write);
                             happens == Some(true) || (is_judged_by_value && still_misses)
                         }
                         FixOutcome::Prevents => {

@@ -77,7 +77,7 @@ fn play(
         let answer = timeline
             .history()
             .operation(op)
-            .and_then(|it| it.answer.as_ref());
+            .and_then(|operation| operation.answer.as_ref());
         if let Some(OperationOutcome::Found(found)) = answer {
             on_read(&timeline, at, found);
         }
@@ -125,7 +125,7 @@ fn expiry_alone_causes_no_anomaly() {
         // Two clients can lose an update with or without expiry.
         let anomalies = timeline.ledger().anomalies().iter();
         let anomalies: Vec<_> = anomalies
-            .filter(|it| it.kind != AnomalyKind::LostUpdate)
+            .filter(|anomaly| anomaly.kind != AnomalyKind::LostUpdate)
             .collect();
         prop_assert!(anomalies.is_empty(), "{anomalies:?}");
         prop_assert_eq!(timeline.ledger().lost_writes(timeline.simulation()), 0);

@@ -29,9 +29,10 @@ fn for_presets(mut check: impl FnMut(&Timeline, &str)) {
 fn has_unjudged_read(run: &Timeline) -> bool {
     let operations = || run.history().operations.iter();
     operations().any(|read| {
-        let mut writes = operations().filter_map(|it| it.accepted.as_ref());
+        let mut writes = operations().filter_map(|operation| operation.accepted.as_ref());
         matches!(&read.answer, Some(OperationOutcome::Found(found)) if found.is_empty())
-            && writes.any(|it| it.version.key == read.key && it.version.value.is_tombstone())
+            && writes
+                .any(|write| write.version.key == read.key && write.version.value.is_tombstone())
     })
 }
 
@@ -54,10 +55,12 @@ fn a_lost_update_follows_a_read_that_lacks_another_clients_acknowledged_write() 
     for_presets(|run, text| {
         let operations = || run.history().operations.iter();
         let anomalies = run.ledger().anomalies().iter();
-        for lost in anomalies.filter(|it| it.kind == AnomalyKind::LostUpdate) {
-            let update = operations().find(|it| Some(it.op) == lost.op).expect(text);
+        for lost in anomalies.filter(|anomaly| anomaly.kind == AnomalyKind::LostUpdate) {
+            let update = operations()
+                .find(|operation| Some(operation.op) == lost.op)
+                .expect(text);
             let overwritten = operations()
-                .find(|it| it.write() == lost.write)
+                .find(|operation| operation.write() == lost.write)
                 .expect(text);
             let client = update.client;
             assert_ne!(client, overwritten.client, "{text}");
@@ -69,12 +72,22 @@ fn a_lost_update_follows_a_read_that_lacks_another_clients_acknowledged_write() 
             }
 
             let read = operations()
-                .filter(|it| (it.client, it.key) == (client, update.key) && it.op < update.op)
-                .rfind(|it| it.answer.as_ref().is_some_and(OperationOutcome::is_ok))
+                .filter(|operation| {
+                    (operation.client, operation.key) == (client, update.key)
+                        && operation.op < update.op
+                })
+                .rfind(|operation| {
+                    operation
+                        .answer
+                        .as_ref()
+                        .is_some_and(OperationOutcome::is_ok)
+                })
                 .expect(text);
             assert!(read.act.is_read(), "{text}");
             assert!(
-                read.versions().iter().all(|it| Some(it.id) != lost.write),
+                read.versions()
+                    .iter()
+                    .all(|version| Some(version.id) != lost.write),
                 "{text}"
             );
         }

@@ -166,7 +166,8 @@ impl WatchedRun {
     /// Returns how often the counter at `node` includes each increment.
     fn counts_at(&self, node: NodeId) -> Vec<(OperationId, i64)> {
         let held = self.timeline.simulation().held(node, self.likes);
-        let Some(&Value::Number(mut value)) = held.versions().first().map(|it| &it.value) else {
+        let Some(&Value::Number(mut value)) = held.versions().first().map(|version| &version.value)
+        else {
             return Vec::new();
         };
         let mut counts = Vec::new();
@@ -187,7 +188,9 @@ impl WatchedRun {
 
     fn repeated_writes(&self) -> usize {
         let operations = self.timeline.history().operations.iter();
-        operations.filter(|it| it.attempts.is_some()).count()
+        operations
+            .filter(|operation| operation.attempts.is_some())
+            .count()
     }
 
     /// Checks that each answer is true: a refused increment is never counted, and an acknowledged
@@ -225,9 +228,9 @@ impl WatchedRun {
         let judged = ConsistencyChecker::default().follow(timeline.history(), 0, simulation);
         let verdict = judged
             .iter()
-            .find(|it| it.subject == VerdictSubject::Linearizable);
+            .find(|judged| judged.subject == VerdictSubject::Linearizable);
         let by_values = is_violated_by_values(timeline.history(), simulation) == Ok(true);
-        match verdict.map(|it| &it.verdict) {
+        match verdict.map(|judged| &judged.verdict) {
             Some(Verdict::Holds) => prop_assert!(!by_values),
             Some(Verdict::Violated(evidence)) => prop_assert!(by_values, "{evidence:?}"),
             Some(Verdict::Unknown(_)) | None => {}
@@ -312,7 +315,9 @@ fn the_attempts_of_a_driver_are_one_write_in_the_run_and_in_its_export() {
     for_draws(runs(20, 300), 552, &moves, |moves| {
         let run = WatchedRun::play(&scenario, TimeoutHandling::default(), &moves);
         let operations = run.timeline.history().operations.iter();
-        repeated += operations.filter(|it| it.all_accepted().len() > 1).count();
+        repeated += operations
+            .filter(|operation| operation.all_accepted().len() > 1)
+            .count();
         run.check_linearizability()
     });
     assert!(repeated >= min_coverage(10, 1), "{repeated}");

@@ -413,7 +413,11 @@ impl Oracle {
     }
 
     fn record_rejection(&mut self, id: WriteId, step: u64) {
-        for write in self.writes.iter_mut().filter(|it| it.version.id == id) {
+        for write in self
+            .writes
+            .iter_mut()
+            .filter(|write| write.version.id == id)
+        {
             write.beaten.get_or_insert(step);
         }
     }
