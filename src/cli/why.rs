@@ -11,7 +11,7 @@ use std::{
 };
 
 use laggard_explain::{
-    Explanation, Narrator, ToldRead,
+    Explanation, Narrator, ReportedRead,
     cause::Cause,
     diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, WriteHistory},
     kept_conflict_text,
@@ -252,7 +252,7 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, Qu
             return Err(QuestionError::NothingRead);
         };
         timeline.seek(read.position);
-        let last_read = ToldRead {
+        let last_read = ReportedRead {
             is_judged: false,
             op: read.op,
             node: read.node,

@@ -9,7 +9,8 @@ use laggard_run::{
 use laggard_sim::{KeyId, NodeId, OperationId, action::Command};
 
 use crate::{
-    ToldRead, cause::is_failure, find_conflicts, subject::DiagnosisSubject, told_read::root_cause,
+    ReportedRead, cause::is_failure, find_conflicts, reported_read::root_cause,
+    subject::DiagnosisSubject,
 };
 
 /// The number of recent operations in which newer ones than the latest anomaly are looked for.
@@ -33,7 +34,7 @@ impl ShownProblem {
     ///
     /// It is the read that was `told` last, if something is wrong with it or the script has judged
     /// it. Otherwise it is the latest anomaly, unless a newer operation has taken its place.
-    pub fn of(timeline: &Timeline, told: Option<ToldRead>) -> Option<Self> {
+    pub fn of(timeline: &Timeline, told: Option<ReportedRead>) -> Option<Self> {
         let told_problem = told.map(|read| Self::of_read(timeline, read));
         if told_problem.as_ref().is_some_and(Self::is_wrong_answer) {
             return told_problem;
@@ -83,7 +84,7 @@ impl ShownProblem {
         }
     }
 
-    fn of_read(timeline: &Timeline, read: ToldRead) -> Self {
+    fn of_read(timeline: &Timeline, read: ReportedRead) -> Self {
         Self {
             subject: read.subject(timeline),
             read: Some(read.op),
@@ -97,7 +98,7 @@ impl ShownProblem {
         if let Some(failure) = repeated_failure(timeline, operation) {
             return Some(Self::of_anomaly(Arc::new(failure)));
         }
-        ToldRead::of(timeline, operation.op).map(|read| Self::of_read(timeline, read))
+        ReportedRead::of(timeline, operation.op).map(|read| Self::of_read(timeline, read))
     }
 
     fn is_wrong_answer(&self) -> bool {

@@ -21,10 +21,10 @@ mod reload;
 #[cfg(feature = "reload")]
 mod reload_plan;
 mod replay;
+mod reported_read;
 pub(crate) mod request;
 mod restart;
 mod state;
-mod told_read;
 mod travel;
 
 #[cfg(test)]
@@ -168,7 +168,7 @@ impl Laboratory {
     /// Returns a snapshot of the current instant, with a copy of the run and the state of the
     /// script, the clock and the diagnoses.
     pub fn snapshot(&mut self) -> Snapshot {
-        self.diagnoses.told_read = self.told_read();
+        self.diagnoses.reported_read = self.reported_read();
         self.end_comparison_if_pruned();
         // Allow several slices, because a fast run performs that many steps between two snapshots.
         self.advance_comparison(self.slice.map_or(usize::MAX, |slice| 3 * slice));
@@ -188,7 +188,7 @@ impl Laboratory {
             explained: self.diagnoses.explained,
             explains_latest: self.diagnoses.explains_latest,
             explanation,
-            told_read: self.diagnoses.told_read,
+            reported_read: self.diagnoses.reported_read,
             convergence_plan: self.diagnoses.convergence_plan(),
             clock: self.clock,
             pause_kind: self.pause_kind(),
@@ -263,7 +263,7 @@ impl Laboratory {
     /// Works on the diagnoses for one slice.
     pub(crate) fn advance_diagnoses(&mut self) {
         if self.replay.is_none() {
-            self.diagnoses.told_read = self.told_read();
+            self.diagnoses.reported_read = self.reported_read();
             self.diagnoses.advance(&self.timeline, self.clock);
         }
     }
@@ -275,7 +275,7 @@ impl Laboratory {
 
     /// Completes the diagnosis that the user asked for.
     pub fn finish_diagnosis(&mut self) {
-        self.diagnoses.told_read = self.told_read();
+        self.diagnoses.reported_read = self.reported_read();
         loop {
             self.diagnoses.advance_subject(&self.timeline, self.clock);
             if self.diagnoses.is_answered() {

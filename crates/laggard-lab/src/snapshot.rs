@@ -57,7 +57,7 @@ use crate::{
     speed::Speed,
 };
 use laggard_explain::{
-    EventLine, Explanation, ShownProblem, ToldRead,
+    EventLine, Explanation, ReportedRead, ShownProblem,
     diagnosis::{DeliveryPreviews, RepairPlan},
     find_conflicts, preview_deliveries,
 };
@@ -112,7 +112,7 @@ pub struct Snapshot {
     /// The answer to the user's question, in sentences.
     pub explanation: Explanation,
     /// The read that the script just judged, or that just ended.
-    pub told_read: Option<ToldRead>,
+    pub reported_read: Option<ReportedRead>,
     /// The commands that make all replicas agree, as far as the diagnosis has found them.
     pub convergence_plan: Option<RepairPlan>,
     /// Whether the clock is running.
@@ -401,7 +401,7 @@ impl Snapshot {
             explained: None,
             explains_latest: false,
             explanation: Explanation::default(),
-            told_read: None,
+            reported_read: None,
             convergence_plan: None,
             clock: ClockState::Stopped,
             pause_kind: PauseKind::Chosen,
@@ -515,7 +515,7 @@ impl Snapshot {
 
     /// Returns what would be explained if the user asked "why?" now.
     pub fn shown_problem(&self) -> Option<ShownProblem> {
-        ShownProblem::of(&self.run, self.told_read)
+        ShownProblem::of(&self.run, self.reported_read)
     }
 
     /// Returns the number of anomalies on this branch.

@@ -5,7 +5,7 @@ use laggard_sim::{KeyId, NodeId, OperationId, RunPosition};
 
 use crate::snapshot::ClockState;
 use laggard_explain::{
-    Explanation, Narrator, ShownProblem, ToldRead,
+    Explanation, Narrator, ReportedRead, ShownProblem,
     cause::{Cause, StepKind},
     diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
 };
@@ -85,7 +85,7 @@ pub(super) struct ActiveDiagnoses {
     /// If true, the shown problem is explained instead of that replica, provided there is one.
     pub(super) explains_latest: bool,
     /// The read that is being narrated. A question about its replica and key refers to this read.
-    pub(super) told_read: Option<ToldRead>,
+    pub(super) reported_read: Option<ReportedRead>,
     /// The problem that the screen showed when the user asked. Later anomalies do not replace it.
     pub(super) kept_problem: Option<ShownProblem>,
     cause: Option<KnownCause>,
@@ -112,7 +112,7 @@ impl ActiveDiagnoses {
     /// Returns what the user asked about, or `None` if the run has no such replica or key.
     fn question(&self, timeline: &Timeline) -> Option<Question> {
         let (node, key) = self.explained?;
-        let shown = || ShownProblem::of(timeline, self.told_read);
+        let shown = || ShownProblem::of(timeline, self.reported_read);
         if self.explains_latest
             && let Some(problem) = self.kept_problem.clone().or_else(shown)
         {
@@ -138,8 +138,8 @@ impl ActiveDiagnoses {
         })
     }
 
-    fn explained_read(&self) -> Option<ToldRead> {
-        self.told_read
+    fn explained_read(&self) -> Option<ReportedRead> {
+        self.reported_read
             .filter(|read| Some((read.node, read.key)) == self.explained)
     }
 

@@ -16,7 +16,7 @@ use crate::{cause::loss_of, subject::DiagnosisSubject};
 
 /// The read that was reported to the user last, and that a question may refer to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ToldRead {
+pub struct ReportedRead {
     /// The read operation.
     pub op: OperationId,
     /// The replica that answered. After routing or redirection, it may differ from the client's own
@@ -28,7 +28,7 @@ pub struct ToldRead {
     pub is_judged: bool,
 }
 
-impl ToldRead {
+impl ReportedRead {
     /// `None` unless the operation is a read that has ended.
     pub fn of(timeline: &Timeline, op: OperationId) -> Option<Self> {
         let operation = timeline.history().operation(op)?;

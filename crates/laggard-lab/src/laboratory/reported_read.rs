@@ -10,12 +10,12 @@ use laggard_sim::{
 };
 
 use super::state::{Laboratory, PerformedStep};
-use laggard_explain::ToldRead;
+use laggard_explain::ReportedRead;
 
 impl Laboratory {
     /// Returns the read that the script has just judged, or else the read that has just ended.
     /// Returns `None` during a question, because a question is about a future read.
-    pub(super) fn told_read(&self) -> Option<ToldRead> {
+    pub(super) fn reported_read(&self) -> Option<ReportedRead> {
         let commands = &self.timeline.log()[..self.timeline.applied_commands()];
         let is_by_script = commands
             .last()
@@ -31,16 +31,16 @@ impl Laboratory {
             None => None,
         };
 
-        let judged = judged.map(|read| ToldRead {
+        let judged = judged.map(|read| ReportedRead {
             is_judged: true,
             ..read
         });
-        judged.or_else(|| ToldRead::newest(&self.timeline))
+        judged.or_else(|| ReportedRead::newest(&self.timeline))
     }
 
     /// Returns the read that answered a question since the previous prompt, or else the last read
     /// if a claim refers to it.
-    fn judged_read(&self) -> Option<ToldRead> {
+    fn judged_read(&self) -> Option<ReportedRead> {
         let step = |performed: &PerformedStep| &self.scenario.script[performed.step];
         let (sentence, earlier) = self
             .performed_steps
@@ -64,7 +64,7 @@ impl Laboratory {
                 return None;
             }
             let last = self.timeline.ledger().last_read.as_ref()?;
-            return ToldRead::of(&self.timeline, last.op);
+            return ReportedRead::of(&self.timeline, last.op);
         };
 
         let client = submitted(step(answer))?.client;
@@ -79,7 +79,7 @@ impl Laboratory {
                     && *operation.act == KeyOperation::Read
                     && operation.invoked.position <= answer.position
             })?;
-        ToldRead::of(&self.timeline, read.op)
+        ReportedRead::of(&self.timeline, read.op)
     }
 }
 
