@@ -310,7 +310,7 @@ impl Laboratory {
             self.timeline.next_at()
         };
         let other_run = self.comparison.as_ref().and_then(ComparisonRun::wakes_at);
-        let awaited = awaited.filter(|limit| limit.0 < u64::MAX);
+        let awaited = awaited.filter(|limit| *limit < SimTime::MAX);
         let candidates = [event, other_run, awaited, self.stops.invitation_at];
         candidates.into_iter().flatten().min()
     }
@@ -380,13 +380,7 @@ impl Laboratory {
             Request::CancelReplay => self.cancel_replay(),
             Request::Wait(span) => {
                 self.stop();
-                self.fast_forward_to = Some(SimTime(
-                    self.timeline
-                        .position()
-                        .time
-                        .as_nanos()
-                        .saturating_add(span.0),
-                ));
+                self.fast_forward_to = Some(self.timeline.position().time + span);
             }
             Request::RunUntil(goal, key) => self.run_until(goal, key, ClockState::Stopped),
             Request::RunThrough(goal) => self.run_until(goal, self.focus, self.chosen_clock),

@@ -47,7 +47,7 @@ impl Snapshot {
             .speed
             .virtual_span(Duration::from_secs(1))
             .max(BUSY_PERIOD);
-        let period_number = |time: SimTime| time.0 / period.0;
+        let period_number = |time: SimTime| time.since(SimTime::ZERO).whole(period);
         let key = BusyCaptionKey {
             generation: self.run.generation(),
             focus: self.focus,

@@ -101,7 +101,7 @@ impl Snapshot {
         let timeout = self.view.settings.timeout;
         let out = self.link_latency(from, to);
         let back = self.link_latency(to, from);
-        if !self.has_fixed_latency(from, to) || out.0.saturating_add(back.0) <= timeout.0 {
+        if !self.has_fixed_latency(from, to) || out + back <= timeout {
             return String::new();
         }
         let timeout = short_duration(timeout);

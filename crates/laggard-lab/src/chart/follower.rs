@@ -184,7 +184,7 @@ impl Follower {
             return;
         }
 
-        if to.time.since(from.time).0 > to.time.as_nanos() / COLUMNS {
+        if to.time.since(from.time).as_nanos() > to.time.as_nanos() / COLUMNS {
             for node in self.simulation.node_ids() {
                 let unknown = Holding {
                     from,

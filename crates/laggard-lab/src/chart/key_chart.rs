@@ -200,7 +200,7 @@ impl KeyChart {
         holdings.push(holding);
         if holdings.len() > MAX_HOLDINGS {
             let periods = MAX_HOLDINGS as u64 / 2;
-            self.coarsen((now.0 / periods + 1).next_power_of_two());
+            self.coarsen((now.as_nanos() / periods + 1).next_power_of_two());
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_sim::{SimDuration, SimTime, data::Version};
+use laggard_sim::{SimTime, data::Version};
 
 use crate::snapshot::{Snapshot, gossip_scaling::MAX_ROUNDS};
 
@@ -31,7 +31,7 @@ impl Spread {
 
         let mut counts = Vec::new();
         for round in 0..=MAX_ROUNDS {
-            let end = record.accepted.time + SimDuration(period.0.saturating_mul(round));
+            let end = record.accepted.time + period * round;
             let count = arrivals.iter().flatten().filter(|at| **at <= end).count();
             let is_everywhere = count == arrivals.len();
             if is_everywhere || end <= simulation.position().time {

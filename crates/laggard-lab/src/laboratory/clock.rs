@@ -150,7 +150,7 @@ impl Laboratory {
         }
         let mut later = previous + WRITE_GAP;
         if let Some(next) = self.timeline.next_at() {
-            let halfway = now + SimDuration(next.since(now).0.div_ceil(2));
+            let halfway = now + next.since(now).div_ceil(2);
             later = later.min(halfway);
         }
         self.timeline.rest_until(later);

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use laggard_run::CommandSource;
-use laggard_sim::{KeyId, SimDuration, SimTime, action::Command};
+use laggard_sim::{KeyId, SimTime, action::Command};
 
 use super::state::{Laboratory, StaleReadAction};
 use crate::{snapshot::freshness::staleness, speed::Speed};
@@ -27,7 +27,7 @@ impl Laboratory {
             let copies = messages.iter().filter(|message| message.carries.is_some());
             let now = self.timeline.position().time;
             let delay = copies.map(|copy| copy.arrives.since(now)).min();
-            self.stops.invitation_at = delay.map(|delay| now + SimDuration(delay.0 / 4 * 3));
+            self.stops.invitation_at = delay.map(|delay| now + delay / 4 * 3);
         }
     }
 

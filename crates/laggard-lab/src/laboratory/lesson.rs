@@ -431,7 +431,7 @@ impl Laboratory {
                     target.reached_at(&self.timeline).unwrap_or(limit)
                 };
                 let is_long = self.speed.wall_duration(end.since(now)) > LONG_LESSON_WAIT;
-                let lead_in_start = SimTime(end.0.saturating_sub(LEAD_IN.0));
+                let lead_in_start = now + end.since(now).saturating_sub(LEAD_IN);
                 (is_long && lead_in_start > now).then_some(lead_in_start)
             }
             (_, RunTarget::Time(_)) if self.speed.wall_duration(limit.since(now)) > LONG_WAIT => {

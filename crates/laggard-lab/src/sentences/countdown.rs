@@ -10,6 +10,8 @@ pub fn countdown_text(left: SimDuration) -> String {
     if left < second {
         short_duration(left)
     } else {
-        short_duration(SimDuration::secs(left.0.div_ceil(second.0)))
+        short_duration(SimDuration::secs(
+            left.as_nanos().div_ceil(second.as_nanos()),
+        ))
     }
 }

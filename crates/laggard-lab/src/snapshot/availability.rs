@@ -375,7 +375,7 @@ impl Snapshot {
         let links = [network.profile(asker, other), network.profile(other, asker)];
         let [out, back] =
             links.map(|link| link.delay.tail_latency().scaled(network.latency_percent));
-        let longest_wait = SimDuration(out.0.saturating_add(back.0).saturating_mul(round_trips));
+        let longest_wait = (out + back) * round_trips;
         let is_sure = links.iter().all(|link| link.loss.is_never())
             && longest_wait < self.view.settings.timeout
             && simulation.believes_up(asker, other);

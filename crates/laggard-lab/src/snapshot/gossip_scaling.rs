@@ -70,9 +70,9 @@ impl Gossip {
             AntiEntropyMode::Pull => "pull",
             AntiEntropyMode::PushPull => "push_pull",
         };
-        let every = self.settings.every.0;
+        let every = self.settings.every.as_nanos();
         let fan_out = usize::from(self.settings.fan_out).min(replicas - 1);
-        let latency = self.latency.0;
+        let latency = self.latency.as_nanos();
         let text = format!(
             "{{title: Gossip, data: {{x: 0}}, network: {{latency: {latency}ns}}, \
              cluster: {{replicas: {replicas}, replication: {{leaderless: \
@@ -107,7 +107,7 @@ impl Gossip {
                 .position()
                 .time
                 .as_nanos()
-                .div_ceil(self.settings.every.0);
+                .div_ceil(self.settings.every.as_nanos());
             if reached >= replicas {
                 return u32::try_from(round).ok();
             }
