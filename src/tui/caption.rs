@@ -56,7 +56,7 @@ impl<'a> Caption<'a> {
             return Self::of_headline(styles, headline);
         }
         if let Some(finding) = notice::finding(ui, snapshot) {
-            return Self::of_headline(styles, split_first_sentence(&finding));
+            return Self::of_headline(styles, finding);
         }
 
         let latest = snapshot.caption();

@@ -1,7 +1,11 @@
 //! The notice in the status row: the response to the last key, the reason why it was refused, or a
 //! warning. It is never bold, because the caption above it tells what happens in the run.
 
-use laggard_lab::{Snapshot, StatusMessage, caption::CaptionKind};
+use laggard_lab::{
+    Snapshot, StatusMessage,
+    caption::CaptionKind,
+    sentences::{Headline, RUNS_DIFFER},
+};
 use laggard_term::{
     paint::wrap_words,
     theme::{ColourRole, Styles},
@@ -50,16 +54,19 @@ impl Notice {
 
 /// Returns the message with which the laboratory has stopped at an anomaly or at the difference
 /// between two runs. It is about the run, so it belongs in the caption.
-pub(super) fn finding(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+pub(super) fn finding(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
     let text = response(ui, snapshot)?;
-    match &snapshot.notification.message {
-        Some(StatusMessage::RunsDiffer(found) | StatusMessage::Anomaly(found))
-            if *found == text =>
-        {
-            Some(text)
-        }
+    match shown_message(&text, snapshot)? {
+        StatusMessage::RunsDiffer(difference) => Some(Headline::new(RUNS_DIFFER, difference)),
+        StatusMessage::Anomaly(anomaly) => Some(Headline::new(anomaly, "")),
         _ => None,
     }
+}
+
+/// Returns the laboratory's latest message, if `text` is that message.
+fn shown_message<'a>(text: &str, snapshot: &'a Snapshot) -> Option<&'a StatusMessage> {
+    let message = snapshot.notification.message.as_ref();
+    message.filter(|message| message.to_string() == text)
 }
 
 /// Returns the response to the last key press, unless the latest event of the run is newer or says
@@ -68,12 +75,7 @@ fn response(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     let Some(StatusLine::Done(text)) = &ui.status.line else {
         return None;
     };
-    let message = snapshot
-        .notification
-        .message
-        .as_ref()
-        .filter(|message| message.to_string() == *text);
-    let is_superseded = match message {
+    let is_superseded = match shown_message(text, snapshot) {
         Some(
             StatusMessage::StaleRead
             | StatusMessage::StaleReadReached(_)

@@ -40,7 +40,7 @@ pub use settings::{
     Setting, cache_strategy_meaning, level_error_text, level_names, overlap_text, setting_meaning,
 };
 pub(crate) use status::ANOMALY_SEARCH_LIMIT;
-pub use status::StatusMessage;
+pub use status::{RUNS_DIFFER, StatusMessage};
 
 #[cfg(test)]
 mod tests;

@@ -56,7 +56,7 @@ impl DifferenceWatch {
                 let client = capitalize(this.simulation().names().client(one.client));
                 let owner = possessive(&client);
                 return Some(format!(
-                    "Here the two runs first differ. {owner} {} {} in this run, and {} in the other.",
+                    "{owner} {} {} in this run, and {} in the other.",
                     one.act.verb(),
                     Answer::of(one).text(),
                     Answer::of(two).text()

@@ -1,5 +1,7 @@
 //! A text in two parts, of which a screen shows the first in bold.
 
+use std::fmt;
+
 /// A first sentence, and the text that follows it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Headline {
@@ -7,6 +9,23 @@ pub struct Headline {
     pub lead: String,
     /// The other sentences. It may be empty.
     pub rest: String,
+}
+
+impl Headline {
+    /// Returns the text with these two parts.
+    pub fn new(lead: impl Into<String>, rest: impl Into<String>) -> Self {
+        Self {
+            lead: lead.into(),
+            rest: rest.into(),
+        }
+    }
+}
+
+impl fmt::Display for Headline {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let space = if self.rest.is_empty() { "" } else { " " };
+        write!(f, "{}{space}{}", self.lead, self.rest)
+    }
 }
 
 /// Splits a text from a preset after its first sentence.

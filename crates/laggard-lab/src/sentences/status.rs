@@ -11,6 +11,9 @@ use laggard_explain::sentences::command_error_text;
 /// The longest virtual time for which the laboratory searches for the next anomaly.
 pub(crate) const ANOMALY_SEARCH_LIMIT: SimDuration = SimDuration::secs(60);
 
+/// The first sentence of [`StatusMessage::RunsDiffer`].
+pub const RUNS_DIFFER: &str = "Here the two runs first differ.";
+
 /// A message of the status line. A `String` in it describes a command, a client or a condition.
 #[derive(Debug, Clone, PartialEq, Error)]
 #[expect(missing_docs, reason = "the message of each variant describes it")]
@@ -53,7 +56,7 @@ pub enum StatusMessage {
     StaleRead,
     #[error("a stale read stopped the clock; reached: {0}")]
     StaleReadReached(String),
-    #[error("{0}")]
+    #[error("{RUNS_DIFFER} {0}")]
     RunsDiffer(String),
     #[error("a lost write stopped the clock")]
     LostWrite,
