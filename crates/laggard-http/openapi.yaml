@@ -33,7 +33,7 @@ x-shared:
     '403': &403
       description: >-
         the request comes from a page of another site, or names an unknown host; or it has the code of the class, and only the
-        teacher may do this; or it writes a key of a running script, or of another participant; or it breaks the rules of a challenge
+        teacher may do this; or it writes a key of a running script, or of another participant
       content: *problem
     '404': &404 {description: 'nobody has written it, or the replica has not received it yet', content: *problem}
     '405': {description: 'the address takes another method: `Allow` names them'}

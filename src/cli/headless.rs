@@ -345,12 +345,10 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
     worst
 }
 
-/// Judges the goal of a lesson or a challenge, and the claims of a level. The students' copy of a challenge has no solution.
+/// Judges the goal of a lesson and the claims of a level.
 fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
     let mut results = Vec::new();
-    if let Some(goal) = &scenario.goal
-        && (!goal.solution.is_empty() || scenario.lesson.is_some())
-    {
+    if let Some(goal) = &scenario.goal {
         let verdict = laggard_lab::check_goal(scenario, goal, seed);
         results.push(ExpectationResult::other(goal.line, "the goal", verdict));
     }
@@ -360,7 +358,6 @@ fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
         ..scenario.clone()
     });
     results.extend(laggard_game::check_level(&level));
-    results.extend(unsavable_challenge(scenario));
     results.extend(check_problems(scenario, seed));
     results
 }
@@ -379,20 +376,6 @@ fn check_problems(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
         }
         Err(error) => vec![judged("the problems", Some(error))],
     }
-}
-
-/// Returns a failed check if `:save` cannot save an answer to this challenge. Saving needs a preset
-/// in which each section starts a new line.
-fn unsavable_challenge(scenario: &Scenario) -> Option<ExpectationResult> {
-    scenario.allowed_actions.as_ref()?;
-    let start = RunPosition::default();
-    laggard_lab::encode_session(scenario, scenario.seed, &[], start).err()?;
-    let why = "students cannot save an answer with :save; start each section on a new line, without quotes, anchors or `...`";
-    Some(ExpectationResult::other(
-        0,
-        "the form of the file",
-        Verdict::from_evidence(Some(why.into()), start),
-    ))
 }
 
 /// Returns the sort key of a preset. Lessons of the built-in course sort by their place in the

@@ -25,8 +25,6 @@ use crate::{
 /// The reason why the game cannot start.
 #[derive(Debug, thiserror::Error)]
 enum PlayError {
-    #[error("{} is not a level\nhelp: it is a challenge: open it without `play`, and save your answer with :save", quoted(.0))]
-    Challenge(String),
     #[error("{} is not a level\nhelp: a level has a `play` section with `allow`: docs/play.md", quoted(.0))]
     NotALevel(String),
     #[error("there is no terminal to draw on; `laggard play --linear` needs none")]
@@ -94,11 +92,7 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
 
     let scenario = load(argument)?;
     if scenario.level.is_none() {
-        return Err(if scenario.allowed_actions.is_some() {
-            PlayError::Challenge(argument.to_owned()).into()
-        } else {
-            PlayError::NotALevel(argument.to_owned()).into()
-        });
+        return Err(PlayError::NotALevel(argument.to_owned()).into());
     }
     Ok(NamedLevel {
         name: format!("file: {}", scenario.title),

@@ -229,8 +229,6 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let opens_at_end = RunLink::is_link(preset) && scenario.is_saved_session();
     if opens_at_end {
         first_effects.push(Effect::Request(LaboratoryRequest::ToEnd));
-    } else if scenario.allowed_actions.is_some() {
-        first_effects.push(Effect::Request(LaboratoryRequest::Try));
     }
     // Pausing at the first stale read helps a person who starts a run. HTTP clients would only
     // find the clock stopped.

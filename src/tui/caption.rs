@@ -222,7 +222,7 @@ fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
 /// Returns the goal of a lesson, or what the script said last.
 fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
     if let Some(attempt) = &snapshot.goal_attempt {
-        return Some(goal_headline(attempt, ui, snapshot));
+        return Some(goal_headline(attempt, ui));
     }
     let script = &snapshot.script;
     let quoted = |lead: &str, text: &str| Headline {
@@ -240,28 +240,22 @@ fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
     })
 }
 
-fn goal_headline(attempt: &GoalAttempt, ui: &Ui, snapshot: &Snapshot) -> Headline {
+fn goal_headline(attempt: &GoalAttempt, ui: &Ui) -> Headline {
     let goal = &attempt.goal;
     let left = match attempt.progress() {
         GoalProgress::Reached(needed) => {
-            let mut text = sentences::goal_reached_text(needed, goal.actions);
-            if snapshot.scenario.allowed_actions.is_some() {
-                text = format!("{text} {}", sentences::SAVE_ANSWER);
-            }
-            return split_first_sentence(&text);
+            return split_first_sentence(&sentences::goal_reached_text(needed, goal.actions));
         }
         GoalProgress::ActionsLeft(left) => left,
         GoalProgress::NeedsTime | GoalProgress::Missed => 0,
     };
 
     let hint = ui.hint.checked_sub(1).and_then(|hint| goal.hints.get(hint));
-    let allowed_actions = snapshot.scenario.allowed_actions.as_deref();
-    let text = match (hint, attempt.progress(), allowed_actions) {
-        (Some(hint), ..) => format!("A hint: {hint}"),
-        (None, GoalProgress::NeedsTime, _) => sentences::GOAL_NEEDS_TIME.to_owned(),
-        (None, GoalProgress::Missed, _) => sentences::GOAL_MISSED.to_owned(),
-        (None, _, Some(allowed)) => sentences::challenge_text(&goal.text, allowed),
-        (None, _, None) => goal.text.to_string(),
+    let text = match (hint, attempt.progress()) {
+        (Some(hint), _) => format!("A hint: {hint}"),
+        (None, GoalProgress::NeedsTime) => sentences::GOAL_NEEDS_TIME.to_owned(),
+        (None, GoalProgress::Missed) => sentences::GOAL_MISSED.to_owned(),
+        (None, _) => goal.text.to_string(),
     };
 
     let mut headline = split_first_sentence(&text);

@@ -340,9 +340,6 @@ fn add_script_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         _ => return hints.add(Action::TellOn, "back to the question"),
     }
     match snapshot.goal_attempt.as_ref().map(GoalAttempt::progress) {
-        Some(GoalProgress::Reached(_)) if snapshot.scenario.allowed_actions.is_some() => {
-            hints.add(Action::Save, "");
-        }
         Some(GoalProgress::Reached(_)) => hints.add(Action::TellOn, "go on"),
         Some(GoalProgress::ActionsLeft(1..)) => hints.add(Action::TellOn, "a hint"),
         Some(_) => {

@@ -62,8 +62,6 @@ impl Repl {
             let steps = pluralize(snapshot.script.steps as u64, "step");
             lines.push(format!("It has a script of {steps}: n does the next."));
         }
-        lines.extend(state::describe_challenge(&snapshot));
-        lines.extend(state::describe_attempt(&snapshot));
         lines.push("Type help for the commands, status for the state, or quit to end.".into());
         lines
             .iter()

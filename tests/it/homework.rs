@@ -96,6 +96,21 @@ fn every_file_of_a_folder_gets_a_row() {
     insta::assert_snapshot!(grade("conflicts", folder.path()));
 }
 
+#[cfg(unix)]
+#[test]
+fn names_of_files_reach_no_terminal_and_no_formula() {
+    let folder = tempfile::tempdir().expect("a folder");
+    for name in ["a;=1+1.yaml", "b\u{1b}[2J\n\u{202e}.yaml"] {
+        fs::write(folder.path().join(name), "").expect("written");
+    }
+    std::os::unix::fs::symlink("/dev/zero", folder.path().join("endless.yaml")).expect("a link");
+
+    let table = grade("conflicts", folder.path());
+    assert_eq!(table.lines().count(), 4, "{table}");
+    assert!(table.contains("a;'=1+1.yaml"), "{table}");
+    assert!(!table.contains(['\u{1b}', '\u{202e}']), "{table}");
+}
+
 #[test]
 fn a_list_finds_the_lessons_beside_it() {
     let folder = tempfile::tempdir().expect("a folder");

@@ -5,7 +5,6 @@
 
 mod command_line;
 mod find;
-mod grade;
 mod handout;
 mod homework;
 mod http;

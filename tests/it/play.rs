@@ -289,15 +289,19 @@ fn a_wrong_play_section_is_refused_at_its_place() {
         (level("moves: 1, allow: [{do: drop, at: [a]}]"), "at"),
         (level("moves: 1, allow: [{do: slow, for: 1s}]"), "for"),
         (level("moves: 1, allow: [{do: delay, by: -1s}]"), "by"),
-        (level("moves: 1, allow: [drop]") + "workload: {}\n", "workload"),
-        (level("moves: 1"), "least"),
         (
-            "title: C\ndata: {x: 1}\nplay: {goal: G, reached: converged, moves: 1, actions: [read], solution: [read: {key: y}]}".into(),
-            "key",
+            level("moves: 1, allow: [drop]") + "workload: {}\n",
+            "workload",
         ),
     ] {
         let problems = laggard_preset::parse("level", text.as_bytes()).expect_err(&text);
-        assert!(problems.list().iter().any(|problem| problem.path.keys().last() == Some(place)), "{place}: {problems}");
+        assert!(
+            problems
+                .list()
+                .iter()
+                .any(|problem| problem.path.keys().last() == Some(place)),
+            "{place}: {problems}"
+        );
     }
 }
 

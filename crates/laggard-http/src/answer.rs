@@ -167,7 +167,6 @@ impl From<CallError> for HttpError {
                 StatusCode::GATEWAY_TIMEOUT
             }
             CallError::InvalidText => StatusCode::BAD_REQUEST,
-            CallError::Forbidden(_) | CallError::NoActionLeft => StatusCode::FORBIDDEN,
             CallError::DiskFull(_) => StatusCode::INSUFFICIENT_STORAGE,
             CallError::NotKept => StatusCode::INTERNAL_SERVER_ERROR,
             CallError::Reverted => StatusCode::CONFLICT,

@@ -245,11 +245,7 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
         before.extend(joins_and_leaves(snapshot));
     }
     let script = format!("script=[{}{{{step_name}: {body}}}]", before.concat());
-    let mut settings = vec![script, "expect=[]".into()];
-    if scenario.allowed_actions.is_some() {
-        // A challenge may have no script. The laboratory applies its rules to the commands.
-        settings.insert(0, "play=~".into());
-    }
+    let settings = [script, "expect=[]".into()];
     let changed = scenario
         .with_changes(&settings)
         .map_err(|error| refused(&error.reason()))?;

@@ -144,8 +144,8 @@ impl ActorHandle {
     ///
     /// # Errors
     ///
-    /// Fails if the simulation or the challenge refuses a command, if the session is being
-    /// replayed, if the journal has no room, or if the actor has stopped.
+    /// Fails if the simulation refuses a command, if the session is being replayed, if the
+    /// journal has no room, or if the actor has stopped.
     pub async fn command(
         &self,
         commands: Vec<Command>,

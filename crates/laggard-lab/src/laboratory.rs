@@ -10,7 +10,6 @@
 //! The actor drives this loop by the wall clock, and the line mode calls `run_to_completion`. The
 //! newest notification is the answer to a request, and may come some time after it.
 
-pub(crate) mod challenge_rules;
 mod clock;
 mod diagnoses;
 mod external_calls;
@@ -414,23 +413,19 @@ impl Laboratory {
     }
 
     fn load_and_play(&mut self, scenario: Arc<Scenario>, seed: Seed) {
-        let is_challenge = scenario.allowed_actions.is_some();
         let options = LaboratoryOptions {
             seed,
             first_stale_read: self.stops.first_stale_read,
             clock: ClockState::Running,
         };
         self.load(scenario, options);
-        if is_challenge {
-            self.try_goal();
-        }
     }
 
     fn give_commands(&mut self, commands: Vec<Command>, cause: &CommandSource) {
         if let Some(attempt) = &self.goal_attempt
-            && let Err(why) = attempt.check_commands(&commands, &self.timeline)
+            && !attempt.allows_command(&self.timeline)
         {
-            return self.notify(why);
+            return self.notify(StatusMessage::NoActionLeft);
         }
         if commands.iter().try_for_each(check_texts).is_err() {
             return self.notify(StatusMessage::InvalidText);

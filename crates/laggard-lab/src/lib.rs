@@ -9,7 +9,7 @@
 //! | run in real time, as a tokio task | [`spawn`], [`ActorHandle`] |
 //! | save and resume a session | [`encode_session`], [`JournalWriter`], [`SavedRun`] |
 //! | export a run | [`export`] |
-//! | teach | [`class`], [`grading`] |
+//! | teach | [`class`], [`GoalAttempt`] |
 //!
 //! A [`Laboratory`] has no clock and no thread, so it needs no async runtime. Its caller decides how
 //! far virtual time advances. The actor is such a caller, and follows the wall clock.
@@ -73,7 +73,7 @@ pub mod class;
 mod comparison;
 pub mod drawings;
 pub mod export;
-pub mod grading;
+mod grading;
 mod journal;
 mod laboratory;
 mod notification;

@@ -5,7 +5,6 @@
 //!
 //! | module | subject |
 //! |-|-|
-//! | `challenges` | what a challenge allows and forbids |
 //! | `countdown` | the time that a waiting client has left |
 //! | `goal` | how far the user has come with the goal of a lesson |
 //! | `headline` | a text whose first sentence is shown in bold |
@@ -16,7 +15,6 @@
 //! | `settings` | a setting of the cluster, and what its value means |
 //! | `status` | the messages of the status line |
 
-mod challenges;
 mod countdown;
 mod goal;
 mod headline;
@@ -27,7 +25,6 @@ mod requests;
 mod settings;
 mod status;
 
-pub use challenges::{ForbiddenCommand, SAVE_ANSWER, challenge_text};
 pub use countdown::countdown_text;
 pub use goal::{GOAL_MISSED, GOAL_NEEDS_TIME, actions_left_text, goal_reached_text};
 pub use headline::{Headline, split_first_sentence};

@@ -76,8 +76,7 @@ pub struct Preset {
     pub about: Option<String>,
     /// The settings that make this preset a lesson of the course. Default: it is not a lesson.
     pub lesson: Option<Lesson>,
-    /// The settings that make this preset a level of `laggard play` or a challenge for `laggard
-    /// grade`. Default: it is neither.
+    /// The settings that make this preset a level of `laggard play`. Default: it is not a level.
     pub play: Option<PlayConfig>,
     /// What the phones of a class may change while the script is playing. Default: `own_key`.
     pub phones: Option<PhoneAccess>,

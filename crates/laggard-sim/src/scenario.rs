@@ -47,12 +47,10 @@ pub struct Scenario {
     pub caveat: Option<&'static str>,
     /// The scenario's data as a lesson of the course, if it is a lesson.
     pub lesson: Option<Arc<Lesson>>,
-    /// The user's task after the lesson, or in a challenge.
+    /// The user's task after the lesson.
     pub goal: Option<Arc<Goal>>,
     /// The rules of the game, if the scenario is a level of `laggard play`.
     pub level: Option<Arc<GameLevel>>,
-    /// For a challenge, the kinds of steps that a submission may use.
-    pub allowed_actions: Option<Vec<String>>,
     /// What the phones of a class may do while the script runs.
     pub phones: PhoneAccess,
     /// The seed to use if the user gives none.
@@ -79,7 +77,7 @@ pub struct Scenario {
     pub expect: Vec<Expectation>,
 }
 
-/// A task for the user: after a lesson, or as a challenge.
+/// A task for the user after a lesson.
 #[derive(Debug, Clone)]
 pub struct Goal {
     /// The task in words.
@@ -92,8 +90,7 @@ pub struct Goal {
     pub reached: Condition,
     /// Hints for the user, in the order in which they are shown.
     pub hints: Vec<Arc<str>>,
-    /// Steps that reach the goal, and so prove that it can be reached. For a challenge, the list
-    /// may be empty.
+    /// Steps that reach the goal, and so prove that it can be reached.
     pub solution: Vec<ScriptStep>,
     /// The line of the goal in the preset's file, counted from 1.
     pub line: usize,
@@ -323,7 +320,6 @@ impl Scenario {
             lesson: None,
             goal: None,
             level: None,
-            allowed_actions: None,
             phones: PhoneAccess::default(),
             seed: Seed(42),
             focus: KeyId(0),

@@ -7,31 +7,25 @@ use clap::ValueEnum;
 use crate::cli::threads::threads_parser;
 
 const HELP: &str = "\
-For homework, a submission is the file that `laggard lesson part1 --student NAME
---seed N` writes. For a challenge, it is a YAML file with steps.
+A submission is the file that `laggard lesson part1 --student NAME
+--seed N` writes.
 
-Examples:
+Example:
   laggard grade part1 answers/ --seed 2027 --format csv    a table for the folder
-  laggard grade challenge.yaml --seeds ann ben             the seeds of a challenge
-  laggard grade challenge.yaml answers/                    the answers to it
 
-Exit status: 0 all pass, 1 some fail or are refused, 2 the challenge or the arguments are wrong.";
+Exit status: 0 all pass, 1 some fail or are refused, 2 an argument is wrong.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP)]
 pub(crate) struct GradeArgs {
-    /// A part of the course (part1), a lesson, a .txt list of lessons, or a challenge
-    #[arg(value_name = "HOMEWORK")]
-    pub(crate) challenge: String,
-    /// Files, or folders with .yaml and .yml files at any depth
-    #[arg(required_unless_present = "seeds")]
+    /// A part of the course (part1), a lesson, or a .txt list of lessons
+    pub(crate) homework: String,
+    /// Files, or folders with files at any depth
+    #[arg(required = true)]
     pub(crate) submissions: Vec<PathBuf>,
-    /// For a challenge, only print the seed of each of these students. Exits with 1 if the solution fails with one of them
-    #[arg(long, value_name = "NAME", num_args = 1.., conflicts_with_all = ["submissions", "seed", "names"])]
-    pub(crate) seeds: Vec<String>,
-    /// The seed that you gave the students [default: 0, or for a challenge each student's own]
-    #[arg(long, value_name = "N")]
-    pub(crate) seed: Option<u64>,
+    /// The seed that you gave the students
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    pub(crate) seed: u64,
     /// Where the name of a student comes from
     #[arg(long, value_enum, value_name = "FROM", default_value_t = NameSource::File)]
     pub(crate) names: NameSource,

@@ -9,15 +9,13 @@ use std::{
 use laggard_preset::{document::read_bytes, problem::DocumentErrors};
 use laggard_sim::SharedSort;
 
-use crate::cli::{args::NameSource, given::is_journal};
+use crate::cli::args::NameSource;
 
 /// The reason why a submission cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum SubmissionError {
     #[error("this is not a readable file")]
     NotAFile,
-    #[error("a journal cannot be graded; hand in the steps as YAML")]
-    Journal,
     #[error("{}", .0.list()[0].message)]
     Unreadable(DocumentErrors),
 }
@@ -25,9 +23,9 @@ pub(super) enum SubmissionError {
 #[derive(Debug, Default)]
 pub(super) struct SubmissionFiles {
     /// The submissions, in the order of the arguments. The files of a folder are sorted by name.
-    pub(super) paths: Vec<PathBuf>,
-    /// Files in folders that are neither YAML nor a journal.
-    pub(super) skipped: Vec<PathBuf>,
+    paths: Vec<PathBuf>,
+    /// Files in folders whose names do not end in `.yaml` or `.yml`.
+    others: Vec<PathBuf>,
 }
 
 impl SubmissionFiles {
@@ -47,25 +45,22 @@ impl SubmissionFiles {
             // Symbolic links are not followed as folders, so they cannot cause a loop.
             if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
                 self.add(path);
-            } else if ending == "yaml" || ending == "yml" || is_journal(&path.to_string_lossy()) {
+            } else if ending == "yaml" || ending == "yml" {
                 self.paths.push(path);
             } else {
-                self.skipped.push(path);
+                self.others.push(path);
             }
         }
     }
 
-    /// Removes the challenge's own file, which may be in the same folder as the submissions.
-    pub(super) fn remove(&mut self, challenge: &Path) {
-        let Ok(real) = challenge.canonicalize() else {
-            return;
-        };
-        let is_challenge = |path: &PathBuf| {
-            path.file_name() == challenge.file_name()
-                && path.canonicalize().is_ok_and(|path| path == real)
-        };
-        self.paths.retain(|path| !is_challenge(path));
-        self.skipped.retain(|path| !is_challenge(path));
+    /// Returns all files, YAML first. It leaves out `homework`, the teacher's own file, which may be
+    /// in the same folder as the submissions.
+    pub(super) fn into_paths_without(self, homework: &Path) -> Vec<PathBuf> {
+        let mut paths = [self.paths, self.others].concat();
+        if let Ok(homework) = homework.canonicalize() {
+            paths.retain(|path| !path.canonicalize().is_ok_and(|path| path == homework));
+        }
+        paths
     }
 }
 
@@ -91,9 +86,6 @@ fn folder_name(file: &Path) -> Option<OsString> {
 pub(super) fn read_submission(path: &Path) -> Result<Vec<u8>, SubmissionError> {
     if fs::metadata(path).is_ok_and(|metadata| !metadata.is_file()) {
         return Err(SubmissionError::NotAFile);
-    }
-    if is_journal(&path.to_string_lossy()) {
-        return Err(SubmissionError::Journal);
     }
     read_bytes(path).map_err(SubmissionError::Unreadable)
 }

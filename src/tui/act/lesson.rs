@@ -6,7 +6,7 @@ use laggard_lab::{
     GoalAttempt, GoalProgress, LaboratoryRequest, Snapshot,
     class::participants::{AnswerState, NameVisibility, ScreenSummary},
     outcome,
-    sentences::{Refusal, SAVE_ANSWER},
+    sentences::Refusal,
 };
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{SimTime, scenario::Goal};
@@ -63,9 +63,6 @@ impl Ui {
                 Some(Ok(self.start_attempt(goal, snapshot)))
             }
             (Action::TellOn | Action::Forward, Some(attempt)) => Some(match attempt.progress() {
-                GoalProgress::Reached(_) if snapshot.scenario.allowed_actions.is_some() => {
-                    Ok(self.done(SAVE_ANSWER))
-                }
                 GoalProgress::Reached(_) => self.open_next_lesson(),
                 _ => self.give_hint(attempt),
             }),

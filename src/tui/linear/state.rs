@@ -6,7 +6,7 @@ use laggard_explain::sentences::list_text;
 use laggard_lab::{
     ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest, Notification,
     ReplicaFreshness, Snapshot, StaleReadAction,
-    sentences::{GOAL_MISSED, challenge_text, goal_reached_text},
+    sentences::{GOAL_MISSED, goal_reached_text},
 };
 use laggard_sim::{
     DisplayNames, NodeId, Seed,
@@ -44,11 +44,7 @@ impl Repl {
             first_stale_read: StaleReadAction::Ignore,
             clock: ClockState::Running,
         };
-        let is_challenge = scenario.allowed_actions.is_some();
         let mut laboratory = Laboratory::opened(scenario, options);
-        if is_challenge {
-            drop(laboratory.handle(LaboratoryRequest::Try));
-        }
         drop(laboratory.handle(LaboratoryRequest::Pause));
         Self {
             laboratory,
@@ -65,13 +61,6 @@ impl Repl {
         snapshot.notification = Notification::default();
         snapshot
     }
-}
-
-/// Describes the goal of a challenge and its allowed actions. Returns `None` for other presets.
-pub(super) fn describe_challenge(snapshot: &Snapshot) -> Option<String> {
-    let goal = snapshot.scenario.goal.as_ref()?;
-    let allowed = snapshot.scenario.allowed_actions.as_ref()?;
-    Some(format!("Goal: {}", challenge_text(&goal.text, allowed)))
 }
 
 /// Describes the progress of the attempt at a goal, if there is one.

@@ -51,7 +51,7 @@ pub(crate) enum Restart {
 /// The reason why a run allows no [`Restart`] of some kind, whatever the new value is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub(crate) enum RestartObstacle {
-    #[error("the script of a lesson or challenge needs it as it is")]
+    #[error("the script of a lesson needs it as it is")]
     Lesson,
     #[error("this run has no preset to change")]
     NoPreset,

@@ -139,28 +139,3 @@ fn wrong_codes_from_its_address_lock_no_phone_out() {
         "this phone has had the right code"
     );
 }
-
-#[test]
-fn the_rules_of_a_challenge_hold_over_http() {
-    let challenge = "title: Stale\ndata: {x: 1}\nclients: [{name: ann, at: a}, {name: ben, at: b}]\n\
-        play: {goal: Read an old value., reached: {read: last, stale: true}, moves: 3, \
-        actions: [write, read, isolate]}\n";
-    let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("served-challenge.yaml");
-    std::fs::write(&file, challenge).expect("a file");
-    let server = Server::start(file.to_str().expect("UTF-8"));
-    for (request, body, status) in [
-        ("POST /crash", "b", 403),
-        ("POST /set", "{latency: 9s}", 403),
-        ("PUT /kv/x?client=ann&level=all", "2", 403),
-        ("PUT /kv/new?client=ann", "2", 403),
-        ("GET /kv/x?client=eve", "", 403),
-        ("POST /isolate", "a", 200),
-        ("PUT /kv/x?client=ann", "2", 200),
-        ("GET /kv/x?client=ben", "", 200),
-        ("GET /kv/x?client=ben", "", 403),
-        ("GET /state", "", 200),
-    ] {
-        let (answered, text) = server.ask(request, body);
-        assert_eq!(answered, status, "{request}: {text}");
-    }
-}

@@ -1,5 +1,5 @@
-//! Tracks a user's attempt to reach the goal of a lesson or a challenge. The goal is checked after
-//! every step, so the result is the same at any speed.
+//! Tracks a user's attempt to reach the goal of a lesson. The goal is checked after every step,
+//! so the result is the same at any speed.
 
 use std::sync::Arc;
 
@@ -7,21 +7,16 @@ use laggard_explain::describe_failure;
 use laggard_run::{
     Player, Progress, Timeline,
     check::Verdict,
-    script::{DEFAULT_LIMIT, RunTarget, step_command},
+    script::{DEFAULT_LIMIT, RunTarget},
 };
 use laggard_sim::{
     RunPosition, Seed,
-    action::{Command, Condition},
+    action::Condition,
     scenario::{Goal, Scenario},
 };
 use laggard_support::text::pluralize;
 
-use crate::{
-    laboratory::challenge_rules::check_command,
-    sentences::{ForbiddenCommand, StatusMessage},
-};
-
-/// A user's attempt to reach the goal of a lesson or a challenge.
+/// A user's attempt to reach the goal of a lesson.
 #[derive(Debug, Clone)]
 pub struct GoalAttempt {
     /// The condition to reach, and the number of actions allowed.
@@ -89,43 +84,8 @@ impl GoalAttempt {
         }
     }
 
-    /// Checks that the user may give `commands`. The rules of a challenge still apply after its
-    /// goal is reached, because `laggard grade` counts all commands of a saved session.
-    pub(crate) fn check_commands(
-        &self,
-        commands: &[Command],
-        timeline: &Timeline,
-    ) -> Result<(), StatusMessage> {
-        let scenario = timeline.simulation().scenario();
-        if scenario.allowed_actions.is_none() {
-            return if self.allows_command(timeline) {
-                Ok(())
-            } else {
-                Err(StatusMessage::NoActionLeft)
-            };
-        }
-        for command in commands {
-            check_command(scenario, command).map_err(StatusMessage::Forbidden)?;
-        }
-        let needed = commands.len();
-        let left = self
-            .goal
-            .actions
-            .saturating_sub(timeline.applied_commands());
-        if needed <= left {
-            Ok(())
-        } else if left == 0 {
-            Err(StatusMessage::NoActionLeft)
-        } else {
-            Err(StatusMessage::Forbidden(ForbiddenCommand::TooMany {
-                needed,
-                left,
-            }))
-        }
-    }
-
-    /// Returns false if the user has used all actions without reaching the goal. Once the goal of a
-    /// lesson is reached, every command is allowed.
+    /// Returns false if the user has used all actions without reaching the goal. Once the goal is
+    /// reached, every command is allowed.
     pub(crate) fn allows_command(&self, timeline: &Timeline) -> bool {
         self.reached.is_some() || timeline.applied_commands() < self.goal.actions
     }
@@ -185,33 +145,27 @@ fn is_reached_by_waiting(goal: &Goal, timeline: &Timeline) -> bool {
     .is_some()
 }
 
-/// Checks that the goal is not reached without a command, and that its solution reaches it within
-/// the rules.
+/// Checks that the goal is not reached without a command, and that its solution reaches it with
+/// the allowed number of actions.
 pub fn check_goal(scenario: &Scenario, goal: &Goal, seed: Seed) -> Verdict {
     let solved = Arc::new(Scenario {
         script: goal.solution.clone(),
         ..scenario.clone()
     });
-    let mut timeline = Timeline::new(Arc::clone(&solved), seed);
+    let mut timeline = Timeline::new(solved, seed);
     let mistake = if is_reached_by_waiting(goal, &timeline) {
         Some("the run reaches it without any action".to_owned())
     } else {
-        solution_mistake(goal, &solved, &mut timeline)
+        solution_mistake(goal, &mut timeline)
     };
     Verdict::from_evidence(mistake, timeline.position())
 }
 
 /// Plays the goal's solution and describes what is wrong with it, if anything.
-fn solution_mistake(goal: &Goal, solved: &Scenario, timeline: &mut Timeline) -> Option<String> {
-    let commands = || goal.solution.iter().filter_map(step_command);
-    for command in commands() {
-        if let Err(forbidden) = check_command(solved, command) {
-            return Some(format!("its `solution` breaks a rule: {forbidden}"));
-        }
-    }
+fn solution_mistake(goal: &Goal, timeline: &mut Timeline) -> Option<String> {
     if let Err(missed) = play_to_goal(goal, timeline) {
         return Some(match missed {
-            MissedGoal::TooLong { .. } => "its `solution` takes too long".into(),
+            MissedGoal::TooLong => "its `solution` takes too long".into(),
             MissedGoal::StepFailed { step, why } => {
                 format!("step {} of its `solution` fails: {why}", step + 1)
             }
@@ -221,12 +175,7 @@ fn solution_mistake(goal: &Goal, solved: &Scenario, timeline: &mut Timeline) -> 
         });
     }
 
-    // In a challenge, commands after the goal count too.
-    let needed = if solved.allowed_actions.is_some() {
-        commands().count()
-    } else {
-        timeline.applied_commands()
-    };
+    let needed = timeline.applied_commands();
     if needed > goal.actions {
         let needed = pluralize(needed as u64, "action");
         return Some(format!(
@@ -239,15 +188,15 @@ fn solution_mistake(goal: &Goal, solved: &Scenario, timeline: &mut Timeline) -> 
 
 /// Why a script does not reach a goal. `step` is an index into the script.
 #[derive(Debug)]
-pub(crate) enum MissedGoal {
-    TooLong { step: usize },
+enum MissedGoal {
+    TooLong,
     StepFailed { step: usize, why: String },
     NotReached,
 }
 
 /// Plays the script of the timeline's scenario, then waits. Stops as soon as the goal is reached,
 /// as an attempt does.
-pub(crate) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), MissedGoal> {
+fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), MissedGoal> {
     /// The limit in simulation steps. Nobody could play a longer script by hand.
     const MAX_COST: u64 = 1_000_000;
     /// The limit for checking the goal. It is higher, because the teacher chooses the goal and its
@@ -257,9 +206,11 @@ pub(crate) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), M
     let mut cost = 0;
     let mut goal_cost = 0;
     while !timeline.meets(&goal.reached) {
-        if let (Some(target), Some(step)) = (player.target(), player.next_step()) {
+        if let Some(target) = player.target()
+            && player.next_step().is_some()
+        {
             if cost > MAX_COST || goal_cost > MAX_GOAL_COST {
-                return Err(MissedGoal::TooLong { step });
+                return Err(MissedGoal::TooLong);
             }
             cost += 1;
             if let RunTarget::Condition { condition, .. } = target {

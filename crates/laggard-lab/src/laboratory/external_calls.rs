@@ -18,7 +18,6 @@ use laggard_sim::{
 use super::state::Laboratory;
 use crate::{
     class::{copy::CopyCall, participants::ParticipantClients},
-    grading::goal_attempt::GoalAttempt,
     saved::check_texts,
     sentences::{CallError, StatusMessage},
     snapshot::ClockState,
@@ -153,7 +152,6 @@ impl Laboratory {
             wait: None,
         }));
 
-        self.check_challenge(&commands)?;
         commands.iter().try_for_each(check_texts)?;
         if commands.len() > 1 {
             // A refused call must leave no new key and no new client behind.
@@ -187,25 +185,9 @@ impl Laboratory {
         if self.replay.is_some() {
             return Err(CallError::Replaying);
         }
-        self.check_challenge(&commands)?;
         self.apply_commands(commands, cause)?;
         self.finish_reached_run();
         Ok(())
-    }
-
-    /// Fails if the preset is a challenge that would not allow these commands on the screen.
-    fn check_challenge(&self, commands: &[Command]) -> Result<(), CallError> {
-        let scenario = self.timeline.simulation().scenario();
-        let (Some(goal), Some(_)) = (&scenario.goal, &scenario.allowed_actions) else {
-            return Ok(());
-        };
-        // A server without a screen has begun no attempt, but the same rules apply.
-        let attempt = GoalAttempt::new(Arc::clone(goal));
-        match attempt.check_commands(commands, &self.timeline) {
-            Ok(()) => Ok(()),
-            Err(StatusMessage::Forbidden(forbidden)) => Err(CallError::Forbidden(forbidden)),
-            Err(_) => Err(CallError::NoActionLeft),
-        }
     }
 
     /// Performs the next event, even while the clock is paused. Returns false if there is none.

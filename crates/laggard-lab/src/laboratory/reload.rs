@@ -32,7 +32,7 @@ impl Laboratory {
     pub(super) fn reload(&mut self, scenario: Arc<Scenario>, seed: Seed) {
         let source = ReplaySource::Reload(Box::new(self.plan_reload(&scenario)));
         let mut fresh = Self::for_replay(scenario, seed);
-        if self.goal_attempt.is_some() || fresh.scenario.allowed_actions.is_some() {
+        if self.goal_attempt.is_some() {
             fresh.begin_goal_attempt();
         }
         self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));

@@ -70,8 +70,7 @@ pub enum LaboratoryRequest {
     NextStep,
     /// Advances to the script's next prompt. If the script is already advancing, it fast-forwards.
     NextSentence,
-    /// Restarts the preset, so that the user can try to reach the goal of the lesson or the
-    /// challenge.
+    /// Restarts the preset, so that the user can try to reach the goal of the lesson.
     Try,
     /// Goes back to the script's previous prompt.
     PreviousSentence,

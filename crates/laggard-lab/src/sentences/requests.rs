@@ -9,7 +9,6 @@ use laggard_sim::{
 };
 use thiserror::Error;
 
-use super::challenges::ForbiddenCommand;
 use laggard_explain::sentences::{command_error_text, unknown_outcome_advice};
 
 /// The reason why a request from outside the simulation has no answer.
@@ -46,12 +45,6 @@ pub enum CallError {
         "A key, a value or a name is blank, too long, or has an invisible character. Nothing was done."
     )]
     InvalidText,
-    /// The rules of the challenge do not allow the request.
-    #[error("That is against the rules: {0}. Nothing was done.")]
-    Forbidden(ForbiddenCommand),
-    /// All actions of the challenge are used.
-    #[error("The challenge allows no further action. Nothing was done.")]
-    NoActionLeft,
     /// The journal cannot be written, for this reason.
     #[error("The session's journal cannot keep this write: {0}. Nothing was done.")]
     DiskFull(String),
@@ -89,12 +82,6 @@ impl CallError {
             Self::Replaying | Self::StoryBegan => "Ask again in a moment.",
             Self::InvalidText => {
                 "Use visible text on one line. Pasted text may hide U+FEFF or U+2028."
-            }
-            Self::Forbidden(_) => {
-                "Use an allowed action, as a client of the challenge (?client=NAME), without a level or a condition."
-            }
-            Self::NoActionLeft => {
-                "Take an action back on the screen, or start the challenge again."
             }
             Self::DiskFull(_) => "Free some space on the disk of the server, then ask again.",
             Self::PausedDuringCall | Self::Forgotten | Self::NoAnswer | Self::NotKept => {

@@ -4,7 +4,6 @@ use laggard_run::{CannotTravel, check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{CommandError, SimDuration, SimTime, action::Command};
 use thiserror::Error;
 
-use super::challenges::ForbiddenCommand;
 use laggard_explain::EndlessWait;
 use laggard_explain::sentences::command_error_text;
 
@@ -98,8 +97,6 @@ pub enum StatusMessage {
     /// The user has used all actions that the goal of a lesson allows.
     #[error("no action is left: u takes one back")]
     NoActionLeft,
-    #[error("{0}")]
-    Forbidden(ForbiddenCommand),
     #[error("the preset's script is at its end")]
     ScriptOver,
     #[error("{0}")]

@@ -384,8 +384,9 @@ fn a_saved_session_keeps_its_playhead_and_its_future() {
 
 #[test]
 fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() {
+    let goal = "{say: G, reached: diverged, actions: 1, solution: [write: {key: row, value: 1}]}";
     let mut laboratory = open(&format!(
-        "{CLUSTER}play: {{goal: G, reached: diverged, moves: 1, actions: [write]}}\n"
+        "{CLUSTER}lesson: {{minutes: 1, predict: P, rule: R, goal: {goal}}}\n"
     ));
     let action = write_action(Value::text("ida"));
     let write = ClientOperation {

@@ -1,4 +1,4 @@
-//! `play`: what makes a preset a level of `laggard play`, or a challenge for `laggard grade`.
+//! `play`: what makes a preset a level of `laggard play`.
 
 use laggard_sim::{
     SimDuration,
@@ -7,11 +7,9 @@ use laggard_sim::{
 };
 use serde::Deserialize;
 
-use super::{condition::ConditionConfig, either::either, step::StepConfig};
+use super::{condition::ConditionConfig, either::either};
 
-/// A goal and the means to reach it. With `allow`, the preset is a level, in which the player
-/// disturbs the `script`. With `actions`, it is a challenge, for which students hand in scripts of
-/// their own.
+/// The goal and the moves of a level, in which the player disturbs the `script`.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PlayConfig {
@@ -19,20 +17,20 @@ pub struct PlayConfig {
     pub goal: String,
     /// The condition that wins. A level judges it when the script has ended.
     pub reached: ConditionConfig,
-    /// The largest number of moves in a level, or of commands in a submission.
+    /// The largest number of moves.
     pub moves: u32,
     /// Hints that are shown one at a time to players who ask. Default: none.
     #[serde(default)]
     pub hints: Vec<String>,
-    /// The moves of a level.
-    pub allow: Option<Vec<MoveConfig>>,
+    /// The moves that the player may make.
+    pub allow: Vec<MoveConfig>,
     /// The moments at which the player may move. Default: `[story, data]`.
     pub turns: Option<Vec<TurnKind>>,
     /// The least number of moves that wins, or `never`. `check` confirms it by searching all
     /// sequences of moves.
-    pub least: Option<LeastMoves>,
+    pub least: LeastMoves,
     /// An explanation of what was lost and why. It must be true for every way to win.
-    pub debrief: Option<String>,
+    pub debrief: String,
     /// The guarantee that the system does not give. The text completes "This system never
     /// promised". Default: none is named.
     pub never_promised: Option<String>,
@@ -42,11 +40,6 @@ pub struct PlayConfig {
     /// at least one of them. Default: none.
     #[serde(default)]
     pub cures: Vec<FixConfig>,
-    /// The kinds of step that a submission may use, such as `[write, read, isolate]`. A submission
-    /// may always wait.
-    pub actions: Option<Vec<String>>,
-    /// Steps that solve the challenge. `check` plays them; no screen shows them. Default: none, and nothing is checked.
-    pub solution: Option<Vec<StepConfig>>,
 }
 
 either! {

@@ -1,18 +1,16 @@
-//! Resolves the section `play`, which has the rules of a game level or the goal of a challenge.
+//! Resolves the section `play`, which has the rules of a game level.
 
 use std::sync::Arc;
 
 use laggard_sim::{
-    ClientId, NodeId,
-    scenario::{GameLevel, Goal, MoveKind, MoveRule, ReplicaSpec, TurnKind, limits::MAX_STEPS},
+    NodeId,
+    scenario::{GameLevel, MoveKind, MoveRule, TurnKind},
 };
 
 use super::{LineMode, PresetResolver};
 use crate::{
     document::{BorrowedPath, PathRef},
     file::{LeastMoves, MoveConfig, MoveFields, PlayConfig, Preset, SignedDuration},
-    problem::{quoted, suggestion},
-    validate::rules::command_actions,
 };
 
 /// The number of replicas that fit on the screen of the game.
@@ -27,48 +25,13 @@ const MAX_FIXES: usize = 6;
 const DEFAULT_AMOUNT: SignedDuration = SignedDuration(5_000_000_000);
 
 impl PresetResolver<'_> {
-    /// Returns the goal of a challenge, or `None` if the preset is not a challenge.
-    pub(super) fn challenge(&mut self, preset: &Preset, replicas: &[ReplicaSpec]) -> Option<Goal> {
-        let play = preset.play.as_ref()?;
-        let top = BorrowedPath::Root;
-        let actions = play.actions.as_ref()?;
-        let at = top.key("play");
-        let known = command_actions();
-        for (index, name) in actions.iter().enumerate() {
-            if !known.contains(&name.as_str()) {
-                let message = format!("{} is not an action", quoted(name));
-                let error = self
-                    .report
-                    .add_at_value(&at.key("actions").index(index), message);
-                error.help = suggestion(name, known.iter().copied());
-            }
-        }
-        if !preset.script.is_empty() {
-            let help = "each submission is the script; put your own under `play.solution`, and first values under `data`";
-            self.add_error(&top.key("script"), "a challenge has no script", help);
-        }
-        self.check_play(play, preset, MAX_STEPS, &at);
-
-        let solution = play.solution.as_deref().unwrap_or_default();
-        Some(Goal {
-            text: play.goal.trim_end().into(),
-            client: ClientId(0),
-            actions: play.moves as usize,
-            reached: self.condition(&play.reached, &at.key("reached")),
-            hints: self.hint_texts(&play.hints, &at.key("hints")),
-            solution: self.script(solution, replicas, &at.key("solution")),
-            line: self.report.document.line(&at.path()),
-        })
-    }
-
     /// Returns the rules of a level, or `None` if the preset is not a level.
     pub(super) fn game_level(&mut self, preset: &Preset) -> Option<GameLevel> {
         let play = preset.play.as_ref()?;
         let top = BorrowedPath::Root;
-        let allowed = play.allow.as_ref()?;
         let at = top.key("play");
 
-        self.check_play(play, preset, MAX_MOVES, &at);
+        self.check_play(play, preset, &at);
         self.check_max(
             self.replicas.list().len(),
             MAX_REPLICAS,
@@ -81,7 +44,12 @@ impl PresetResolver<'_> {
             "keys in a level",
             &top.key("data"),
         );
-        self.check_max(allowed.len(), MAX_RULES, "kinds of moves", &at.key("allow"));
+        self.check_max(
+            play.allow.len(),
+            MAX_RULES,
+            "kinds of moves",
+            &at.key("allow"),
+        );
         self.check_max(play.cures.len(), MAX_FIXES, "cures", &at.key("cures"));
         if preset.script.is_empty() {
             let help = "write under `script` what clients do if the player does nothing";
@@ -98,14 +66,14 @@ impl PresetResolver<'_> {
             self.paragraph(fix.price.as_deref(), &at.key("price"));
         }
 
-        let rules = allowed.iter().enumerate();
+        let rules = play.allow.iter().enumerate();
         Some(GameLevel {
             goal: play.goal.trim_end().into(),
             reached: self.condition(&play.reached, &at.key("reached")),
             max_moves: play.moves as usize,
             least_moves: match play.least {
-                Some(LeastMoves::Count(count)) => Some(count as usize),
-                Some(LeastMoves::Never(_)) | None => None,
+                LeastMoves::Count(count) => Some(count as usize),
+                LeastMoves::Never(_) => None,
             },
             rules: rules
                 .map(|(index, rule)| self.move_rule(rule, &at.key("allow").index(index)))
@@ -116,7 +84,7 @@ impl PresetResolver<'_> {
                 .unwrap_or_else(|| vec![TurnKind::Story, TurnKind::Data]),
             hints: self.hint_texts(&play.hints, &at.key("hints")),
             debrief: self
-                .paragraph(play.debrief.as_deref(), &at.key("debrief"))
+                .paragraph(Some(&play.debrief), &at.key("debrief"))
                 .unwrap_or_default(),
             never_promised: self
                 .paragraph(play.never_promised.as_deref(), &at.key("never_promised")),
@@ -126,10 +94,10 @@ impl PresetResolver<'_> {
         })
     }
 
-    /// Checks the rules that apply to both levels and challenges.
-    fn check_play(&mut self, play: &PlayConfig, preset: &Preset, max_moves: usize, at: PathRef) {
+    /// Checks the goal and the number of moves, and that the preset is not also a lesson.
+    fn check_play(&mut self, play: &PlayConfig, preset: &Preset, at: PathRef) {
         self.check_text(&play.goal, &at.key("goal"), LineMode::Many);
-        self.check_max(play.moves as usize, max_moves, "moves", &at.key("moves"));
+        self.check_max(play.moves as usize, MAX_MOVES, "moves", &at.key("moves"));
         if play.moves == 0 {
             self.add_error(&at.key("moves"), "nobody can move", "allow at least 1 move");
         }

@@ -129,7 +129,7 @@ impl PresetResolver<'_> {
             .as_ref()
             .and_then(|lesson| lesson.goal.as_ref());
         let goal = goal.map(|goal| self.goal(goal, &replicas, &top.key("lesson").key("goal")));
-        let goal = self.challenge(preset, &replicas).or(goal).map(Arc::new);
+        let goal = goal.map(Arc::new);
 
         // The script does not have the replicas that the solution of the goal adds.
         self.replicas = replica_names;
@@ -146,7 +146,6 @@ impl PresetResolver<'_> {
             lesson: preset.lesson.as_ref().map(|lesson| Arc::new(lesson.into())),
             goal,
             level: self.game_level(preset).map(Arc::new),
-            allowed_actions: preset.play.as_ref().and_then(|play| play.actions.clone()),
             phones: preset.phones.unwrap_or_default(),
             seed: Seed(preset.seed.unwrap_or(0)),
             focus: KeyId::at(focus),

@@ -46,35 +46,6 @@ pub(crate) fn constraints(name: &str) -> &'static [KeyConstraint] {
     match name {
         "StepConfig" => &STEP_RULES,
         "ConditionFields" => &CONDITION_RULES,
-        "PlayConfig" => &[
-            ExactlyOne {
-                what: "list of means",
-                of: &["allow", "actions"],
-            },
-            RequiresOne {
-                key: "allow",
-                of: &["least"],
-            },
-            RequiresOne {
-                key: "allow",
-                of: &["debrief"],
-            },
-            OnlyWith {
-                keys: &[
-                    "turns",
-                    "least",
-                    "debrief",
-                    "never_promised",
-                    "source",
-                    "cures",
-                ],
-                of: &["allow"],
-            },
-            OnlyWith {
-                keys: &["solution"],
-                of: &["actions"],
-            },
-        ],
         "ClientConfig" => &[OnlyWith {
             keys: &["by", "when_unable"],
             of: &["guarantees"],
