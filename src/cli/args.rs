@@ -127,10 +127,6 @@ pub(super) struct PresentationArgs {
     #[arg(long, value_enum)]
     pub(super) motion: Option<Motion>,
 
-    /// Has no effect. Links from versions with a big mode may contain it
-    #[arg(long = "big", hide = true, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on")]
-    _big: Option<Toggle>,
-
     /// Use a presenter's remote: `PageDown` goes forward, `PageUp` back, . and b pause
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
     pub(super) remote: Option<Toggle>,

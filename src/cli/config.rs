@@ -21,10 +21,6 @@ use super::{
     settings::{SETTINGS, ScreenConfig, ScreenSetting, variable_name},
 };
 
-/// Settings of earlier versions. A file that still has one is accepted, and the setting has no
-/// effect.
-const REMOVED_SETTINGS: [&str; 1] = ["big"];
-
 /// An environment variable has a value that its setting does not accept.
 #[derive(Debug, thiserror::Error)]
 #[error("{variable}: {} is not a choice here\nhelp: {}", quoted(.value), choice_help(.value, .choices))]
@@ -139,9 +135,6 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
         if report.is_full() {
             break;
         }
-        if REMOVED_SETTINGS.contains(&key) {
-            continue;
-        }
         let path = root.key(key);
         let Some(setting) = SETTINGS.iter().find(|setting| setting.key == key) else {
             let problem = report.add_at_key(&path, format!("unknown setting {}", quoted(key)));
@@ -209,11 +202,6 @@ mod tests {
             parse_text("color: '16'\n").expect("right").get("color"),
             Some(ColorArg::Sixteen)
         );
-    }
-
-    #[test]
-    fn a_file_with_a_removed_setting_is_accepted() {
-        assert_eq!(parse_text("big: on\n"), Ok(ScreenConfig::default()));
     }
 
     #[test]

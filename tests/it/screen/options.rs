@@ -102,9 +102,9 @@ fn the_terminal_is_asked_for_its_background_unless_that_or_a_theme_is_set() {
 }
 
 #[test]
-fn a_flag_switches_the_remote_on_and_the_removed_big_mode_is_accepted() {
+fn a_flag_switches_the_remote_on() {
     let home = Home::new();
-    let mut pty = home.start(&["--big", "--remote"]);
+    let mut pty = home.start(&["--remote"]);
     pty.wait_text("REMOTE");
     pty.send("\x1b[6~");
     pty.wait_text("  1/");

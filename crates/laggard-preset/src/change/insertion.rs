@@ -221,7 +221,7 @@ fn take_timing(step: &mut Value) -> Option<Value> {
 /// Returns one name for all actions that start a partition.
 fn main_name(action: &str) -> &str {
     match action {
-        "isolate" | "cut" => "partition",
+        "isolate" => "partition",
         other => other,
     }
 }

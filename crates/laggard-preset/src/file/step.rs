@@ -79,8 +79,6 @@ pub struct StepConfig {
     pub partition: Option<PartitionStep>,
     /// Separates one replica from all others. `heal` calls this partition by the replica's name.
     pub isolate: Option<String>,
-    /// The old word for a `partition` of one link or one replica. It is still read.
-    pub cut: Option<PartitionConfig>,
     /// Ends a partition, given by its name or by its number (`#0` is the first partition of the
     /// run). `all` ends all partitions.
     pub heal: Option<String>,

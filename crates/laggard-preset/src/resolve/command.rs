@@ -86,8 +86,6 @@ impl PresetResolver<'_> {
                 name: Some(name.as_str().into()),
                 shape: PartitionShape::Isolate(self.node(name, &at.key("isolate"))),
             }
-        } else if let Some(partition) = &step.cut {
-            self.partition(partition, &at.key("cut"))
         } else if let Some(name) = &step.heal {
             self.heal(name, &at.key("heal"))
         } else if let Some(name) = &step.repair {

@@ -126,7 +126,7 @@ impl PresetResolver<'_> {
         for step in steps.iter().take(MAX_STEPS) {
             let described = match &step.partition {
                 Some(PartitionStep::Described(partition)) => Some(partition),
-                _ => step.cut.as_ref(),
+                _ => None,
             };
             let name = described
                 .and_then(|partition| partition.name.as_ref())

@@ -270,7 +270,6 @@ static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         "new_key",
         "partition",
         "isolate",
-        "cut",
         "heal",
         "repair",
         "skew",

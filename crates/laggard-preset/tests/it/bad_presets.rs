@@ -45,7 +45,7 @@ refuses! {
     stranger_in_a_partition: "title: T\ncluster: {replicas: [ams, lon, nyc]}\nscript:\n  - partition: [[ams, lon], [bos]]\n";
     replica_on_both_sides: "title: T\nscript:\n  - partition: [[a, b], [b, c]]\n  - partition: [[a, b, c]]\n  - partition: []\n";
     zone_on_both_sides: "title: T\ncluster: {replicas: [{name: a, zone: eu}, {name: b, zone: eu}, {name: c, zone: us}]}\nscript:\n  - partition: [[eu], [us]]\n  - partition: [[eu], [b, c]]\n  - partition: [[ue]]\n  - partition: [[eu, us]]\n";
-    link_to_itself: "title: T\nnetwork: {links: [{between: [a, a], loss: 5%}, {from: a, to: b}]}\nscript:\n  - cut: {from: b, to: b}\n  - cut: {between: [a, b], name: all}\n";
+    link_to_itself: "title: T\nnetwork: {links: [{between: [a, a], loss: 5%}, {from: a, to: b}]}\nscript:\n  - partition: {from: b, to: b}\n  - partition: {between: [a, b], name: all}\n";
     names_given_twice: "title: T\ncluster: {replicas: [ams, {name: lon, zone: ams}, ams]}\nclients: [{name: bob}, {name: bob}, {name: lon}]\n";
     limits: "title: T\ncluster: {replicas: 5000}\nworkload: {rate: 1000000/s, keys: 20000, skew: 99}\n";
     no_replicas: "title: T\ncluster: {replicas: []}\n";
@@ -59,7 +59,7 @@ refuses! {
     distributions: "title: T\nnetwork:\n  latency: {uniform: {min: 9ms, max: 3ms}}\n  links:\n    - {from: a, to: b, latency: {mixture: [{weight: 50%, of: 1ms}, {weight: 40%, of: 2ms}]}}\n    - {from: a, to: c, latency: {empirical: {samples: []}}}\n    - {from: b, to: c, latency: {empirical: {quantiles: [{at: 90%, is: 9ms}, {at: 50%, is: 3ms}]}}}\n    - {from: b, to: a, latency: {empirical: {quantiles: [{at: 50%, is: 9ms}, {at: 90%, is: 3ms}]}}}\n    - {from: c, to: a, latency: {lognormal: {median: 5ms, sigma: -1}}}\n    - {from: c, to: b, latency: {pareto: {scale: 5ms, shape: 0}}}\n";
     questions: "title: T\nscript:\n  - {read: {key: cart}, answer: a}\n  - {predict: What?, choices: {a: tea, jam: jam}}\n  - {read: {key: cart}, answer: b}\n  - {predict: What?, choices: {a: tea}}\n";
     joining_twice: "title: T\nclients: [{name: bob}]\nscript:\n  - {write: {by: ann, key: x, value: 1}}\n  - join: {name: ann, at: d}\n  - join: {name: ann}\n  - join: {name: bob}\n  - join: {name: a}\n  - {read: {by: ann, key: x}}\n";
-    unknown_names: "title: T\nclients: [{name: alice}]\ndata: {cart: tea}\nscript:\n  - write: {by: alcie, key: cart, value: 1, at: d}\n  - cut: {between: [a, b], name: ocean}\n  - heal: ocaen\n  - until: {replica: a, key: crat, holds: tea}\n  - skew: {replica: x, by: 1s}\n";
+    unknown_names: "title: T\nclients: [{name: alice}]\ndata: {cart: tea}\nscript:\n  - write: {by: alcie, key: cart, value: 1, at: d}\n  - partition: {between: [a, b], name: ocean}\n  - heal: ocaen\n  - until: {replica: a, key: crat, holds: tea}\n  - skew: {replica: x, by: 1s}\n";
     steps_out_of_order: "title: T\nscript:\n  - {at: 5s, say: later}\n  - {at: 2s, say: earlier}\n  - {until: settled, within: 0}\n";
     workload_steps: "title: T\nscript: [{workload: stop}]\n";
     workload_runs_already: "title: T\nworkload: {rate: 0, keys: [a, a]}\nscript: [{workload: start}, {workload: stop}, {workload: stop}]\n";

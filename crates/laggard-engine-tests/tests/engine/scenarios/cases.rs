@@ -203,33 +203,6 @@ fn stale(report: &RunReport) -> Vec<NodeId> {
     simulation.owners(KeyId(0)).filter(is_stale).collect()
 }
 
-/// Presets may still say `cut`, which is the former name of `partition`.
-#[test]
-fn the_old_word_for_a_partition_means_the_same() {
-    let commands = |word: &str| {
-        let steps = [
-            "{between: [a, b]}",
-            "{from: a, to: c, name: ocean}",
-            "{around: b}",
-            "{groups: [[a], [b]], name: sides}",
-        ];
-        let steps = steps.map(|kind| format!("- {word}: {kind}")).join("\n");
-        let preset = format!(
-            "title: T\ncluster: {{replicas: [a, b, c]}}\nscript:\n{steps}\n- heal: ocean\n"
-        );
-        let report = play(&preset);
-        assert_eq!(report.timeline.simulation().partitions().active().len(), 3);
-
-        report
-            .timeline
-            .log()
-            .iter()
-            .map(|logged| logged.command.clone())
-            .collect::<Vec<_>>()
-    };
-    assert_eq!(commands("cut"), commands("partition"));
-}
-
 #[test]
 fn a_write_is_lost_in_the_step_that_removes_its_last_useful_copy() {
     for (preset, by) in [

@@ -6,7 +6,7 @@ use crate::scenarios::support::play_with_many_seeds;
 
 #[test]
 fn a_member_that_is_cut_off_refuses_reads_after_the_election_timeout() {
-    for fault in ["isolate: b", "cut: {from: a, to: b}"] {
+    for fault in ["isolate: b", "partition: {from: a, to: b}"] {
         play_with_many_seeds(&format!(
             "title: No reads without a primary
 cluster: {{replication: {{primary: {{election: {{timeout: 5s}}, cut_off: refuse, priorities: {{b: 0}}}}}}}}

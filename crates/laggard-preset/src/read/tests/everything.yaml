@@ -33,7 +33,7 @@ script:
   - add: {key: bag, value: cup}
   - remove: {key: bag, value: 2}
   - isolate: a
-  - cut: {from: a, to: b, name: one-way}
+  - partition: {from: a, to: b, name: one-way}
   - heal: one-way
   - join: {name: ann, at: b, guarantees: [read_your_writes]}
   - leave: ann
