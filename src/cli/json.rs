@@ -3,13 +3,10 @@
 //!
 //! Times are whole nanoseconds, so the same run gives the same bytes on every machine.
 
-mod fact;
-mod replication;
-
 use std::sync::Arc;
 
-use fact::{FactLine, VersionJson};
-use laggard_lab::export::{PositionJson, json_line};
+use laggard_explain::{Narrator, node_of, sentences::Detail};
+use laggard_lab::export::{PositionJson, json_line, value_json};
 use laggard_run::{
     ExpectationResult, RunReport, Timeline,
     check::{
@@ -17,21 +14,20 @@ use laggard_run::{
         PropertyVerdict, Verdict,
     },
 };
-use laggard_sim::{Fact, Seed, Simulation, scenario::Scenario};
+use laggard_sim::{Fact, Seed, Simulation, data::KeyState, scenario::Scenario};
 use serde::Serialize;
 
 use super::{long_run::with_progress_message, output::print};
 
 /// The name and the version of this format. The version rises whenever a field changes its meaning
 /// or is removed.
-const SCHEMA: &str = "laggard-run/2";
+const SCHEMA: &str = "laggard-run/3";
 
 /// Plays the script, prints its lines and returns the exit status.
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
     print(&json_line(&HeaderLine::new(scenario, seed)));
     let print_fact = |timeline: &Timeline, fact: &Fact| {
-        let names = timeline.simulation().names();
-        print(&json_line(&FactLine::new(fact, &names)));
+        print(&json_line(&FactLine::new(fact, timeline)));
     };
     let report = with_progress_message(&scenario.title, scenario, || {
         laggard_explain::trace(scenario, seed, print_fact)
@@ -84,6 +80,31 @@ impl<'a> HeaderLine<'a> {
             seed: seed.0,
             replicas: replicas.collect(),
             clients: clients.collect(),
+        }
+    }
+}
+
+/// Something that happened during the run.
+#[derive(Serialize)]
+struct FactLine<'a> {
+    #[serde(flatten)]
+    position: PositionJson,
+    /// The kind of the fact, such as `sent` or `stored`.
+    fact: &'static str,
+    /// The replica at which it happened; `null` for messages, clients and the whole cluster.
+    replica: Option<&'a str>,
+    /// What happened, as a sentence for people.
+    text: String,
+}
+
+impl<'a> FactLine<'a> {
+    fn new(fact: &Fact, timeline: &'a Timeline) -> Self {
+        let replicas = timeline.simulation().replicas();
+        Self {
+            position: fact.position.into(),
+            fact: (&fact.kind).into(),
+            replica: node_of(&fact.kind).map(|node| &*replicas[node.index()].name),
+            text: Narrator { timeline }.text(fact, Detail::Full),
         }
     }
 }
@@ -229,6 +250,28 @@ impl<'a> OutdatedEntryJson<'a> {
             race: entry.race.map(CacheRace::name),
             expires_ns: entry.expires.map(|at| at.0),
         }
+    }
+}
+
+#[derive(Serialize)]
+struct VersionJson {
+    /// The write that created the version.
+    write: String,
+    /// The value; `null` for a tombstone.
+    value: serde_json::Value,
+    /// The reading of a replica's clock from which it hides the version, if that expires.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expires_ns: Option<i64>,
+}
+
+impl VersionJson {
+    fn all_of(held: &KeyState) -> Vec<Self> {
+        let versions = held.versions().iter().map(|version| Self {
+            write: version.id.to_string(),
+            value: value_json(&version.value),
+            expires_ns: version.expires.map(|deadline| deadline.0),
+        });
+        versions.collect()
     }
 }
 

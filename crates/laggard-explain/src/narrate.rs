@@ -123,7 +123,8 @@ impl Narrator<'_> {
         })
     }
 
-    fn text(self, fact: &Fact, detail: Detail) -> String {
+    /// Describes `fact`, even if the event list does not show it.
+    pub fn text(self, fact: &Fact, detail: Detail) -> String {
         let simulation = self.timeline.simulation();
         let ledger = self.timeline.ledger();
         let op = operation_of(&fact.kind);

@@ -17,9 +17,7 @@ mod run;
 mod shiviz;
 mod words;
 
-pub use json_parts::{
-    AnswerDetails, PositionJson, fault_count, json_document, json_line, value_json, vector_json,
-};
+pub use json_parts::{PositionJson, json_document, json_line, value_json};
 pub use run::{ExportError, ExportFormat, ExportedRun, find_key};
 
 #[cfg(test)]

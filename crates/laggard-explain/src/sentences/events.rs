@@ -126,7 +126,7 @@ impl EventContext<'_> {
     }
 }
 
-/// Returns the line of the event list for `event`, or an empty text if the list omits it.
+/// Describes `event` in one line.
 #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
 pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
     let names = ctx.names;
@@ -449,7 +449,22 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
         EventKind::Membership { node, news } => member_news_text(name(node), *news),
         ConfigChanged(command) => config_text(command, names),
         EventKind::Cache(event) => cache_line_text(event, ctx.detail, names),
-        Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => String::new(),
+        Asked {
+            client,
+            node,
+            key,
+            action,
+            ..
+        } => {
+            let client = names.client(*client);
+            let key = names.key(*key);
+            format!("{client} asked {} to {} {key}", name(node), action.verb())
+        }
+        Sent { from, to, kind, .. } => format!("{}→{} {}: sent", name(from), name(to), kind.name()),
+        Delivered { from, to, kind, .. } => {
+            format!("{}→{} {}: delivered", name(from), name(to), kind.name())
+        }
+        Queued { to, .. } => format!("a message waits at {}, which is frozen", name(to)),
     }
 }
 

@@ -49,7 +49,7 @@ impl From<RunPosition> for PositionJson {
 /// The fields that some outcomes of an operation have beside their name.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
-pub enum AnswerDetails {
+pub(super) enum AnswerDetails {
     /// A write waited for replicas.
     Waited {
         /// The number of replicas that have the write.
@@ -97,7 +97,7 @@ pub enum AnswerDetails {
 
 impl AnswerDetails {
     /// Returns the details of `answer`, or `None` if it has none.
-    pub fn of(answer: &OperationOutcome) -> Option<Self> {
+    pub(super) fn of(answer: &OperationOutcome) -> Option<Self> {
         let details = match *answer {
             OperationOutcome::Waited {
                 replicas, wanted, ..
@@ -122,7 +122,7 @@ impl AnswerDetails {
 
 /// Returns the count of a fault under its name (`hints` or `queued`). The map is empty if the
 /// fault counts nothing.
-pub fn fault_count(fault: NodeFault, count: u32) -> BTreeMap<&'static str, u32> {
+pub(super) fn fault_count(fault: NodeFault, count: u32) -> BTreeMap<&'static str, u32> {
     match fault.info().count_key {
         Some(name) => BTreeMap::from([(name, count)]),
         None => BTreeMap::new(),
@@ -130,7 +130,7 @@ pub fn fault_count(fault: NodeFault, count: u32) -> BTreeMap<&'static str, u32> 
 }
 
 /// Returns the counters of a version vector by the names of their actors.
-pub fn vector_json(vector: &VersionVector, names: &DisplayNames) -> BTreeMap<String, u32> {
+pub(super) fn vector_json(vector: &VersionVector, names: &DisplayNames) -> BTreeMap<String, u32> {
     super::words::vector_entries(vector, names)
         .into_iter()
         .collect()

@@ -21,7 +21,8 @@ use crate::{
 /// Something that happened during a run.
 // An explicit tag is faster to test than a niche. The tag also fixes the order of the fields, so
 // they are arranged by hand to fit into 48 bytes.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 #[repr(u8)]
 pub enum EventKind {
     /// A client submitted an operation.
