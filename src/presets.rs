@@ -103,9 +103,17 @@ pub fn builtin_keywords(name: &str) -> BTreeSet<String> {
 /// Loads the scenario that an argument names: `-` for standard input, a path, or the name of a
 /// built-in preset.
 pub fn find(argument: &str) -> Result<Scenario, DocumentErrors> {
+    find_with(argument, &laggard_preset::load)
+}
+
+/// Like [`find`], and reads a file with `load`.
+fn find_with(
+    argument: &str,
+    load: &dyn Fn(&FilePath) -> Result<Scenario, DocumentErrors>,
+) -> Result<Scenario, DocumentErrors> {
     let path = FilePath::new(argument);
     if argument == "-" || path.is_file() {
-        return laggard_preset::load(path);
+        return load(path);
     }
     if let Some(text) = builtin_text(builtin_name(argument).unwrap_or(argument)) {
         return laggard_preset::parse(argument, text.as_bytes());
@@ -116,7 +124,7 @@ pub fn find(argument: &str) -> Result<Scenario, DocumentErrors> {
         .extension()
         .is_some_and(|ending| ending == "yaml" || ending == "yml" || ending == "txt");
     if is_file || argument.contains(['/', MAIN_SEPARATOR]) || path.exists() {
-        return laggard_preset::load(path);
+        return load(path);
     }
 
     let problem = DocumentError::general(format!("no preset is called {}", quoted(argument)));

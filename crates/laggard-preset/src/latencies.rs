@@ -17,5 +17,6 @@ mod tool_output;
 pub use format_error::FormatError;
 pub use formats::{FORMATS, FormatSupport, LatencyFormat};
 pub use measurement::{LatencyError, Measurement, OptionSyntax, UnknownUnit, parse_unit};
+pub(crate) use preset_text::expand_document;
 pub use preset_text::{ExpandError, ExpandedText, expand_change, expand_preset};
 pub use series::{BucketPosition, LatencyRange, LatencySeries};

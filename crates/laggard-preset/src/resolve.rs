@@ -28,6 +28,6 @@ mod resolver;
 mod script;
 mod settings;
 
-pub use preset::{load, parse};
+pub use preset::{load, load_with_latencies, parse};
 use resolver::LineMode;
 pub(crate) use resolver::{PresetResolver, ProtocolConfig};

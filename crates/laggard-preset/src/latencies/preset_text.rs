@@ -84,7 +84,15 @@ pub fn expand_preset(
     folder: &Path,
 ) -> Result<ExpandedText, DocumentErrors> {
     let (_, document) = read_text(name, text.as_bytes())?;
-    expand(&document, "", folder).map_err(|error| error.into_document_errors(&document))
+    expand_document(&document, folder)
+}
+
+/// Like [`expand_preset`], for a preset that has been read already.
+pub(crate) fn expand_document(
+    document: &DocumentTree,
+    folder: &Path,
+) -> Result<ExpandedText, DocumentErrors> {
+    expand(document, "", folder).map_err(|error| error.into_document_errors(document))
 }
 
 /// Expands the value of a change `PATH=VALUE`. Paths are relative to the working directory. A

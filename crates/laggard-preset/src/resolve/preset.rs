@@ -16,6 +16,7 @@ use super::{LineMode, PresetResolver, resolver::NameTable};
 use crate::{
     document::{BorrowedPath, DocumentPath, DocumentTree, PathRef},
     file::Preset,
+    latencies::{ExpandedText, expand_document},
     problem::{DocumentErrors, ErrorCollector},
     read::{read_path, read_text},
     suggest::correction_trial::try_corrections,
@@ -23,8 +24,8 @@ use crate::{
 
 /// Turns the YAML `text` of a preset into a scenario. `name` identifies the preset in errors.
 ///
-/// This function opens no file. To use `measured` latencies, pass the text through
-/// [`expand_preset`](crate::latencies::expand_preset) first.
+/// This function opens no file. For a preset with `measured` latencies, use
+/// [`load_with_latencies`].
 ///
 /// # Errors
 /// Returns the errors of the preset, each with its position. Syntax and schema errors are reported
@@ -40,6 +41,28 @@ pub fn parse(name: &str, text: &[u8]) -> Result<Scenario, DocumentErrors> {
 pub fn load(path: &FilePath) -> Result<Scenario, DocumentErrors> {
     let (preset, document) = read_path(path).map_err(with_tried_help)?;
     resolve(&preset, &document)
+}
+
+/// Like [`load`], but also reads the files that `measured` latencies name, relative to the preset's
+/// folder. If there are such files, it passes the notes about them to `report`.
+///
+/// Use this only for a preset that the user has chosen, because it may name any file.
+///
+/// # Errors
+/// Fails as [`load`] does, and if a file of latencies cannot be used.
+pub fn load_with_latencies(
+    path: &FilePath,
+    report: fn(&ExpandedText),
+) -> Result<Scenario, DocumentErrors> {
+    let (preset, document) = read_path(path).map_err(with_tried_help)?;
+    let folder = path.parent().unwrap_or(FilePath::new(""));
+    let expanded = expand_document(&document, folder)?;
+    let source = document.source();
+    if expanded.text == source.text {
+        return resolve(&preset, &document);
+    }
+    report(&expanded);
+    parse(&source.name, expanded.text.as_bytes())
 }
 
 fn read_and_resolve(name: &str, text: &[u8]) -> Result<Scenario, DocumentErrors> {
