@@ -9,19 +9,20 @@
 
 mod build;
 mod deserializer;
+mod disk;
 mod path;
 mod syntax_mistakes;
 mod tree;
 
 pub use build::is_forbidden;
+pub use disk::read_bytes;
+pub(crate) use disk::read_error;
 pub(crate) use path::{BorrowedPath, PathRef};
 pub use path::{DocumentPath, PathSegment};
 use syntax_mistakes::{SyntaxMistake, find_mistake};
 use tree::{ByteRange, DocumentNode};
 pub use tree::{DocumentTree, MAX_BYTES, MAX_NESTING, MAX_VALUES};
 pub(crate) use tree::{LocatedValue, NodeContent};
-
-pub use crate::read::read_bytes;
 
 #[cfg(test)]
 mod tests;

@@ -16,6 +16,7 @@ mod lesson;
 mod line;
 mod members;
 mod network;
+mod off;
 mod play;
 mod precondition;
 mod retries;
@@ -48,15 +49,15 @@ pub use network::{
     DistributionConfig, EmpiricalDistribution, Exponential, LatencyConfig, LatencyUnit, LinkConfig,
     Lognormal, MeasuredLatency, MixtureComponent, NetworkConfig, Normal, Pareto, Quantile, Uniform,
 };
+pub use off::OffKeyword;
 pub use play::{LeastMoves, MoveConfig, MoveFields, PlayConfig};
 pub use precondition::VersionPrecondition;
 pub use retries::{TimeoutConfig, TimeoutKeyword, WriteRetryConfig};
 use serde::Deserialize;
 pub use settings::{
     AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, ElectionTimeout,
-    GossipConfig, HintsConfig, LinkEndpoints, OffKeyword, ReplicaWaitConfig,
-    ReplicationFactorConfig, SettingsStep, SnapshotInterval, VersionVectorConfig,
-    VersionVectorKind,
+    GossipConfig, HintsConfig, LinkEndpoints, ReplicaWaitConfig, ReplicationFactorConfig,
+    SettingsStep, SnapshotInterval, VersionVectorConfig, VersionVectorKind,
 };
 pub use step::{
     AdminStep, CompareStep, CounterStep, DeleteStep, MessageFaultKind, MessageStep,

@@ -7,7 +7,7 @@ use laggard_sim::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{either::either, network::LatencyConfig, settings::OffKeyword};
+use super::{either::either, network::LatencyConfig, off::OffKeyword};
 
 either! {
     /// `off`, or the settings of a cache that every read and write goes through.

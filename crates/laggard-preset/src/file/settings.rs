@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{cache::CacheConfig, either::either, network::LatencyConfig};
+use super::{cache::CacheConfig, either::either, network::LatencyConfig, off::OffKeyword};
 
 /// Settings that can change during a run. Settings that are left out keep their values.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
@@ -146,15 +146,6 @@ pub(crate) use or_off;
 pub enum EveryReplicaKeyword {
     /// Every replica.
     All,
-}
-
-/// The word `off`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case")]
-pub enum OffKeyword {
-    /// The feature is disabled.
-    Off,
 }
 
 or_off!(
