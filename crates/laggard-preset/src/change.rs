@@ -233,7 +233,8 @@ impl WithChanges for Scenario {
         let mut preset = preset_value(self)?;
         let mut insertions = Vec::new();
         for (assignment, change) in assignments.iter().zip(changes) {
-            apply(assignment, &mut preset, self).map_err(|it| inapplicable(change, it))?;
+            apply(assignment, &mut preset, self)
+                .map_err(|problem| inapplicable(change, problem))?;
             if let Assignment::Insertion(insertion) = assignment {
                 insertions.push(insertion);
             }
@@ -260,7 +261,9 @@ impl WithChanges for Scenario {
 }
 
 fn parse_assignments(changes: &[String]) -> Result<Vec<Assignment>, ChangeError> {
-    let parse = |change: &String| Assignment::parse(change).map_err(|it| inapplicable(change, it));
+    let parse = |change: &String| {
+        Assignment::parse(change).map_err(|problem| inapplicable(change, problem))
+    };
     changes.iter().map(parse).collect()
 }
 
@@ -293,7 +296,7 @@ fn restore_lines(changed: &mut Scenario, original: &Scenario, origins: &[EntryOr
         };
         let index = original
             .script
-            .partition_point(|it| it.entry < origin.entry);
+            .partition_point(|step| step.entry < origin.entry);
         if let Some(written) = original.script.get(index) {
             step.line = written.line;
             step.text.clone_from(&written.text);

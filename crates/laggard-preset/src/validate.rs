@@ -340,7 +340,7 @@ impl<'a> SchemaValidator<'a, '_> {
     ) {
         let help =
             description(schema).or_else(|| forms.first().and_then(|form| description(form.schema)));
-        let help = match path.path().0.last() {
+        let help = match path.path().last() {
             None => Some("a preset is a map of settings, such as `title: Split brain`".to_owned()),
             Some(PathSegment::Key(name)) => help.map(|text| format!("{}: {text}", quoted(name))),
             Some(PathSegment::Index(_)) => help,

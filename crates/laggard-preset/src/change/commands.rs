@@ -82,8 +82,8 @@ impl CommandChange {
         let action = action_of(command);
         self.insertions
             .iter()
-            .filter(move |it| it.placement == placement && it.action == action)
-            .flat_map(|it| &it.steps)
+            .filter(move |insertion| insertion.placement == placement && insertion.action == action)
+            .flat_map(|insertion| &insertion.steps)
     }
 
     /// Returns a command that no step of the script gave as the changed run receives it, or `None`
@@ -258,7 +258,8 @@ fn counterparts(original: &[ScriptStep], changed: &[ScriptStep]) -> Option<Vec<u
     let mut rest = changed.iter().enumerate();
     let mut indices = Vec::with_capacity(original.len());
     for step in original {
-        let (index, other) = rest.find(|(_, it)| it.text == step.text || !is_inserted(it))?;
+        let (index, other) =
+            rest.find(|(_, other)| other.text == step.text || !is_inserted(other))?;
         if (other.line, &other.text) != (step.line, &step.text) {
             return None;
         }

@@ -162,21 +162,13 @@ pub(super) fn insert_steps(
             entries.push((wait, Some(first)));
         }
         for insertion in before {
-            entries.extend(
-                insertion
-                    .steps
-                    .iter()
-                    .map(|it| (it.clone(), Some(insertion))),
-            );
+            let inserted = insertion.steps.iter().cloned();
+            entries.extend(inserted.map(|step| (step, Some(insertion))));
         }
         entries.push((step, None));
         for insertion in after {
-            entries.extend(
-                insertion
-                    .steps
-                    .iter()
-                    .map(|it| (it.clone(), Some(insertion))),
-            );
+            let inserted = insertion.steps.iter().cloned();
+            entries.extend(inserted.map(|step| (step, Some(insertion))));
         }
 
         for (value, insertion) in entries {

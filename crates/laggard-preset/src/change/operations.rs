@@ -56,7 +56,9 @@ pub(super) fn make_updates_conditional(preset: &mut Value) {
             continue;
         }
         let is_update = just_read.remove(&session) && matches!(action, "write" | "delete");
-        let is_blind = operation.get("context").is_some_and(|it| it == "none");
+        let is_blind = operation
+            .get("context")
+            .is_some_and(|context| context == "none");
         let has_condition =
             operation.contains_key("if_absent") || operation.contains_key("if_version");
         if is_update && !is_blind && !has_condition {
@@ -75,7 +77,9 @@ fn first_client(preset: &Value) -> Value {
 /// Returns the action and the fields of each read and write of the script.
 fn operations_mut(preset: &mut Value) -> impl Iterator<Item = (&'static str, &mut Mapping)> {
     items_mut(preset, "script").iter_mut().filter_map(|step| {
-        let action = OPERATIONS.into_iter().find(|it| step.get(it).is_some())?;
+        let action = OPERATIONS
+            .into_iter()
+            .find(|action| step.get(action).is_some())?;
         Some((action, step.get_mut(action)?.as_mapping_mut()?))
     })
 }

@@ -40,6 +40,21 @@ impl DocumentPath {
         self.0.split_last().map(|(_, rest)| Self(rest.to_vec()))
     }
 
+    /// Returns the keys and indices, from the top of the document down.
+    pub fn segments(&self) -> &[PathSegment] {
+        &self.0
+    }
+
+    /// Returns the last key or index, or `None` for the root.
+    pub fn last(&self) -> Option<&PathSegment> {
+        self.0.last()
+    }
+
+    /// Returns true if this path equals `ancestor` or lies below it.
+    pub fn starts_with(&self, ancestor: &Self) -> bool {
+        self.0.starts_with(&ancestor.0)
+    }
+
     /// Returns the keys of this path and skips its list indices.
     pub fn keys(&self) -> impl Iterator<Item = &str> {
         self.0.iter().filter_map(|segment| match segment {

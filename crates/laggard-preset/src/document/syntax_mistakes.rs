@@ -255,9 +255,10 @@ fn unquoted_colon(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
 /// Recognises text after a closing quote, an unknown escape, and a quote that is never closed.
 fn bad_quoting(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMistake> {
     let (message, help) = if why.contains("trailing content after") {
+        let (_, value) = line.value(at);
         (
             "the text goes on after its closing quote",
-            quoting_help(line.value(at).1),
+            quoting_help(value),
         )
     } else if why.contains("unknown escape") {
         let help = "write `\\\\` for a backslash, or put the text in single quotes";

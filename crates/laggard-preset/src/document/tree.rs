@@ -130,20 +130,6 @@ impl DocumentTree {
             .map(|value| self.source_text_of(value))
     }
 
-    /// Returns the source text of the scalar at `path` if YAML reads it as something other than a
-    /// string. This keeps the spelling of a number, such as `2.50`.
-    pub fn non_text_scalar(&self, path: &DocumentPath) -> Option<&str> {
-        let found = self.find_exact(path)?;
-        match self.content(found) {
-            NodeContent::Scalar(Value::String(_)) | NodeContent::List(_) | NodeContent::Map(_) => {
-                None
-            }
-            NodeContent::Scalar(_) => {
-                Some(self.scalar_source(found)).filter(|text| !text.is_empty())
-            }
-        }
-    }
-
     /// Returns the scalar at `path` as text without quotes, or `None` if the value is missing,
     /// null, a list or a map.
     pub fn scalar_text(&self, path: &DocumentPath) -> Option<String> {
@@ -240,7 +226,7 @@ impl DocumentTree {
     }
 
     pub(super) fn find_exact(&self, path: &DocumentPath) -> Option<LocatedValue> {
-        path.0
+        path.segments()
             .iter()
             .try_fold(self.root, |found, segment| self.child(found, segment))
     }
@@ -248,7 +234,7 @@ impl DocumentTree {
     /// Returns the value at `path`, or its nearest existing ancestor.
     fn find_nearest(&self, path: &DocumentPath) -> LocatedValue {
         let mut nearest = self.root;
-        for segment in &path.0 {
+        for segment in path.segments() {
             let Some(child) = self.child(nearest, segment) else {
                 break;
             };

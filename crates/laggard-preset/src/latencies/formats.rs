@@ -138,7 +138,8 @@ pub static FORMATS: [LatencyFormat; 20] = [
     LatencyFormat {
         name: "redis-cli --latency",
         matches: |text| {
-            text.contains("seconds range") || first_row(text).len() == 4 && is_numeric(text)
+            let is_raw_output = first_row(text).len() == 4 && is_numeric(text);
+            text.contains("seconds range") || is_raw_output
         },
         support: Refused {
             why: "it has a minimum, a maximum and a mean, but no quantiles",

@@ -15,7 +15,7 @@ use super::{
 use crate::{
     file::LatencyUnit,
     io::{describe_io_error, read_input},
-    problem::quoted,
+    problem::{DocumentError, quoted},
 };
 
 const MAX_FILE_MIB: usize = 32;
@@ -299,10 +299,11 @@ impl LatencyError {
     /// Returns a message that says what is wrong with `file`. If there is something to try, it
     /// follows on a new line that begins with `help: `.
     pub fn describe(&self, file: &str, syntax: OptionSyntax) -> String {
-        self.message(&quoted(file), syntax)
+        with_help_line(self.explain(&quoted(file), syntax))
     }
 
-    fn message(&self, file: &str, syntax: OptionSyntax) -> String {
+    /// Returns the message and the help for this error. `file` is inserted as it is.
+    pub(super) fn explain(&self, file: &str, syntax: OptionSyntax) -> DocumentError {
         const ANY_TOOL: &str =
             "docs/staleness.md lists the formats; one number a line works for any tool";
         let option = |name: &str, value: &str| match syntax {
@@ -310,66 +311,67 @@ impl LatencyError {
             OptionSyntax::Yaml => format!("{name}: {value}"),
         };
         let series = option("series", "NAME");
+        let error = DocumentError::general;
         match self {
-            Self::Unreadable(why) => format!("{file} cannot be read: {why}"),
+            Self::Unreadable(why) => error(format!("{file} cannot be read: {why}")),
             Self::UnknownFormat => {
-                format!("{file} is in no known format of latencies\nhelp: {ANY_TOOL}")
+                error(format!("{file} is in no known format of latencies")).help(ANY_TOOL)
             }
             Self::Refused {
                 format,
                 why,
                 instead,
-            } => {
-                format!("{file} looks like {format}: {why}\nhelp: use {instead}")
-            }
+            } => error(format!("{file} looks like {format}: {why}")).help(format!("use {instead}")),
             Self::Damaged { format, why } => {
-                format!("{file} looks like {format}, but {why}\nhelp: {ANY_TOOL}")
+                error(format!("{file} looks like {format}, but {why}")).help(ANY_TOOL)
             }
             Self::SeriesUnclear(names) if names.iter().all(String::is_empty) => {
-                format!("{file} has one series, without a name\nhelp: leave out `{series}`")
+                error(format!("{file} has one series, without a name"))
+                    .help(format!("leave out `{series}`"))
             }
             Self::SeriesUnclear(names) => {
                 let mut lines = vec![format!(
                     "choose with `{series}`; a part of the name is enough"
                 )];
-                lines.extend(
-                    names
-                        .iter()
-                        .take(MAX_LISTED_SERIES)
-                        .map(|name| printable(name)),
-                );
+                let listed = names.iter().take(MAX_LISTED_SERIES);
+                lines.extend(listed.map(|name| printable(name)));
                 let more = names.len().saturating_sub(MAX_LISTED_SERIES);
                 if more > 0 {
                     lines.push(format!("and {more} more"));
                 }
-                format!(
-                    "which series of {file} is meant?\nhelp: {}",
-                    lines.join("\n  ")
-                )
+                error(format!("which series of {file} is meant?")).help(lines.join("\n  "))
             }
             Self::UnitMissing(median) => {
                 let choices = UNITS.map(|info| {
                     let median = SimDuration::from_nanos_f64(median * info.nanos);
                     format!("\n  {:<10} {median}", option("unit", info.symbol))
                 });
-                format!(
-                    "{file} does not name its unit\nhelp: say which; the median is then:{}",
-                    choices.concat()
-                )
+                let help = format!("say which; the median is then:{}", choices.concat());
+                error(format!("{file} does not name its unit")).help(help)
             }
             Self::UnitDiffers(word) => {
-                format!("the unit of {file} is {word}\nhelp: give no other unit")
+                error(format!("the unit of {file} is {word}")).help("give no other unit")
             }
             Self::TooLong => {
-                format!("{file} has latencies of more than a day\nhelp: is the unit right?")
+                error(format!("{file} has latencies of more than a day")).help("is the unit right?")
             }
         }
     }
 }
 
+/// Returns the message of `error`, followed by its help on a line of its own.
+fn with_help_line(error: DocumentError) -> String {
+    match error.help {
+        Some(help) => format!("{}\nhelp: {help}", error.message),
+        None => error.message,
+    }
+}
+
 impl fmt::Display for LatencyError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message("the file", OptionSyntax::Yaml))
+        f.write_str(&with_help_line(
+            self.explain("the file", OptionSyntax::Yaml),
+        ))
     }
 }
 

@@ -26,6 +26,9 @@ const LATENCY_KEYS: [&str; 2] = ["latency", "of"];
 /// The keys that `measured` accepts.
 const OPTIONS: [&str; 4] = ["file", "unit", "series", "share"];
 
+const TOO_LARGE: &str = "too many latencies are measured";
+const TOO_LARGE_HELP: &str = "share one with `&name` and `*name`";
+
 /// The quantiles above 90 %, in parts per million.
 const TAIL_SHARES: [u32; 20] = [
     910_000, 920_000, 930_000, 940_000, 950_000, 960_000, 970_000, 975_000, 980_000, 985_000,
@@ -64,7 +67,7 @@ pub enum ExpandError {
         error: LatencyError,
     },
     /// The expanded text would exceed the size limit of a preset.
-    #[error("too many latencies are measured\nhelp: share one with `&name` and `*name`")]
+    #[error("{TOO_LARGE}\nhelp: {TOO_LARGE_HELP}")]
     TooLarge,
 }
 
@@ -119,11 +122,14 @@ pub fn expand_change(change: &str) -> Result<ExpandedText, ExpandError> {
 impl LocatedError {
     fn into_document_errors(self, document: &DocumentTree) -> DocumentErrors {
         let range = document.key_range(&self.path);
-        let text = self.error.to_string();
-        let error = match text.split_once("\nhelp: ") {
-            Some((message, help)) => DocumentError::new(self.path, message).help(help),
-            None => DocumentError::new(self.path, text),
+        let mut error = match self.error {
+            ExpandError::InvalidFile { file, error } => {
+                error.explain(&quoted(&file), OptionSyntax::Yaml)
+            }
+            ExpandError::TooLarge => DocumentError::general(TOO_LARGE).help(TOO_LARGE_HELP),
+            other => DocumentError::general(other.to_string()),
         };
+        error.path = self.path;
         DocumentErrors::one(document.source().clone(), error.at(range))
     }
 }
@@ -283,7 +289,7 @@ fn write_quantiles(series: &LatencySeries, share: Probability) -> String {
         let measured = series.value_at(fraction(at), BucketPosition::Spread);
         let delay = SimDuration::from_nanos_f64((measured * fraction(share.per_million())).round());
         // Quantiles must never decrease.
-        longest = longest.max(keep_four_digits(delay.0));
+        longest = longest.max(keep_four_digits(delay.as_nanos()));
         items.push(format!(
             "{{at: {}, is: {}}}",
             write_share(at),

@@ -221,7 +221,7 @@ pub(super) fn read_proxy_histograms(text: &str) -> ReadResult {
             .map(|word| parse_amount(word, number));
         rows.push((share, values.collect::<Result<_, _>>()?));
     }
-    rows.shared_sort_by(|one, other| one.0.total_cmp(&other.0));
+    rows.shared_sort_by(|(one, _), (other, _)| one.total_cmp(other));
 
     let mut series = Vec::new();
     for (column, name) in names.take(16).enumerate() {

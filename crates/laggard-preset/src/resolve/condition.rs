@@ -323,9 +323,9 @@ impl PresetResolver<'_> {
             parts.push(within(maximum));
         }
         if let Some(minimum) = bounds.at_least
-            && minimum.0 > 0
+            && minimum > SimDuration::ZERO
         {
-            parts.push(not(within(SimDuration(minimum.0 - 1))));
+            parts.push(not(within(SimDuration(minimum.as_nanos() - 1))));
         }
         all_of(parts)
     }

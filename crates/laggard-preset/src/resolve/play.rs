@@ -154,7 +154,7 @@ impl PresetResolver<'_> {
         }
 
         let amount = self.offset(by.unwrap_or(DEFAULT_AMOUNT), &at.key("by"));
-        if by.is_some_and(|by| by.0 == 0 || (by.0 < 0 && kind != MoveKind::Clock)) {
+        if by.is_some_and(|by| has_no_effect(kind, by)) {
             self.add_error(
                 &at.key("by"),
                 "this move would do nothing",
@@ -183,5 +183,13 @@ impl PresetResolver<'_> {
             amount,
             text: say.map(Into::into),
         }
+    }
+}
+
+/// Returns true if a move by this amount changes nothing. Only a clock can move backwards.
+fn has_no_effect(kind: MoveKind, SignedDuration(nanos): SignedDuration) -> bool {
+    match kind {
+        MoveKind::Clock => nanos == 0,
+        _ => nanos <= 0,
     }
 }

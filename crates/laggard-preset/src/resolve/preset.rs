@@ -188,25 +188,25 @@ impl PresetResolver<'_> {
         let mut expectations = Vec::new();
         for (index, condition) in self.up_to(&preset.expect, MAX_EXPECTATIONS, "expectations", at) {
             let at = at.index(index);
-            let (line, text) = self.source_line(&at.path());
+            let path = at.path();
             expectations.push(Expectation {
                 condition: self.condition(condition, &at),
-                line,
-                text,
+                line: self.report.document.line(&path),
+                text: self.first_source_line(&path),
             });
         }
         expectations
     }
 
-    /// Returns the line number of the value at `path` and the first line of its text. An ellipsis
-    /// marks a value that has more lines.
-    pub(super) fn source_line(&self, path: &DocumentPath) -> (usize, String) {
+    /// Returns the first line of the value at `path`. An ellipsis marks a value that has more
+    /// lines.
+    pub(super) fn first_source_line(&self, path: &DocumentPath) -> String {
         let document = self.report.document;
         let mut lines = document.source_text(path).unwrap_or_default().lines();
         let mut text = lines.next().unwrap_or_default().trim_end().to_owned();
         if lines.next().is_some() {
             text.push_str(" \u{2026}");
         }
-        (document.line(path), text)
+        text
     }
 }

@@ -319,7 +319,7 @@ impl PresetResolver<'_> {
         self.report
             .document
             .scalar_text(&at.path())
-            .unwrap_or_else(|| write_duration(span.0))
+            .unwrap_or_else(|| write_duration(span.as_nanos()))
     }
 
     pub(crate) fn nonzero_span(
@@ -372,7 +372,7 @@ impl PresetResolver<'_> {
     /// Validates a clock offset and returns it in nanoseconds. It is negative for a clock that is
     /// behind.
     pub(super) fn offset(&mut self, offset: SignedDuration, at: PathRef) -> i64 {
-        if offset.0.unsigned_abs() > MAX_SPAN.0 {
+        if offset.0.unsigned_abs() > MAX_SPAN.as_nanos() {
             let written = self
                 .report
                 .document

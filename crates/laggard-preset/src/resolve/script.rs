@@ -83,7 +83,9 @@ impl PresetResolver<'_> {
             for (place, name) in step.after_answer_to.iter().flatten().enumerate() {
                 after_answer_to.push(self.client(name, &at.key("after_answer_to").index(place)));
             }
-            let (line, text) = self.source_line(&at.path());
+            let path = at.path();
+            let line = self.report.document.line(&path);
+            let text = self.first_source_line(&path);
 
             // If a step has several actions, the first gets the timing and the last gets the claim.
             for action in actions {

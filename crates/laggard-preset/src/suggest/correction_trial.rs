@@ -63,7 +63,7 @@ fn new_problem(
     let mut known = before.to_vec();
     let value = match &correction.value {
         CorrectedValue::Moved => {
-            let (PathSegment::Key(key), map) = wrong.0.split_last()? else {
+            let (PathSegment::Key(key), map) = wrong.segments().split_last()? else {
                 return None;
             };
             let (map, _) = entry_mut(&mut document, map)?;
@@ -82,7 +82,7 @@ fn new_problem(
 
     let is_free = |slot: &Value| correction.value != CorrectedValue::Moved || slot.is_null();
     let Some((slot, target)) =
-        entry_mut(&mut document, &correction.target.0).filter(|(slot, _)| is_free(slot))
+        entry_mut(&mut document, correction.target.segments()).filter(|(slot, _)| is_free(slot))
     else {
         return Some("the preset already sets it".to_owned());
     };
@@ -117,8 +117,8 @@ fn to_text(document: &Value) -> String {
 /// Returns true if `path` lies above or below `target`. If `area` differs from `target`, the
 /// settings of `area` and of the maps above it count too.
 fn is_near(path: &DocumentPath, area: &DocumentPath, target: &DocumentPath) -> bool {
-    let is_beside = area != target && path.parent().is_some_and(|map| area.0.starts_with(&map.0));
-    path.0.starts_with(&target.0) || target.0.starts_with(&path.0) || is_beside
+    let is_beside = area != target && path.parent().is_some_and(|map| area.starts_with(&map));
+    path.starts_with(target) || target.starts_with(path) || is_beside
 }
 
 /// Returns the value at `path`, and creates any maps, lists and items that are missing. Also

@@ -102,38 +102,35 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["copies", "replication_factor", "rf"], &["n"]),
 ];
 
-/// An example for each setting whose shape users often get wrong.
+/// An example value for each setting whose shape users often get wrong.
 const EXAMPLES: &[(&str, &str)] = &[
     (
         "lesson",
-        "lesson: {minutes: 5, predict: what a read returns, rule: Ask more than half.}",
+        "{minutes: 5, predict: what a read returns, rule: Ask more than half.}",
     ),
-    ("minutes", "minutes: 5"),
-    ("replicas", "replicas: [oslo, lima]"),
-    ("replication", "replication: {primary: {}}"),
-    (
-        "clients",
-        "clients: [{name: ann, at: oslo}, {name: ben, at: lima}]",
-    ),
-    ("data", "data: {color: blue}"),
-    ("script", "script: [{say: Hello}, {isolate: lima}]"),
-    ("expect", "expect: [converged, {lost_writes: 0}]"),
-    ("write", "write: {by: ann, key: color, value: green}"),
-    ("read", "read: {by: ann, key: color}"),
-    ("partition", "partition: [[oslo], [lima]]"),
-    ("isolate", "isolate: lima"),
-    ("heal", "heal: all"),
-    ("repair", "repair: all"),
-    ("crash", "crash: lima"),
-    ("restart", "restart: lima"),
-    ("choices", "choices: {a: blue, b: green}"),
-    ("claim", "claim: {replica: lima, key: color, holds: blue}"),
-    ("until", "until: {replica: lima, key: color, holds: green}"),
-    ("when", "when: {elapsed: 5s}"),
+    ("minutes", "5"),
+    ("replicas", "[oslo, lima]"),
+    ("replication", "{primary: {}}"),
+    ("clients", "[{name: ann, at: oslo}, {name: ben, at: lima}]"),
+    ("data", "{color: blue}"),
+    ("script", "[{say: Hello}, {isolate: lima}]"),
+    ("expect", "[converged, {lost_writes: 0}]"),
+    ("write", "{by: ann, key: color, value: green}"),
+    ("read", "{by: ann, key: color}"),
+    ("partition", "[[oslo], [lima]]"),
+    ("isolate", "lima"),
+    ("heal", "all"),
+    ("repair", "all"),
+    ("crash", "lima"),
+    ("restart", "lima"),
+    ("choices", "{a: blue, b: green}"),
+    ("claim", "{replica: lima, key: color, holds: blue}"),
+    ("until", "{replica: lima, key: color, holds: green}"),
+    ("when", "{elapsed: 5s}"),
 ];
 
-/// Returns an example of `setting`, including its name.
-pub(crate) fn example(setting: &str) -> Option<&'static str> {
+/// Returns an example value for `setting`, as YAML.
+pub(crate) fn example_value(setting: &str) -> Option<&'static str> {
     EXAMPLES
         .iter()
         .find(|(name, _)| *name == setting)
@@ -210,7 +207,7 @@ impl SettingLocation {
 
     /// Returns the full path of the setting, given the path `base` at which the search began.
     pub(crate) fn target(&self, base: &DocumentPath) -> DocumentPath {
-        DocumentPath([&base.0[..], &self.path].concat()).key(&self.name)
+        DocumentPath([base.segments(), &self.path].concat()).key(&self.name)
     }
 
     /// Returns a help text that says where the setting belongs and shows it there with `value`.

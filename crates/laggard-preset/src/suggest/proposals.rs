@@ -151,7 +151,7 @@ pub(crate) fn for_wrong_value(
             }
         }
         NodeContent::Scalar(Value::Null) => {
-            if let Some(PathSegment::Key(key)) = path.0.last()
+            if let Some(PathSegment::Key(key)) = path.last()
                 && forms.iter().any(|form| form.has_type("object"))
             {
                 let help = format!("for its defaults write `{key}: {{}}`");
@@ -180,16 +180,14 @@ fn bare_word_as_key(
     let with_value = |value: &str| {
         let entry = format!("{name}: {value}");
         let map = format!("{{{entry}}}");
-        match path.0.last() {
+        match path.last() {
             Some(PathSegment::Key(key)) => example(path.clone(), &map, &format!("{key}: {map}")),
             Some(PathSegment::Index(_)) | None => example(path.clone(), &map, &entry),
         }
     };
 
     let mut examples = Vec::new();
-    if let Some(known) = misplaced_settings::example(name)
-        && let Some((_, value)) = known.split_once(": ")
-    {
+    if let Some(value) = misplaced_settings::example_value(name) {
         examples.push(with_value(value));
     }
     examples.push(with_value("{}"));
@@ -199,14 +197,15 @@ fn bare_word_as_key(
 /// Returns the example for the setting at `path`. For a list item, that is the example of its list.
 fn example_of_setting(path: &DocumentPath) -> Option<Correction> {
     let last_key = path
-        .0
+        .segments()
         .iter()
         .rposition(|segment| matches!(segment, PathSegment::Key(_)))?;
-    let shown = misplaced_settings::example(path.keys().last()?)?;
+    let setting = path.keys().last()?;
+    let value = misplaced_settings::example_value(setting)?;
     Some(example(
-        DocumentPath(path.0[..=last_key].to_vec()),
-        shown.split_once(": ")?.1,
-        shown,
+        DocumentPath(path.segments()[..=last_key].to_vec()),
+        value,
+        &format!("{setting}: {value}"),
     ))
 }
 

@@ -78,7 +78,7 @@ impl PresetResolver<'_> {
         let ttl = time(config.ttl, 30, "ttl");
         let loop_wait = time(config.loop_wait, 10, "loop_wait");
         let retry_timeout = time(config.retry_timeout, 10, "retry_timeout");
-        let min_ttl = SimDuration(loop_wait.0 + 2 * retry_timeout.0);
+        let min_ttl = SimDuration(loop_wait.as_nanos() + 2 * retry_timeout.as_nanos());
         if ttl < min_ttl {
             let help = format!(
                 "Patroni needs `loop_wait` + 2 × `retry_timeout` ≤ `ttl`: write a `ttl` of {min_ttl} or more"
