@@ -70,7 +70,10 @@ fn outcome(problem: &Problem, choices: &Value, scope: &Scope) -> Result<Option<D
             ));
         }
     }
-    let conditions: Vec<Value> = candidates.iter().map(|it| it["when"].clone()).collect();
+    let conditions: Vec<Value> = candidates
+        .iter()
+        .map(|candidate| candidate["when"].clone())
+        .collect();
     let Some(answer) = Experiment::new(problem, scope)?.first_that_holds(&conditions)? else {
         return Ok(None);
     };
@@ -82,7 +85,7 @@ fn outcome(problem: &Problem, choices: &Value, scope: &Scope) -> Result<Option<D
     let mut offers = Vec::new();
     for text in candidates
         .iter()
-        .map(|it| &it["choice"])
+        .map(|candidate| &candidate["choice"])
         .chain(&distractors)
     {
         offers.push(evidence.offer(words(text)?));

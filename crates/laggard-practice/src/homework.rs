@@ -258,12 +258,9 @@ impl Homework {
                 return Err(SheetError::OtherQuestion(number));
             }
             let choice = |answer: &String| {
-                let is_chosen = |index: &usize| answer.to_lowercase().chars().eq([letter(*index)]);
-                (0..question.choices.len()).find(is_chosen).ok_or_else(|| {
-                    SheetError::NoSuchChoice {
-                        number,
-                        answer: answer.clone(),
-                    }
+                choice_index(question, answer).ok_or_else(|| SheetError::NoSuchChoice {
+                    number,
+                    answer: answer.clone(),
                 })
             };
             answers.push(written.answer.as_ref().map(choice).transpose()?);
@@ -281,7 +278,9 @@ impl Homework {
     /// Returns a number that tells this homework from those with another seed or other questions.
     pub fn fingerprint(&self) -> u64 {
         let questions = self.questions.iter();
-        let seed = questions.fold(self.seed, |seed, it| mix(seed, &it.scenario.text));
+        let seed = questions.fold(self.seed, |seed, question| {
+            mix(seed, &question.scenario.text)
+        });
         seed.0
     }
 
@@ -322,4 +321,10 @@ impl Homework {
         }
         lines.join("\n") + "\n"
     }
+}
+
+/// Returns the index of the choice whose letter is `answer`, in either case.
+fn choice_index(question: &Question, answer: &str) -> Option<usize> {
+    let answer = answer.to_lowercase();
+    (0..question.choices.len()).find(|index| answer.chars().eq([letter(*index)]))
 }

@@ -214,7 +214,7 @@ fn has_distinct_choices(case: &Case) -> bool {
     let is_new = |index: usize| {
         offers[..index]
             .iter()
-            .all(|it| it.text != offers[index].text)
+            .all(|earlier| earlier.text != offers[index].text)
     };
     (2..=LETTERS.len()).contains(&offers.len()) && (0..offers.len()).all(is_new)
 }

@@ -19,13 +19,22 @@ const MAX_SIZE: usize = 50_000;
 
 /// The variables that have a value. A later one hides an earlier one of the same name.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Scope(Vec<(String, Value)>);
+pub(crate) struct Scope {
+    variables: Vec<Variable>,
+}
+
+#[derive(Debug, Clone)]
+struct Variable {
+    name: String,
+    value: Value,
+}
 
 impl Scope {
     /// Returns this scope with one more variable.
     pub(crate) fn with(&self, name: &str, value: Value) -> Self {
         let mut scope = self.clone();
-        scope.0.push((name.to_owned(), value));
+        let name = name.to_owned();
+        scope.variables.push(Variable { name, value });
         scope
     }
 
@@ -102,7 +111,7 @@ impl Scope {
         if text.starts_with('$') {
             return Ok(("$".into(), 1));
         }
-        if let Some((formula, _)) = text.strip_prefix('(').and_then(|it| it.split_once(')')) {
+        if let Some((formula, _)) = text.strip_prefix('(').and_then(|rest| rest.split_once(')')) {
             return Ok((self.compute(formula)?.into(), formula.len() + 2));
         }
         let is_end = |c: char| !c.is_ascii_alphanumeric() && c != '_' && c != '.';
@@ -120,7 +129,7 @@ impl Scope {
 
     fn look_up(&self, path: &str) -> Result<Value, Mistake> {
         self.find(path).ok_or_else(|| {
-            let known: Vec<&str> = self.0.iter().map(|(name, _)| name.as_str()).collect();
+            let known: Vec<&str> = self.variables.iter().map(|known| &*known.name).collect();
             Mistake::UnknownVariable {
                 name: path.to_owned(),
                 known: known.join(", "),
@@ -131,11 +140,10 @@ impl Scope {
     fn find(&self, path: &str) -> Option<Value> {
         let mut parts = path.split('.');
         let name = parts.next()?;
-        let mut value = &self
-            .0
-            .iter()
-            .rfind(|(known, _)| known.eq_ignore_ascii_case(name))?
-            .1;
+        let mut variables = self.variables.iter();
+        let mut value = &variables
+            .rfind(|known| known.name.eq_ignore_ascii_case(name))?
+            .value;
         for part in parts {
             value = match value {
                 Value::Sequence(items) if part == "count" => return Some(items.len().into()),
@@ -192,7 +200,10 @@ fn size(value: &Value) -> usize {
     1 + match value {
         Value::String(text) => text.len(),
         Value::Sequence(items) => items.iter().map(size).sum(),
-        Value::Mapping(entries) => entries.iter().map(|(key, it)| size(key) + size(it)).sum(),
+        Value::Mapping(entries) => entries
+            .iter()
+            .map(|(key, value)| size(key) + size(value))
+            .sum(),
         _ => 0,
     }
 }

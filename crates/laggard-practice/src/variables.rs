@@ -1,5 +1,7 @@
 //! The values that a variable can take. A range may use the variables before it.
 
+use std::iter::repeat_n;
+
 use laggard_sim::RandomStream;
 use serde_yaml::{Mapping, Value};
 
@@ -125,18 +127,15 @@ fn equally_likely(values: Vec<Value>) -> Result<Vec<Weighted<Value>>, Mistake> {
 /// Returns all subsets, the empty one first. Each item is picked with the same chance, regardless
 /// of the others.
 fn independent_picks(items: &[Value], percent: &Value) -> Result<Vec<Weighted<Value>>, Mistake> {
-    let valid = percent.as_f64().filter(|it| *it > 0.0 && *it < 100.0);
+    let valid = percent
+        .as_f64()
+        .filter(|percent| *percent > 0.0 && *percent < 100.0);
     let chance = valid.ok_or_else(|| wrong_kind("a number between 0 and 100", percent))? / 100.0;
     let weighted = |subset: Vec<Value>| {
-        let factor = |index| {
-            if index < subset.len() {
-                chance
-            } else {
-                1.0 - chance
-            }
-        };
+        let picked = repeat_n(chance, subset.len());
+        let left_out = repeat_n(1.0 - chance, items.len() - subset.len());
         Weighted {
-            probability: (0..items.len()).map(factor).product(),
+            probability: picked.chain(left_out).product(),
             value: Value::Sequence(subset),
         }
     };
@@ -185,7 +184,7 @@ fn orders(items: &[Value]) -> Result<Vec<Vec<Value>>, Mistake> {
 }
 
 pub(crate) fn count(value: &Value) -> Result<usize, Mistake> {
-    let count = value.as_u64().and_then(|it| u16::try_from(it).ok());
+    let count = value.as_u64().and_then(|count| u16::try_from(count).ok());
     let count = count.ok_or_else(|| wrong_kind("a number from 0 to 65535", value))?;
     Ok(count.into())
 }

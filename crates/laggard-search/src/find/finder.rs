@@ -106,6 +106,13 @@ struct SearchRound {
     commands: RangeInclusive<usize>,
 }
 
+enum RoundResult {
+    /// The index of the first run that reaches the goal, and its schedule up to that point.
+    Found { run: u64, schedule: Schedule },
+    /// No run reaches the goal, and this many were cut off.
+    NotFound { cut_off: u64 },
+}
+
 impl ScriptSearch {
     /// Prepares a search on the cluster of `preset`.
     ///
@@ -135,24 +142,17 @@ impl ScriptSearch {
             return Err(SearchError::NoPrimary);
         }
 
-        let can_promote = |node| {
-            start
-                .fork()
-                .apply(
-                    Command::Promote(node, PromotionMethod::Hand),
-                    CommandSource::Program,
-                )
-                .is_ok()
-        };
-        let has_promotions = start.simulation().node_ids().any(can_promote);
-        let is_usable = |fault: &FaultKind| {
-            options.faults.contains(fault) && (has_promotions || *fault != FaultKind::Promote)
-        };
-        options.faults = FaultKind::VARIANTS
+        let has_promotions = start
+            .simulation()
+            .node_ids()
+            .any(|node| can_promote(&start, node));
+        let allowed = FaultKind::VARIANTS
             .iter()
-            .copied()
-            .filter(is_usable)
-            .collect();
+            .filter(|fault| options.faults.contains(fault));
+        options.faults = allowed.copied().collect();
+        if !has_promotions {
+            options.faults.retain(|fault| *fault != FaultKind::Promote);
+        }
         let generator = ScheduleGenerator::new(start.simulation(), goal.subjects());
         Ok(Self {
             original: Arc::clone(preset),
@@ -189,11 +189,11 @@ impl ScriptSearch {
             commands: COMMANDS,
         };
         Ok(match self.first_success(&round, on_progress) {
-            Ok((run, schedule)) => SearchOutcome::Found {
+            RoundResult::Found { run, schedule } => SearchOutcome::Found {
                 run: run + 1,
                 preset: self.write_preset(&self.simplest(schedule))?,
             },
-            Err(cut_off) => SearchOutcome::NotFound { cut_off },
+            RoundResult::NotFound { cut_off } => SearchOutcome::NotFound { cut_off },
         })
     }
 
@@ -204,21 +204,13 @@ impl ScriptSearch {
         let mut number = 0;
         let mut search = |severity: FaultSeverity, commands: RangeInclusive<usize>, runs: u64| {
             number += 1;
-            let faults = self
-                .faults()
-                .iter()
-                .copied()
-                .filter(|fault| fault.severity() <= severity)
-                .collect();
             let round = SearchRound {
                 number,
                 runs: runs.min(self.options.runs),
-                faults,
+                faults: self.faults_up_to(severity),
                 commands,
             };
-            self.first_success(&round, &|_| ())
-                .ok()
-                .map(|(_, schedule)| self.shrink(schedule))
+            self.search_and_shrink(&round)
         };
         let mut best = self.shrink(schedule);
         if best.commands().count() > *SHORT_SCRIPTS.end() {
@@ -242,13 +234,26 @@ impl ScriptSearch {
         best
     }
 
-    /// Returns the index of the first run that reaches the goal, with its schedule up to that
-    /// point. If none does, the error is the number of runs that were cut off.
+    fn faults_up_to(&self, severity: FaultSeverity) -> Vec<FaultKind> {
+        let faults = self.faults().iter().copied();
+        faults
+            .filter(|fault| fault.severity() <= severity)
+            .collect()
+    }
+
+    fn search_and_shrink(&self, round: &SearchRound) -> Option<Schedule> {
+        match self.first_success(round, &|_| ()) {
+            RoundResult::Found { schedule, .. } => Some(self.shrink(schedule)),
+            RoundResult::NotFound { .. } => None,
+        }
+    }
+
+    /// Plays the runs of a round until it knows the first one that reaches the goal.
     fn first_success(
         &self,
         round: &SearchRound,
         on_progress: &(dyn Fn(u64) + Sync),
-    ) -> Result<(u64, Schedule), u64> {
+    ) -> RoundResult {
         let next = AtomicU64::new(0);
         let first = AtomicU64::new(round.runs);
         let cut_off = AtomicU64::new(0);
@@ -273,9 +278,11 @@ impl ScriptSearch {
                 .schedule(round, run)
                 .up_to_goal(&self.cluster, &self.goal)
         {
-            return Ok((run, schedule));
+            return RoundResult::Found { run, schedule };
         }
-        Err(cut_off.into_inner())
+        RoundResult::NotFound {
+            cut_off: cut_off.into_inner(),
+        }
     }
 
     fn schedule(&self, round: &SearchRound, run: u64) -> Schedule {
@@ -289,4 +296,12 @@ impl ScriptSearch {
             steps,
         }
     }
+}
+
+fn can_promote(timeline: &Timeline, node: NodeId) -> bool {
+    let promotion = Command::Promote(node, PromotionMethod::Hand);
+    timeline
+        .fork()
+        .apply(promotion, CommandSource::Program)
+        .is_ok()
 }

@@ -171,7 +171,7 @@ impl SearchGoal {
             _ => return None,
         };
         let is_meant = |anomaly: &&Arc<Anomaly>| {
-            anomaly.kind == kind && (client.is_none() || anomaly.client == client)
+            anomaly.kind == kind && client.is_none_or(|client| anomaly.client == Some(client))
         };
         reached
             .ledger()

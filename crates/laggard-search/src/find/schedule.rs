@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use laggard_run::{CommandSource, Timeline, script::RunTarget};
 use laggard_sim::{
-    KeyId, Seed, SimDuration,
+    ClientId, KeyId, Seed, SimDuration,
     action::{ClientOperation, Command, KeyOperation},
     scenario::Scenario,
 };
@@ -78,15 +78,6 @@ impl Schedule {
 /// Performs one step. As in a script, an operation first waits for its client's previous answer,
 /// and a read then waits for its own answer.
 fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResult> {
-    let answer = |client, timeline: &mut Timeline| {
-        reach(
-            &RunTarget::Answer {
-                client,
-                since: timeline.position().time,
-            },
-            timeline,
-        )
-    };
     match step {
         ScheduleStep::Pause(span) => {
             reach(&RunTarget::Time(timeline.position().time + *span), timeline)
@@ -98,18 +89,25 @@ fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResul
                 None
             };
             if let Some(operation) = operation {
-                answer(operation.client, timeline)?;
+                wait_for_answer(operation.client, timeline)?;
             }
             if has_equal_stamp(command, timeline) {
                 return Err(PlayResult::Missed);
             }
             drop(timeline.apply(command.clone(), CommandSource::Program));
             match operation {
-                Some(read) if read.action == KeyOperation::Read => answer(read.client, timeline),
+                Some(read) if read.action == KeyOperation::Read => {
+                    wait_for_answer(read.client, timeline)
+                }
                 _ => Ok(()),
             }
         }
     }
+}
+
+fn wait_for_answer(client: ClientId, timeline: &mut Timeline) -> Result<(), PlayResult> {
+    let since = timeline.position().time;
+    reach(&RunTarget::Answer { client, since }, timeline)
 }
 
 /// Returns the key of a write command, if timestamps decide between the versions of that key.

@@ -56,16 +56,8 @@ impl ScriptSearch {
     }
 
     fn cost(&self, schedule: &Schedule) -> ScheduleCost {
-        let pauses = || {
-            schedule.steps.iter().filter_map(|step| {
-                if let Pause(pause) = step {
-                    Some(*pause)
-                } else {
-                    None
-                }
-            })
-        };
-        let odd_pauses = pauses().filter(|pause| round_pauses().all(|round| round != *pause));
+        let odd_pauses =
+            pauses(schedule).filter(|pause| round_pauses().all(|round| round != *pause));
         let mut detail_score: usize = schedule.commands().map(details).sum();
         if self.with_usual_values(&schedule.steps) != schedule.steps {
             detail_score += 1;
@@ -80,9 +72,9 @@ impl ScriptSearch {
             steps: schedule.steps.len(),
             details: detail_score,
             digits: odd_pauses
-                .map(|pause| pause.0.to_string().trim_end_matches('0').len())
+                .map(|pause| pause.as_nanos().to_string().trim_end_matches('0').len())
                 .sum(),
-            paused: pauses().fold(0, |sum, pause| sum.saturating_add(pause.0)),
+            paused: pauses(schedule).fold(0, |sum, pause| sum.saturating_add(pause.as_nanos())),
             has_own_seed: schedule.seed != self.cluster.seed,
         }
     }
@@ -161,20 +153,7 @@ impl ScriptSearch {
                 .collect()
         };
         match step {
-            Pause(pause) => {
-                let round = round_pauses()
-                    .take_while(|round| round.0 / 3 <= pause.0.max(SimDuration::millis(1).0));
-                let units = (0..pause.0.max(1).ilog10())
-                    .rev()
-                    .map(|exponent| 10_u64.pow(exponent + 1));
-                let rounded = units.flat_map(|unit| {
-                    [
-                        pause.0 / unit * unit,
-                        (pause.0 / unit + 1).saturating_mul(unit),
-                    ]
-                });
-                round.chain(rounded.map(SimDuration)).map(Pause).collect()
-            }
+            Pause(pause) => rounder_pauses(*pause).map(Pause).collect(),
             Do(Command::Partition { shape, .. }) => match shape {
                 PartitionShape::Link(a, b) | PartitionShape::OneWay { from: a, to: b } => {
                     isolated(&[*a, *b])
@@ -274,11 +253,33 @@ fn round_pauses() -> impl Iterator<Item = SimDuration> {
     })
 }
 
+fn pauses(schedule: &Schedule) -> impl Iterator<Item = SimDuration> {
+    schedule.steps.iter().filter_map(|step| match step {
+        Pause(pause) => Some(*pause),
+        Do(_) => None,
+    })
+}
+
+/// Returns the pauses that may replace `pause`: first the round ones up to three times as long,
+/// and then `pause` rounded down and up, to more and more digits.
+fn rounder_pauses(pause: SimDuration) -> impl Iterator<Item = SimDuration> {
+    let nanos = pause.as_nanos();
+    let limit = pause.max(SimDuration::millis(1)).as_nanos();
+    let round = round_pauses().take_while(move |round| round.as_nanos() / 3 <= limit);
+    let exponents = (0..nanos.max(1).ilog10()).rev();
+    let units = exponents.map(|exponent| 10_u64.pow(exponent + 1));
+    let rounded =
+        units.flat_map(move |unit| [nanos / unit * unit, (nanos / unit + 1).saturating_mul(unit)]);
+    round.chain(rounded.map(SimDuration))
+}
+
 fn joined_pauses<'a>(steps: impl Iterator<Item = &'a ScheduleStep>) -> Vec<ScheduleStep> {
     let mut joined: Vec<ScheduleStep> = Vec::new();
     for step in steps {
         match (joined.last_mut(), step) {
-            (Some(Pause(before)), Pause(more)) => before.0 = before.0.saturating_add(more.0),
+            (Some(Pause(before)), Pause(more)) => {
+                *before = SimDuration(before.as_nanos().saturating_add(more.as_nanos()))
+            }
             _ => joined.push(step.clone()),
         }
     }

@@ -190,6 +190,12 @@ impl FromStr for SweepAxis {
     }
 }
 
+struct PlayedRun {
+    row: SweepRow,
+    /// The number of steps that the simulation performed, which measures the cost of the run.
+    steps: u64,
+}
+
 impl SweepPlan {
     /// The maximum number of variants in a sweep.
     pub const MAX_VARIANTS: usize = 1_000;
@@ -235,17 +241,15 @@ impl SweepPlan {
         hasher.finish()
     }
 
-    fn play_one(&self, number: u64) -> (SweepRow, u64) {
+    fn play_one(&self, number: u64) -> PlayedRun {
         let (seed, variant) = self.run_at(number);
         let (figures, steps) = laggard_explain::measure(&self.variants[variant].scenario, seed);
-        (
-            SweepRow {
-                seed,
-                variant,
-                figures,
-            },
-            steps,
-        )
+        let row = SweepRow {
+            seed,
+            variant,
+            figures,
+        };
+        PlayedRun { row, steps }
     }
 
     /// Returns a copy that shares no reference counts with this plan, so that cores do not contend
@@ -282,14 +286,14 @@ impl SweepPlan {
         if first >= end {
             return Ok(());
         }
-        let (row, steps) = self.play_one(first);
+        let PlayedRun { row, steps } = self.play_one(first);
         consume(&[row])?;
         let first = first + 1;
         let size = (BLOCK_STEPS / steps.max(1)).clamp(1, MAX_BLOCK);
         let blocks = (end - first).div_ceil(size);
         let play_block = |plan: &Self, block: u64| -> Vec<SweepRow> {
             let runs = first + block * size..end.min(first + (block + 1) * size);
-            runs.map(|number| plan.play_one(number).0).collect()
+            runs.map(|number| plan.play_one(number).row).collect()
         };
         threads::try_for_each_in_order(
             blocks,
