@@ -37,7 +37,10 @@ enum AccessRole {
 /// The IP address of a student, or `None` for the teacher. [`authorize`] puts it into the
 /// extensions of each request.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct StudentAddress(pub(crate) Option<IpAddr>);
+pub(crate) struct StudentAddress {
+    /// `None` for the teacher, who has no limits.
+    pub(crate) ip: Option<IpAddr>,
+}
 
 /// The state of [`authorize`].
 #[derive(Debug)]
@@ -143,9 +146,9 @@ pub(crate) async fn authorize(
     };
 
     let has_pass = control.has_pass(&request.headers);
-    request.extensions.insert(StudentAddress(
-        (role < AccessRole::Teacher).then_some(peer.ip),
-    ));
+    request.extensions.insert(StudentAddress {
+        ip: (role < AccessRole::Teacher).then_some(peer.ip),
+    });
     let mut response = next.run(Request::from_parts(request, body)).await;
 
     if role == AccessRole::Student {
@@ -250,13 +253,24 @@ fn take_code(uri: &mut Uri) -> Option<String> {
 }
 
 fn required_role(method: &Method, path: &str) -> AccessRole {
-    let is_in = |place: &str| path == place || (place.ends_with('/') && path.starts_with(place));
     if PUBLIC_PATHS.contains(&path) && matches!(*method, Method::GET | Method::HEAD) {
         AccessRole::Anonymous
-    } else if STUDENT_PATHS.iter().any(|place| is_in(place)) {
+    } else if STUDENT_PATHS
+        .iter()
+        .any(|pattern| path_matches(path, pattern))
+    {
         AccessRole::Student
     } else {
         AccessRole::Teacher
+    }
+}
+
+/// A pattern that ends in `/` matches all paths below it. Any other matches only itself.
+fn path_matches(path: &str, pattern: &str) -> bool {
+    if pattern.ends_with('/') {
+        path.starts_with(pattern)
+    } else {
+        path == pattern
     }
 }
 

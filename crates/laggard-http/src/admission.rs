@@ -39,7 +39,7 @@ pub(crate) async fn join(
     token: &str,
 ) -> HttpResult<Arc<str>> {
     let _turn = make_room(service, address, PlaceKind::Participant).await?;
-    let name = service.class.join(address.0, name, token)?;
+    let name = service.class.join(address.ip, name, token)?;
     service.place_limits().begin(token);
     Ok(name)
 }
@@ -126,7 +126,7 @@ async fn begin_session(
     let _turn = make_room(service, address, PlaceKind::Session).await?;
     let session = service
         .class
-        .begin_session(address.0, &secret, &service.snapshot().view);
+        .begin_session(address.ip, &secret, &service.snapshot().view);
     Ok((session, service.place_limits().begin(&secret)))
 }
 
@@ -166,7 +166,7 @@ async fn make_room(
 
     let displaced = service
         .place_limits()
-        .make_room(&class, address.0, kind, room)?;
+        .make_room(&class, address.ip, kind, room)?;
     if let Some(place) = displaced {
         end_place(service, place).await;
     }
@@ -262,7 +262,9 @@ mod tests {
             .with_state(Arc::clone(&service));
         let routes = TowerToHyperService::new(routes);
 
-        let address = StudentAddress(Some([10, 0, 0, 1].into()));
+        let address = StudentAddress {
+            ip: Some([10, 0, 0, 1].into()),
+        };
         let ask = async |path: &str, name: &str, value: &str| {
             let request = Request::get(path)
                 .header(name, value)

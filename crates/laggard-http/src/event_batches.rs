@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 use axum::body::Bytes;
 use laggard_explain::EventLine;
 use laggard_lab::{MAX_EVENTS, Snapshot, export::json_line};
-use laggard_sim::{RunPosition, SimDuration};
+use laggard_sim::{RunPosition, SimTime};
 use serde::Serialize;
 use tokio::{sync::watch, time::sleep};
 
@@ -99,7 +99,7 @@ struct EventData<'a> {
 /// Returns one server-sent event, with the empty line that ends it.
 fn format_event(name: &str, at: RunPosition, text: &str) -> String {
     let data_line = json_line(&EventData {
-        at_s: SimDuration(at.time.as_nanos()).as_secs_f64(),
+        at_s: at.time.since(SimTime::ZERO).as_secs_f64(),
         text,
     });
     format!("event: {name}\nid: {}\ndata: {data_line}\n", at.step)

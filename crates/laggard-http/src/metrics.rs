@@ -9,7 +9,7 @@ use axum::{
 };
 use laggard_lab::Snapshot;
 use laggard_run::check::Tally;
-use laggard_sim::SimDuration;
+use laggard_sim::SimTime;
 
 use crate::service::ServiceState;
 
@@ -22,7 +22,12 @@ pub(crate) async fn metrics(service: ServiceState) -> Response {
 
 fn metrics_text(snapshot: &Snapshot) -> String {
     let mut text = MetricsText::default();
-    let seconds = SimDuration(snapshot.view.position.time.as_nanos()).as_secs_f64();
+    let seconds = snapshot
+        .view
+        .position
+        .time
+        .since(SimTime::ZERO)
+        .as_secs_f64();
     text.single("simulated_seconds", "The clock of the simulation.", seconds);
     write_counters(&mut text, &snapshot.tally);
     text.single(

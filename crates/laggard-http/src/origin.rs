@@ -97,11 +97,13 @@ fn is_cross_site(headers: &HeaderMap, host: &Authority) -> bool {
             url.as_ref().and_then(Uri::authority) != Some(host)
         })
     };
-    names_other_site(header::ORIGIN)
-        || match headers.get(FETCH_SITE) {
-            Some(site) => site != "same-origin" && site != "none",
-            None => names_other_site(header::REFERER),
-        }
+    if names_other_site(header::ORIGIN) {
+        return true;
+    }
+    match headers.get(FETCH_SITE) {
+        Some(site) => site != "same-origin" && site != "none",
+        None => names_other_site(header::REFERER),
+    }
 }
 
 fn opens_link(request: &Parts) -> bool {

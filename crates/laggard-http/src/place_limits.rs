@@ -72,12 +72,27 @@ struct PlaceActivity {
     guard: BusyGuard,
 }
 
-/// How much a place is used. Places are displaced in this order.
+/// How much a place is used. Places are displaced in this order, and within one variant the place
+/// with the oldest request goes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum PlaceUsage {
-    Unused,
-    Idle,
-    Active,
+    Unused {
+        last_seen: u64,
+    },
+    Idle {
+        last_seen: u64,
+    },
+    Active {
+        last_seen: u64,
+    },
+    /// A request or an open page holds the place, or it has no recorded activity yet.
+    Busy,
+}
+
+impl PlaceUsage {
+    fn is_spare(self) -> bool {
+        matches!(self, Self::Unused { .. } | Self::Idle { .. })
+    }
 }
 
 impl PlaceLimits {
@@ -124,7 +139,7 @@ impl PlaceLimits {
                 .filter(|place| place.address == address && place.kind == kind)
         };
 
-        let is_spare = |place: &ClassPlace<'_>| self.usage(place).0 != PlaceUsage::Active;
+        let is_spare = |place: &ClassPlace<'_>| self.usage(place).is_spare();
         if address.is_some() && own().count() >= MAX_PLACES {
             let spare = own().filter(is_spare).min_by_key(|place| self.usage(place));
             return spare.map(Some).ok_or(PlaceRefusal::AddressFull);
@@ -218,26 +233,27 @@ impl PlaceLimits {
         expired
     }
 
-    /// Returns how much a place is used and the time of its last request, as a key for sorting.
-    fn usage(&self, place: &ClassPlace<'_>) -> (PlaceUsage, u64) {
-        match self
-            .activity
-            .get(place.secret)
-            .filter(|activity| !activity.is_busy())
-        {
-            None => (PlaceUsage::Active, u64::MAX),
-            Some(activity) if !activity.is_used => (PlaceUsage::Unused, activity.last_seen),
-            Some(activity) if self.now - activity.last_seen > IDLE_SECS => {
-                (PlaceUsage::Idle, activity.last_seen)
-            }
-            Some(activity) => (PlaceUsage::Active, activity.last_seen),
+    fn usage(&self, place: &ClassPlace<'_>) -> PlaceUsage {
+        let Some(activity) = self.activity.get(place.secret) else {
+            return PlaceUsage::Busy;
+        };
+        let last_seen = activity.last_seen;
+        if activity.is_busy() {
+            PlaceUsage::Busy
+        } else if !activity.is_used {
+            PlaceUsage::Unused { last_seen }
+        } else if self.now - last_seen > IDLE_SECS {
+            PlaceUsage::Idle { last_seen }
+        } else {
+            PlaceUsage::Active { last_seen }
         }
     }
 }
 
 impl PlaceActivity {
     fn is_busy(&self) -> bool {
-        Arc::strong_count(&self.guard.0) > 1
+        let BusyGuard(holders) = &self.guard;
+        Arc::strong_count(holders) > 1
     }
 }
 

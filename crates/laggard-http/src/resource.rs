@@ -59,27 +59,28 @@ impl PatchOperation {
     /// Converts the patch. Values that a preset cannot express are rejected, because the session
     /// could not be saved with them.
     fn into_update(self) -> HttpResult<CrdtUpdate> {
-        let amount = |by| {
-            if (1..=MAX_AMOUNT).contains(&by) {
-                return Ok(by);
-            }
-            let advice = format!("Use an amount from 1 to {MAX_AMOUNT}.");
-            Err(HttpError::bad_request(
-                "That is not a valid amount for a counter.",
-                advice,
-            ))
-        };
         let element = |element| match element {
             Literal::Number(number) => Ok(Value::Number(number)),
             Literal::Text(text) => single_line(&text).map(Value::text),
         };
         match self {
-            Self::Increment(by) => amount(by).map(CrdtUpdate::Increment),
-            Self::Decrement(by) => amount(by).map(CrdtUpdate::Decrement),
+            Self::Increment(by) => checked_amount(by).map(CrdtUpdate::Increment),
+            Self::Decrement(by) => checked_amount(by).map(CrdtUpdate::Decrement),
             Self::Add(added) => element(added).map(CrdtUpdate::Add),
             Self::Remove(removed) => element(removed).map(CrdtUpdate::Remove),
         }
     }
+}
+
+fn checked_amount(amount: u32) -> HttpResult<u32> {
+    if (1..=MAX_AMOUNT).contains(&amount) {
+        return Ok(amount);
+    }
+    let advice = format!("Use an amount from 1 to {MAX_AMOUNT}.");
+    Err(HttpError::bad_request(
+        "That is not a valid amount for a counter.",
+        advice,
+    ))
 }
 
 /// Refuses an empty text and one with line breaks or other control characters.

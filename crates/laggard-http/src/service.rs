@@ -320,7 +320,7 @@ impl ClusterService {
         let address = parts
             .extensions
             .get::<StudentAddress>()
-            .and_then(|address| address.0);
+            .and_then(|address| address.ip);
         let client = if let Some(phone) = &phone {
             // A phone always acts as its participant.
             new_client(&phone.name, next_replica(&snapshot))

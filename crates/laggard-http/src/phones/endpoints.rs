@@ -182,7 +182,8 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
 
     let snapshot = service.snapshot();
     let class = service.class.state();
-    let is_own_key = own || (write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey);
+    let must_write_own_key = write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey;
+    let is_own_key = own || must_write_own_key;
     let shown = snapshot.key_or_focus(&class.screen.key);
     let kind = snapshot.view.settings.kind(shown);
     let action = match write.as_deref().map(str::trim) {
