@@ -161,7 +161,7 @@ impl Connection {
                 match piece.kind {
                     from_server::READY => return Ok(()),
                     from_server::PARAMETER_STATUS => {
-                        let name = Fields(piece.body()).string().to_vec();
+                        let name = Fields::new(piece.body()).string().to_vec();
                         self.reported_settings.insert(name, piece.bytes.to_vec());
                     }
                     _ => on_piece(piece),
@@ -173,7 +173,7 @@ impl Connection {
 }
 
 fn parse_row(body: &[u8]) -> Row {
-    let mut fields = Fields(body);
+    let mut fields = Fields::new(body);
     let mut row = Row::new();
     for _ in 0..fields.u16() {
         let value = fields.value();

@@ -113,7 +113,7 @@ impl StaleRead {
             .unwrap_or_default();
         self.suspects
             .iter()
-            .all(|it| it.write.statement.updates_none_of(&columns))
+            .all(|suspect| suspect.write.statement.updates_none_of(&columns))
     }
 
     /// Identifies one use of a statement. Without a place, the missed write tells the uses apart.
@@ -122,7 +122,11 @@ impl StaleRead {
         let mut parts = vec![statement.shape(), self.difference.to_string()];
         parts.extend(statement.tags().functions().flatten().map(str::to_owned));
         if statement.tags().frames.is_empty() {
-            parts.extend(self.suspects.first().map(|it| it.write.statement.shape()));
+            parts.extend(
+                self.suspects
+                    .first()
+                    .map(|suspect| suspect.write.statement.shape()),
+            );
         }
         let mut hasher = FnvHasher::default();
         hasher.write(parts.join("\n").as_bytes());
@@ -297,7 +301,11 @@ impl Findings {
             .primary_reads
             .iter()
             .any(|read| read.needs != Need::Unknown);
-        let has_judged = self.reads > self.unknown_reads || (self.reads == 0 && has_judged_primary);
+        let has_judged = if self.reads == 0 {
+            has_judged_primary
+        } else {
+            self.reads > self.unknown_reads
+        };
         match report.design {
             _ if report.failures().next().is_some() => Verdict::Races,
             _ if self.failure.is_some() || self.warnings.contains_key(&Warning::TooManyEntries) => {

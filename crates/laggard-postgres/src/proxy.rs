@@ -233,19 +233,20 @@ async fn log_in(
         let mut next = [0];
         let has_left =
             client.peek(&mut next).await.unwrap_or(0) == 0 || next == [from_client::TERMINATE];
-        if next == [TLS_HANDSHAKE] || (was_refused_tls && has_left) {
+        let insists_on_tls = was_refused_tls && has_left;
+        if next == [TLS_HANDSHAKE] || insists_on_tls {
             backend.findings().warn(Warning::TlsDemanded);
             return Ok(None);
         }
         let packet = wire::read_packet(client).await?;
-        let mut fields = Fields(&packet);
+        let mut fields = Fields::new(&packet);
         match fields.u32() {
             wire::SSL_REQUEST | wire::GSS_REQUEST => {
                 was_refused_tls = true;
                 client.write_all(b"N").await?;
             }
             wire::CANCEL_REQUEST => {
-                backend.cancel(fields.0).await?;
+                backend.cancel(fields.rest()).await?;
                 return Ok(None);
             }
             version if version >> 16 == wire::PROTOCOL_3_0 >> 16 => break Startup::parse(&packet),
@@ -263,7 +264,7 @@ async fn log_in(
         return Err(wire::protocol_error("the client sent no password"));
     }
     let answer = wire::read_packet(client).await?;
-    let given = Fields(&answer).string();
+    let given = Fields::new(&answer).string();
     if password.matches(given) || backend.accepts(startup.option("user"), given).await {
         return Ok(Some(startup));
     }

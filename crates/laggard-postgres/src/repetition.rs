@@ -44,7 +44,9 @@ impl Read {
     pub(crate) fn is_repeatable(&self) -> bool {
         self.execution.statement.query().is_some()
             && !self.settings.is_partial
-            && self.statements().all(|it| it.binding.is_some())
+            && self
+                .statements()
+                .all(|execution| execution.binding.is_some())
     }
 
     /// Returns the changes of settings, and then the read itself.
@@ -125,13 +127,20 @@ pub(crate) struct AnswerChange {
     pub(crate) difference: Difference,
 }
 
+/// The answer that a read gave at one state of the database.
+#[derive(Debug)]
+pub(crate) struct StateAnswer {
+    pub(crate) state: u64,
+    pub(crate) answer: ResultSummary,
+}
+
 /// The answers to one read at a series of states, which may go forwards or backwards.
 #[derive(Debug, Default)]
 pub(crate) struct Trial {
     /// The states that are still to be tried.
     pub(crate) states: BTreeSet<u64>,
     /// The last state that gave an answer, and that answer.
-    pub(crate) last: Option<(u64, ResultSummary)>,
+    pub(crate) last: Option<StateAnswer>,
     pub(crate) changes: Vec<AnswerChange>,
     /// Why the trial may have overlooked a change.
     pub(crate) doubt: Option<Reason>,
@@ -162,8 +171,8 @@ impl Trial {
 
     /// Returns the answer at `state`, if that was the last state to give one.
     pub(crate) fn answer_at(&self, state: u64) -> Option<&ResultSummary> {
-        let (last_state, answer) = self.last.as_ref()?;
-        (*last_state == state).then_some(answer)
+        let last = self.last.as_ref()?;
+        (last.state == state).then_some(&last.answer)
     }
 
     /// Repeats `read` at the repeater's state, and compares the answer with the last one.
@@ -182,7 +191,15 @@ impl Trial {
             }
             return Ok(());
         }
-        let Some((last_state, last)) = self.last.replace((state, answer.clone())) else {
+        let latest = StateAnswer {
+            state,
+            answer: answer.clone(),
+        };
+        let Some(StateAnswer {
+            state: last_state,
+            answer: last,
+        }) = self.last.replace(latest)
+        else {
             return Ok(());
         };
         let (older, newer) = if last_state < state {

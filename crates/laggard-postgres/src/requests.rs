@@ -165,7 +165,7 @@ impl Requests {
         if !piece.is_first {
             return;
         }
-        let mut fields = Fields(piece.body());
+        let mut fields = Fields::new(piece.body());
         match piece.kind {
             from_client::QUERY => {
                 let text = fields.string();
@@ -186,7 +186,7 @@ impl Requests {
                 let mut prepared = Execution::new(statement);
                 if piece.is_last && str::from_utf8(text).is_ok() {
                     prepared.binding = Some(Binding {
-                        types: Some(fields.0.into()),
+                        types: Some(fields.rest().into()),
                         values: None,
                     });
                 }
@@ -225,13 +225,13 @@ impl Requests {
     }
 
     fn bind(&mut self, piece: Piece<'_>, needs: &mut Needs) {
-        let mut fields = Fields(piece.body());
+        let mut fields = Fields::new(piece.body());
         let portal = fields.string().to_vec();
         let prepared = self.prepared.get(fields.string()).cloned();
         let mut execution = prepared.unwrap_or_else(Execution::unknown);
         execution.sent_at = now();
         match &mut execution.binding {
-            Some(binding) if piece.is_last => binding.values = Some(fields.0.into()),
+            Some(binding) if piece.is_last => binding.values = Some(fields.rest().into()),
             binding => *binding = None,
         }
         // The server takes its snapshot of the data at this message.

@@ -131,7 +131,8 @@ impl ResultCollector {
                 self.result.is_query = true;
             }
             from_server::COMMAND_COMPLETE => {
-                self.result.tag = String::from_utf8_lossy(Fields(piece.body()).string()).into();
+                self.result.tag =
+                    String::from_utf8_lossy(Fields::new(piece.body()).string()).into();
                 self.result.is_query = matches!(self.result.verb(), "SELECT" | "FETCH" | "COPY");
             }
             from_server::PORTAL_SUSPENDED => self.result.is_query = true,

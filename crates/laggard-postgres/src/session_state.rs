@@ -33,7 +33,7 @@ impl Settings {
         let (latest, _) = self
             .changes
             .iter()
-            .rfind(|(it, _)| it.name == name || it.name == "all")?;
+            .rfind(|(assignment, _)| assignment.name == name || assignment.name == "all")?;
         latest.value.as_deref()
     }
 

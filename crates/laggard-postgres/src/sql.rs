@@ -220,8 +220,9 @@ impl Statement {
         // The body of a function in standard SQL has semicolons, and lasts until its `END`.
         let mut open_blocks = 0_usize;
         for token in Tokens::new(text) {
-            if (previous.is("begin") && token.is("atomic")) || (open_blocks > 0 && token.is("case"))
-            {
+            let opens_body = previous.is("begin") && token.is("atomic");
+            let opens_case_in_body = open_blocks > 0 && token.is("case");
+            if opens_body || opens_case_in_body {
                 open_blocks += 1;
             } else if token.is("end") {
                 open_blocks = open_blocks.saturating_sub(1);
@@ -239,7 +240,7 @@ impl Statement {
             start.get_or_insert(token.offset);
         }
         parts.extend(start.map(|start| &text[start..previous.end()]));
-        let trailer = Some(&text[previous.end()..]).filter(|it| it.len() <= MAX_TRAILER_LENGTH);
+        let trailer = Some(&text[previous.end()..]).filter(|rest| rest.len() <= MAX_TRAILER_LENGTH);
         parts
             .into_iter()
             .map(|part| Self::with_trailer(part, trailer.unwrap_or_default()))
@@ -399,15 +400,26 @@ impl Statement {
         let mut tables = Vec::new();
         for (index, token) in tokens.iter().enumerate() {
             let previous = index.checked_sub(1).map_or(Token::NONE, |at| tokens[at]);
-            let precedes_table = token.is_any(&["into", "copy", "truncate"])
-                || (token.is("update") && !previous.is_any(&["for", "do", "key", "on"]))
-                || (token.is("from") && previous.is("delete"))
-                || (token.is("table") && self.purpose == Purpose::Schema);
-            if precedes_table && let Some(table) = table_name(&tokens[index + 1..]) {
+            if self.precedes_written_table(previous, *token)
+                && let Some(table) = table_name(&tokens[index + 1..])
+            {
                 tables.push(table);
             }
         }
         tables
+    }
+
+    /// Returns true if the name after the keyword `token` is a table that the statement changes.
+    fn precedes_written_table(&self, previous: Token<'_>, token: Token<'_>) -> bool {
+        if token.is("update") {
+            !previous.is_any(&["for", "do", "key", "on"])
+        } else if token.is("from") {
+            previous.is("delete")
+        } else if token.is("table") {
+            self.purpose == Purpose::Schema
+        } else {
+            token.is_any(&["into", "copy", "truncate"])
+        }
     }
 
     /// Returns the statement on one line, without comments, and with `?` for each value. Lists of

@@ -240,7 +240,7 @@ impl Startup {
     }
 
     pub(crate) fn parse(packet: &[u8]) -> Self {
-        let mut fields = Fields(packet);
+        let mut fields = Fields::new(packet);
         let version = fields.u32();
         let mut options = BTreeMap::new();
         while let name @ [_, ..] = fields.string() {
@@ -293,19 +293,30 @@ pub(crate) fn error_field(body: &[u8], field: u8) -> String {
 
 /// Reads the fields of a message's body from the front. A body that ends early yields empty fields.
 #[derive(Debug)]
-pub(crate) struct Fields<'a>(pub(crate) &'a [u8]);
+pub(crate) struct Fields<'a> {
+    rest: &'a [u8],
+}
 
 impl<'a> Fields<'a> {
+    pub(crate) fn new(body: &'a [u8]) -> Self {
+        Self { rest: body }
+    }
+
+    /// Returns the bytes that have not been read yet.
+    pub(crate) fn rest(&self) -> &'a [u8] {
+        self.rest
+    }
+
     pub(crate) fn bytes(&mut self, count: usize) -> &'a [u8] {
-        let (field, rest) = self.0.split_at(count.min(self.0.len()));
-        self.0 = rest;
+        let (field, rest) = self.rest.split_at(count.min(self.rest.len()));
+        self.rest = rest;
         field
     }
 
     /// Reads a string that ends with a zero byte.
     pub(crate) fn string(&mut self) -> &'a [u8] {
-        let length = self.0.iter().position(|byte| *byte == 0);
-        let field = self.bytes(length.unwrap_or(usize::MAX));
+        let length = self.rest.iter().position(|byte| *byte == 0);
+        let field = self.bytes(length.unwrap_or(self.rest.len()));
         self.bytes(1);
         field
     }

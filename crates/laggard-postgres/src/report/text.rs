@@ -179,9 +179,10 @@ impl Report {
 impl Race {
     /// Returns one line that says what happened, how often, how soon and in which test.
     pub(super) fn headline(&self) -> String {
-        let what = self
-            .handling
-            .map_or_else(|| self.difference.to_string(), |it| it.to_string());
+        let what = self.handling.map_or_else(
+            || self.difference.to_string(),
+            |handling| handling.to_string(),
+        );
         let gap = match self.shortest_gap.map(milliseconds) {
             Some(gap) if self.count == 1 => format!(", {gap} after the write"),
             Some(gap) => format!(", from {gap} after the write"),

@@ -59,22 +59,23 @@ impl Address {
             parts
                 .remove(key)
                 .or_else(|| variable(name))
-                .filter(|it| !it.is_empty())
+                .filter(|value| !value.is_empty())
         };
         let user = take("user", "PGUSER")
             .or_else(|| variable("USER"))
             .ok_or(StartError::Url("names no user"))?;
         let roots = take("sslrootcert", "PGSSLROOTCERT");
         let trusts_system = roots.as_deref() == Some("system");
-        let ssl_mode = take("sslmode", "PGSSLMODE").map_or(Ok(SslMode::Prefer), |it| it.parse());
+        let ssl_mode =
+            take("sslmode", "PGSSLMODE").map_or(Ok(SslMode::Prefer), |mode| mode.parse());
         let ssl_mode = ssl_mode.map_err(|_| {
             StartError::Url(
                 "has an sslmode other than disable, prefer, require, verify-ca or verify-full",
             )
         })?;
-        let port = take("port", "PGPORT").map_or(Ok(5432), |it| it.parse());
+        let port = take("port", "PGPORT").map_or(Ok(5432), |port| port.parse());
         let binding = take("channel_binding", "PGCHANNELBINDING")
-            .map_or(Ok(BindingMode::Prefer), |it| it.parse());
+            .map_or(Ok(BindingMode::Prefer), |mode| mode.parse());
         let address = Self {
             host: take("host", "PGHOST").unwrap_or_else(|| "localhost".to_owned()),
             port: port.map_err(|_| StartError::Url("has a port that is no number up to 65535"))?,

@@ -73,11 +73,15 @@ impl Catalog {
     }
 
     pub(super) fn is_volatile(&self, statement: &Statement) -> bool {
-        !statement.called_names().is_disjoint(&self.functions)
-            || (!self.names.is_empty() && !statement.names().is_disjoint(&self.names))
-            || self
-                .operators
-                .iter()
-                .any(|operator| statement.text().contains(operator))
+        if !statement.called_names().is_disjoint(&self.functions) {
+            return true;
+        }
+        if !self.names.is_empty() && !statement.names().is_disjoint(&self.names) {
+            return true;
+        }
+        let text = statement.text();
+        self.operators
+            .iter()
+            .any(|operator| text.contains(operator))
     }
 }

@@ -160,7 +160,7 @@ impl Login {
                 let hash = md5_hash(
                     address.user.as_bytes(),
                     password()?,
-                    Fields(&data).u32().to_be_bytes(),
+                    Fields::new(&data).u32().to_be_bytes(),
                 );
                 self.send_password(hash.as_bytes()).await?;
             }
@@ -219,9 +219,9 @@ impl Login {
     async fn next_request(&mut self) -> io::Result<(u32, Vec<u8>)> {
         loop {
             let (kind, body) = self.connection.reader.next_message().await?;
-            let mut fields = Fields(&body);
+            let mut fields = Fields::new(&body);
             match kind {
-                from_server::AUTHENTICATION => return Ok((fields.u32(), fields.0.to_vec())),
+                from_server::AUTHENTICATION => return Ok((fields.u32(), fields.rest().to_vec())),
                 from_server::ERROR => return Err(io::Error::other(wire::error_field(&body, b'M'))),
                 from_server::PROTOCOL_VERSION => self.greeting = wire::message(kind, &body),
                 _ => {}

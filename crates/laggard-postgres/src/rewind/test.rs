@@ -17,7 +17,7 @@ use crate::{
     error::ServerError,
     findings::{Findings, StaleRead, Standing, Suspect},
     options::Port,
-    repetition::{Read, Repeater, Trial},
+    repetition::{Read, Repeater, StateAnswer, Trial},
     report::{Need, Reason, Warning},
     requests::Execution,
     results::{Difference, ResultSummary},
@@ -167,13 +167,13 @@ impl Test {
         open_writes: &[Execution],
     ) -> Result<bool, Reason> {
         let state = self.state();
+        let can_undo_open_writes =
+            open_writes.is_empty() || (self.has_savepoint && answer.is_some());
         if let Some(reason) = self.obstacle {
             return Err(reason);
         } else if state == self.unit_start && open_writes.is_empty() {
             return Ok(false);
-        } else if !read.is_repeatable()
-            || !(open_writes.is_empty() || (self.has_savepoint && answer.is_some()))
-        {
+        } else if !read.is_repeatable() || !can_undo_open_writes {
             return Err(Reason::NotRepeated);
         } else if self.cases.len() >= MAX_REPETITIONS || self.read_bytes > MAX_READ_BYTES {
             return Err(Reason::Limit);
@@ -188,8 +188,11 @@ impl Test {
         let numbers: Vec<u64> = (first + 1..=state).collect();
         let names = LazyCell::new(|| read.execution.statement.names());
         let mut trial = Trial::around(&numbers, |number| {
-            self.step(number)
-                .is_some_and(|step| step.writes.iter().any(|it| it.statement.writes_any(&names)))
+            self.step(number).is_some_and(|step| {
+                step.writes
+                    .iter()
+                    .any(|write| write.statement.writes_any(&names))
+            })
         });
         trial.states.extend([self.unit_start, state]);
         let open_writes: Vec<&Execution> = open_writes.iter().collect();
@@ -315,10 +318,16 @@ impl Case {
     fn start(&mut self, lost_state: Option<u64>) {
         let trusts_answer = self.role == Port::Primary && self.answer.is_some();
         if self.uncommitted.is_some() {
-            self.trial.last = self.answer.take().map(|answer| (self.state + 1, answer));
+            self.trial.last = self.answer.take().map(|answer| StateAnswer {
+                state: self.state + 1,
+                answer,
+            });
         } else if trusts_answer || lost_state == Some(self.state) {
             self.trial.states.remove(&self.state);
-            self.trial.last = self.answer.take().map(|answer| (self.state, answer));
+            self.trial.last = self.answer.take().map(|answer| StateAnswer {
+                state: self.state,
+                answer,
+            });
             if self.trial.last.is_none() {
                 self.give_up(Reason::NotRepeated);
             }
@@ -340,7 +349,7 @@ impl Case {
         } else if catalog.is_some_and(|catalog| {
             self.read
                 .statements()
-                .any(|it| catalog.is_volatile(&it.statement))
+                .any(|execution| catalog.is_volatile(&execution.statement))
         }) {
             self.give_up(Reason::Volatile);
         } else {
@@ -349,7 +358,7 @@ impl Case {
             let statement = &self.read.execution.statement;
             match (self.answer.take(), &self.trial.last) {
                 (_, None) => self.give_up(Reason::NotRepeated),
-                (Some(own), Some((_, again))) if own.difference(again, statement).is_some() => {
+                (Some(own), Some(again)) if own.difference(&again.answer, statement).is_some() => {
                     self.trial.doubt = Some(Reason::VaryingAnswer);
                 }
                 _ => {}

@@ -43,6 +43,13 @@ pub(super) struct Shared {
 }
 
 #[derive(Debug)]
+struct LoadedCatalog {
+    /// The value of [`Shared::schema_version`] when the catalog was read.
+    schema_version: u64,
+    catalog: Catalog,
+}
+
+#[derive(Debug)]
 pub(super) struct Tracker<'a> {
     shared: &'a Shared,
     port: Port,
@@ -50,8 +57,7 @@ pub(super) struct Tracker<'a> {
     /// The state of the transaction in the server's last `READY` message.
     status: u8,
     test: Option<Test>,
-    /// The catalog, and the version of the schema at which it was read.
-    catalog: Option<(u64, Catalog)>,
+    catalog: Option<LoadedCatalog>,
     /// Whether the catalog was up to date when the running statements were sent.
     can_trust_catalog: bool,
     transaction: TransactionFacts,
@@ -154,19 +160,25 @@ impl<'a> Tracker<'a> {
         }
         let statements = || batch.iter().map(|execution| &*execution.statement);
         let needs_top_level = statements().any(needs_top_level);
-        if !needs_top_level && (!is_whole || statements().any(|it| it.query().is_some())) {
-            let version = self.shared.schema_version.load(Ordering::Relaxed);
+        let may_query = !is_whole || statements().any(|statement| statement.query().is_some());
+        if may_query && !needs_top_level {
+            let schema_version = self.shared.schema_version.load(Ordering::Relaxed);
             if self
                 .catalog
                 .as_ref()
-                .is_none_or(|(known, _)| *known != version)
+                .is_none_or(|loaded| loaded.schema_version != schema_version)
             {
-                self.catalog = Some((version, Catalog::load(connection).await?));
+                let catalog = Catalog::load(connection).await?;
+                self.catalog = Some(LoadedCatalog {
+                    schema_version,
+                    catalog,
+                });
             }
             self.can_trust_catalog = true;
         }
 
-        let may_change_state = !is_whole || statements().any(|it| self.may_change_state(it));
+        let may_change_state =
+            !is_whole || statements().any(|statement| self.may_change_state(statement));
         let Some(test) = self
             .test
             .as_mut()
@@ -194,7 +206,7 @@ impl<'a> Tracker<'a> {
 
     fn is_volatile(&self, statement: &Statement) -> bool {
         let catalog = self.catalog.as_ref().filter(|_| self.can_trust_catalog);
-        catalog.is_none_or(|(_, catalog)| catalog.is_volatile(statement))
+        catalog.is_none_or(|loaded| loaded.catalog.is_volatile(statement))
     }
 
     fn may_change_state(&self, statement: &Statement) -> bool {
@@ -306,8 +318,8 @@ impl<'a> Tracker<'a> {
             .test
             .as_ref()
             .is_some_and(|test| self.state.depth() > test.base);
-        let is_read =
-            (is_query || result.is_query) && statement.is_from_application && !needs_primary;
+        let returns_rows = is_query || result.is_query;
+        let is_read = returns_rows && statement.is_from_application && !needs_primary;
         match role {
             Some(Port::Replica) if needs_primary => {
                 let refused =
@@ -330,7 +342,9 @@ impl<'a> Tracker<'a> {
     }
 
     fn on_read(&mut self, read: &Read, role: Port, result: &ResultSummary) {
-        let is_volatile = read.statements().any(|it| self.is_volatile(&it.statement));
+        let is_volatile = read
+            .statements()
+            .any(|execution| self.is_volatile(&execution.statement));
         let answer = (result.verb() == "SELECT").then(|| result.clone());
         let is_kept = match &mut self.test {
             None => Err(Reason::NoUnit),

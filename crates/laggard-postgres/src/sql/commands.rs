@@ -30,7 +30,7 @@ pub(crate) struct Assignment {
 impl SessionCommand {
     pub(super) fn parse(text: &str) -> Option<Self> {
         let tokens: Vec<Token<'_>> = Tokens::new(text)
-            .take_while(|it| it.text != ";")
+            .take_while(|token| token.text != ";")
             .take(12)
             .collect();
         let (first, rest) = tokens.split_first()?;

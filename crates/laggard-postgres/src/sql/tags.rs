@@ -77,7 +77,7 @@ impl Tags {
             let value = percent_decode_str(value).decode_utf8_lossy();
             let value: String = value
                 .chars()
-                .filter(|it| !it.is_control())
+                .filter(|character| !character.is_control())
                 .take(MAX_VALUE_LENGTH)
                 .collect();
             match before.rsplit([',', '*', ' ']).next().unwrap_or_default() {

@@ -103,10 +103,8 @@ impl Case {
             {
                 return fresh_unless_in_doubt;
             }
-            if self.is_noisy
-                || statement.names_random_function()
-                || (has_same_rows && statement.names_clock())
-            {
+            let varies_with_time = has_same_rows && statement.names_clock();
+            if self.is_noisy || statement.names_random_function() || varies_with_time {
                 return Conclusion::NotJudged(Reason::VaryingAnswer);
             }
         }

@@ -60,11 +60,11 @@ async fn pass_log(
             continue;
         }
 
-        let mut fields = Fields(&body[1..]);
+        let mut fields = Fields::new(&body[1..]);
         let mut start = fields.u64();
         let _end_of_log = fields.u64();
         let sent_at = fields.u64();
-        while !fields.0.is_empty() {
+        while !fields.rest().is_empty() {
             let open_to = *limit
                 .wait_for(|limit| limit.0 > start)
                 .await

@@ -197,10 +197,16 @@ pub(super) struct PositionQuestions {
     pub(super) awaited: Option<Lsn>,
     /// By how many the questions outnumber the positions that were taken.
     surplus: u32,
-    /// The replica's position at the last question, and when it was first reported.
-    standstill: Option<(Lsn, Instant)>,
+    standstill: Option<Standstill>,
     /// The position to which the replica has moved only because a monitor kept asking.
     pub(super) moved_for_monitor: Option<Lsn>,
+}
+
+/// The replica's position at the last question, and when it was first reported.
+#[derive(Debug, Clone, Copy)]
+struct Standstill {
+    position: Lsn,
+    since: Instant,
 }
 
 impl PositionQuestions {
@@ -219,21 +225,18 @@ impl PositionQuestions {
     pub(super) fn on_question(&mut self, position: Lsn) -> Asker {
         self.surplus = self.surplus.saturating_add(1);
         self.standstill
-            .take_if(|(reported, _)| *reported != position);
-        let (_, since) = *self.standstill.get_or_insert((position, now()));
-        let is_overdue = now() - since > PATIENCE;
+            .take_if(|standstill| standstill.position != position);
+        let standstill = self.standstill.get_or_insert(Standstill {
+            position,
+            since: now(),
+        });
+        let is_overdue = now() - standstill.since > PATIENCE;
+        let keeps_asking = self.surplus > STALE_ATTEMPTS || (is_overdue && self.surplus > 1);
+        let has_moved_for_monitor = self.moved_for_monitor == Some(position);
         match self.awaited {
-            Some(_) if self.surplus > STALE_ATTEMPTS || (is_overdue && self.surplus > 1) => {
-                Asker::Waiting
-            }
-            Some(awaited)
-                if awaited <= position
-                    && !is_overdue
-                    && self.moved_for_monitor != Some(position) =>
-            {
-                Asker::Satisfied
-            }
+            Some(_) if keeps_asking => Asker::Waiting,
             _ if is_overdue => Asker::Monitor,
+            Some(awaited) if awaited <= position && !has_moved_for_monitor => Asker::Satisfied,
             _ => Asker::Unknown,
         }
     }

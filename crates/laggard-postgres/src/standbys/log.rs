@@ -111,17 +111,22 @@ pub(crate) struct LogState {
     fresh_position: Lsn,
     stepped_position: Lsn,
     pub(super) fresh_target: Lsn,
-    /// Positions that the gate will open to after the lag, with the times of their writing.
-    pub(super) scheduled: VecDeque<(Instant, Lsn)>,
+    /// Positions that the gate will open to after the lag.
+    pub(super) scheduled: VecDeque<WrittenPosition>,
+}
+
+/// A position of the log, and the time at which the primary wrote it.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct WrittenPosition {
+    pub(super) position: Lsn,
+    written_at: Instant,
 }
 
 impl LogState {
     pub(super) fn remember(&mut self, commit: Commit) {
         self.sql_bytes += commit.sql_bytes();
         self.commits.push_back(commit);
-        while self.commits.len() > MAX_COMMITS
-            || (self.sql_bytes > MAX_SQL_BYTES && self.commits.len() > 1)
-        {
+        while self.is_over_limit() {
             if let Some(oldest) = self.commits.pop_front() {
                 self.sql_bytes -= oldest.sql_bytes();
                 self.start = oldest.end;
@@ -129,11 +134,22 @@ impl LogState {
         }
     }
 
+    /// Returns true if a commit must be forgotten. The newest is kept, however large it is.
+    fn is_over_limit(&self) -> bool {
+        if self.commits.len() <= 1 {
+            return false;
+        }
+        self.commits.len() > MAX_COMMITS || self.sql_bytes > MAX_SQL_BYTES
+    }
+
     pub(super) fn schedule(&mut self, position: Lsn) {
         if self.scheduled.len() >= MAX_SCHEDULED {
             self.scheduled.pop_back();
         }
-        self.scheduled.push_back((now(), position));
+        self.scheduled.push_back(WrittenPosition {
+            position,
+            written_at: now(),
+        });
     }
 
     /// Returns the time at which the gate opens next, and how far.
@@ -141,8 +157,8 @@ impl LogState {
         if self.is_paused {
             return None;
         }
-        let (written_at, position) = *self.scheduled.front()?;
-        Some((written_at + self.lag?, position))
+        let next = self.scheduled.front()?;
+        Some((next.written_at + self.lag?, next.position))
     }
 
     /// Returns the commits after `position`, the newest first.

@@ -272,8 +272,8 @@ impl Transactions<'_> {
         let open = mem::take(&mut self.open);
         let mut statements = self.state.take_writes();
         let setting = self.state.settings.value("synchronous_commit");
-        let has_remote_apply = setting.map_or(self.has_remote_apply_by_default, |it| {
-            it.eq_ignore_ascii_case(REMOTE_APPLY)
+        let has_remote_apply = setting.map_or(self.has_remote_apply_by_default, |value| {
+            value.eq_ignore_ascii_case(REMOTE_APPLY)
         });
         self.state.end_transaction(is_committed);
         if open.change == Change::Nothing {

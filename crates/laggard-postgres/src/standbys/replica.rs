@@ -124,7 +124,7 @@ async fn pass_requests(
             conversation.possible_wait = needs
                 .executions
                 .pop()
-                .filter(|it| has_position && it.statement.calls_function());
+                .filter(|execution| has_position && execution.statement.calls_function());
         }
         for standby in &mut standbys {
             standby.write_all(&bytes).await?;
@@ -358,7 +358,8 @@ impl<R: AsyncRead + Unpin> Comparison<'_, R> {
 
     fn register_cancel_keys(&mut self) {
         if self.held.has_new_key && self.fresh.has_new_key {
-            let targets = [&self.held, &self.fresh].map(|it| (it.server, it.cancel_key.clone()));
+            let targets = [&self.held, &self.fresh]
+                .map(|standby| (standby.server, standby.cancel_key.clone()));
             self.session
                 .register_cancel_key(&self.answering().cancel_key, targets.into());
             self.held.has_new_key = false;

@@ -125,7 +125,7 @@ impl Replication {
         while state
             .scheduled
             .front()
-            .is_some_and(|(_, scheduled)| *scheduled <= position)
+            .is_some_and(|next| next.position <= position)
         {
             state.scheduled.pop_front();
         }
@@ -387,7 +387,7 @@ impl Replication {
         let answer = primary.value("select pg_current_wal_lsn()").await?;
         let end = answer.as_deref().and_then(Lsn::parse).unwrap_or_default();
         let mut state = self.state();
-        let scheduled = state.scheduled.back().map(|(_, position)| *position);
+        let scheduled = state.scheduled.back().map(|last| last.position);
         if end > scheduled.unwrap_or(*self.gate.borrow()) {
             state.schedule(end);
             self.schedule_changed.notify_one();
