@@ -172,5 +172,5 @@ fn event_kind(event: &ReplicationEvent) -> Option<ServerEventKind> {
 }
 
 pub(crate) fn to_duration(span: SimDuration) -> Duration {
-    Duration::from_nanos(span.0)
+    Duration::from_nanos(span.as_nanos())
 }

@@ -64,7 +64,8 @@ struct ProxyState {
 impl ProxyState {
     fn blocks(&self, link: DirectedLink) -> bool {
         let DirectedLink { from, to } = link;
-        self.partitions.blocks(from, to) || (from == to && self.without_etcd.contains(&from))
+        let is_cut_from_etcd = from == to && self.without_etcd.contains(&from);
+        self.partitions.blocks(from, to) || is_cut_from_etcd
     }
 }
 
@@ -347,7 +348,7 @@ impl NetworkProxy {
 
         // TCP retransmits a lost packet, so each loss only adds a timeout that doubles every time.
         let lost = (0..10).take_while(|_| stream.hits(profile.loss)).count();
-        Duration::from_nanos(delay.0) + RETRANSMIT_TIMEOUT * ((1 << lost) - 1)
+        Duration::from_nanos(delay.as_nanos()) + RETRANSMIT_TIMEOUT * ((1 << lost) - 1)
     }
 
     /// Sleeps until `packet` arrives. If the link is cut, the packet arrives with the first

@@ -207,7 +207,8 @@ impl<'a> SqlCluster<'a> {
             ReplicationActivity::Waiting => source.is_none_or(|source| {
                 // If the upstream server is itself a standby, its position cannot be compared.
                 let is_standby = source.activity != ReplicationActivity::Writing;
-                is_standby || (own.log == source.log && own.position >= source.position)
+                let has_caught_up = own.log == source.log && own.position >= source.position;
+                is_standby || has_caught_up
             }),
         }
     }

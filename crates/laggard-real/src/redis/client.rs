@@ -99,7 +99,7 @@ impl RedisRequest {
         let wait_time = match self.wait {
             None => Duration::ZERO,
             // `WAIT` with a timeout of 0 blocks for ever. An hour outlasts every preset.
-            Some(wait) if wait.timeout.0 == 0 => Duration::from_secs(3_600),
+            Some(wait) if wait.timeout.as_nanos() == 0 => Duration::from_secs(3_600),
             Some(wait) => to_duration(wait.timeout),
         };
         let longest = self.timeout + wait_time;

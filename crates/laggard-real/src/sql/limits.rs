@@ -43,7 +43,11 @@ fn settings_error(scenario: &Scenario, policy: &SqlPolicy) -> Option<&'static st
     let has_small_log = rules
         .max_wal_size
         .is_some_and(|size| Some(size) < defaults.max_wal_size);
-    let has_fraction = |span: SimDuration| !span.0.is_multiple_of(SimDuration::secs(1).0);
+    let has_fraction = |span: SimDuration| {
+        !span
+            .as_nanos()
+            .is_multiple_of(SimDuration::secs(1).as_nanos())
+    };
     let has_fractional_timeout =
         policy.receiver_timeout.is_some_and(has_fraction) || has_fraction(policy.connect_retry);
 

@@ -95,7 +95,7 @@ impl ScheduleGenerator {
             long.push(hints.replay_every);
         }
         let scales = |times: Vec<SimDuration>| {
-            let times = distinct(times.into_iter().filter(|time| time.0 > 0));
+            let times = distinct(times.into_iter().filter(|time| time.as_nanos() > 0));
             if times.is_empty() {
                 vec![SimDuration::millis(1)]
             } else {
@@ -359,7 +359,7 @@ impl<'a> ScheduleDraft<'a> {
                 // Skew only once. A `skew` step is relative to the previous one, but each step is
                 // encoded on its own.
                 self.faults.remove(index);
-                let by = self.pick(&SKEWS).0.cast_signed() * self.pick(&[-1, 1]);
+                let by = self.pick(&SKEWS).as_nanos().cast_signed() * self.pick(&[-1, 1]);
                 let offset = self.generator.cluster.replicas[node.index()]
                     .skew
                     .saturating_add(by);

@@ -170,8 +170,8 @@ impl RowFormat {
 /// Appends `time` in milliseconds, exactly and without an exponent. A whole number ends with
 /// `whole_ending`.
 fn write_millis(text: &mut String, time: SimDuration, whole_ending: &str) {
-    let whole = time.0 / 1_000_000;
-    let nanos = time.0 % 1_000_000;
+    let whole = time.as_nanos() / 1_000_000;
+    let nanos = time.as_nanos() % 1_000_000;
     let _ = match nanos {
         0 => write!(text, "{whole}{whole_ending}"),
         _ => write!(
