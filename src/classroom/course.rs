@@ -70,13 +70,7 @@ fn uses(text: &str, term: &GlossaryTerm) -> bool {
 pub fn unintroduced_terms(course: &[Arc<Scenario>]) -> Vec<String> {
     let mut found = Vec::new();
     for term in TERMS.iter() {
-        let introduces = |lesson: &Arc<Scenario>| {
-            lesson
-                .lesson
-                .as_ref()
-                .is_some_and(|lesson| lesson.terms.iter().any(|name| name == term.name))
-        };
-        let Some(introduced_in) = course.iter().position(introduces) else {
+        let Some(introduced_in) = course.iter().position(|lesson| introduces(lesson, term)) else {
             continue;
         };
         for lesson in &course[..introduced_in] {
@@ -91,6 +85,11 @@ pub fn unintroduced_terms(course: &[Arc<Scenario>]) -> Vec<String> {
         }
     }
     found
+}
+
+fn introduces(scenario: &Scenario, term: &GlossaryTerm) -> bool {
+    let lesson = scenario.lesson.as_ref();
+    lesson.is_some_and(|lesson| lesson.terms.iter().any(|name| name == term.name))
 }
 
 #[cfg(test)]

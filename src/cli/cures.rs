@@ -106,7 +106,11 @@ impl Cures<'_> {
         let groups = finding.report.groups();
         let shown: Vec<&TestedFix> = match self.scope {
             CuresScope::Named => finding.report.named.iter().collect(),
-            CuresScope::All => groups.iter().flat_map(|it| &it.fixes).copied().collect(),
+            CuresScope::All => groups
+                .iter()
+                .flat_map(|group| &group.fixes)
+                .copied()
+                .collect(),
         };
         let fixed = self.measure(shown.iter().map(|tested| &tested.scenario));
         let pooled = std::iter::once(&unchanged).chain(&fixed);

@@ -164,14 +164,10 @@ fn row_text(name: &str, figures: &str, width: Option<usize>) -> String {
 
 /// Aligns columns to the left. A cell wider than `max_width` pushes the rest of its row aside, and does not widen its column.
 pub(super) fn align_left(rows: &[Vec<String>], max_width: usize) -> String {
-    let width = |column: usize| {
-        rows.iter()
-            .map(|row| row[column].width())
-            .max()
-            .unwrap_or(0)
-            .min(max_width)
-    };
-    let widths: Vec<usize> = (0..rows.first().map_or(0, Vec::len)).map(width).collect();
+    let columns = 0..rows.first().map_or(0, Vec::len);
+    let widths: Vec<usize> = columns
+        .map(|column| column_width(rows, column).min(max_width))
+        .collect();
     let mut text = String::new();
     for row in rows {
         for (cell, width) in row.iter().zip(&widths) {
@@ -182,4 +178,9 @@ pub(super) fn align_left(rows: &[Vec<String>], max_width: usize) -> String {
         text.push('\n');
     }
     text
+}
+
+fn column_width(rows: &[Vec<String>], column: usize) -> usize {
+    let widths = rows.iter().map(|row| row[column].width());
+    widths.max().unwrap_or(0)
 }

@@ -269,22 +269,24 @@ pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
         Verdict::Holds => format!("  holds    {}{place}", finding.what),
         Verdict::Unknown(why) => format!("  unknown  {}{place}: {why}", finding.what),
         Verdict::Violated(evidence) => {
-            let place_of = |at| {
-                if at == RunPosition::default() {
-                    String::new()
-                } else {
-                    format!(" at {at}")
-                }
-            };
             let why = evidence
                 .iter()
-                .map(|piece| format!("{}{}", piece.text, place_of(piece.position)));
+                .map(|piece| with_position(&piece.text, piece.position));
             format!(
                 "  FAILS    {}{place}: {}",
                 finding.what,
                 why.collect::<Vec<_>>().join("; ")
             )
         }
+    }
+}
+
+/// Appends the position to a piece of evidence, unless it is the start of the run.
+fn with_position(text: &str, position: RunPosition) -> String {
+    if position == RunPosition::default() {
+        text.to_owned()
+    } else {
+        format!("{text} at {position}")
     }
 }
 
@@ -328,14 +330,14 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
         }
         worst = worse_exit_code(worst, report.exit_code());
         if scenario.lesson.is_some() {
-            course.push((shell_order(preset), scenario));
+            course.push((CourseOrder::of(preset), scenario));
         }
     }
 
     // A shell's wildcard sorts alphabetically, which puts lesson 10 before lesson 2, so that order
     // is corrected. Any other order is the user's choice.
     if presets.is_sorted() {
-        course.shared_sort_by_key(|(name, _)| *name);
+        course.shared_sort_by_key(|(order, _)| *order);
     }
     let course: Vec<_> = course.into_iter().map(|(_, scenario)| scenario).collect();
     for early in unintroduced_terms(&course) {
@@ -378,23 +380,42 @@ fn check_problems(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
     }
 }
 
-/// Returns the sort key of a preset. Lessons of the built-in course sort by their place in the
-/// course. Other presets sort by their name, and then by the number at the end of the name.
-fn shell_order(preset: &str) -> (Option<usize>, &str, u64) {
-    let place = lesson_names().position(|lesson| lesson_name(&lesson) == lesson_name(preset));
-    let name = preset.trim_end_matches(".yaml");
-    let text = name.trim_end_matches(|c: char| c.is_ascii_digit());
-    (place, text, name[text.len()..].parse().unwrap_or_default())
+/// The sort key of a preset. Lessons of the built-in course sort by their place in the course.
+/// Other presets sort by their name, and then by the number at the end of the name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct CourseOrder<'a> {
+    place: Option<usize>,
+    stem: &'a str,
+    number: u64,
 }
 
-/// Returns the worse of two exit statuses. From best to worst, they mean: holds, unknown, violated,
-/// refused.
-fn worse_exit_code(a: u8, b: u8) -> u8 {
-    let rank = |code| {
-        [0, 3, 1]
-            .iter()
-            .position(|known| *known == code)
-            .unwrap_or(3)
-    };
-    if rank(a) >= rank(b) { a } else { b }
+impl<'a> CourseOrder<'a> {
+    fn of(preset: &'a str) -> Self {
+        let name = preset.trim_end_matches(".yaml");
+        let stem = name.trim_end_matches(|c: char| c.is_ascii_digit());
+        Self {
+            place: lesson_names().position(|lesson| lesson_name(&lesson) == lesson_name(preset)),
+            stem,
+            number: name[stem.len()..].parse().unwrap_or_default(),
+        }
+    }
+}
+
+/// Returns the worse of two exit statuses.
+fn worse_exit_code(one: u8, other: u8) -> u8 {
+    if severity(one) >= severity(other) {
+        one
+    } else {
+        other
+    }
+}
+
+/// Ranks an exit status. From best to worst, they mean: holds, unknown, violated, refused.
+fn severity(exit_code: u8) -> u8 {
+    match exit_code {
+        0 => 0,
+        3 => 1,
+        1 => 2,
+        _ => 3,
+    }
 }

@@ -59,7 +59,9 @@ fn instant_faults(script: &[ScriptStep], report: &RunReport) -> Vec<String> {
         let time = positions[start].time;
         let end = (start + 1..played)
             .take_while(|later| positions[*later].time == time)
-            .find(|later| step_command(&script[*later]).is_some_and(|it| is_ended_by(fault, it)));
+            .find(|later| {
+                step_command(&script[*later]).is_some_and(|command| is_ended_by(fault, command))
+            });
         let Some(end) = end else { continue };
         if needs_no_time(fault, &script[start..end]) {
             continue;

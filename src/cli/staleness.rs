@@ -185,7 +185,7 @@ fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
         .collect();
     let end = series
         .iter()
-        .position(|nanos| *nanos >= longest.0)
+        .position(|nanos| *nanos >= longest.as_nanos())
         .map_or(series.len(), |last| last + 1);
 
     let mut waits = vec![SimDuration::ZERO];
@@ -297,13 +297,6 @@ struct RoundTripSplit {
 
 /// Returns the splits to try, and the notes that explain them.
 fn round_trip_splits(args: &StalenessArgs) -> (Vec<RoundTripSplit>, Vec<String>) {
-    let split = |there: Probability| {
-        let there = f64::from(there.per_million()) / 1e6;
-        RoundTripSplit {
-            there,
-            back: 1.0 - there,
-        }
-    };
     match (&args.back, args.there) {
         (Some(_), _) => {
             let one_way = RoundTripSplit {
@@ -314,7 +307,7 @@ fn round_trip_splits(args: &StalenessArgs) -> (Vec<RoundTripSplit>, Vec<String>)
         }
         (_, Some(there)) => {
             let note = format!("The times count as round trips, with {there} on the way there.");
-            (vec![split(there)], vec![note])
+            (vec![split_at(there)], vec![note])
         }
         _ => {
             let notes = [
@@ -322,10 +315,19 @@ fn round_trip_splits(args: &StalenessArgs) -> (Vec<RoundTripSplit>, Vec<String>)
                 "Ranges cover 20% to 80% on the way there. If you know, use --there or --back.",
             ];
             (
-                [50, 20, 80].map(Probability::percent).map(split).into(),
+                [50, 20, 80].map(Probability::percent).map(split_at).into(),
                 notes.map(String::from).into(),
             )
         }
+    }
+}
+
+/// Returns the split in which the way there takes the share `there` of a round trip.
+fn split_at(there: Probability) -> RoundTripSplit {
+    let there = f64::from(there.per_million()) / 1e6;
+    RoundTripSplit {
+        there,
+        back: 1.0 - there,
     }
 }
 

@@ -58,15 +58,25 @@ struct SweepPrinter {
     args: SweepOutputArgs,
     /// The format of each row, or `None` if the rows are added up instead of printed.
     row_format: Option<RowFormat>,
-    variants: Vec<(VariantSettings, PooledFigures)>,
+    variants: Vec<PooledVariant>,
     /// A buffer that is reused for each row.
     line: String,
+}
+
+/// A variant, and the figures of its runs so far.
+#[derive(Debug)]
+struct PooledVariant {
+    settings: VariantSettings,
+    pooled: PooledFigures,
 }
 
 impl SweepPrinter {
     fn new(args: SweepOutputArgs, variants: impl Iterator<Item = VariantSettings>) -> Self {
         let variants: Vec<_> = variants
-            .map(|settings| (settings, PooledFigures::default()))
+            .map(|settings| PooledVariant {
+                settings,
+                pooled: PooledFigures::default(),
+            })
             .collect();
         let row_format = match args.format {
             Some(SweepFormatArg::Csv) => Some(RowFormat::Csv),
@@ -74,7 +84,7 @@ impl SweepPrinter {
             Some(SweepFormatArg::Table | SweepFormatArg::Svg) | None => None,
         };
         if let Some(format) = row_format {
-            print(&format.header(&variants[0].0));
+            print(&format.header(&variants[0].settings));
         }
         Self {
             args,
@@ -85,7 +95,7 @@ impl SweepPrinter {
     }
 
     fn add(&mut self, row: &SweepRow) {
-        let (settings, pooled) = &mut self.variants[row.variant];
+        let PooledVariant { settings, pooled } = &mut self.variants[row.variant];
         if let Some(format) = self.row_format {
             self.line.clear();
             format.write(&mut self.line, row, settings);
@@ -99,13 +109,13 @@ impl SweepPrinter {
         if self.row_format.is_some() {
             return;
         }
-        let first = &self.variants[0].0;
-        let runs = self.variants[0].1.runs();
+        let first = &self.variants[0].settings;
+        let runs = self.variants[0].pooled.runs();
         let paths: Vec<&str> = first.0.iter().map(|(path, _)| path.as_str()).collect();
         let rows: Vec<(String, FigureEstimates)> = self
             .variants
             .iter()
-            .map(|(settings, pooled)| (variant_name(settings), pooled.estimates()))
+            .map(|variant| (variant_name(&variant.settings), variant.pooled.estimates()))
             .collect();
 
         let plot = BarPlot::new(&rows, self.args.plot);

@@ -106,21 +106,24 @@ fn side_by_side(profiles: &[&SystemProfile]) -> String {
 }
 
 fn one_by_one(profiles: &[&SystemProfile]) -> String {
-    let block = |profile: &&SystemProfile| {
-        let rows = profile.settings().map(|setting| {
-            vec![
-                setting.short_path().to_owned(),
-                cell(profile, &setting.path),
-            ]
-        });
-        format!(
-            "{} ({})\n{}\n",
-            profile.name,
-            profile.title,
-            indented(&align(rows))
-        )
-    };
-    profiles.iter().map(block).collect::<String>() + &legend()
+    let blocks = profiles.iter().copied().map(profile_block);
+    blocks.collect::<String>() + &legend()
+}
+
+/// Returns the name of a system, with its settings below it.
+fn profile_block(profile: &SystemProfile) -> String {
+    let rows = profile.settings().map(|setting| {
+        vec![
+            setting.short_path().to_owned(),
+            cell(profile, &setting.path),
+        ]
+    });
+    format!(
+        "{} ({})\n{}\n",
+        profile.name,
+        profile.title,
+        indented(&align(rows))
+    )
 }
 
 fn with_sources(profile: &SystemProfile) -> String {

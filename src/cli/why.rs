@@ -370,18 +370,12 @@ fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject
 }
 
 fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion, QuestionError> {
-    let is_loss = |anomaly: &&Arc<Anomaly>| {
-        matches!(
-            anomaly.kind,
-            AnomalyKind::LostWrite | AnomalyKind::LostUpdate
-        ) && anomaly.write == Some(write)
-    };
     let loss = timeline
         .ledger()
         .anomalies()
         .iter()
         .rev()
-        .find(is_loss)
+        .find(|anomaly| is_loss_of(anomaly, write))
         .cloned();
     if let Some(loss) = loss {
         timeline.seek(loss.position);
@@ -420,4 +414,12 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
         subject,
         read: None,
     })
+}
+
+fn is_loss_of(anomaly: &Anomaly, write: WriteId) -> bool {
+    let is_loss = matches!(
+        anomaly.kind,
+        AnomalyKind::LostWrite | AnomalyKind::LostUpdate
+    );
+    is_loss && anomaly.write == Some(write)
 }

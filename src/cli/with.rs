@@ -63,7 +63,10 @@ pub(super) fn with(args: &WithArgs) -> CliResult {
         Some(path) => read_accept_list(path)?,
         None => AcceptList::default(),
     };
-    let (command_status, report) = match &args.server {
+    let FinishedRun {
+        command_status,
+        report,
+    } = match &args.server {
         Some(url) => run_at_server(url, args, &accepted)?,
         None => run_with_standbys(args, &accepted)?,
     };
@@ -86,8 +89,13 @@ pub(super) fn with(args: &WithArgs) -> CliResult {
     })
 }
 
-/// Returns the command's exit status and the report.
-fn run_with_standbys(args: &WithArgs, accepted: &AcceptList) -> CliResult<(u8, Report)> {
+/// What a command and the proxy have left behind.
+struct FinishedRun {
+    command_status: u8,
+    report: Report,
+}
+
+fn run_with_standbys(args: &WithArgs, accepted: &AcceptList) -> CliResult<FinishedRun> {
     let options = cluster_options(args);
     let mut appearance = None;
     if has_screen(args) {
@@ -99,14 +107,19 @@ fn run_with_standbys(args: &WithArgs, accepted: &AcceptList) -> CliResult<(u8, R
         Some(appearance) => screen::show(&cluster, options.answer, command, appearance)?,
         None => command.map_or(Ok(0), run_to_end)?,
     };
-    Ok((status, cluster.finish(accepted)))
+    Ok(FinishedRun {
+        command_status: status,
+        report: cluster.finish(accepted),
+    })
 }
 
-/// Returns the command's exit status and the report.
-fn run_at_server(url: &str, args: &WithArgs, accepted: &AcceptList) -> CliResult<(u8, Report)> {
+fn run_at_server(url: &str, args: &WithArgs, accepted: &AcceptList) -> CliResult<FinishedRun> {
     let server = ExistingServer::connect(url, proxy_options(args))?;
     let status = command(args, server.proxy()).map_or(Ok(0), run_to_end)?;
-    Ok((status, server.finish(accepted)))
+    Ok(FinishedRun {
+        command_status: status,
+        report: server.finish(accepted),
+    })
 }
 
 /// A fallback or a retry runs only after a stale answer, so a run without any cannot see it.

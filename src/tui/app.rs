@@ -71,8 +71,13 @@ pub(super) struct App {
     recording: Option<ScreenRecording>,
     resumer: SessionResumer,
     bookmark: BookmarkWriter,
-    /// The watcher of the preset file, and the time of its next poll.
-    watcher: Option<(PresetWatcher, Instant)>,
+    watched: Option<WatchedFile>,
+}
+
+/// The watcher of the preset file, and the time of its next poll.
+struct WatchedFile {
+    watcher: PresetWatcher,
+    next_poll: Instant,
 }
 
 impl Application for App {
@@ -143,7 +148,7 @@ impl Application for App {
         if self.is_moving() {
             return;
         }
-        let next_poll = self.watcher.as_ref().map(|(_, at)| *at);
+        let next_poll = self.watched.as_ref().map(|file| file.next_poll);
         tokio::select! {
             _ = self.actor.snapshots.changed() => self.is_outdated = true,
             Ok(()) = self.class.changed() => self.is_outdated = true,
@@ -152,8 +157,12 @@ impl Application for App {
     }
 
     async fn advance(&mut self) -> io::Result<bool> {
-        if self.watcher.as_ref().is_some_and(|(_, at)| *at <= now()) {
-            self.is_outdated |= poll_file(&mut self.watcher, &mut self.ui, &self.actor).await;
+        if self
+            .watched
+            .as_ref()
+            .is_some_and(|file| file.next_poll <= now())
+        {
+            self.is_outdated |= poll_file(&mut self.watched, &mut self.ui, &self.actor).await;
         }
         let is_running = self.actor.snapshots.borrow().is_running();
         if is_running && (self.is_outdated || self.is_moving()) {
@@ -197,7 +206,10 @@ impl App {
             recording: None,
             resumer,
             bookmark,
-            watcher: watcher.map(|watcher| (watcher, now())),
+            watched: watcher.map(|watcher| WatchedFile {
+                watcher,
+                next_poll: now(),
+            }),
         }
     }
 
@@ -222,8 +234,8 @@ impl App {
     /// Passes the actor's latest snapshot to the watcher and the UI. Returns the snapshot to draw.
     fn follow_actor(&mut self) -> Snapshot {
         let published = Arc::clone(&self.actor.snapshots.borrow_and_update());
-        if let Some((watcher, _)) = &mut self.watcher {
-            watcher.on_snapshot(&mut self.ui, &published);
+        if let Some(file) = &mut self.watched {
+            file.watcher.on_snapshot(&mut self.ui, &published);
         }
         let snapshot = self.ui.shown(&published);
         self.resumer
@@ -324,12 +336,8 @@ impl App {
 }
 
 /// Checks whether the watched preset has changed. Returns true if there is something new to draw.
-async fn poll_file(
-    watcher: &mut Option<(PresetWatcher, Instant)>,
-    ui: &mut Ui,
-    actor: &ActorHandle,
-) -> bool {
-    let Some((watcher, next_poll)) = watcher else {
+async fn poll_file(file: &mut Option<WatchedFile>, ui: &mut Ui, actor: &ActorHandle) -> bool {
+    let Some(WatchedFile { watcher, next_poll }) = file else {
         return false;
     };
     let snapshot = Arc::clone(&actor.snapshots.borrow());
@@ -402,15 +410,18 @@ pub(super) fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Eff
 
 /// Returns true if something in the picture moves between two events of the simulation.
 fn is_animated(snapshot: &Snapshot) -> bool {
-    let has_messages = |run: &Snapshot| {
-        let counts_down = run
-            .cache_entry(run.focus)
-            .is_some_and(|it| it.expires.is_some());
-        let is_cache_moving = counts_down || run.cache_messages().iter().any(|it| !it.is_held);
-        !run.view.messages.is_empty() || !run.dropped_messages.is_empty() || is_cache_moving
-    };
     let comparison = snapshot.comparison.as_ref();
-    snapshot.is_running()
-        && (has_messages(snapshot)
-            || comparison.is_some_and(|comparison| has_messages(&comparison.other)))
+    let other_moves = comparison.is_some_and(|comparison| has_moving_parts(&comparison.other));
+    snapshot.is_running() && (has_moving_parts(snapshot) || other_moves)
+}
+
+/// Returns true if a run shows a message, or the countdown of a cache entry.
+fn has_moving_parts(run: &Snapshot) -> bool {
+    let counts_down = run
+        .cache_entry(run.focus)
+        .is_some_and(|entry| entry.expires.is_some());
+    counts_down
+        || run.cache_messages().iter().any(|message| !message.is_held)
+        || !run.view.messages.is_empty()
+        || !run.dropped_messages.is_empty()
 }

@@ -108,15 +108,18 @@ fn table(rows: Vec<Vec<Line<'static>>>) -> Vec<Line<'static>> {
         cells.map(Line::width).max().unwrap_or(0)
     };
     let widths: Vec<usize> = (0..columns).map(width_of).collect();
-    let line_of = |row: Vec<Line<'static>>| {
-        let mut line = Line::default();
-        let mut padding = 0;
-        for (cell, width) in row.into_iter().zip(&widths) {
-            line.push_span(" ".repeat(padding));
-            padding = width - cell.width() + GAP;
-            line.extend(cell.spans);
-        }
-        line
-    };
-    rows.into_iter().map(line_of).collect()
+    rows.into_iter()
+        .map(|row| table_row(row, &widths))
+        .collect()
+}
+
+fn table_row(cells: Vec<Line<'static>>, widths: &[usize]) -> Line<'static> {
+    let mut line = Line::default();
+    let mut padding = 0;
+    for (cell, width) in cells.into_iter().zip(widths) {
+        line.push_span(" ".repeat(padding));
+        padding = width - cell.width() + GAP;
+        line.extend(cell.spans);
+    }
+    line
 }

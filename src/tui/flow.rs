@@ -22,13 +22,11 @@ pub(super) fn flow(spans: &[Span<'static>], width: u16) -> Vec<Line<'static>> {
 /// Breaks between the spans into at most `limit` lines. The last line ends in `…` if spans remain.
 /// A span that is wider than a line is shortened.
 pub(super) fn wrap_spans(spans: Vec<Span<'static>>, width: u16, limit: usize) -> Text<'static> {
-    let shortened = |span: Span<'static>| {
-        StyledWord::whole(Span::styled(
-            clip(&span.content, width.into(), "…"),
-            span.style,
-        ))
-    };
-    let words: Vec<StyledWord> = spans.into_iter().map(shortened).collect();
+    let words: Vec<StyledWord> = spans
+        .into_iter()
+        .map(|span| Span::styled(clip(&span.content, width.into(), "…"), span.style))
+        .map(StyledWord::whole)
+        .collect();
     let rows = fill_lines(&words, width);
     let mut lines: Vec<Line<'static>> = rows.iter().copied().take(limit).map(line).collect();
     if rows.len() > limit

@@ -294,7 +294,7 @@ fn clock_text(now: SimDuration) -> String {
     if now < SimDuration::secs(1) {
         return short_duration(now);
     }
-    let tenths = now.0.saturating_add(50_000_000) / 100_000_000;
+    let tenths = now.as_nanos().saturating_add(50_000_000) / 100_000_000;
     let seconds = tenths / 10;
     match seconds {
         0..600 => format!("{seconds}.{} s", tenths % 10),

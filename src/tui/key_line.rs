@@ -428,7 +428,9 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             !snapshot.view.partitions.is_empty()
                 && matches!(action, Action::Heal | Action::Write | Action::Read)
         };
-        if let Some(action) = coach::advised_action(ui, snapshot).filter(|it| !has_place(it)) {
+        if let Some(action) =
+            coach::advised_action(ui, snapshot).filter(|action| !has_place(action))
+        {
             hints.add_usual(action, snapshot);
         }
         if !snapshot.is_running() {

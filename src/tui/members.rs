@@ -33,13 +33,14 @@ pub(super) fn numbered_replica(number: u8, snapshot: &Snapshot) -> Result<NodeId
 
 /// Returns the replicas that will be members once the present change has ended, sorted by id.
 pub(super) fn staying_replicas(snapshot: &Snapshot) -> Vec<NodeId> {
-    let stays = |node: &NodeId| {
-        matches!(
-            snapshot.replica(*node).membership,
-            Membership::Member | Membership::Joining
-        )
-    };
-    snapshot.node_ids().filter(stays).collect()
+    let nodes = snapshot.node_ids();
+    nodes
+        .filter(|node| is_staying(snapshot.replica(*node).membership))
+        .collect()
+}
+
+fn is_staying(membership: Membership) -> bool {
+    matches!(membership, Membership::Member | Membership::Joining)
 }
 
 /// Returns true if a replica gets the writes of the shown key, but does not own that key yet.

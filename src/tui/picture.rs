@@ -100,8 +100,10 @@ pub(crate) struct Animation<'a> {
     pub(crate) report: &'a RunReport,
     pub(crate) focus: KeyId,
     pub(crate) options: RenderOptions,
-    /// The simulated times of the first and the last frame.
-    pub(crate) range: (SimTime, SimTime),
+    /// The simulated time of the first frame.
+    pub(crate) start: SimTime,
+    /// The simulated time of the last frame.
+    pub(crate) end: SimTime,
     /// The simulated time between two frames without a caption.
     pub(crate) frame_interval: SimDuration,
 }
@@ -110,8 +112,8 @@ impl<'a> Animation<'a> {
     /// Calls `on_frame` for every frame. Returns the duration of the animation.
     pub(crate) fn play(self, mut on_frame: impl FnMut(AnimationFrame<'a>)) -> Duration {
         let moments = self.moments();
-        let (start, end) = self.range;
-        let run_time = |at: SimTime| Duration::from_nanos(at.since(start).0);
+        let Self { start, end, .. } = self;
+        let run_time = |at: SimTime| Duration::from_nanos(at.since(start).as_nanos());
 
         let mut playback = self.report.timeline.restarted();
         let mut pauses = Duration::ZERO;
@@ -145,20 +147,20 @@ impl<'a> Animation<'a> {
     /// Returns the position and the caption of each frame: both ends of the range, each prompt of
     /// the script, and regular steps between them.
     fn moments(self) -> Vec<(RunPosition, Option<&'a LessonPrompt>)> {
-        let (from, to) = self.range;
+        let Self { start, end, .. } = self;
         let silent = |at| (RunPosition::end_of_instant(at), None);
         let texts = self
             .report
             .said
             .iter()
-            .filter(|(at, _)| (from..=to).contains(&at.time));
+            .filter(|(at, _)| (start..=end).contains(&at.time));
         let mut texts = texts.map(|(at, said)| (*at, Some(said))).peekable();
         let mut moments = vec![
             texts
-                .next_if(|(at, _)| at.time == from)
-                .unwrap_or(silent(from)),
+                .next_if(|(at, _)| at.time == start)
+                .unwrap_or(silent(start)),
         ];
-        for (position, said) in texts.chain([silent(to)]) {
+        for (position, said) in texts.chain([silent(end)]) {
             while let Some((last, _)) = moments.last()
                 && last.time + self.frame_interval < position.time
             {

@@ -52,16 +52,24 @@ pub fn action_of_key(layer: KeymapLayer, key: &str) -> Option<Action> {
     if let Some(action) = key.strip_prefix(':').and_then(named) {
         return Some(action);
     }
-    let offset = |chord: &KeyChord| match *chord {
+
+    TABLE.iter().find_map(|entry| {
+        let offset = entry
+            .keys_in(layer)
+            .iter()
+            .find_map(|chord| offset_of_key(*chord, key))?;
+        Some(entry.action.with_number(offset))
+    })
+}
+
+/// Returns the place of `key` in a range of keys, or 0 if `chord` is that very key.
+fn offset_of_key(chord: KeyChord, key: &str) -> Option<u8> {
+    match chord {
         KeyChord::Range(..) => chord.offset_in_range(key.parse().ok()?),
         KeyChord::Key(_) | KeyChord::Control(_) | KeyChord::ControlKey(_) => {
             (chord.to_string() == key).then_some(0)
         }
-    };
-    TABLE.iter().find_map(|entry| {
-        let offset = entry.keys_in(layer).iter().find_map(offset)?;
-        Some(entry.action.with_number(offset))
-    })
+    }
 }
 
 /// Returns the keys of an action as text: `w`, `+ =`, or `:redo` for an action without a key.
@@ -77,17 +85,20 @@ pub fn key_in(layer: KeymapLayer, action: Action) -> Option<String> {
     {
         return Some(command);
     }
-    // A key from the fallback layer does not work if this layer binds it to another action.
-    let is_shadowed = |chord: &KeyChord| {
-        let mut others = TABLE
-            .iter()
-            .filter(|other| !other.action.is_kind_of(action));
-        others.any(|other| other.own_keys_in(layer).any(|own| own == *chord))
-    };
+
     let mut chords = entry(action)?.keys_in(layer).iter();
     chords
-        .find(|chord| !is_shadowed(chord))
+        .find(|chord| !is_shadowed(**chord, action, layer))
         .map(KeyChord::to_string)
+}
+
+/// Returns true if `layer` binds `chord` to another action, so that a key from the fallback layer
+/// does not work there.
+fn is_shadowed(chord: KeyChord, action: Action, layer: KeymapLayer) -> bool {
+    let mut others = TABLE
+        .iter()
+        .filter(|other| !other.action.is_kind_of(action));
+    others.any(|other| other.own_keys_in(layer).any(|own| own == chord))
 }
 
 /// Returns the key of an action on the main screen, for a sentence that names it. An action without
@@ -99,28 +110,30 @@ pub(crate) fn main_key(action: Action) -> String {
 /// Returns the actions for the line of key hints, the most useful first. Those that are specific to
 /// this layer come before all others.
 pub fn hints(layer: KeymapLayer) -> impl Iterator<Item = &'static ActionEntry> {
+    let shown = TABLE.iter().filter(move |entry| is_hinted(entry, layer));
+    let specific = shown.clone().filter(|entry| is_specific(entry.group));
+    specific.chain(shown.filter(|entry| !is_specific(entry.group)))
+}
+
+fn is_hinted(entry: &ActionEntry, layer: KeymapLayer) -> bool {
     let is_main = matches!(
         layer,
         KeymapLayer::Main | KeymapLayer::Events | KeymapLayer::Remote
     );
-    let is_shown = move |entry: &&ActionEntry| {
-        let is_visible = match entry.hint {
-            HintVisibility::Shown => true,
-            HintVisibility::Aside => !is_main,
-            HintVisibility::Hidden => false,
-        };
-        is_visible && entry.is_bound_in(layer)
+    let is_visible = match entry.hint {
+        HintVisibility::Shown => true,
+        HintVisibility::Aside => !is_main,
+        HintVisibility::Hidden => false,
     };
-    let is_specific = |entry: &&ActionEntry| {
-        matches!(
-            entry.group,
-            ActionGroup::Typing | ActionGroup::Question | ActionGroup::Remote
-        )
-    };
-    let shown = move || TABLE.iter().filter(is_shown);
-    shown()
-        .filter(is_specific)
-        .chain(shown().filter(move |entry| !is_specific(entry)))
+    is_visible && entry.is_bound_in(layer)
+}
+
+/// Returns true if the actions of `group` belong to a single layer.
+fn is_specific(group: ActionGroup) -> bool {
+    matches!(
+        group,
+        ActionGroup::Typing | ActionGroup::Question | ActionGroup::Remote
+    )
 }
 
 /// Returns the actions of a group, in the order of the table.

@@ -18,7 +18,7 @@ use laggard_support::text::{join, pluralize};
 use super::{
     outage_label::{OutageLabel, describe_messages},
     sql_status::SqlStatus,
-    ui::{SidePanel, Ui, badges},
+    ui::{Effect, SidePanel, Ui, badges},
 };
 use crate::tui::{members::membership_words, role_label::RoleLabel};
 
@@ -303,7 +303,7 @@ fn add_tombstone(fields: &mut Fields, node: NodeId, stamp: Timestamp, snapshot: 
 
     let now = i128::from(snapshot.view.position.time.as_nanos())
         + i128::from(snapshot.replica(node).skew);
-    let left = i128::from(stamp.time) + i128::from(rules.gc_grace.0) - now;
+    let left = i128::from(stamp.time) + i128::from(rules.gc_grace.as_nanos()) - now;
     if let Ok(left @ 1..) = u64::try_from(left) {
         let text = format!(
             "deleted; remembered for {} more at least",
@@ -543,9 +543,9 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
     }
 }
 
-/// Returns a label and a text for the clipboard. The text is one line about the selected replica,
-/// or all its fields if the details panel is open.
-pub(super) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String, String) {
+/// Returns the effect that copies one line about the selected replica, or all its fields if the
+/// details panel is open.
+pub(super) fn copy_selected_replica(ui: &Ui, snapshot: &Snapshot) -> Effect {
     let node = ui.selection.replica;
     let name = snapshot.replica_name(node);
     if ui.side_panel == SidePanel::Inspector {
@@ -557,7 +557,10 @@ pub(super) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String,
             };
             lines.push(format!("{:<9} {text}", field.name));
         }
-        return (format!("all about {name}"), lines.join("\n"));
+        return Effect::Copy {
+            what: format!("all about {name}"),
+            text: lines.join("\n"),
+        };
     }
 
     let view = snapshot.replica(node);
@@ -574,5 +577,8 @@ pub(super) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String,
     parts.extend(view.role.map(|role| RoleLabel::of(role).name.into_owned()));
     parts.extend(OutageLabel::of_replica(view).map(|outage| outage.large.to_owned()));
     parts.push(freshness_field(node, snapshot).text);
-    (format!("the line of {name}"), parts.join("  "))
+    Effect::Copy {
+        what: format!("the line of {name}"),
+        text: parts.join("  "),
+    }
 }

@@ -59,7 +59,7 @@ const MIN_AXIS_WIDTH: u16 = 12;
 /// While the clock runs, the axis makes room for messages that arrive within this time.
 const LOOKAHEAD: SimDuration = SimDuration::secs(10);
 /// While a workload runs, the axis reaches at least this far.
-const WORKLOAD_SPAN: SimTime = SimTime(SimDuration::secs(5).0);
+const WORKLOAD_SPAN: SimTime = SimTime(SimDuration::secs(5).as_nanos());
 
 /// The ribbons of the shown key. Their state receives their layout, which the mouse needs.
 pub(super) struct Ribbons<'a> {

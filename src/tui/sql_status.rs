@@ -280,13 +280,8 @@ impl<'a> SqlStatus<'a> {
     }
 
     fn pools(self) -> &'static str {
-        let is_in = |pool| {
-            self.snapshot
-                .run
-                .simulation()
-                .offered(pool)
-                .contains(&self.node)
-        };
+        let simulation = self.snapshot.run.simulation();
+        let is_in = |pool| simulation.offered(pool).contains(&self.node);
         match (is_in(ServerPool::Primary), is_in(ServerPool::Replica)) {
             (true, true) => "in the pools for writes and for reads",
             (true, false) => "in the pool for writes",
@@ -297,12 +292,12 @@ impl<'a> SqlStatus<'a> {
 }
 
 fn whole_seconds(span: SimDuration) -> u64 {
-    span.0 / SimDuration::secs(1).0
+    span.as_nanos() / SimDuration::secs(1).as_nanos()
 }
 
 /// Formats a lag in at most four columns (below 1000 s), so that it fits on the edge of a card.
 fn rounded(lag: SimDuration) -> String {
-    match lag.0 / SimDuration::millis(1).0 {
+    match lag.as_nanos() / SimDuration::millis(1).as_nanos() {
         0 => "<1ms".to_owned(),
         millis @ 1..100 => format!("{millis}ms"),
         millis @ 100..10_000 => format!("{}.{}s", millis / 1_000, millis % 1_000 / 100),

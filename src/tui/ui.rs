@@ -224,9 +224,9 @@ impl Ui {
         if !matches!(self.layer(), KeymapLayer::Help | KeymapLayer::Prompt) {
             self.overlay = Overlay::None;
         }
-        // No branch has this generation, so from now on the marks are found only by their times.
+        // From now on the marks are found only by their times.
         for mark in &mut self.marks {
-            mark.generation = u64::MAX;
+            mark.generation = None;
         }
     }
 

@@ -17,7 +17,7 @@ pub use table::View;
 
 use super::{
     registry::Action,
-    replica_fields::selected_replica_summary,
+    replica_fields::copy_selected_replica,
     ui::{Effect, SidePanel, Ui},
 };
 
@@ -58,13 +58,13 @@ pub(super) fn on_scroll(ui: &mut Ui, by: isize, snapshot: &Snapshot) {
     }
 }
 
-/// Returns a label and a text for copying the selected item to the clipboard.
-pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {
+/// Returns the effect that copies the selected item to the clipboard.
+pub(super) fn copy_selection(ui: &Ui, snapshot: &Snapshot) -> Option<Effect> {
     if ui.views.join.is_open {
-        return join::copied_text(ui);
+        return join::copy_selection(ui);
     }
     match (ui.side_panel, ui.view) {
-        (SidePanel::Closed, View::Events) => events::copied_text(ui, snapshot),
-        _ => Some(selected_replica_summary(ui, snapshot)),
+        (SidePanel::Closed, View::Events) => events::copy_selection(ui, snapshot),
+        _ => Some(copy_selected_replica(ui, snapshot)),
     }
 }

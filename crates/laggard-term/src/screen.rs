@@ -117,7 +117,7 @@ impl Screen {
                 continue;
             }
             for neighbour in [index.saturating_sub(1), index + 1] {
-                if let Some(cell) = shown.get_mut(neighbour).filter(|it| it.symbol() == " ") {
+                if let Some(cell) = shown.get_mut(neighbour).filter(|cell| cell.symbol() == " ") {
                     cell.set_char(char::REPLACEMENT_CHARACTER);
                 }
             }

@@ -50,18 +50,20 @@ pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> 
 
 /// Returns the times of the frames between two events.
 fn between(from: SimTime, to: SimTime, min_gap: SimDuration) -> impl Iterator<Item = SimTime> {
-    let next = move |now: &SimTime| {
-        let since = now.since(from);
-        let divisor = if since < QUIET_AFTER {
-            GAP_DIVISOR
-        } else {
-            QUIET_GAP_DIVISOR
-        };
-        Some(*now + min_gap.max(SimDuration(since.0 / divisor)))
-    };
+    let next = move |now: &SimTime| Some(*now + gap_after(now.since(from)).max(min_gap));
     iter::successors(Some(from), next)
         .skip(1)
         .take_while(move |now| *now + min_gap <= to)
+}
+
+/// Returns the time until the next frame, which grows with the time since the last event.
+fn gap_after(since_event: SimDuration) -> SimDuration {
+    let divisor = if since_event < QUIET_AFTER {
+        GAP_DIVISOR
+    } else {
+        QUIET_GAP_DIVISOR
+    };
+    SimDuration(since_event.as_nanos() / divisor)
 }
 
 /// Returns the name of each moment for URLs, such as `6.2s`. If several moments have the same time,
@@ -78,7 +80,7 @@ pub(super) fn moment_names(moments: &[RunPosition]) -> Vec<String> {
 }
 
 fn name(time: SimTime) -> String {
-    let hundredths = time.0 / 10_000_000;
+    let hundredths = time.as_nanos() / 10_000_000;
     let text = format!("{}.{:02}", hundredths / 100, hundredths % 100);
     format!("{}s", text.trim_end_matches('0').trim_end_matches('.'))
 }

@@ -81,15 +81,16 @@ impl Markup {
 
     /// Returns the choices, each with a box to tick.
     pub(super) fn choices(self, choices: &[PredictionChoice]) -> String {
-        let item = |choice: &PredictionChoice| {
-            let text = format!("{}: {}", choice.letter, self.escape(&choice.text));
-            match self {
-                Self::Markdown => format!("- [ ] {text}"),
-                Self::Html => format!("<li>{text}</li>"),
-            }
-        };
-        let items: Vec<String> = choices.iter().map(item).collect();
+        let items: Vec<String> = choices.iter().map(|choice| self.choice(choice)).collect();
         self.block("", "ul", &items.join("\n"))
+    }
+
+    fn choice(self, choice: &PredictionChoice) -> String {
+        let text = format!("{}: {}", choice.letter, self.escape(&choice.text));
+        match self {
+            Self::Markdown => format!("- [ ] {text}"),
+            Self::Html => format!("<li>{text}</li>"),
+        }
     }
 
     /// Returns a paragraph whose first sentence, `label`, is a link.

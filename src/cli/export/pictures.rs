@@ -114,12 +114,12 @@ impl PictureExport {
 
     /// Returns the selected part of the run as an animation.
     fn animation(&self, frame_interval: SimDuration) -> Animation<'_> {
-        let range = (self.from, self.at.min(self.from + MAX_DURATION));
         Animation {
             report: &self.report,
             focus: self.focus,
             options: self.options,
-            range,
+            start: self.from,
+            end: self.at.min(self.from + MAX_DURATION),
             frame_interval,
         }
     }

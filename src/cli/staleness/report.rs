@@ -359,28 +359,27 @@ fn percent(share: f64) -> String {
 
 /// Formats a time with three significant digits.
 fn duration(millis: f64) -> String {
-    let nanos = SimDuration::from_nanos_f64((millis * 1e6).round()).0;
+    let nanos = SimDuration::from_nanos_f64((millis * 1e6).round()).as_nanos();
     let last_digit = 10_u64.pow(nanos.max(1).ilog10().saturating_sub(2));
     SimDuration((nanos + last_digit / 2) / last_digit * last_digit).to_string()
 }
 
 /// Aligns each column to the right.
 fn align(rows: &[Vec<String>]) -> Vec<String> {
-    let width = |column: usize| {
-        rows.iter()
-            .filter_map(|row| row.get(column))
-            .map(String::len)
-            .max()
-            .unwrap_or(0)
-    };
-    let line = |row: &Vec<String>| {
+    let mut lines = Vec::new();
+    for row in rows {
         let cells = row
             .iter()
             .enumerate()
-            .map(|(column, cell)| format!("{cell:>0$}", width(column)));
-        cells.collect::<Vec<_>>().join("  ")
-    };
-    rows.iter().map(line).collect()
+            .map(|(column, cell)| format!("{cell:>0$}", column_width(rows, column)));
+        lines.push(cells.collect::<Vec<_>>().join("  "));
+    }
+    lines
+}
+
+fn column_width(rows: &[Vec<String>], column: usize) -> usize {
+    let cells = rows.iter().filter_map(|row| row.get(column));
+    cells.map(String::len).max().unwrap_or(0)
 }
 
 /// Breaks after a comma or a full stop if there is one, else between words. Later lines are indented.

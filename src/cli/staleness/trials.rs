@@ -111,7 +111,7 @@ impl TrialPlan {
         model: &CoordinatorModel,
         waits: &[SimDuration],
     ) -> Vec<ProbeCounts> {
-        let pilot = Self {
+        let mut counts = Self {
             count: self.count.min(PILOT_RUNS),
             ..self
         }
@@ -119,22 +119,19 @@ impl TrialPlan {
 
         let short = waits
             .iter()
-            .zip(&pilot)
+            .zip(&counts)
             .filter(|(_, counts)| counts.too_long == 0);
         let short: Vec<SimDuration> = short.map(|(wait, _)| *wait).collect();
         if short.is_empty() {
-            return pilot;
+            return counts;
         }
 
-        let mut full = self.count_probes(probe, model, &short).into_iter();
-        let best = |counts: ProbeCounts| {
-            if counts.too_long == 0 {
-                full.next().unwrap_or(counts)
-            } else {
-                counts
-            }
-        };
-        pilot.into_iter().map(best).collect()
+        let full = self.count_probes(probe, model, &short);
+        let repeated = counts.iter_mut().filter(|pilot| pilot.too_long == 0);
+        for (pilot, full) in repeated.zip(full) {
+            *pilot = full;
+        }
+        counts
     }
 
     fn count_probes(

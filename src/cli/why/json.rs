@@ -6,7 +6,7 @@ use laggard_explain::{
     fixes::{FixOutcome, TestedFix},
 };
 use laggard_run::Timeline;
-use laggard_sim::{action::Command, cache::CacheCommand};
+use laggard_sim::{SimDuration, action::Command, cache::CacheCommand};
 use serde::Serialize;
 
 /// The name and the version of this format. The version rises whenever a field changes its meaning
@@ -82,11 +82,11 @@ impl RemedyJson {
         match plan {
             RepairPlan::ByItself(after) => Self {
                 commands: Some(Vec::new()),
-                after_ns: Some(after.0),
+                after_ns: Some(after.as_nanos()),
             },
             RepairPlan::Commands(commands, after) => Self {
                 commands: Some(commands.iter().map(Command::name).collect()),
-                after_ns: Some(after.0),
+                after_ns: Some(after.as_nanos()),
             },
             RepairPlan::BeforeEviction {
                 commands,
@@ -97,7 +97,7 @@ impl RemedyJson {
                 let all = commands.iter().chain([&eviction]);
                 Self {
                     commands: Some(all.map(Command::name).collect()),
-                    after_ns: Some(after.0),
+                    after_ns: Some(after.as_nanos()),
                 }
             }
             RepairPlan::Nothing => Self {
@@ -141,8 +141,8 @@ impl<'a> FixJson<'a> {
             leaves_open: &fix.leaves_open,
             failures: price.failures,
             error_instead: tested.outcome == FixOutcome::ErrorInstead,
-            slowest_write_ns: price.write_wait.map(|took| took.0),
-            slowest_read_ns: price.read_wait.map(|took| took.0),
+            slowest_write_ns: price.write_wait.map(SimDuration::as_nanos),
+            slowest_read_ns: price.read_wait.map(SimDuration::as_nanos),
         }
     }
 }

@@ -61,15 +61,9 @@ impl BackgroundCommand {
     pub(super) fn watch(&self) -> io::Result<oneshot::Receiver<u8>> {
         let pid = Pid::from_child(&self.child);
         let (sender, receiver) = oneshot::channel();
-        // The child is not collected here, which keeps the id of its group from being reused.
-        let options = WaitIdOptions::EXITED | WaitIdOptions::NOWAIT;
         let wait = move || {
-            let result = rustix::io::retry_on_intr(|| waitid(WaitId::Pid(pid), options));
-            if let Ok(Some(status)) = result {
-                let signal = status.terminating_signal().map(|signal| 128 + signal);
-                let code = status.exit_status().or(signal);
-                let code = code.and_then(|code| u8::try_from(code).ok());
-                let _ = sender.send(code.unwrap_or(u8::MAX));
+            if let Some(code) = wait_for_exit(pid) {
+                let _ = sender.send(code);
             }
         };
         thread::Builder::new().name("command".into()).spawn(wait)?;
@@ -95,6 +89,18 @@ impl BackgroundCommand {
         }
         own_status.map(exit_code)
     }
+}
+
+/// Waits until a process ends, and returns its exit status as a shell would report it.
+fn wait_for_exit(pid: Pid) -> Option<u8> {
+    // The child is not collected here, which keeps the id of its group from being reused.
+    let options = WaitIdOptions::EXITED | WaitIdOptions::NOWAIT;
+    let result = rustix::io::retry_on_intr(|| waitid(WaitId::Pid(pid), options));
+    let status = result.ok().flatten()?;
+    let signal = status.terminating_signal().map(|signal| 128 + signal);
+    let code = status.exit_status().or(signal);
+    let code = code.and_then(|code| u8::try_from(code).ok());
+    Some(code.unwrap_or(u8::MAX))
 }
 
 impl Drop for BackgroundCommand {

@@ -106,17 +106,18 @@ fn stop(command: BackgroundCommand, patience: Duration) -> Option<u8> {
 }
 
 fn servers(cluster: &Cluster, answer: Answer) -> Servers {
-    let info = |port| {
-        let endpoint = cluster.proxy().endpoint(port);
-        ServerInfo {
-            port: endpoint.address().port(),
-            psql_line: endpoint.psql_line(),
-        }
-    };
     Servers {
         version: cluster.programs().version().to_owned(),
         answer,
-        primary: info(Port::Primary),
-        replica: info(Port::Replica),
+        primary: server_info(cluster, Port::Primary),
+        replica: server_info(cluster, Port::Replica),
+    }
+}
+
+fn server_info(cluster: &Cluster, port: Port) -> ServerInfo {
+    let endpoint = cluster.proxy().endpoint(port);
+    ServerInfo {
+        port: endpoint.address().port(),
+        psql_line: endpoint.psql_line(),
     }
 }

@@ -16,25 +16,30 @@ const LINK: &str = "the link to this moment";
 
 impl Ui {
     pub(super) fn copy(&mut self, snapshot: &Snapshot) -> ActionResult {
-        let (what, text) = self.selected_text(snapshot).ok_or(Refusal::NothingToCopy)?;
-        Ok(vec![Effect::Copy { what, text }])
+        let copy = self
+            .copy_selection(snapshot)
+            .ok_or(Refusal::NothingToCopy)?;
+        Ok(vec![copy])
     }
 
-    /// Returns a description of what is selected, and then its text.
-    fn selected_text(&self, snapshot: &Snapshot) -> Option<(String, String)> {
+    /// Returns the effect that copies what is selected to the clipboard.
+    fn copy_selection(&self, snapshot: &Snapshot) -> Option<Effect> {
         if let Overlay::Choice(_, list) = &self.overlay {
             let entry = *list.filtered().get(list.selected)?;
             let line = format!("{}  {}", entry.label, entry.text);
-            return Some(("the chosen line".into(), line.trim().to_owned()));
+            return Some(Effect::Copy {
+                what: "the chosen line".into(),
+                text: line.trim().to_owned(),
+            });
         }
         if self.side_panel == SidePanel::Explanation && !snapshot.explanation.lines.is_empty() {
             let name = self.selection.replica_name(snapshot);
-            return Some((
-                format!("the explanation of {name}"),
-                snapshot.explanation.lines.join("\n"),
-            ));
+            return Some(Effect::Copy {
+                what: format!("the explanation of {name}"),
+                text: snapshot.explanation.lines.join("\n"),
+            });
         }
-        views::copied_text(self, snapshot)
+        views::copy_selection(self, snapshot)
     }
 
     /// In the web page, copies the link to this moment. In a terminal, offers a choice between that

@@ -116,7 +116,7 @@ impl Ui {
         for _ in 0..MAX_REDRAWS {
             if question
                 .as_ref()
-                .is_ok_and(|it| asked.contains(&it.scenario.text))
+                .is_ok_and(|drawn| asked.contains(&drawn.scenario.text))
             {
                 question = problem.question(Seed(random.bits()));
             }
@@ -144,7 +144,10 @@ impl Ui {
             return Vec::new();
         };
         self.practice_record.rounds += 1;
-        let asked = practice.questions.into_iter().map(|it| it.scenario.text);
+        let asked = practice
+            .questions
+            .into_iter()
+            .map(|question| question.scenario.text);
         self.practice_record.asked = asked.collect();
         self.practice_record.results = practice.results;
         self.class.reset();

@@ -51,18 +51,10 @@ impl Ui {
         if self.step_focus == *focus {
             return;
         }
-        let view_of = |focus: &Option<StepFocus>| match focus {
-            Some(StepFocus {
-                comparison: Some(_),
-                ..
-            }) => Some(View::Replicas),
-            Some(focus) if focus.drawing == Drawing::Operations => Some(View::Replicas),
-            Some(focus) if focus.drawing.has_clocks() => Some(View::Timeline),
-            _ => None,
-        };
-        if let Some(view) = view_of(focus) {
+
+        if let Some(view) = focus.as_ref().and_then(view_of) {
             self.view = view;
-        } else if view_of(&self.step_focus) == Some(self.view) {
+        } else if self.step_focus.as_ref().and_then(view_of) == Some(self.view) {
             self.view = View::Replicas;
         }
         self.step_focus.clone_from(focus);
@@ -70,5 +62,16 @@ impl Ui {
             self.select_replica(node.index());
             self.selection.keep_client(client);
         }
+    }
+}
+
+/// Returns the view that a step of the script needs, if it needs a particular one.
+fn view_of(focus: &StepFocus) -> Option<View> {
+    if focus.comparison.is_some() || focus.drawing == Drawing::Operations {
+        Some(View::Replicas)
+    } else if focus.drawing.has_clocks() {
+        Some(View::Timeline)
+    } else {
+        None
     }
 }

@@ -16,9 +16,12 @@ use crate::tui::{
 impl Ui {
     pub(super) fn control_time(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
         let restarts = &snapshot.restarts;
-        if (action == Action::Undo && restarts.is_next_to_undo)
-            || (action == Action::Redo && restarts.is_next_to_redo)
-        {
+        let changes_run = match action {
+            Action::Undo => restarts.is_next_to_undo,
+            Action::Redo => restarts.is_next_to_redo,
+            _ => false,
+        };
+        if changes_run {
             self.forget_old_run();
         }
         let request = match action {
@@ -78,15 +81,8 @@ impl Ui {
         }
         if !snapshot.is_in_past() {
             let advised = coach::advised_action(self, snapshot);
-            // The remote skips advice that goes back in time, opens a list or a panel, or crashes a
-            // replica.
-            let moves_forward = |action: &Action| {
-                !matches!(
-                    action,
-                    Action::StepBack | Action::Branches | Action::Inspect | Action::Crash
-                )
-            };
-            if let Some(action) = advised.filter(moves_forward) {
+
+            if let Some(action) = advised.filter(|action| suits_remote(*action)) {
                 return Ok(vec![Effect::Action(action)]);
             }
         }
@@ -95,7 +91,7 @@ impl Ui {
 
     /// Marks the moment, or removes its mark.
     pub(super) fn toggle_mark(&mut self, snapshot: &Snapshot) -> ActionResult {
-        let generation = snapshot.run.generation();
+        let generation = Some(snapshot.run.generation());
         let at = snapshot.view.position;
         if let Some(index) = self
             .marks
@@ -125,21 +121,14 @@ impl Ui {
         if snapshot.run.branches().is_empty() && self.marks.is_empty() {
             return Err(Refusal::NoBranches);
         }
-        let mark = |mark: &TimelineMark| {
-            let number = mark.number.to_string();
-            ListEntry::new(
-                ListChoice::Mark(mark.number),
-                number,
-                mark.describe(snapshot),
-            )
-        };
+        let marks = self.marks.iter().map(|mark| mark_entry(*mark, snapshot));
         let entries = [
             with_heading("Branches", branch_entries(snapshot)),
             with_heading(
                 "Side by side with this branch",
                 branch_candidates(snapshot).collect(),
             ),
-            with_heading("Marks", self.marks.iter().map(mark).collect()),
+            with_heading("Marks", marks.collect()),
         ];
         Ok(self.open_list(ListKind::Branch, entries.concat()))
     }
@@ -160,7 +149,7 @@ impl Ui {
         self.status.show(format!("mark {number}, at {}", at.time));
         // On another branch the same step may happen at another time, so seek by time instead of by
         // step.
-        let is_same_branch = generation == snapshot.run.generation();
+        let is_same_branch = generation == Some(snapshot.run.generation());
         let request = if is_same_branch {
             LaboratoryRequest::Seek(at)
         } else {
@@ -168,4 +157,21 @@ impl Ui {
         };
         Ok(vec![Effect::Request(request)])
     }
+}
+
+/// Returns true if a presenter's remote follows this advice. It skips advice that goes back in
+/// time, opens a list or a panel, or crashes a replica.
+fn suits_remote(action: Action) -> bool {
+    !matches!(
+        action,
+        Action::StepBack | Action::Branches | Action::Inspect | Action::Crash
+    )
+}
+
+fn mark_entry(mark: TimelineMark, snapshot: &Snapshot) -> ListEntry {
+    ListEntry::new(
+        ListChoice::Mark(mark.number),
+        mark.number.to_string(),
+        mark.describe(snapshot),
+    )
 }

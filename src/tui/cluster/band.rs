@@ -46,7 +46,7 @@ impl<'a> Band<'a> {
         let details = Details::of(scene, fork, cards, area.height);
         let (least, most) = details
             .as_ref()
-            .map_or((0, 0), |it| it.heights(area.height));
+            .map_or((0, 0), |details| details.heights(area.height));
         let mut free = area.height - least;
         // Directly above a fork or sums, ordinary links would look like a part of them. So they share one row,
         // and leave the next one blank.

@@ -129,7 +129,11 @@ impl<'a> CacheAndStore<'a> {
 
         let snapshot = &self.scene.focus().snapshot;
         let sides = [TraceSide::Writer, TraceSide::Reader].into_iter();
-        let latest = sides.max_by_key(|side| snapshot.last_operation_of(*side).map(|it| it.op));
+        let latest = sides.max_by_key(|side| {
+            snapshot
+                .last_operation_of(*side)
+                .map(|operation| operation.op)
+        });
         if let Some(line) = latest.and_then(|side| self.head(side, head.width)) {
             line.render(head, buffer);
         }
@@ -190,16 +194,18 @@ impl<'a> CacheAndStore<'a> {
         if self.steps.iter().all(|step| step.side == side) {
             return None;
         }
+        let forms = [" ─── ", " ─ ", " "].map(|wire| self.steps_joined_by(wire));
+        first_fitting(forms, width)
+    }
+
+    fn steps_joined_by(&self, wire: &str) -> Line<'static> {
         let styles = self.scene.styles;
-        let form = |wire: &str| {
-            let mut line = Line::from(styles.span("time", ColourRole::Dim));
-            for step in &self.steps {
-                line += styles.span(wire, ColourRole::Border);
-                line.extend(StepLabel::new(self.scene, step).brief());
-            }
-            line + styles.span(" ─►", ColourRole::Border)
-        };
-        first_fitting([" ─── ", " ─ ", " "].map(form), width)
+        let mut line = Line::from(styles.span("time", ColourRole::Dim));
+        for step in &self.steps {
+            line += styles.span(wire, ColourRole::Border);
+            line.extend(StepLabel::new(self.scene, step).brief());
+        }
+        line + styles.span(" ─►", ColourRole::Border)
     }
 
     fn draw_replicas(

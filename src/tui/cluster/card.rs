@@ -564,21 +564,24 @@ fn field_lines(fields: &Fields, area: Rect) -> Vec<Line<'static>> {
 }
 
 fn set_lines(elements: &[SetElement], width: u16) -> Vec<Line<'static>> {
-    let room = usize::from(width).saturating_sub(2);
-    let line = |element: &SetElement| {
-        let (sign, modifier, word) = match element.change {
-            None => ("  ", Modifier::BOLD, ""),
-            Some(SetChange::Added) => ("+ ", Modifier::BOLD, "added"),
-            Some(SetChange::Removed) => ("- ", Modifier::CROSSED_OUT, "removed"),
-        };
-        let text = clip(&element.text, room, "…");
-        let rest = room - text.width();
-        let word = if word.len() < rest { word } else { "" };
-        Line::from(vec![
-            Span::raw(sign),
-            Span::styled(text, modifier),
-            Span::raw(format!("{word:>rest$}")),
-        ])
+    let lines = elements.iter().map(|element| element_line(element, width));
+    lines.collect()
+}
+
+/// Returns an element of a set, marked if it has just been added or removed.
+fn element_line(element: &SetElement, width: u16) -> Line<'static> {
+    let (sign, modifier, word) = match element.change {
+        None => ("  ", Modifier::BOLD, ""),
+        Some(SetChange::Added) => ("+ ", Modifier::BOLD, "added"),
+        Some(SetChange::Removed) => ("- ", Modifier::CROSSED_OUT, "removed"),
     };
-    elements.iter().map(line).collect()
+    let room = usize::from(width).saturating_sub(2);
+    let text = clip(&element.text, room, "…");
+    let rest = room - text.width();
+    let word = if word.len() < rest { word } else { "" };
+    Line::from(vec![
+        Span::raw(sign),
+        Span::styled(text, modifier),
+        Span::raw(format!("{word:>rest$}")),
+    ])
 }

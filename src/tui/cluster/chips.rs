@@ -241,12 +241,12 @@ impl Chip {
     /// Returns the part of `distance` that the message has covered at `now`.
     pub(super) fn covered(&self, distance: u16, now: SimTime) -> u16 {
         let message = &self.message;
-        let total = message.arrives.since(message.sent).0.max(1);
+        let total = message.arrives.since(message.sent).as_nanos().max(1);
         let elapsed = message
             .held_since()
             .unwrap_or(now)
             .since(message.sent)
-            .0
+            .as_nanos()
             .min(total);
         let covered = u128::from(distance) * u128::from(elapsed) / u128::from(total);
         u16::try_from(covered).unwrap_or(distance)

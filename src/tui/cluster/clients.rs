@@ -6,7 +6,7 @@ use laggard_run::check::{Loss, run_history::RunOperation};
 use laggard_sim::{
     ClientView, NodeId, OperationId, OperationOutcome, SharedSort,
     action::{Command, KeyOperation, RoutingPolicy},
-    data::{CrdtUpdate, KeyState, Value, Version},
+    data::{CrdtUpdate, Value, Version},
 };
 use laggard_support::text::clip;
 use laggard_term::{
@@ -168,7 +168,10 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
 /// Returns true if an operation failed before the latest fault, repair or change of a setting.
 fn is_old_failure(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     let last_change = snapshot.operations.faults.last();
-    operation.answer.as_ref().is_some_and(|it| !it.is_ok())
+    operation
+        .answer
+        .as_ref()
+        .is_some_and(|answer| !answer.is_ok())
         && last_change.is_some_and(|change| operation.returned < Some(change.position))
 }
 
@@ -214,7 +217,7 @@ pub(super) fn operation_line(
 /// Returns how long a client waited for an answer that did not come at once: `· took 280 ms`.
 pub(in crate::tui) fn waiting_time(operation: &RunOperation) -> Option<String> {
     let waited = operation.returned?.time().since(operation.invoked.time());
-    (waited.0 > 0).then(|| format!("· took {}", short_duration(waited)))
+    (waited.as_nanos() > 0).then(|| format!("· took {}", short_duration(waited)))
 }
 
 /// Returns true if a load balancer chooses the replicas for this client.
@@ -272,7 +275,8 @@ impl OperationWords<'_> {
         outcome.retain(|(word, _)| !is_faded || word != "STALE");
         let chips = self.chips(detail);
         let is_terse = detail >= Detail::Verdict && !outcome.is_empty();
-        if detail < Detail::Bare || chips.is_empty() && !is_terse {
+        let has_only_name = chips.is_empty() && !is_terse;
+        if detail < Detail::Bare || has_only_name {
             parts.push(
                 self.styles
                     .span(self.verb_for(&name), role(ColourRole::Text)),
@@ -353,18 +357,11 @@ impl OperationWords<'_> {
             Detail::Bare | Detail::Verdict => 8,
             Detail::Least => 7,
         };
-        let chip = |value: &Value| {
-            let label = self.view.labels.short(value, width);
-            if self.is_faded {
-                self.styles.faded_chip(&colour_of(value), label)
-            } else {
-                self.styles.chip(&colour_of(value), label)
-            }
-        };
+
         let plain = |text: &str| Span::raw(clip(text, width, "…"));
         match (&*self.operation.act, &self.operation.answer) {
             (KeyOperation::Write { value, .. }, _) if value.is_tombstone() => Vec::new(),
-            (KeyOperation::Write { value, .. }, _) => vec![chip(value)],
+            (KeyOperation::Write { value, .. }, _) => vec![self.value_chip(value, width)],
             (KeyOperation::Update(CrdtUpdate::Add(element) | CrdtUpdate::Remove(element)), _) => {
                 vec![plain(&element.to_string())]
             }
@@ -378,13 +375,24 @@ impl OperationWords<'_> {
                     return vec![Span::raw(format!("{} values", versions.len()))];
                 }
                 let shown = versions.iter().take(MAX_ANSWER_CHIPS);
-                let mut chips: Vec<_> = shown.map(|version| chip(&version.value)).collect();
+                let mut chips: Vec<_> = shown
+                    .map(|version| self.value_chip(&version.value, width))
+                    .collect();
                 if versions.len() > chips.len() {
                     chips.push(plain(&format!("+{}", versions.len() - chips.len())));
                 }
                 chips
             }
             (KeyOperation::Read, _) => Vec::new(),
+        }
+    }
+
+    fn value_chip(&self, value: &Value, width: usize) -> Span<'static> {
+        let label = self.view.labels.short(value, width);
+        if self.is_faded {
+            self.styles.faded_chip(&colour_of(value), label)
+        } else {
+            self.styles.chip(&colour_of(value), label)
         }
     }
 

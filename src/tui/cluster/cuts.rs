@@ -34,15 +34,7 @@ pub(super) fn summary(scene: &Scene<'_>) -> Vec<Line<'static>> {
         return Vec::new();
     }
     let count = format!("{} cut", pluralize(links.len() as u64, "link"));
-    let describe = |&[one, other]: &[NodeId; 2]| {
-        let [first, second] = [one, other].map(|node| snapshot.replica_name(node));
-        match (snapshot.blocks(one, other), snapshot.blocks(other, one)) {
-            (true, false) => format!("{second} → {first} one way"),
-            (false, true) => format!("{first} → {second} one way"),
-            _ => format!("{first} × {second}"),
-        }
-    };
-    let names: Vec<String> = links.iter().map(describe).collect();
+    let names: Vec<String> = links.iter().map(|ends| cut_text(scene, *ends)).collect();
     let mut forms = vec![format!("{count}: {}", names.join(", "))];
     let is_one_way =
         |[one, other]: &[NodeId; 2]| snapshot.blocks(*one, *other) != snapshot.blocks(*other, *one);
@@ -52,4 +44,15 @@ pub(super) fn summary(scene: &Scene<'_>) -> Vec<Line<'static>> {
     forms.push(count);
     let line = |text| Line::from(scene.styles.span(text, ColourRole::Trouble));
     forms.into_iter().map(line).collect()
+}
+
+/// Names the ends of a cut link. If it is cut one way, an arrow shows the way that still works.
+fn cut_text(scene: &Scene<'_>, [one, other]: [NodeId; 2]) -> String {
+    let snapshot = scene.snapshot;
+    let [first, second] = [one, other].map(|node| snapshot.replica_name(node));
+    match (snapshot.blocks(one, other), snapshot.blocks(other, one)) {
+        (true, false) => format!("{second} → {first} one way"),
+        (false, true) => format!("{first} → {second} one way"),
+        _ => format!("{first} × {second}"),
+    }
 }

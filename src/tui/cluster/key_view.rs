@@ -430,7 +430,7 @@ impl KeyView {
         let stored = write
             .all_accepted()
             .iter()
-            .filter(|it| is_stored(&it.version));
+            .filter(|accepted| is_stored(&accepted.version));
         let forms = match stored.count() {
             0 => return None,
             1 => ["has the idempotency key", "has the key", "key"],

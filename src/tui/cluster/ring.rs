@@ -52,6 +52,11 @@ impl<'a> KeyRing<'a> {
     /// Arranges the ring in the columns of `area`. Returns `None` if the ring would tell nothing
     /// that the cards do not, or if it does not fit.
     pub(super) fn new(scene: &'a Scene<'a>, area: Rect) -> Option<Self> {
+        Self::arrange(scene, area, NOTE_WIDTH).or_else(|| Self::arrange(scene, area, 0))
+    }
+
+    /// Arranges the ring so that `note_width` columns remain on its right.
+    fn arrange(scene: &'a Scene<'a>, area: Rect, note_width: u16) -> Option<Self> {
         let ring = shown_ring(scene)?;
         let (_, first) = *ring.tokens.first()?;
         let title = match ring.zone {
@@ -62,20 +67,17 @@ impl<'a> KeyRing<'a> {
         let key_width = keys.map(|key| key.width()).max()?.min(MAX_KEY_WIDTH);
         let left = area.x + cells(key_width.max(title.width() + 1) + 1);
 
-        let arrange = |note_width: u16| {
-            let notes_x = area.right().checked_sub(note_width)?;
-            let end = notes_x.checked_sub(stop_width(scene, first))?;
-            let line = Rect::new(left, area.y, end.checked_sub(left)?, 1);
-            Some(Self {
-                scene,
-                ring,
-                title: title.clone(),
-                stops: place_stops(scene, ring, line)?,
-                end,
-                notes: Rect::new(notes_x, area.y, note_width, 1),
-            })
-        };
-        arrange(NOTE_WIDTH).or_else(|| arrange(0))
+        let notes_x = area.right().checked_sub(note_width)?;
+        let end = notes_x.checked_sub(stop_width(scene, first))?;
+        let line = Rect::new(left, area.y, end.checked_sub(left)?, 1);
+        Some(Self {
+            scene,
+            ring,
+            title,
+            stops: place_stops(scene, ring, line)?,
+            end,
+            notes: Rect::new(notes_x, area.y, note_width, 1),
+        })
     }
 
     /// Returns the number of rows that the ring can fill.
@@ -163,8 +165,9 @@ impl<'a> KeyRing<'a> {
         let tokens = &self.ring.tokens;
         let next = tokens.partition_point(|(token, _)| *token < position) % tokens.len();
         let previous = (next + tokens.len() - 1) % tokens.len();
-        let start = tokens[previous].0;
-        let range = u64::from(tokens[next].0.wrapping_sub(start).wrapping_sub(1)) + 1;
+        let (start, _) = tokens[previous];
+        let (end, _) = tokens[next];
+        let range = u64::from(end.wrapping_sub(start).wrapping_sub(1)) + 1;
         let covered = u64::from(position.wrapping_sub(start).wrapping_sub(1));
         let left = self.stops[previous].right();
         let width = self.arrow_end(previous) - left;
@@ -235,7 +238,8 @@ impl<'a> KeyRing<'a> {
                 .into();
         }
         let transfer = snapshot.view.transfer.as_ref();
-        let is_ring_changing = transfer.is_some_and(|it| it.kind != TransferKind::Replacement);
+        let is_ring_changing =
+            transfer.is_some_and(|transfer| transfer.kind != TransferKind::Replacement);
         if is_ring_changing && giver.is_none() {
             return vec![line("stays".to_owned(), ColourRole::Dim)];
         }

@@ -381,14 +381,10 @@ impl<'a> CardRow<'a> {
     fn draw_zones(&self, row: Rect, buffer: &mut Buffer) {
         let scene = self.scene;
         let mut canvas = Canvas::new(row, buffer);
-        let is_together = |one: &Placement, other: &Placement| {
-            let has_wall = self
-                .walls
-                .iter()
-                .any(|x| (one.area.x..other.area.x).contains(x));
-            !has_wall && scene.zone_name(one.node) == scene.zone_name(other.node)
-        };
-        for zone in self.columns.chunk_by(is_together) {
+        for zone in self
+            .columns
+            .chunk_by(|left, right| self.share_zone_label(left, right))
+        {
             let left = zone[0].area.left();
             let width = usize::from(zone[zone.len() - 1].area.right() - left);
             let name = clip(scene.zone_name(zone[0].node), width, "…");
@@ -400,6 +396,13 @@ impl<'a> CardRow<'a> {
                 name + scene.styles.span(rule, ColourRole::Border),
             );
         }
+    }
+
+    /// Returns true if two neighbouring cards are in one zone, and no wall stands between them.
+    fn share_zone_label(&self, left: &Placement, right: &Placement) -> bool {
+        let between = left.area.x..right.area.x;
+        let has_wall = self.walls.iter().any(|x| between.contains(x));
+        !has_wall && self.scene.zone_name(left.node) == self.scene.zone_name(right.node)
     }
 
     /// Draws the load balancer, with a line to the replica that it chose last.
@@ -484,18 +487,12 @@ pub(super) fn draw_client_row(
 pub(super) fn draw_convergence(scene: &Scene<'_>, surface: &mut Surface<'_>, y: u16) {
     let snapshot = scene.snapshot;
     let ledger = snapshot.run.ledger();
-    let is_calm = scene.chips.is_empty()
-        && snapshot.view.open.is_empty()
-        && snapshot.view.partitions.is_empty()
-        && snapshot.view.transfer.is_none()
-        && snapshot.dropped_messages.is_empty()
-        && !snapshot.is_cache_wrong(scene.focus().key())
-        && scene.replicas.iter().all(|node| snapshot.is_up(*node));
+
     let was_written = ledger.records(scene.focus().key()).next().is_some();
     let Some(since) = ledger.converged_since else {
         return;
     };
-    if is_calm && was_written && !snapshot.has_question() && scene.replicas.len() > 1 {
+    if is_calm(scene) && was_written && !snapshot.has_question() && scene.replicas.len() > 1 {
         let time = short_duration(since.since(SimTime::ZERO));
         // The blanks keep the words apart from a client's line in the same row.
         let text = format!("   converged at {time}   ");
@@ -508,6 +505,19 @@ pub(super) fn draw_convergence(scene: &Scene<'_>, surface: &mut Surface<'_>, y: 
             }
         }
     }
+}
+
+/// Returns true if nothing is in flight, open or broken.
+fn is_calm(scene: &Scene<'_>) -> bool {
+    let snapshot = scene.snapshot;
+    let is_idle = scene.chips.is_empty()
+        && snapshot.view.open.is_empty()
+        && snapshot.view.transfer.is_none()
+        && snapshot.dropped_messages.is_empty();
+    let is_healthy = snapshot.view.partitions.is_empty()
+        && !snapshot.is_cache_wrong(scene.focus().key())
+        && scene.replicas.iter().all(|node| snapshot.is_up(*node));
+    is_idle && is_healthy
 }
 
 fn anchor_of(places: &[Placement], node: NodeId) -> Option<u16> {

@@ -382,8 +382,9 @@ impl<'a> Scene<'a> {
 
 /// Returns the place of each replica in the order of the rings. Replicas on no ring come last.
 fn ring_places(snapshot: &Snapshot) -> Vec<usize> {
-    let mut places = vec![usize::MAX; snapshot.view.replicas.len()];
     let tokens = snapshot.view.rings.iter().flat_map(|ring| &ring.tokens);
+    let last_place = tokens.clone().count();
+    let mut places = vec![last_place; snapshot.view.replicas.len()];
     for (place, (_, node)) in tokens.enumerate() {
         places[node.index()] = place;
     }

@@ -181,12 +181,7 @@ impl<'a> CardStack<'a> {
     /// Draws a wire for each message on the right of a stack, the shortest next to the cards.
     fn draw_wires(&self, canvas: &mut Canvas<'_>, cards: &[Placement]) {
         let styles = self.scene.styles;
-        let card_of = |node| {
-            cards
-                .iter()
-                .find(|card| card.node == node)
-                .map(|card| card.area)
-        };
+        let card_of = |node| Some(cards.iter().find(|card| card.node == node)?.area);
         let mut wires: Vec<(&Chip, Rect, Rect)> = self
             .wired_chips()
             .filter_map(|chip| Some((chip, card_of(chip.message.from)?, card_of(chip.message.to)?)))

@@ -19,7 +19,7 @@ use laggard_explain::sentences::short_duration;
 use laggard_lab::Snapshot;
 use laggard_run::{check::run_history::RunOperation, script::submitted};
 use laggard_sim::{
-    KeyId, SharedSort, SimDuration, SimTime,
+    KeyId, SharedSort, SimTime,
     action::Condition,
     scenario::{Drawing, ScriptStep, StepAction},
 };
@@ -52,7 +52,13 @@ const USUAL_ROWS: usize = 15;
 pub(in crate::tui) fn latest_operations(snapshot: &Snapshot) -> Vec<&RunOperation> {
     let newest_first = snapshot.operations.operations.iter().rev();
     let mut latest: Vec<_> = newest_first.take(SEARCHED_OPERATIONS).collect();
-    latest.shared_sort_by_key(|it| (it.returned.is_none(), it.returned, it.invoked));
+    latest.shared_sort_by_key(|operation| {
+        (
+            operation.returned.is_none(),
+            operation.returned,
+            operation.invoked,
+        )
+    });
     let mut first = latest.len().saturating_sub(MAX_BARS);
     if !is_one_history(&snapshot.scenario.script) {
         first = first.max(start_of_story(&latest, snapshot.focus));
@@ -78,14 +84,21 @@ fn is_one_history(script: &[ScriptStep]) -> bool {
 /// Returns the number of operations at the start whose keys were all done with before `key` was
 /// first used.
 fn start_of_story(operations: &[&RunOperation], key: KeyId) -> usize {
-    let first_use = operations.iter().position(|it| it.key == key).unwrap_or(0);
-    let separates = |start: &usize| {
-        let (earlier, later) = operations.split_at(*start);
-        earlier
-            .iter()
-            .all(|one| later.iter().all(|other| one.key != other.key))
-    };
-    (0..=first_use).rfind(separates).unwrap_or(0)
+    let first_use = operations
+        .iter()
+        .position(|operation| operation.key == key)
+        .unwrap_or(0);
+    (0..=first_use)
+        .rfind(|start| !shares_keys_across(operations, *start))
+        .unwrap_or(0)
+}
+
+/// Returns true if some key is used both before the index `split` and from there on.
+fn shares_keys_across(operations: &[&RunOperation], split: usize) -> bool {
+    let (earlier, later) = operations.split_at(split);
+    earlier
+        .iter()
+        .any(|one| later.iter().any(|other| one.key == other.key))
 }
 
 /// Returns a sentence for each bar, in the order of the requests. Like the bars at a question, they
@@ -105,7 +118,7 @@ pub(in crate::tui) fn operation_sentences(snapshot: &Snapshot) -> Vec<String> {
 /// Returns `At first, x = 0.`, or `None` if no key of the operations had a value.
 fn initial_values(snapshot: &Snapshot, operations: &[&RunOperation]) -> Option<String> {
     let initial = snapshot.scenario.initial.iter();
-    let shown = initial.filter(|(key, _)| operations.iter().any(|it| it.key == *key));
+    let shown = initial.filter(|(key, _)| operations.iter().any(|operation| operation.key == *key));
     let values = shown.map(|(key, value)| format!("{} = {value}", snapshot.key_name(*key)));
     let values = join(values, ", ");
     (!values.is_empty()).then(|| format!("At first, {values}."))
@@ -283,7 +296,7 @@ impl<'a> Chart<'a> {
     /// Returns the time of each instant under which there is room. If rounding would make it equal
     /// to the time before it, the difference is written instead.
     fn times(&self) -> Line<'static> {
-        let rounded = |time: SimTime| short_duration(SimDuration(time.0));
+        let rounded = |time: SimTime| short_duration(time.since(SimTime::ZERO));
         let mut line = Line::default();
         let mut previous = None;
         for (time, columns) in &self.columns.instants {

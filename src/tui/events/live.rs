@@ -49,11 +49,61 @@ enum Subject<'a> {
     Folded(EventLine),
 }
 
+struct Row<'a> {
+    id: u64,
+    subject: Subject<'a>,
+}
+
+/// The verdict on an operation in a few words.
+struct RowVerdict {
+    text: String,
+    kind: VerdictKind,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum VerdictKind {
+    /// Nothing is wrong, and there is nothing to point out.
+    Routine,
+    /// Nothing is wrong, and the result is worth a look.
+    Notable,
+    /// The operation was refused, or its outcome is unknown.
+    Failure,
+    /// The operation succeeded, but read stale data, broke a guarantee or was lost.
+    Anomaly,
+}
+
+impl VerdictKind {
+    fn of_write(outcome: WriteOutcome) -> Self {
+        match outcome {
+            WriteOutcome::Visible => Self::Notable,
+            WriteOutcome::Superseded => Self::Routine,
+            WriteOutcome::Stranded
+            | WriteOutcome::Overwritten
+            | WriteOutcome::RolledBack
+            | WriteOutcome::Lost => Self::Anomaly,
+        }
+    }
+
+    fn role(self) -> ColourRole {
+        match self {
+            Self::Routine => Dim,
+            Self::Notable => Text,
+            Self::Failure | Self::Anomaly => Trouble,
+        }
+    }
+
+    fn saying(self, text: impl Into<String>) -> RowVerdict {
+        RowVerdict {
+            text: text.into(),
+            kind: self,
+        }
+    }
+}
+
 /// The operations and events of a snapshot as table rows. It is built anew for each frame or key press.
 pub(crate) struct RunRows<'a> {
     snapshot: &'a Snapshot,
-    /// The ID and the subject of each row.
-    rows: Vec<(u64, Subject<'a>)>,
+    rows: Vec<Row<'a>>,
     anomalies: AnomaliesByOperation,
     columns: Vec<TableColumn>,
     precision: TimePrecision,
@@ -82,7 +132,7 @@ impl<'a> RunRows<'a> {
     }
 
     fn operation(&self, index: usize) -> Option<&'a RunOperation> {
-        match self.rows.get(index)?.1 {
+        match self.rows.get(index)?.subject {
             Subject::Operation(operation) => Some(operation),
             Subject::Event(_) | Subject::Folded(_) => None,
         }
@@ -90,7 +140,7 @@ impl<'a> RunRows<'a> {
 
     /// Returns the event of a row, or `None` for the row of an operation.
     pub(crate) fn event(&self, index: usize) -> Option<&EventLine> {
-        match &self.rows.get(index)?.1 {
+        match &self.rows.get(index)?.subject {
             Subject::Operation(_) => None,
             Subject::Event(event) => Some(event),
             Subject::Folded(line) => Some(line),
@@ -99,7 +149,8 @@ impl<'a> RunRows<'a> {
 
     /// Returns true if a row stands for several events.
     pub(crate) fn is_folded(&self, index: usize) -> bool {
-        matches!(self.rows.get(index), Some((_, Subject::Folded(_))))
+        let row = self.rows.get(index);
+        row.is_some_and(|row| matches!(row.subject, Subject::Folded(_)))
     }
 
     /// Returns the position of an event or of an operation's answer, and the replica there. Returns
@@ -134,11 +185,18 @@ impl<'a> RunRows<'a> {
         }
     }
 
-    /// Returns the verdict on an operation in a few words, and its colour.
-    fn verdict(&self, operation: &RunOperation) -> (String, ColourRole) {
+    fn verdict(&self, operation: &RunOperation) -> RowVerdict {
+        use VerdictKind::{Anomaly, Failure, Notable, Routine};
+
+        // What goes wrong with an operation that never succeeded is part of its failure.
+        let wrong = if has_succeeded(operation) {
+            Anomaly
+        } else {
+            Failure
+        };
         // A verdict would give away the answer to an open question.
         if self.snapshot.has_question() && has_succeeded(operation) {
-            return ("OK".into(), Dim);
+            return Routine.saying("OK");
         }
         if self.anomalies.lost(operation.op) {
             let how = match self.snapshot.write_outcomes.get(&operation.op) {
@@ -146,7 +204,7 @@ impl<'a> RunRows<'a> {
                 Some(WriteOutcome::Overwritten) => "LOST: overwritten",
                 _ => "LOST",
             };
-            return (how.into(), Trouble);
+            return wrong.saying(how);
         }
 
         let broken: Vec<String> = self
@@ -170,23 +228,23 @@ impl<'a> RunRows<'a> {
             OperationStatus::Stale(staleness) => {
                 let stale = format!("STALE, {} behind", staleness.versions);
                 if broken.is_empty() {
-                    (stale, Trouble)
+                    wrong.saying(stale)
                 } else {
-                    (format!("STALE, {broken}"), Trouble)
+                    wrong.saying(format!("STALE, {broken}"))
                 }
             }
-            _ if !broken.is_empty() => (broken, Trouble),
-            OperationStatus::Fresh => ("fresh".into(), Text),
+            _ if !broken.is_empty() => wrong.saying(broken),
+            OperationStatus::Fresh => Notable.saying("fresh"),
             OperationStatus::Acknowledged => {
                 match self.snapshot.write_outcomes.get(&operation.op) {
-                    Some(WriteOutcome::Overwritten) => ("overwritten".into(), Trouble),
-                    Some(outcome) => (outcome.name().into(), write_outcome_role(*outcome)),
-                    None => ("acknowledged".into(), Dim),
+                    Some(WriteOutcome::Overwritten) => Anomaly.saying("overwritten"),
+                    Some(outcome) => VerdictKind::of_write(*outcome).saying(outcome.name()),
+                    None => Routine.saying("acknowledged"),
                 }
             }
-            OperationStatus::Waiting => ("waiting".into(), Text),
-            OperationStatus::Refused => (format!("refused: {label}"), Trouble),
-            OperationStatus::Unknown => (format!("unknown: {label}"), Trouble),
+            OperationStatus::Waiting => Notable.saying("waiting"),
+            OperationStatus::Refused => Failure.saying(format!("refused: {label}")),
+            OperationStatus::Unknown => Failure.saying(format!("unknown: {label}")),
         }
     }
 }
@@ -201,7 +259,7 @@ impl RowSource for RunRows<'_> {
             let event = self.event(index);
             return event.map_or_else(TableRow::default, |event| self.event_row(event));
         };
-        let (verdict, role) = self.verdict(operation);
+        let verdict = self.verdict(operation);
         let outcome = match operation.outcome() {
             HistoryOutcome::Ok => "ok",
             HistoryOutcome::Fail => "failed refused",
@@ -225,7 +283,7 @@ impl RowSource for RunRows<'_> {
                 operation_cell(operation),
                 plain(truncated(&replica), Text),
                 plain(operation.level.to_string(), Dim),
-                plain(verdict, role),
+                plain(verdict.text, verdict.kind.role()),
             ],
             client: client.to_owned(),
             key: key.to_owned(),
@@ -237,19 +295,19 @@ impl RowSource for RunRows<'_> {
                     .returned
                     .map(|returned| returned.time().as_nanos()),
             },
-            is_anomaly: role == Trouble && has_succeeded(operation),
+            is_anomaly: verdict.kind == VerdictKind::Anomaly,
         }
     }
 
     fn id(&self, index: usize) -> u64 {
-        self.rows[index].0
+        self.rows[index].id
     }
 }
 
 /// Returns the operations in the order of their invocation, with the other events between them.
-fn subjects(snapshot: &Snapshot) -> Vec<(u64, Subject<'_>)> {
+fn subjects(snapshot: &Snapshot) -> Vec<Row<'_>> {
     let operations = snapshot.operations.operations.iter();
-    let mut rows: Vec<_> = operations
+    let mut by_step: Vec<_> = operations
         .map(|operation| {
             (
                 operation.invoked.position.step,
@@ -259,28 +317,30 @@ fn subjects(snapshot: &Snapshot) -> Vec<(u64, Subject<'_>)> {
         .collect();
     let events = snapshot.events.iter().rev();
     let events = events.filter(|event| is_listed(event, snapshot));
-    rows.extend(events.map(|event| (event.position.step, Subject::Event(event))));
-    rows.shared_sort_by_key(|(step, _)| *step);
+    by_step.extend(events.map(|event| (event.position.step, Subject::Event(event))));
+    by_step.shared_sort_by_key(|(step, _)| *step);
 
     let mut next_id = 0;
-    for (id, _) in &mut rows {
-        *id = id.saturating_mul(IDS_PER_STEP).max(next_id);
+    let mut rows = Vec::new();
+    for (step, subject) in by_step {
+        let id = step.saturating_mul(IDS_PER_STEP).max(next_id);
         next_id = id.saturating_add(1);
+        rows.push(Row { id, subject });
     }
     rows
 }
 
 /// Replaces each long series of routine events by one row, which has the ID of the first.
-fn folded(rows: Vec<(u64, Subject<'_>)>) -> Vec<(u64, Subject<'_>)> {
+fn folded(rows: Vec<Row<'_>>) -> Vec<Row<'_>> {
     let mut kept = Vec::new();
     let mut series = Vec::new();
-    for (id, subject) in rows {
-        match subject {
-            Subject::Event(event) if is_routine(event.category) => series.push((id, event)),
+    for row in rows {
+        match row.subject {
+            Subject::Event(event) if is_routine(event.category) => series.push((row.id, event)),
             _ => {
                 kept.extend(series_rows(&series));
                 series.clear();
-                kept.push((id, subject));
+                kept.push(row);
             }
         }
     }
@@ -288,11 +348,12 @@ fn folded(rows: Vec<(u64, Subject<'_>)>) -> Vec<(u64, Subject<'_>)> {
     kept
 }
 
-fn series_rows<'a>(series: &[(u64, &'a EventLine)]) -> Vec<(u64, Subject<'a>)> {
+fn series_rows<'a>(series: &[(u64, &'a EventLine)]) -> Vec<Row<'a>> {
     if series.len() <= MAX_ROUTINE_SERIES {
-        let rows = series
-            .iter()
-            .map(|(id, event)| (*id, Subject::Event(event)));
+        let rows = series.iter().map(|(id, event)| Row {
+            id: *id,
+            subject: Subject::Event(event),
+        });
         return rows.collect();
     }
     let (id, first) = series[0];
@@ -305,7 +366,10 @@ fn series_rows<'a>(series: &[(u64, &'a EventLine)]) -> Vec<(u64, Subject<'a>)> {
         node: first.node,
         is_operation: false,
     };
-    vec![(id, Subject::Folded(line))]
+    vec![Row {
+        id,
+        subject: Subject::Folded(line),
+    }]
 }
 
 /// Returns false for an event that the row of its operation covers, or that would give away the
@@ -361,13 +425,13 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
     };
 
     vec![
-        TableColumn::new("time", time, time, 0),
-        TableColumn::new("client", client.clamp(6, 8), client.clamp(6, 16), 1),
-        TableColumn::new("key", key.min(6), key.min(20), 3),
-        TableColumn::new("operation", 16, 28, 0),
-        TableColumn::new("at", replica.min(7), replica, 4),
-        TableColumn::new("level", level.min(5), level, 5),
-        TableColumn::new("verdict", verdict, 34, 0),
+        TableColumn::new("time", time..=time),
+        TableColumn::new("client", client.clamp(6, 8)..=client.clamp(6, 16)).drop_priority(1),
+        TableColumn::new("key", key.min(6)..=key.min(20)).drop_priority(3),
+        TableColumn::new("operation", 16..=28),
+        TableColumn::new("at", replica.min(7)..=replica).drop_priority(4),
+        TableColumn::new("level", level.min(5)..=level).drop_priority(5),
+        TableColumn::new("verdict", verdict..=34),
     ]
 }
 
@@ -427,18 +491,6 @@ fn chip(version: &Version, label: String) -> (String, CellStyle) {
     (label, CellStyle::Value(version.value.to_string()))
 }
 
-/// Returns the colour for the fate of an acknowledged write.
-fn write_outcome_role(outcome: WriteOutcome) -> ColourRole {
-    match outcome {
-        WriteOutcome::Visible => Text,
-        WriteOutcome::Superseded => Dim,
-        WriteOutcome::Stranded
-        | WriteOutcome::Overwritten
-        | WriteOutcome::RolledBack
-        | WriteOutcome::Lost => Trouble,
-    }
-}
-
 impl RunRows<'_> {
     /// Describes the row at `index` in sentences, each with its colour.
     pub(crate) fn describe(&self, index: Option<usize>) -> Vec<(String, ColourRole)> {
@@ -471,7 +523,7 @@ impl RunRows<'_> {
         if let Some(&outcome) = self.snapshot.write_outcomes.get(&operation.op) {
             lines.push((
                 write_outcome_text(outcome).into(),
-                write_outcome_role(outcome),
+                VerdictKind::of_write(outcome).role(),
             ));
         }
         for anomaly in self.anomalies.by(operation.op) {

@@ -1,6 +1,9 @@
 //! One operation or event as a row of a table, and the source of such rows.
 
-use std::fmt::{self, Write as _};
+use std::{
+    fmt::{self, Write as _},
+    ops::RangeInclusive,
+};
 
 use laggard_term::theme::ColourRole;
 
@@ -22,23 +25,25 @@ pub(crate) struct TableColumn {
     pub(crate) title: &'static str,
     pub(crate) min_width: u16,
     pub(crate) max_width: u16,
-    /// In a narrow table, the column with the highest priority is left out first. A column with 0
-    /// always stays.
-    pub(crate) drop_priority: u8,
+    /// In a narrow table, the column with the highest priority is left out first. A column without
+    /// one always stays.
+    pub(crate) drop_priority: Option<u8>,
 }
 
 impl TableColumn {
-    pub(crate) fn new(
-        title: &'static str,
-        min_width: u16,
-        max_width: u16,
-        drop_priority: u8,
-    ) -> Self {
+    pub(crate) fn new(title: &'static str, widths: RangeInclusive<u16>) -> Self {
         Self {
             title,
-            min_width,
-            max_width,
-            drop_priority,
+            min_width: *widths.start(),
+            max_width: *widths.end(),
+            drop_priority: None,
+        }
+    }
+
+    pub(crate) fn drop_priority(self, priority: u8) -> Self {
+        Self {
+            drop_priority: Some(priority),
+            ..self
         }
     }
 }

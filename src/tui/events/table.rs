@@ -245,8 +245,11 @@ impl EventTable<'_> {
     /// Returns the axis for `rows`. If the newest row is among them, it goes on to the present.
     fn axis(&self, area: Rect, rows: &[VisibleRow], source: &RunRows<'_>) -> Axis {
         let now = self.snapshot.view.position.time.as_nanos();
-        let mut intervals: Vec<Interval> = rows.iter().map(|it| it.row.interval).collect();
-        if rows.last().is_some_and(|it| it.index + 1 == source.count()) {
+        let mut intervals: Vec<Interval> = rows.iter().map(|shown| shown.row.interval).collect();
+        if rows
+            .last()
+            .is_some_and(|last| last.index + 1 == source.count())
+        {
             intervals.push(Interval {
                 from: now,
                 to: None,
@@ -321,7 +324,7 @@ fn column_widths(columns: &[TableColumn], room: u16) -> Vec<u16> {
         let spare = columns
             .iter()
             .enumerate()
-            .filter(|(at, column)| widths[*at] > 0 && column.drop_priority > 0);
+            .filter(|(at, column)| widths[*at] > 0 && column.drop_priority.is_some());
         let Some((at, _)) = spare.max_by_key(|(_, column)| column.drop_priority) else {
             break;
         };
@@ -355,13 +358,13 @@ struct Axis {
 impl Axis {
     /// Returns an axis that covers all intervals. Open intervals extend to `end`.
     fn over(area: Rect, intervals: impl Iterator<Item = Interval>, end: u64) -> Self {
-        let mut from = u64::MAX;
+        let mut earliest: Option<u64> = None;
         let mut to = 0;
         for interval in intervals {
-            from = from.min(interval.from);
+            earliest = Some(earliest.map_or(interval.from, |from| from.min(interval.from)));
             to = to.max(interval.to.unwrap_or(end).max(interval.from));
         }
-        let from = from.min(to);
+        let from = earliest.unwrap_or(0);
         Self {
             area,
             from,
@@ -389,7 +392,7 @@ impl Axis {
     }
 
     fn draw_fault(&self, y: u16, at: SimTime, styles: Styles<'_>, buffer: &mut Buffer) {
-        if let Some(x) = self.column(at.0) {
+        if let Some(x) = self.column(at.as_nanos()) {
             buffer.set_string(x, y, "×", styles.style(ColourRole::Trouble));
         }
     }
@@ -424,12 +427,12 @@ mod tests {
 
     #[test]
     fn columns_are_dropped_when_narrow_and_grow_when_wide() {
-        let column = |min, max, priority| TableColumn::new("", min, max, priority);
+        let column = |widths| TableColumn::new("", widths);
         let columns = [
-            column(8, 8, 0),
-            column(6, 12, 2),
-            column(4, 20, 1),
-            column(10, 60, 0),
+            column(8..=8),
+            column(6..=12).drop_priority(2),
+            column(4..=20).drop_priority(1),
+            column(10..=60),
         ];
         assert_eq!(column_widths(&columns, 32), [8, 6, 4, 10]);
         assert_eq!(column_widths(&columns, 31), [8, 0, 7, 13]);

@@ -39,8 +39,10 @@ impl StoryAnimation {
         let frames_per_event = (MAX_FRAMES / stops.len() as u64).clamp(1, FRAMES_PER_EVENT);
         let mut frames = Vec::new();
         for pair in stops.windows(2) {
-            let stride = pair[1].since(pair[0]).0 / frames_per_event;
-            frames.extend((0..frames_per_event).map(|frame| SimTime(pair[0].0 + stride * frame)));
+            let stride = pair[1].since(pair[0]).as_nanos() / frames_per_event;
+            frames.extend(
+                (0..frames_per_event).map(|frame| SimTime(pair[0].as_nanos() + stride * frame)),
+            );
         }
         frames.reverse();
         let mut animation = Self {

@@ -19,7 +19,7 @@ use ratatui::{
 
 use super::{
     join_page::JoinPage,
-    lines::shortcut_names,
+    lines::Shortcut,
     menu::ChoiceMenu,
     rows::PageRows,
     state::{DrawnAreas, GameScreen},
@@ -248,12 +248,10 @@ impl PageWidget<'_> {
             hints.push(("l", "back to the picture"));
             return hints;
         }
-        hints.extend(
-            self.page
-                .shortcuts
-                .iter()
-                .map(|choice| shortcut_names(*choice)),
-        );
+        for choice in self.page.shortcuts {
+            let Shortcut { key, word } = Shortcut::of(*choice);
+            hints.push((key, word));
+        }
         if self.game.snapshot.is_some() && !self.page.log().is_empty() {
             hints.push(("l", "log"));
         }
@@ -265,19 +263,13 @@ impl PageWidget<'_> {
 
     /// Draws as many hints as fit, and the key that quits on the right.
     fn render_keys(&self, hints: &[(&str, &str)], area: Rect, buffer: &mut Buffer) {
-        let spans = |key: &str, word: &str| {
-            [
-                self.styles.span(key, ColourRole::Accent),
-                self.styles.span(format!(" {word}"), ColourRole::Dim),
-            ]
-        };
-        let quit = Line::from_iter(spans("q", "quit"));
+        let quit = Line::from_iter(self.hint_spans("q", "quit"));
         let [left, right] = Layout::horizontal([Fill(1), Length(cells(quit.width()))])
             .spacing(1)
             .areas(area);
         let mut line = Line::default();
         for (key, word) in hints {
-            let hint = spans(key, word);
+            let hint = self.hint_spans(key, word);
             let width: usize = hint.iter().map(Span::width).sum();
             if line.width() + width <= usize::from(left.width) {
                 line.extend(hint);
@@ -286,6 +278,13 @@ impl PageWidget<'_> {
         }
         line.render(left, buffer);
         quit.render(right, buffer);
+    }
+
+    fn hint_spans(&self, key: &str, word: &str) -> [Span<'static>; 2] {
+        [
+            self.styles.span(key, ColourRole::Accent),
+            self.styles.span(format!(" {word}"), ColourRole::Dim),
+        ]
     }
 }
 

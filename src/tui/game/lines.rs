@@ -11,12 +11,20 @@ use laggard_support::text::join;
 use super::ProgressFile;
 use crate::tui::role_label::RoleLabel;
 
-/// Returns the key and the word for a choice that has no number.
-pub(super) fn shortcut_names(choice: GameChoice) -> (&'static str, &'static str) {
-    match choice {
-        GameChoice::Undo => ("u", "undo"),
-        GameChoice::Hint => ("h", "hint"),
-        _ => ("Esc", "levels"),
+/// The key and the word for a choice that has no number.
+pub(super) struct Shortcut {
+    pub(super) key: &'static str,
+    pub(super) word: &'static str,
+}
+
+impl Shortcut {
+    pub(super) fn of(choice: GameChoice) -> Self {
+        let (key, word) = match choice {
+            GameChoice::Undo => ("u", "undo"),
+            GameChoice::Hint => ("h", "hint"),
+            _ => ("Esc", "levels"),
+        };
+        Self { key, word }
     }
 }
 
@@ -39,7 +47,7 @@ pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
     let words: Vec<&str> = page
         .shortcuts
         .iter()
-        .map(|choice| shortcut_names(*choice).1)
+        .map(|choice| Shortcut::of(*choice).word)
         .chain(["quit"])
         .collect();
     lines.push(format!("Type a number, or: {}.\n\n", words.join(", ")));
@@ -48,24 +56,23 @@ pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
 
 fn replica_lines(timeline: &Timeline) -> Vec<String> {
     let view = timeline.simulation().view();
-    let line = |replica: &ReplicaView| {
-        let held = view
-            .keys
-            .iter()
-            .zip(&replica.held)
-            .map(|(key, held)| format!("{key}={}", values_text(held)));
-        let leader = replica.role.filter(|role| role.is_leader());
-        let role = leader.map_or_else(String::new, |role| {
-            format!(", {}", RoleLabel::of(role).name)
-        });
-        with_full_stop(&format!(
-            "{} ({}{role}) has {}",
-            replica.name,
-            replica.status.name(),
-            join(held, ", ")
-        ))
-    };
-    view.replicas.iter().map(line).collect()
+    let mut lines = Vec::new();
+    for replica in &view.replicas {
+        let held = view.keys.iter().zip(&replica.held);
+        let held = held.map(|(key, held)| format!("{key}={}", values_text(held)));
+        let sentence = format!("{} has {}", name_and_status(replica), join(held, ", "));
+        lines.push(with_full_stop(&sentence));
+    }
+    lines
+}
+
+/// Returns the name of a replica, followed by its status and, if it leads, by its role.
+fn name_and_status(replica: &ReplicaView) -> String {
+    let status = replica.status.name();
+    match replica.role.filter(|role| role.is_leader()) {
+        Some(role) => format!("{} ({status}, {})", replica.name, RoleLabel::of(role).name),
+        None => format!("{} ({status})", replica.name),
+    }
 }
 
 /// Plays the choice that `line` names, and returns the text to print. Returns `Break` if the player
@@ -108,5 +115,5 @@ fn find_choice(page: &GamePage<'_>, word: &str) -> Option<GameChoice> {
         return Some(*choice);
     }
     let mut shortcuts = page.shortcuts.iter().copied();
-    shortcuts.find(|choice| shortcut_names(*choice).1 == word)
+    shortcuts.find(|choice| Shortcut::of(*choice).word == word)
 }

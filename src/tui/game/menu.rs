@@ -95,11 +95,8 @@ impl ChoiceMenu<'_> {
             Some(votes) => format!(" {}", pluralize(u64::from(*votes), "vote")),
         };
         let taken = SELECTION_MARK.width() + digits + votes.width() + 1;
-        let text = clip(
-            &self.choices[index].0,
-            usize::from(width).saturating_sub(taken),
-            "…",
-        );
+        let (text, _) = &self.choices[index];
+        let text = clip(text, usize::from(width).saturating_sub(taken), "…");
         let role = if index == self.selected {
             ColourRole::Selected
         } else {

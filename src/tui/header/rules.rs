@@ -83,7 +83,12 @@ impl Rules {
     /// Keeps only the rules that also hold in the other run of a comparison.
     pub(super) fn keep_common(&mut self, own: &Snapshot, other: &Snapshot, selection: &Selection) {
         // With other regions, words such as "a majority" mean other replicas.
-        let regions = |run: &Snapshot| run.view.settings.regions().map(|it| it.names.len());
+        let regions = |run: &Snapshot| {
+            run.view
+                .settings
+                .regions()
+                .map(|regions| regions.names.len())
+        };
         let theirs = Self::of(other, selection);
         self.0
             .retain(|rule| regions(own) == regions(other) && theirs.0.contains(rule));

@@ -90,7 +90,8 @@ impl Repl {
         self.print_script(say);
         let after = self.laboratory.timeline().position();
         let is_problem = self.ui.exercise.is_active() && self.is_asking();
-        if changes_time && !is_problem && (after != before || is_silent.get()) {
+        let is_worth_saying = after != before || is_silent.get();
+        if changes_time && !is_problem && is_worth_saying {
             say(&format!("It is {}.", after.time));
         }
     }

@@ -55,7 +55,9 @@ fn describe_entry(snapshot: &Snapshot) -> String {
 /// Returns a line such as `  Step 2, ben: load 10 at db2`.
 fn describe_step(step: &TraceStep, snapshot: &Snapshot) -> String {
     let names = &snapshot.view.names;
-    let client = step.client.map_or("the watcher", |it| names.client(it));
+    let client = step
+        .client
+        .map_or("the watcher", |client| names.client(client));
     let mut line = format!("  Step {}, {client}: {}", step.number, step.word);
     // Writing to a String cannot fail.
     if let Some(value) = &step.value {

@@ -50,7 +50,7 @@ impl Plot {
     fn new(area: Rect, longest: SimDuration) -> Option<Self> {
         let columns = area.width.checked_sub(1)?;
         let max_ticks = Some(columns / TICK_DISTANCE).filter(|ticks| *ticks > 0)?;
-        let span = longest.0.max(MILLISECOND);
+        let span = longest.as_nanos().max(MILLISECOND);
         let step = tick_step(span / u64::from(max_ticks) + 1);
         let ticks = u16::try_from(span / step + 1).ok()?;
         Some(Self {
@@ -77,7 +77,8 @@ impl Plot {
     /// Returns the nearest column of a time, counted from the axis of shares.
     fn column(self, time: SimDuration) -> u16 {
         let step = u128::from(self.step);
-        let column = (u128::from(time.0) * u128::from(self.tick_columns) + step / 2) / step;
+        let column =
+            (u128::from(time.as_nanos()) * u128::from(self.tick_columns) + step / 2) / step;
         u16::try_from(column).unwrap_or(u16::MAX)
     }
 }

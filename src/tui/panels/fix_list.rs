@@ -70,7 +70,7 @@ impl FixList<'_> {
     /// The number of lines is that of the longest details, so that choosing moves nothing.
     fn detail_lines(&self, width: u16) -> Vec<Line<'static>> {
         let named = self.report().named.iter();
-        let mut details: Vec<_> = named.map(|it| self.details_of(it, width)).collect();
+        let mut details: Vec<_> = named.map(|tested| self.details_of(tested, width)).collect();
         let height = details.iter().map(Vec::len).max().unwrap_or(0);
         let mut lines = details
             .get_mut(self.chosen)
@@ -97,7 +97,11 @@ impl FixList<'_> {
 
     /// Returns the column at which the prices begin, or `None` if there is no room for them.
     fn price_column(&self, width: usize) -> Option<usize> {
-        let names = self.report().named.iter().map(|it| it.fix.title().width());
+        let names = self
+            .report()
+            .named
+            .iter()
+            .map(|tested| tested.fix.title().width());
         let column = names.max().unwrap_or(0) + 4;
         (column + MIN_PRICE_WIDTH <= width).then_some(column)
     }

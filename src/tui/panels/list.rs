@@ -135,7 +135,13 @@ impl<'a> ListPanel<'a> {
         let mut line = self.styles.span("/ ", ColourRole::Accent) + Span::raw(filter);
         let cursor = Position::new(area.x.saturating_add(cells(line.width())), area.y);
         if self.list.filter.is_empty() {
-            let hint = match self.list.entries.iter().filter(|it| it.is_rare).count() {
+            let hint = match self
+                .list
+                .entries
+                .iter()
+                .filter(|entry| entry.is_rare)
+                .count()
+            {
                 0 => "type to search".to_owned(),
                 rare => format!("type to search {rare} more"),
             };

@@ -198,7 +198,9 @@ impl<'a> QuestionWidget<'a> {
         let mut best = side_by_side(&blocks, &vec![column; blocks.len()], width);
         for padding in PADDINGS {
             let choices = self.choices.iter();
-            let slots: Vec<_> = choices.map(|it| plain_width(it) + padding).collect();
+            let slots: Vec<_> = choices
+                .map(|choice| plain_width(choice) + padding)
+                .collect();
             let candidate = side_by_side(&blocks, &slots, width);
             if candidate.lines.len() < best.lines.len() {
                 best = candidate;
@@ -265,7 +267,9 @@ impl<'a> QuestionWidget<'a> {
             return None;
         }
         let pairs = choices.choices.windows(2);
-        let mut slots: Vec<usize> = pairs.map(|it| usize::from(it[1].x - it[0].x)).collect();
+        let mut slots: Vec<usize> = pairs
+            .map(|pair| usize::from(pair[1].x - pair[0].x))
+            .collect();
         let figures = self.votes_and_note(0);
         let widest = figures
             .iter()

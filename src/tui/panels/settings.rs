@@ -184,20 +184,24 @@ impl<'a> SettingsPanel<'a> {
 
     fn live_note(&self, setting: SettingId, state: &SettingState) -> String {
         let settings = &self.snapshot.view.settings;
-        let counted = |verb: &str, level: ConsistencyLevel| {
-            if level.freshness().is_some() || level == ConsistencyLevel::Any {
-                return String::new();
-            }
-            let needed = settings.block_for(level, self.snapshot.zone_of(self.coordinator));
-            format!("{verb} {} of {}", needed.count, settings.copies)
-        };
+
         match setting {
-            SettingId::WriteLevel => counted("waits for", settings.write_level),
-            SettingId::ReadLevel => counted("waits for", settings.read_level),
+            SettingId::WriteLevel => self.replicas_awaited(settings.write_level),
+            SettingId::ReadLevel => self.replicas_awaited(settings.read_level),
             SettingId::Latency => LatencyRange::of(self.snapshot).to_string(),
             _ if state.is_fixed() => "set by the preset".to_owned(),
             _ => String::new(),
         }
+    }
+
+    /// Returns a note such as `waits for 2 of 3`. It is empty for a level that counts no replicas.
+    fn replicas_awaited(&self, level: ConsistencyLevel) -> String {
+        if level.freshness().is_some() || level == ConsistencyLevel::Any {
+            return String::new();
+        }
+        let settings = &self.snapshot.view.settings;
+        let needed = settings.block_for(level, self.snapshot.zone_of(self.coordinator));
+        format!("waits for {} of {}", needed.count, settings.copies)
     }
 
     /// Returns as many values around the marked one as fit `width`. The current one has brackets.
@@ -205,27 +209,14 @@ impl<'a> SettingsPanel<'a> {
         let labels = &choices.labels;
         let centre = choices.marked.as_ref().unwrap_or(&choices.current);
         let centre = labels.iter().position(|label| label == centre).unwrap_or(0);
-        let fits = |first: usize, end: usize| {
-            let mut needed: usize = labels[first..end]
-                .iter()
-                .map(|label| label.width() + 3)
-                .sum();
-            // An ellipsis stands for the values that are left out on either side.
-            if first > 0 {
-                needed += 2;
-            }
-            if end < labels.len() {
-                needed += 2;
-            }
-            end - first <= MAX_CHOICES && needed <= usize::from(width) + 1
-        };
+
         let mut first = centre;
         let mut end = labels.len().min(centre + 1);
         for _ in 0..MAX_CHOICES {
-            if end < labels.len() && fits(first, end + 1) {
+            if end < labels.len() && choices_fit(labels, first, end + 1, width) {
                 end += 1;
             }
-            if first > 0 && fits(first - 1, end) {
+            if first > 0 && choices_fit(labels, first - 1, end, width) {
                 first -= 1;
             }
         }
@@ -341,6 +332,22 @@ impl<'a> SettingsPanel<'a> {
         }
         Paragraph::new(lines).render(area, buffer);
     }
+}
+
+/// Returns true if the labels from `first` up to `end` fit into `width` columns.
+fn choices_fit(labels: &[String], first: usize, end: usize, width: u16) -> bool {
+    let mut needed: usize = labels[first..end]
+        .iter()
+        .map(|label| label.width() + 3)
+        .sum();
+    // An ellipsis stands for the values that are left out on either side.
+    if first > 0 {
+        needed += 2;
+    }
+    if end < labels.len() {
+        needed += 2;
+    }
+    end - first <= MAX_CHOICES && needed <= usize::from(width) + 1
 }
 
 impl Widget for SettingsPanel<'_> {

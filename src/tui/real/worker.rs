@@ -168,13 +168,12 @@ pub(super) fn next_colour(status: &Status) -> &'static str {
     best.unwrap_or(COLOURS[0])
 }
 
-/// Returns the step below or above `lag`. A replica without a lag is held, as by an endless one.
+/// Returns the step below or above `lag`. A replica without a lag is held, which is above all steps.
 pub(super) fn next_lag(lag: Option<Duration>, request: Request) -> Option<Duration> {
-    let lag = lag.unwrap_or(Duration::MAX);
     let mut steps = LAG_STEPS.into_iter().map(Duration::from_millis);
     if request == Request::LessLag {
-        steps.rfind(|step| *step < lag)
+        steps.rfind(|step| lag.is_none_or(|lag| *step < lag))
     } else {
-        steps.find(|step| *step > lag)
+        steps.find(|step| lag.is_some_and(|lag| *step > lag))
     }
 }

@@ -46,8 +46,8 @@ impl TimeAxis {
             0
         };
         let width = u64::from(width.max(1) - lead);
-        let first = period.start.0;
-        let last = period.end.0.max(first);
+        let first = period.start.as_nanos();
+        let last = period.end.as_nanos().max(first);
 
         // The compressed pauses get up to half of the columns. The scale fits the rest of the time.
         let pauses = long_pauses(first..last, busy, width / (2 * IDLE_COLUMNS.start + 2));
@@ -74,7 +74,8 @@ impl TimeAxis {
                 time = axis.push_columns(time, pause.start);
             }
             // A pause at the end takes all remaining columns, and includes the last instant.
-            let is_last = pause.end == last && busy.iter().all(|period| period.start.0 != last);
+            let is_last =
+                pause.end == last && busy.iter().all(|period| period.start.as_nanos() != last);
             let (columns, end) = if is_last {
                 let left = width.saturating_sub(axis.starts.len() as u64);
                 (left.max(1), last.saturating_add(1))
@@ -129,7 +130,7 @@ impl TimeAxis {
 
     /// Returns the column of a time. A time outside the axis gets the nearest column.
     pub(crate) fn column(&self, at: SimTime) -> u16 {
-        let after = self.starts.partition_point(|start| *start <= at.0);
+        let after = self.starts.partition_point(|start| *start <= at.as_nanos());
         to_column(after.saturating_sub(1)).min(self.width() - 1)
     }
 
@@ -182,11 +183,14 @@ fn to_column(index: usize) -> u16 {
 fn long_pauses(period: Range<u64>, busy: &[Range<SimTime>], limit: u64) -> Vec<Range<u64>> {
     let mut pauses = Vec::new();
     let mut time = period.start;
-    for busy in busy.iter().take_while(|busy| busy.start.0 <= period.end) {
-        if busy.start.0 > time {
-            pauses.push(time..busy.start.0);
+    for busy in busy
+        .iter()
+        .take_while(|busy| busy.start.as_nanos() <= period.end)
+    {
+        if busy.start.as_nanos() > time {
+            pauses.push(time..busy.start.as_nanos());
         }
-        time = time.max(busy.end.0);
+        time = time.max(busy.end.as_nanos());
     }
     if time < period.end {
         pauses.push(time..period.end);

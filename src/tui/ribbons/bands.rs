@@ -36,16 +36,7 @@ pub(super) struct Stretch<'a> {
 
 pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
     let layout = scene.layout;
-    let area_of = |columns: &Range<u16>| {
-        let rows = &lane.rows;
-        let width = columns.end - columns.start;
-        Rect::new(
-            layout.area.x + columns.start,
-            rows.start,
-            width,
-            rows.end - rows.start,
-        )
-    };
+    let area_of = |columns: &Range<u16>| lane_area(scene, lane, columns);
     let columns = 0..layout.axis.column(scene.end.time) + 1;
     if scene.hidden.is_some_and(|node| lane.nodes.contains(&node)) {
         return draw_grey(scene.styles, "?", area_of(&columns), buffer);
@@ -89,6 +80,16 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
     {
         let free = area_of(&(columns.end..layout.axis.width()));
         draw_label_behind(scene.styles, last, free, buffer);
+    }
+}
+
+/// Returns the part of a lane that lies in `columns` of the time axis.
+fn lane_area(scene: Scene<'_>, lane: &Lane, columns: &Range<u16>) -> Rect {
+    Rect {
+        x: scene.layout.area.x + columns.start,
+        y: lane.rows.start,
+        width: columns.end - columns.start,
+        height: lane.rows.end - lane.rows.start,
     }
 }
 

@@ -51,7 +51,11 @@ impl<'a> LagBars<'a> {
         let is_crdt = snapshot.view.settings.is_crdt(snapshot.focus);
         let has_other_subject = scene.hidden.is_some() || scene.causes.is_some();
         let lanes = &scene.layout.rows.lanes;
-        let has_few_values = scene.chart.holdings.iter().all(|it| it.len() <= FEW_VALUES);
+        let has_few_values = scene
+            .chart
+            .holdings
+            .iter()
+            .all(|holdings| holdings.len() <= FEW_VALUES);
         if has_few_values || is_crdt || has_other_subject || lanes.len() < 2 {
             return None;
         }
@@ -65,7 +69,10 @@ impl<'a> LagBars<'a> {
             return None;
         }
 
-        let samples: Vec<_> = all.iter().map(|it| samples_of(it, width)).collect();
+        let samples: Vec<_> = all
+            .iter()
+            .map(|stretches| samples_of(stretches, width))
+            .collect();
         let mut newest = vec![0; width.into()];
         for ribbon in &samples {
             for (newest, sample) in newest.iter_mut().zip(ribbon) {
@@ -97,18 +104,8 @@ impl<'a> LagBars<'a> {
     /// Returns the versions by which a ribbon was behind, on average, in each bar.
     fn mean_lags(&self, ribbon: &[Sample]) -> Vec<u64> {
         let bars = ribbon.chunks(BAR_WIDTH).zip(self.newest.chunks(BAR_WIDTH));
-        let mean = |(samples, newest): (&[Sample], &[u32])| {
-            let mut sum = 0;
-            let mut count = 0;
-            for (sample, newest) in samples.iter().zip(newest) {
-                if let Sample::Holds(number) = sample {
-                    sum += u64::from(newest - number);
-                    count += 1;
-                }
-            }
-            sum.div_ceil(count.max(1))
-        };
-        bars.map(mean).collect()
+        bars.map(|(samples, newest)| mean_lag(samples, newest))
+            .collect()
     }
 
     pub(super) fn draw(&self, buffer: &mut Buffer) {
@@ -150,6 +147,19 @@ impl<'a> LagBars<'a> {
             eighths -= part;
         }
     }
+}
+
+/// Returns the mean number of versions by which `samples` are behind `newest`, rounded up.
+fn mean_lag(samples: &[Sample], newest: &[u32]) -> u64 {
+    let mut sum = 0;
+    let mut count = 0;
+    for (sample, newest) in samples.iter().zip(newest) {
+        if let Sample::Holds(number) = sample {
+            sum += u64::from(newest - number);
+            count += 1;
+        }
+    }
+    sum.div_ceil(count.max(1))
 }
 
 fn samples_of(stretches: &[Stretch<'_>], width: u16) -> Vec<Sample> {

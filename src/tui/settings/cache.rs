@@ -82,14 +82,19 @@ pub(super) fn strategy(snapshot: &Snapshot) -> SettingState {
     if now == Choice::Other {
         choices.insert(1, now);
     }
-    let set = |choice| match choice {
-        Choice::Strategy(strategy) => set_cache(CacheChange {
-            ttl: None,
-            ..strategy.change(watched_replica(policy, snapshot))
-        }),
-        Choice::Off | Choice::Other => Command::Set(SettingChange::Cache(None)),
-    };
+    let set = |choice| command_for(choice, snapshot);
     SettingState::choices(Setting::Rule((value, meaning.into())), &choices, now, set)
+}
+
+fn command_for(choice: Choice, snapshot: &Snapshot) -> Command {
+    let Choice::Strategy(strategy) = choice else {
+        return Command::Set(SettingChange::Cache(None));
+    };
+    let policy = snapshot.view.settings.cache.as_deref();
+    set_cache(CacheChange {
+        ttl: None,
+        ..strategy.change(watched_replica(policy, snapshot))
+    })
 }
 
 /// Returns the state of the TTL. Its scale begins with zero, which stands for "off".

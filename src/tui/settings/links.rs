@@ -28,7 +28,8 @@ pub(super) const LATENCY: SettingParser = SettingParser {
         };
         // The simulation scales every delay by `latency_percent`. Divide by that here, so that the
         // delay ends up as typed.
-        let unscaled = u128::from(span.0) * 100 / u128::from(snapshot.view.latency_percent.max(1));
+        let unscaled =
+            u128::from(span.as_nanos()) * 100 / u128::from(snapshot.view.latency_percent.max(1));
         let unscaled = u64::try_from(unscaled).unwrap_or(u64::MAX / 2);
         Ok(set_all_links(LinkChange::Delay(
             LatencyDistribution::Fixed(SimDuration(unscaled)),

@@ -85,21 +85,24 @@ pub(super) fn hints(snapshot: &Snapshot) -> SettingResult {
     let steps = [0, 10, 60, 600, 3_600, 3 * 3_600, 24 * 3_600].map(SimDuration::secs);
     let window = leaderless(snapshot)?.hints().map(|rules| rules.window);
     let now = window.map_or(SimDuration::ZERO, |window| window.max(SimDuration(1)));
-    let set = |window| {
-        if window == SimDuration::ZERO {
-            return set_hints(None);
-        }
-        set_hints(Some(HintRules {
-            window,
-            ..default_hints(snapshot)
-        }))
-    };
+    let set = |window| set_hint_window(window, snapshot);
     Ok(SettingState::steps(
         Setting::Hints(window),
         &steps,
         now,
         set,
     ))
+}
+
+/// Returns the command that sets the hint window. A window of zero switches hints off.
+fn set_hint_window(window: SimDuration, snapshot: &Snapshot) -> Command {
+    if window == SimDuration::ZERO {
+        return set_hints(None);
+    }
+    set_hints(Some(HintRules {
+        window,
+        ..default_hints(snapshot)
+    }))
 }
 
 pub(super) fn hint_holder(snapshot: &Snapshot) -> SettingResult {
@@ -114,27 +117,24 @@ pub(super) fn hint_holder(snapshot: &Snapshot) -> SettingResult {
 
 /// Returns the state of the anti-entropy period. Its scale goes from "off" to the shortest period.
 pub(super) fn anti_entropy(snapshot: &Snapshot) -> SettingResult {
-    const OFF: Reverse<SimDuration> = Reverse(SimDuration(u64::MAX));
     const PERIODS_MS: [u64; 9] = [60_000, 10_000, 5_000, 3_000, 2_000, 1_000, 500, 200, 100];
 
     leaderless(snapshot)?;
     let settings = &snapshot.view.settings;
     let mut steps = Vec::new();
+    // `None` stands for "off", and sorts before every period.
     // Where writes spread only by gossip, anti-entropy cannot be switched off.
     if settings.propagation == WritePropagation::Direct {
-        steps.push(OFF);
+        steps.push(None);
     }
-    steps.extend(PERIODS_MS.map(|period| Reverse(SimDuration::millis(period))));
+    steps.extend(PERIODS_MS.map(|period| Some(Reverse(SimDuration::millis(period)))));
 
     let rules = settings.anti_entropy;
-    let now = rules.map_or(OFF, |rules| Reverse(rules.every));
+    let now = rules.map(|rules| Reverse(rules.every));
     let setting = Setting::AntiEntropy(rules.map(|rules| (rules.every, rules.fan_out)));
-    let set = |step: Reverse<SimDuration>| {
-        if step == OFF {
-            return set_anti_entropy(None);
-        }
-        set_anti_entropy(Some(AntiEntropy {
-            every: step.0,
+    let set = |step: Option<Reverse<SimDuration>>| {
+        set_anti_entropy(step.map(|Reverse(every)| AntiEntropy {
+            every,
             ..default_anti_entropy(snapshot)
         }))
     };

@@ -31,7 +31,9 @@ pub(super) fn cache_message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
 
 fn entry(message: &CacheMessage, snapshot: &Snapshot) -> ListEntry {
     let names = &snapshot.view.names;
-    let sender = message.client.map_or("watcher", |it| names.client(it));
+    let sender = message
+        .client
+        .map_or("watcher", |client| names.client(client));
     let receiver = match message.kind {
         CacheMessageKind::Load | CacheMessageKind::Commit => "store",
         _ => "cache",
@@ -53,7 +55,7 @@ fn entry(message: &CacheMessage, snapshot: &Snapshot) -> ListEntry {
     let twins = snapshot
         .cache_messages()
         .iter()
-        .filter(|it| name.matches(it));
+        .filter(|twin| name.matches(twin));
     let choice = if twins.min_by_key(|twin| !twin.is_held) == Some(message) {
         ListChoice::CacheMessage(message.clone())
     } else {

@@ -66,7 +66,9 @@ impl LastFrame {
                 .filter(|(node, _)| self.is_left_of(*node, at) == is_left)
                 .min_by_key(|(_, card)| distance(*card, at))
         };
-        Some((nearest(true)?.0, nearest(false)?.0))
+        let (left, _) = nearest(true)?;
+        let (right, _) = nearest(false)?;
+        Some((left, right))
     }
 
     /// Returns the position in the column of `at` that is nearest to the rows of the cards.

@@ -59,24 +59,22 @@ pub(crate) fn with_heading(heading: &str, mut entries: Vec<ListEntry>) -> Vec<Li
 }
 
 pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
-    let entry = |(index, branch): (usize, &Branch)| {
-        let commands = pluralize(branch.log.len() as u64, "command");
-        let fork = branch.fork_point.time;
-        let end = branch.end.time;
-        let last = branch
-            .log
-            .last()
-            .map_or("no command", |logged| logged.command.name());
-        let text = format!("parted at {fork}, went on to {end}: {commands}, the last a {last}");
-        ListEntry::new(ListChoice::Branch(index), (index + 1).to_string(), text)
-    };
-    snapshot
-        .run
-        .branches()
-        .iter()
-        .enumerate()
-        .map(entry)
+    let branches = snapshot.run.branches().iter().enumerate();
+    branches
+        .map(|(index, branch)| branch_entry(index, branch))
         .collect()
+}
+
+fn branch_entry(index: usize, branch: &Branch) -> ListEntry {
+    let commands = pluralize(branch.log.len() as u64, "command");
+    let fork = branch.fork_point.time;
+    let end = branch.end.time;
+    let last = branch
+        .log
+        .last()
+        .map_or("no command", |logged| logged.command.name());
+    let text = format!("parted at {fork}, went on to {end}: {commands}, the last a {last}");
+    ListEntry::new(ListChoice::Branch(index), (index + 1).to_string(), text)
 }
 
 /// Returns the lessons of the course, and then all other presets, each with its title and a preview.
@@ -129,13 +127,6 @@ pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
 
 /// Returns the actions under the headings of their groups.
 fn palette_actions() -> Vec<ListEntry> {
-    let list_entry = |entry: &ActionEntry| {
-        let text = match entry.palette_command() {
-            Some(_) => entry.doc.to_owned(),
-            None => format!("({}) {}", registry::main_key(entry.action), entry.doc),
-        };
-        ListEntry::new(ListChoice::Action(entry.action), entry.name, text)
-    };
     let mut entries = Vec::new();
     let mut groups = ActionGroup::VARIANTS.to_vec();
     // The actions on the cluster come before those that only move the selection.
@@ -144,10 +135,18 @@ fn palette_actions() -> Vec<ListEntry> {
         let actions = registry::group(group).filter(|entry| entry.is_in_palette());
         entries.extend(with_heading(
             group.name(),
-            actions.map(list_entry).collect(),
+            actions.map(action_entry).collect(),
         ));
     }
     entries
+}
+
+fn action_entry(entry: &ActionEntry) -> ListEntry {
+    let text = match entry.palette_command() {
+        Some(_) => entry.doc.to_owned(),
+        None => format!("({}) {}", registry::main_key(entry.action), entry.doc),
+    };
+    ListEntry::new(ListChoice::Action(entry.action), entry.name, text)
 }
 
 fn palette_options(options: &UiOptions) -> Vec<ListEntry> {

@@ -68,7 +68,8 @@ impl Sides {
         for side in &mut self.0 {
             side.retain(|node| !nodes.contains(node));
         }
-        let is_target = |side: &&mut Vec<NodeId>| neighbour.is_some_and(|it| side.contains(&it));
+        let is_target =
+            |side: &&mut Vec<NodeId>| neighbour.is_some_and(|node| side.contains(&node));
         match self.0.iter_mut().find(is_target) {
             Some(side) => side.extend(nodes),
             None => self.0.push(nodes.to_vec()),
@@ -199,7 +200,7 @@ impl CommandPlan {
             .ok_or_else(|| Refusal::LinkLatencyLimit(short_duration(now)))?;
         // The simulation scales every delay by this percentage.
         let percent = u64::from(snapshot.view.latency_percent.max(1));
-        let unscaled = SimDuration(next.0.saturating_mul(100).div_ceil(percent));
+        let unscaled = SimDuration(next.as_nanos().saturating_mul(100).div_ceil(percent));
         let command = Command::SetLink {
             scope: LinkSelector::Between(link.from, link.to),
             change: LinkChange::Delay(LatencyDistribution::Fixed(unscaled)),
@@ -214,7 +215,7 @@ impl CommandPlan {
 fn latency_step(now: SimDuration, direction: TurnDirection) -> Option<SimDuration> {
     if direction == TurnDirection::Down {
         let divisor = if now > VISIBLE_LATENCY { 2 } else { 10 };
-        (now > MIN_LATENCY).then(|| SimDuration(now.0 / divisor).max(MIN_LATENCY))
+        (now > MIN_LATENCY).then(|| SimDuration(now.as_nanos() / divisor).max(MIN_LATENCY))
     } else {
         (now < MAX_LATENCY).then(|| now.scaled(200).clamp(VISIBLE_LATENCY, MAX_LATENCY))
     }

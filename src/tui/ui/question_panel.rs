@@ -177,16 +177,12 @@ impl QuestionPanel {
         };
 
         let mut votes = Vec::new();
-        let mut add_round = |round: Votes| {
+        for round in self.first_votes.into_iter().chain([self.votes(class)]) {
             let all: u32 = round.iter().sum();
             if all > 0 {
                 votes.push((round[right], all));
             }
-        };
-        if let Some(first) = self.first_votes {
-            add_round(first);
         }
-        add_round(self.votes(class));
 
         let result = QuestionResult {
             step,

@@ -247,16 +247,18 @@ fn position<T: PartialEq + Copy>(choices: &Choices<T>, value: T) -> usize {
 }
 
 fn describe<T: PartialEq + Copy>(choices: &Choices<T>, value: T) -> &'static str {
-    choices[position(choices, value)].1
+    let (_, description) = choices[position(choices, value)];
+    description
 }
 
 fn next<T: PartialEq + Copy>(choices: &Choices<T>, value: T) -> T {
-    choices[(position(choices, value) + 1) % choices.len()].0
+    let (choice, _) = choices[(position(choices, value) + 1) % choices.len()];
+    choice
 }
 
 /// Returns how often a guarantee held or was broken, such as `✓ held 4×`.
 fn describe_tally(tally: Option<&GuaranteeTally>, glyphs: &Glyphs) -> String {
-    let (held, broken) = glyphs.check_marks;
+    let Glyphs { held, broken } = glyphs;
     match tally {
         Some(tally) if tally.violations > 0 => format!("{broken} broken {}×", tally.violations),
         Some(tally) if tally.checks > 0 => format!("{held} held {}×", tally.checks),
@@ -271,21 +273,24 @@ pub(crate) fn badges(client: ClientId, glyphs: &Glyphs, snapshot: &Snapshot) -> 
         return String::new();
     };
     let tallies = snapshot.run.ledger().guarantee_tallies(client);
-    let (held, broken) = glyphs.check_marks;
-    let badge = |tally: &GuaranteeTally| {
-        let result = if tally.violations > 0 {
-            format!("{broken} broken ×{}", tally.violations)
-        } else if tally.checks > 0 {
-            format!("{held} {}", tally.checks)
-        } else {
-            "?".to_owned()
-        };
-        let text = format!("{} {result}", guarantee_text(tally.guarantee));
-        if view.policy.promises(tally.guarantee) {
-            format!("[{text}]")
-        } else {
-            text
-        }
+    let badges = tallies
+        .iter()
+        .map(|tally| badge(tally, glyphs, view.policy.promises(tally.guarantee)));
+    badges.collect::<Vec<_>>().join(" · ")
+}
+
+fn badge(tally: &GuaranteeTally, glyphs: &Glyphs, is_provided: bool) -> String {
+    let result = if tally.violations > 0 {
+        format!("{} broken ×{}", glyphs.broken, tally.violations)
+    } else if tally.checks > 0 {
+        format!("{} {}", glyphs.held, tally.checks)
+    } else {
+        "?".to_owned()
     };
-    tallies.iter().map(badge).collect::<Vec<_>>().join(" · ")
+    let text = format!("{} {result}", guarantee_text(tally.guarantee));
+    if is_provided {
+        format!("[{text}]")
+    } else {
+        text
+    }
 }

@@ -87,18 +87,23 @@ fn free_names(snapshot: &Snapshot) -> impl Iterator<Item = String> {
         .chain(scripted.map(|client| &client.name))
         .map(|name| name.to_lowercase())
         .collect();
-    let is_free = move |name: &String| {
-        let is_similar = |client: &String| {
-            client == name || NAMES.contains(&name.as_str()) && client.get(..1) == name.get(..1)
-        };
-        let mut replicas = snapshot.view.replicas.iter();
-        !clients.iter().any(is_similar)
-            && !replicas.any(|it| *it.name == **name || it.zone.as_deref() == Some(name))
-    };
+
     let numbered = (1..=u16::MAX).map(|number| format!("guest{number}"));
     NAMES
         .into_iter()
         .map(str::to_owned)
         .chain(numbered)
-        .filter(is_free)
+        .filter(move |name| !names_replica_or_zone(name, snapshot))
+        .filter(move |name| !clients.iter().any(|client| is_similar(name, client)))
+}
+
+/// Returns true if `name` is the name of `client`, or one of [`NAMES`] with the same first letter.
+fn is_similar(name: &str, client: &str) -> bool {
+    let shares_initial = NAMES.contains(&name) && client.get(..1) == name.get(..1);
+    client == name || shares_initial
+}
+
+fn names_replica_or_zone(name: &str, snapshot: &Snapshot) -> bool {
+    let mut replicas = snapshot.view.replicas.iter();
+    replicas.any(|replica| *replica.name == *name || replica.zone.as_deref() == Some(name))
 }

@@ -10,8 +10,8 @@ pub(crate) struct TimelineMark {
     /// The number that names the mark, from 1 to 9.
     pub(crate) number: u8,
     /// The generation of the timeline when the mark was set. In another generation the same step
-    /// may happen at another time.
-    pub(crate) generation: u64,
+    /// may happen at another time. `None` once the preset has been reloaded.
+    pub(crate) generation: Option<u64>,
     pub(crate) position: RunPosition,
 }
 

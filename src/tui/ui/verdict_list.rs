@@ -56,8 +56,8 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
         says,
     } = judged;
     let (mark, word) = match verdict {
-        Verdict::Holds => (glyphs.check_marks.0, "holds"),
-        Verdict::Violated(_) => (glyphs.check_marks.1, "broken"),
+        Verdict::Holds => (glyphs.held, "holds"),
+        Verdict::Violated(_) => (glyphs.broken, "broken"),
         Verdict::Unknown(_) => ("?", "unknown"),
     };
     let choice = match (first_anomaly, *location) {

@@ -153,14 +153,7 @@ pub(crate) fn branch_candidates(snapshot: &Snapshot) -> impl Iterator<Item = Lis
 /// clients, and features of the protocol.
 fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
     let scenario = &snapshot.scenario;
-    let everybody = |route: &str, words: &str| PresetChange {
-        set: scenario
-            .clients
-            .iter()
-            .map(|client| format!("clients.{}.route={route}", client.name))
-            .collect(),
-        description: words.into(),
-    };
+
     let levels = [("one", "ONE"), ("quorum", "QUORUM"), ("all", "ALL")];
     let levels = levels.map(|(level, name)| {
         PresetChange::new(
@@ -169,8 +162,9 @@ fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntr
         )
     });
     let routes = [
-        everybody("sticky", "sticky sessions for everybody"),
-        everybody(
+        route_all_clients(scenario, "sticky", "sticky sessions for everybody"),
+        route_all_clients(
+            scenario,
             "round_robin",
             "requests sent to one replica after the other",
         ),
@@ -192,6 +186,16 @@ fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntr
             .is_ok_and(|other| described(&other) != described(scenario))
     };
     changes.into_iter().filter(has_effect).map(change_entry)
+}
+
+fn route_all_clients(scenario: &Scenario, route: &str, description: &str) -> PresetChange {
+    let clients = scenario.clients.iter();
+    PresetChange {
+        set: clients
+            .map(|client| format!("clients.{}.route={route}", client.name))
+            .collect(),
+        description: description.into(),
+    }
 }
 
 /// Returns an entry for each alternative value of each setting.

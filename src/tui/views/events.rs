@@ -11,8 +11,8 @@ use crate::tui::{
     ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
 };
 
-/// Returns a label and the description of the chosen row, for the clipboard.
-pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {
+/// Returns the effect that copies the description of the chosen row.
+pub(super) fn copy_selection(ui: &Ui, snapshot: &Snapshot) -> Option<Effect> {
     let rows = RunRows::of(snapshot, &ui.views.events.table);
     let index = ui.views.events.table.selected(&rows)?;
     let lines = rows.describe(Some(index)).into_iter().map(|(line, _)| line);
@@ -20,7 +20,10 @@ pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, Strin
         Some(_) => "the chosen event",
         None => "the chosen operation",
     };
-    Some((label.into(), join(lines, "\n")))
+    Some(Effect::Copy {
+        what: label.into(),
+        text: join(lines, "\n"),
+    })
 }
 
 pub(super) fn scroll(ui: &mut Ui, by: isize, snapshot: &Snapshot) {

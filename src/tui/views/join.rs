@@ -34,10 +34,13 @@ use crate::tui::{
     ui::{Effect, Ui, request_from_key},
 };
 
-/// Returns a label and the address that the page shows, for the clipboard.
-pub(super) fn copied_text(ui: &Ui) -> Option<(String, String)> {
+/// Returns the effect that copies the address that the page shows.
+pub(super) fn copy_selection(ui: &Ui) -> Option<Effect> {
     let server = ui.options.server.as_ref()?;
-    Some(("the address".into(), server.join_url(ui.views.join.address)))
+    Some(Effect::Copy {
+        what: "the address".into(),
+        text: server.join_url(ui.views.join.address),
+    })
 }
 
 /// The QR code leaves at least this many columns for the text beside it.

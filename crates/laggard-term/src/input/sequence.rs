@@ -274,20 +274,24 @@ fn parse_background(text: &str) -> Option<ThemeKind> {
     let [red, green, blue, ..] = channels[..] else {
         return None;
     };
-    let share = |digits: &str| {
-        if !(1..=4).contains(&digits.len()) {
-            return None;
-        }
-        let max = (1_u32 << (4 * digits.len())) - 1;
-        Some(u32::from_str_radix(digits, 16).ok()? * 1_000 / max)
-    };
+
     // This is the luma of Rec. 709, in thousandths.
-    let brightness = (2_126 * share(red)? + 7_152 * share(green)? + 722 * share(blue)?) / 10_000;
+    let brightness =
+        (2_126 * per_mille(red)? + 7_152 * per_mille(green)? + 722 * per_mille(blue)?) / 10_000;
     Some(if brightness > 500 {
         ThemeKind::Light
     } else {
         ThemeKind::Dark
     })
+}
+
+/// Parses a channel of one to four hex digits, and returns it in thousandths of its maximum.
+fn per_mille(digits: &str) -> Option<u32> {
+    if !(1..=4).contains(&digits.len()) {
+        return None;
+    }
+    let max = (1_u32 << (4 * digits.len())) - 1;
+    Some(u32::from_str_radix(digits, 16).ok()? * 1_000 / max)
 }
 
 /// An event for the event loop.

@@ -88,8 +88,9 @@ pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = PlacedCel
 /// changing two true colours takes up to 38 bytes, while moving the cursor takes only about 8.
 fn group_by_style<'a>(cells: &[PlacedCell<'a>]) -> Vec<PlacedCell<'a>> {
     let mut groups = vec![(PLAIN, Vec::new())];
-    for run in cells.chunk_by(|left, right| AnsiStyle::of(left.2) == AnsiStyle::of(right.2)) {
-        let style = AnsiStyle::of(run[0].2);
+    let style_of = |(_, _, cell): &PlacedCell<'_>| AnsiStyle::of(cell);
+    for run in cells.chunk_by(|left, right| style_of(left) == style_of(right)) {
+        let style = style_of(&run[0]);
         match groups.iter_mut().find(|(other, _)| *other == style) {
             Some((_, group)) => group.extend_from_slice(run),
             None => groups.push((style, run.to_vec())),

@@ -254,7 +254,7 @@ fn backgrounds(buffer: &Buffer, colours: &DefaultColours) -> Vec<SvgElement> {
 fn row_backgrounds(cells: &[Cell], colours: &DefaultColours) -> Vec<Option<String>> {
     let mut row = Vec::new();
     while let Some(cell) = cells.get(row.len()) {
-        let (_, background) = colours.of_cell(cell);
+        let background = colours.background_of(cell);
         row.extend(std::iter::repeat_n(
             background,
             cell.symbol().width().max(1),
@@ -326,7 +326,7 @@ impl<'a> CellRun<'a> {
         use GlyphOutline::Bars;
         let style = self.first.style();
         let has = |modifier| style.add_modifier.contains(modifier);
-        let (foreground, _) = colours.of_cell(self.first);
+        let foreground = colours.foreground_of(self.first);
         let Point { x, y } = self.at;
         let width = u32::from(self.cells) * CELL_WIDTH;
         let is_block = matches!(self.first.symbol(), "█" | "▀" | "▄");
@@ -391,17 +391,22 @@ pub(super) struct DefaultColours {
 }
 
 impl DefaultColours {
-    /// Returns the foreground and the background of a cell; `None` stands for the default.
-    fn of_cell(&self, cell: &Cell) -> (Option<String>, Option<String>) {
-        let foreground = svg_colour(cell.fg);
-        let background = svg_colour(cell.bg);
-        if !cell.modifier.contains(Modifier::REVERSED) {
-            return (foreground, background);
+    /// Returns the colour of a cell's symbol, or `None` for the default.
+    fn foreground_of(&self, cell: &Cell) -> Option<String> {
+        if cell.modifier.contains(Modifier::REVERSED) {
+            svg_colour(cell.bg).or_else(|| Some(self.background.to_owned()))
+        } else {
+            svg_colour(cell.fg)
         }
-        (
-            background.or_else(|| Some(self.background.to_owned())),
-            foreground.or_else(|| Some(self.foreground.to_owned())),
-        )
+    }
+
+    /// Returns the colour behind a cell's symbol, or `None` for the default.
+    fn background_of(&self, cell: &Cell) -> Option<String> {
+        if cell.modifier.contains(Modifier::REVERSED) {
+            svg_colour(cell.fg).or_else(|| Some(self.foreground.to_owned()))
+        } else {
+            svg_colour(cell.bg)
+        }
     }
 
     pub(super) fn of(kind: ThemeKind) -> Self {

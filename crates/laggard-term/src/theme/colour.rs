@@ -91,7 +91,10 @@ impl ColourByDepth {
             ColourDepth::None => None,
             ColourDepth::Sixteen => Some(self.sixteen),
             ColourDepth::Indexed => Some(Color::Indexed(self.indexed)),
-            ColourDepth::True => Some(Color::Rgb(self.full.0, self.full.1, self.full.2)),
+            ColourDepth::True => {
+                let Rgb(red, green, blue) = self.full;
+                Some(Color::Rgb(red, green, blue))
+            }
         }
     }
 }
@@ -132,7 +135,8 @@ impl Rgb {
     /// Returns the relative luminance, from 0 to 1 (WCAG 2.2).
     fn luminance(self) -> f64 {
         let linear = |channel: u8| LINEAR[usize::from(channel)];
-        0.2126 * linear(self.0) + 0.7152 * linear(self.1) + 0.0722 * linear(self.2)
+        let Self(red, green, blue) = self;
+        0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue)
     }
 
     /// Returns the contrast ratio, from 1 to 21 (WCAG 2.2).

@@ -42,18 +42,22 @@ impl GlyphChoice {
 /// One set of glyphs. Widgets draw Unicode, and a frame in ASCII is translated when it is finished.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Glyphs {
-    /// The marks of a guarantee that held, and of a broken one.
-    pub check_marks: (&'static str, &'static str),
+    /// The mark of a guarantee that held.
+    pub held: &'static str,
+    /// The mark of a guarantee that was broken.
+    pub broken: &'static str,
 }
 
 /// Box lines, arrows and half blocks.
 pub static UNICODE: Glyphs = Glyphs {
-    check_marks: ("✓", "✗"),
+    held: "✓",
+    broken: "✗",
 };
 
 /// Nothing beyond ASCII.
 pub static ASCII: Glyphs = Glyphs {
-    check_marks: ("+", "x"),
+    held: "+",
+    broken: "x",
 };
 
 impl Default for &Glyphs {

@@ -59,11 +59,19 @@ impl Rail {
         }
     }
 
-    /// Returns the arrow that points at the cache, and the one that points at the rail.
-    fn arrows(self) -> (&'static str, &'static str) {
+    /// Returns the arrow that points from the rail to the cache.
+    fn arrow_to_cache(self) -> &'static str {
         match self.edge {
-            Edge::Left => ("►", "◄"),
-            Edge::Right => ("◄", "►"),
+            Edge::Left => "►",
+            Edge::Right => "◄",
+        }
+    }
+
+    /// Returns the arrow that points from the cache to the rail.
+    fn arrow_to_rail(self) -> &'static str {
+        match self.edge {
+            Edge::Left => "◄",
+            Edge::Right => "►",
         }
     }
 
@@ -189,7 +197,9 @@ impl Rails<'_> {
 
     fn draw_cache_steps(&self, rail: Rail, canvas: &mut Canvas<'_>) {
         let steps = self.steps_of(rail.side);
-        let steps: Vec<_> = steps.filter(|it| it.target == TraceTarget::Cache).collect();
+        let steps: Vec<_> = steps
+            .filter(|step| step.target == TraceTarget::Cache)
+            .collect();
         let rows = self.cache.height - 1;
         let count = cells(steps.len()).min(rows);
         let top = self.cache.y + 1 + (rows - count).min((rows - 1) / 2);
@@ -204,7 +214,7 @@ impl Rails<'_> {
             let mut parts = self.start_and_label(rail, step, covered, label);
             let rest = dash.repeat(usize::from(slack - covered));
             parts.push(self.span(rest, ColourRole::Border));
-            parts.push(self.tip(step, rail.arrows().0, dash));
+            parts.push(self.tip(step, rail.arrow_to_cache(), dash));
             rail.put(canvas, y, parts);
         }
     }
@@ -215,8 +225,8 @@ impl Rails<'_> {
             return 0;
         };
         let now = self.picture.scene.snapshot.view.position.time;
-        let total = arrives.since(sent).0.max(1);
-        let elapsed = now.since(sent).0.min(total);
+        let total = arrives.since(sent).as_nanos().max(1);
+        let elapsed = now.since(sent).as_nanos().min(total);
         let covered = u128::from(distance) * u128::from(elapsed) / u128::from(total);
         u16::try_from(covered).unwrap_or(distance)
     }
@@ -231,7 +241,7 @@ impl Rails<'_> {
     ) -> Vec<Line<'static>> {
         let start = if step.progress == TraceProgress::Fetched {
             // The arrow replaces the start of the wire, and must not inherit its colour.
-            Span::styled(rail.arrows().1, Color::Reset).into()
+            Span::styled(rail.arrow_to_rail(), Color::Reset).into()
         } else {
             self.span("─".repeat(usize::from(covered) + 1), ColourRole::Border)
         };

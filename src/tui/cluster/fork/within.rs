@@ -37,25 +37,26 @@ impl Fork<'_> {
             };
         }
 
-        let value_width = usize::from(width).saturating_sub(NARROW_ROW_OVERHEAD);
-        let write = |wire, index: usize| {
-            let chip = &self.writes[index];
-            let chip = self.styles.chip(&chip.value, chip.label(value_width));
-            Line::from(vec![
-                self.wire(wire),
-                chip,
-                Span::raw(" "),
-                self.fates[index].clone(),
-            ])
-        };
         let sentences = self.sentences.iter();
         let mut sentences = sentences.map(|sentence| wrap(sentence, width.saturating_sub(2)));
         let sentence = sentences.find(|lines| lines.len() + 2 <= rows);
-        let mut lines = vec![write("╭ ", 0)];
+        let mut lines = vec![self.narrow_row("╭ ", 0, width)];
         for text in sentence.unwrap_or_default() {
             lines.push(self.wire("│ ") + self.styles.span(text, ColourRole::Text));
         }
-        lines.push(write("╰ ", 1));
+        lines.push(self.narrow_row("╰ ", 1, width));
         lines
+    }
+
+    /// Returns the row of the write at `index`, with its fate.
+    fn narrow_row(&self, wire: &str, index: usize, width: u16) -> Line<'static> {
+        let value_width = usize::from(width).saturating_sub(NARROW_ROW_OVERHEAD);
+        let write = &self.writes[index];
+        Line::from(vec![
+            self.wire(wire),
+            self.styles.chip(&write.value, write.label(value_width)),
+            Span::raw(" "),
+            self.fates[index].clone(),
+        ])
     }
 }

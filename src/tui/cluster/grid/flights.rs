@@ -148,8 +148,12 @@ impl Flight<'_> {
     /// Returns the part of its way that the message has covered, out of [`WHOLE`].
     fn progress(self, now: SimTime) -> u128 {
         let message = self.message;
-        let total = message.arrives.since(message.sent).0.max(1);
-        let elapsed = message.held_since().unwrap_or(now).since(message.sent).0;
+        let total = message.arrives.since(message.sent).as_nanos().max(1);
+        let elapsed = message
+            .held_since()
+            .unwrap_or(now)
+            .since(message.sent)
+            .as_nanos();
         WHOLE * u128::from(elapsed.min(total)) / u128::from(total)
     }
 

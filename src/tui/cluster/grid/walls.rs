@@ -46,12 +46,9 @@ pub(super) fn draw(
 
 /// Returns the directions in which a wall leaves each of its positions.
 fn segments(square: &Square, sides: &Sides) -> BTreeMap<Position, usize> {
-    let side = |cell: &Cell| Some(sides.index_of(*cell.nodes.first()?));
     let differs = |cell: &Cell, other: usize| {
-        let other = square.cells.get(other).and_then(side);
-        side(cell)
-            .zip(other)
-            .is_some_and(|(one, other)| one != other)
+        let other = square.cells.get(other);
+        other.is_some_and(|other| are_separated(cell, other, sides))
     };
     let gap = square.gap;
     let mut segments = BTreeMap::new();
@@ -92,4 +89,12 @@ fn segments(square: &Square, sides: &Sides) -> BTreeMap<Position, usize> {
         }
     }
     segments
+}
+
+/// Returns true if two cells lie on different sides of a partition. An empty cell has no side.
+fn are_separated(one: &Cell, other: &Cell, sides: &Sides) -> bool {
+    match (one.nodes.first(), other.nodes.first()) {
+        (Some(one), Some(other)) => sides.index_of(*one) != sides.index_of(*other),
+        _ => false,
+    }
 }

@@ -71,8 +71,12 @@ impl<'a> SpreadCurve<'a> {
             WritePropagation::Gossip => GOSSIP_HOPS,
             WritePropagation::Direct => 1,
         };
-        let expected = latencies.max().unwrap_or_default().0.saturating_mul(hops);
-        let needed = spreading.0.max(expected);
+        let expected = latencies
+            .max()
+            .unwrap_or_default()
+            .as_nanos()
+            .saturating_mul(hops);
+        let needed = spreading.as_nanos().max(expected);
         Some(Self {
             styles,
             value: record.version.value.to_string(),
@@ -87,7 +91,7 @@ impl<'a> SpreadCurve<'a> {
     /// Returns how many replicas had the write at the end of each column, up to the present.
     fn counts(&self, columns: u16) -> Vec<u64> {
         let time_at = |column: u16| {
-            let nanos = u128::from(self.span.0) * u128::from(column) / u128::from(columns);
+            let nanos = u128::from(self.span.as_nanos()) * u128::from(column) / u128::from(columns);
             SimDuration(u64::try_from(nanos).unwrap_or(u64::MAX))
         };
         (0..columns)
@@ -159,7 +163,7 @@ impl Widget for SpreadCurve<'_> {
         self.label(copies).render(top, buffer);
         self.label("0").right_aligned().render(bottom, buffer);
         self.label("0").render(times, buffer);
-        let half = short_duration(SimDuration(self.span.0 / 2));
+        let half = short_duration(SimDuration(self.span.as_nanos() / 2));
         if 3 * (half.len() + 1) <= usize::from(times.width) {
             self.label(half).centered().render(times, buffer);
         }
@@ -181,12 +185,12 @@ impl Widget for SpreadCurve<'_> {
 /// Returns the shortest span that is at least `needed`, and that is a round number whose half is
 /// round too.
 fn round_span(needed: SimDuration) -> SimDuration {
-    let mut unit = SimDuration::millis(1).0;
+    let mut unit = SimDuration::millis(1).as_nanos();
     loop {
         let mut spans = [2, 4, 6, 10]
             .into_iter()
             .map(|factor| unit.saturating_mul(factor));
-        if let Some(span) = spans.find(|span| *span >= needed.0) {
+        if let Some(span) = spans.find(|span| *span >= needed.as_nanos()) {
             return SimDuration(span);
         }
         unit = unit.saturating_mul(10);

@@ -39,8 +39,8 @@ impl Token {
         let client = snapshot.view.clients.get(operation.client.index())?;
         let settings = &snapshot.view.settings;
         let session = ConsistencyLevel::Fresh(ReadConsistency::Session);
+        let has_token = client.policy.mechanism == SessionMechanism::Token;
         let promises = |guarantee| {
-            let has_token = client.policy.mechanism == SessionMechanism::Token;
             operation.level == session || (has_token && client.policy.promises(guarantee))
         };
         // A SQL client waits for a position in the log, whatever key it reads.
@@ -49,13 +49,12 @@ impl Token {
             .is_some_and(|policy| policy.routing.wait_for_own_write);
         let is_required = |key: KeyId, write: WriteId| {
             let record = snapshot.run.ledger().record(key, write);
-            let is_own = record.is_some_and(|record| record.writer() == Some(operation.client));
-            let guarantee = if is_own {
-                SessionGuarantee::ReadYourWrites
+            let is_same_key = key == operation.key;
+            if record.is_some_and(|record| record.writer() == Some(operation.client)) {
+                waits_for_position || (is_same_key && promises(SessionGuarantee::ReadYourWrites))
             } else {
-                SessionGuarantee::MonotonicReads
-            };
-            (is_own && waits_for_position) || (key == operation.key && promises(guarantee))
+                is_same_key && promises(SessionGuarantee::MonotonicReads)
+            }
         };
         let write = client
             .required_versions
@@ -174,38 +173,36 @@ impl<'a> Notes<'a> {
 
     /// Returns the next message in flight that would add to this log.
     fn next_message(self) -> Option<&'a MessageView> {
+        let messages = self.snapshot.view.messages.iter();
+        messages
+            .filter(|message| message.to == self.node && self.adds_to_log(message))
+            .min_by_key(|message| message.arrives)
+    }
+
+    fn adds_to_log(self, message: &MessageView) -> bool {
         let replica = self.snapshot.replica(self.node);
         let upstream = match &replica.sql {
             Some(server) => server.follows,
             None => replica.member.as_ref().and_then(|member| member.source),
         };
-        let is_new = |write: WriteId| {
-            let record = self.snapshot.run.ledger().find(write);
-            let is_logged = self
-                .log
-                .entries
-                .iter()
-                .any(|entry| entry.version.id == write);
-            !is_logged && record.is_some_and(|record| record.reflected(self.node).is_none())
-        };
-        let adds = |message: &&MessageView| {
-            let is_from_upstream = upstream == Some(message.from);
-            match message.kind {
-                MessageKind::FullResync => is_from_upstream,
-                MessageKind::Stream | MessageKind::PartialResync => {
-                    is_from_upstream && message.carries.is_some_and(is_new)
-                }
-                // A write from another region counts as arriving even if it loses against a local
-                // one.
-                MessageKind::RegionWrites => message.carries.is_some(),
-                _ => false,
+        let is_from_upstream = upstream == Some(message.from);
+        match message.kind {
+            MessageKind::FullResync => is_from_upstream,
+            MessageKind::Stream | MessageKind::PartialResync => {
+                is_from_upstream && message.carries.is_some_and(|write| self.is_new(write))
             }
-        };
-        let messages = self.snapshot.view.messages.iter();
-        messages
-            .filter(|message| message.to == self.node)
-            .filter(adds)
-            .min_by_key(|message| message.arrives)
+            // A write from another region counts as arriving even if it loses against a local one.
+            MessageKind::RegionWrites => message.carries.is_some(),
+            _ => false,
+        }
+    }
+
+    /// Returns true if the replica has neither logged nor applied `write`.
+    fn is_new(self, write: WriteId) -> bool {
+        let record = self.snapshot.run.ledger().find(write);
+        let mut entries = self.log.entries.iter();
+        let is_logged = entries.any(|entry| entry.version.id == write);
+        !is_logged && record.is_some_and(|record| record.reflected(self.node).is_none())
     }
 
     /// Shows the lag that monitoring reports for a stale standby. The figure is worth seeing

@@ -45,14 +45,29 @@ struct Arc<'a> {
 }
 
 impl Arc<'_> {
-    fn span(&self) -> (usize, usize) {
-        (self.stems[0], self.stems[self.stems.len() - 1])
+    /// Returns the index of the leftmost card that the arc meets.
+    fn left(&self) -> usize {
+        self.stems[0]
+    }
+
+    /// Returns the index of the rightmost card that the arc meets.
+    fn right(&self) -> usize {
+        self.stems[self.stems.len() - 1]
+    }
+
+    /// Returns the key that sorts the stems of the card at `index` from left to right.
+    fn stem_order(&self, index: usize) -> (u8, i32) {
+        if self.right() == index {
+            (0, i32::from(self.lane))
+        } else if self.left() == index {
+            (2, -i32::from(self.lane))
+        } else {
+            (1, 0)
+        }
     }
 
     fn overlaps(&self, other: &Self) -> bool {
-        let (left, right) = self.span();
-        let (other_left, other_right) = other.span();
-        left < other_right && other_left < right
+        self.left() < other.right() && other.left() < self.right()
     }
 }
 
@@ -112,8 +127,11 @@ impl<'a> Arcs<'a> {
     fn of_groups(groups: Vec<Vec<&'a Link>>, cards: &'a [Placement]) -> Self {
         let mut arcs = Vec::new();
         for links in groups {
-            let has_stem =
-                |index: &usize| links.iter().any(|it| it.ends.contains(&cards[*index].node));
+            let has_stem = |index: &usize| {
+                links
+                    .iter()
+                    .any(|link| link.ends.contains(&cards[*index].node))
+            };
             let stems: Vec<usize> = (0..cards.len()).filter(has_stem).collect();
             arcs.push(Arc {
                 links,
@@ -121,7 +139,7 @@ impl<'a> Arcs<'a> {
                 lane: 0,
             });
         }
-        arcs.shared_sort_by_key(|arc| arc.span().1 - arc.span().0);
+        arcs.shared_sort_by_key(|arc| arc.right() - arc.left());
         for index in 0..arcs.len() {
             let (shorter, rest) = arcs.split_at_mut(index);
             let below = shorter.iter().filter(|other| other.overlaps(&rest[0]));
@@ -173,15 +191,11 @@ impl<'a> Arcs<'a> {
         let Some(index) = self.cards.iter().position(|card| card.node == node) else {
             return 0;
         };
-        let order = |arc: &Arc<'_>| match arc.span() {
-            (_, right) if right == index => (0, i32::from(arc.lane)),
-            (left, _) if left == index => (2, -i32::from(arc.lane)),
-            _ => (1, 0),
-        };
+
         let mut stems: Vec<usize> = (0..self.arcs.len())
             .filter(|other| self.arcs[*other].stems.contains(&index))
             .collect();
-        stems.shared_sort_by_key(|other| order(&self.arcs[*other]));
+        stems.shared_sort_by_key(|other| self.arcs[*other].stem_order(index));
         let rank = cells(stems.iter().position(|other| *other == arc).unwrap_or(0));
         let gaps = cells(stems.len().saturating_sub(1));
         let card = self.cards[index].area;
@@ -191,9 +205,10 @@ impl<'a> Arcs<'a> {
 }
 
 fn is_wanted(link: &Link) -> bool {
+    let has_visible_traffic = link.has_traffic && link.state != LinkState::Walled;
     link.purpose != Purpose::None
         || link.needs_own_line()
-        || (link.has_traffic && link.state != LinkState::Walled)
+        || has_visible_traffic
         || link.distinction == Distinction::Changed
 }
 
@@ -201,7 +216,8 @@ fn share_arc(one: &Link, other: &Link) -> bool {
     match (one.purpose, other.purpose) {
         (Purpose::Keys { source }, Purpose::Keys { source: second }) => {
             let receiver = one.ends.iter().find(|end| **end != source);
-            source == second || receiver.is_some_and(|it| *it != second && other.ends.contains(it))
+            source == second
+                || receiver.is_some_and(|end| *end != second && other.ends.contains(end))
         }
         (Purpose::Peers, Purpose::Peers) => one.zones == other.zones,
         _ => one.purpose == other.purpose,

@@ -70,8 +70,8 @@ impl Link {
 
         let usual: Vec<SimDuration> = links.iter().map(|link| link.median_among(&links)).collect();
         for (link, SimDuration(usual)) in links.iter_mut().zip(usual) {
-            let is_slow = link.latency.slowest.0 / 2 > usual;
-            let is_fast = link.latency.fastest.0 < usual / 2;
+            let is_slow = link.latency.slowest.as_nanos() / 2 > usual;
+            let is_fast = link.latency.fastest.as_nanos() < usual / 2;
             if is_slow || is_fast {
                 link.distinction = link.distinction.max(Distinction::Unusual);
             }
@@ -191,7 +191,11 @@ fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
             return Purpose::Log { source };
         }
     }
-    let copies = snapshot.view.transfer.iter().flat_map(|it| &it.streams);
+    let copies = snapshot
+        .view
+        .transfer
+        .iter()
+        .flat_map(|transfer| &transfer.streams);
     for copy in copies {
         if directions.contains(&(copy.from, copy.to)) {
             return Purpose::Keys { source: copy.from };
@@ -199,21 +203,21 @@ fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
     }
 
     let settings = &snapshot.view.settings;
-    let leads = |node| {
-        snapshot
-            .replica(node)
-            .role
-            .is_some_and(ReplicaRole::is_leader)
-    };
+
     let joins_regions = settings.regions().is_some()
-        && leads(one)
-        && leads(other)
+        && is_leader(snapshot, one)
+        && is_leader(snapshot, other)
         && snapshot.zone_of(one) != snapshot.zone_of(other);
     if settings.protocol.has_no_leader() || joins_regions {
         Purpose::Peers
     } else {
         Purpose::None
     }
+}
+
+fn is_leader(snapshot: &Snapshot, node: NodeId) -> bool {
+    let role = snapshot.replica(node).role;
+    role.is_some_and(ReplicaRole::is_leader)
 }
 
 /// Returns the replica from which `node` gets its writes, if it follows one.

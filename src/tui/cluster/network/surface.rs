@@ -282,9 +282,9 @@ fn fill_of(text: &Line<'_>) -> Option<Color> {
 
 /// Returns true if a cell is blank or holds a line.
 fn is_background(cell: &Cell) -> bool {
-    cell.bg == Color::Reset
-        && !cell.modifier.contains(Modifier::REVERSED)
-        && (is_junction(cell.symbol()) || dots_of(cell).is_some())
+    let is_filled = cell.bg != Color::Reset || cell.modifier.contains(Modifier::REVERSED);
+    let is_line = is_junction(cell.symbol()) || dots_of(cell).is_some();
+    is_line && !is_filled
 }
 
 fn dots_of(cell: &Cell) -> Option<u8> {

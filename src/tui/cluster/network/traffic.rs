@@ -94,7 +94,8 @@ impl Traffic<'_, '_> {
             .map(|(_, mark)| mark)
             .chain(&self.layout.walls)
             .collect();
-        let is_stopped = |cell: &Position| obstacles.iter().any(|it| it.contains(*cell));
+        let is_stopped =
+            |cell: &Position| obstacles.iter().any(|obstacle| obstacle.contains(*cell));
         route
             .track
             .iter()
@@ -143,7 +144,11 @@ impl Traffic<'_, '_> {
         let styles = scene.styles;
         let label = chip.label(&scene.views);
         let heading = route.heading();
-        let mut texts: Vec<String> = label.forms.iter().map(|it| heading.attach(it)).collect();
+        let mut texts: Vec<String> = label
+            .forms
+            .iter()
+            .map(|form| heading.attach(form))
+            .collect();
         let width = usize::from(self.surface.area().width);
         let is_crowded = !route.is_arc() || scene.chips.len() > MAX_LONG_CHIPS;
         if is_crowded {

@@ -87,7 +87,7 @@ impl<'a> Bar<'a> {
                 details = format!("{details} at {}", operation.level);
             }
             let is_acknowledged = !operation.act.is_read() && failure(operation).is_none();
-            if has_level && is_acknowledged && shown.iter().any(|it| failure(it).is_some()) {
+            if has_level && is_acknowledged && shown.iter().any(|other| failure(other).is_some()) {
                 details += " OK";
             }
             let remark = (form == Form::Detailed).then(|| {
@@ -266,9 +266,10 @@ fn verdict(snapshot: &Snapshot, operation: &RunOperation) -> Option<&'static str
 fn does_level_matter(operation: &RunOperation, shown: &[&RunOperation], form: Form) -> bool {
     let mut alike = shown
         .iter()
-        .filter(|it| it.key == operation.key && it.act.kind() == operation.act.kind());
-    let differs = alike.clone().any(|it| it.level != operation.level);
-    let has_failure = alike.any(|it| it.answer.as_ref().is_some_and(|answer| !answer.is_ok()));
+        .filter(|other| other.key == operation.key && other.act.kind() == operation.act.kind());
+    let differs = alike.clone().any(|other| other.level != operation.level);
+    let has_failure =
+        alike.any(|other| other.answer.as_ref().is_some_and(|answer| !answer.is_ok()));
     match form {
         Form::Detailed => differs,
         Form::Full => differs && has_failure,

@@ -106,7 +106,9 @@ fn pack(edges: &mut [Edge], bars: &[Bar<'_>], lanes: &[Lane]) -> usize {
             let before = neighbours()
                 .find(|pair| pair[1] == edge.bar)
                 .map(|pair| pair[0]);
-            let free = before.map_or(0, |it| starts[it] + bars[it].caption_width() + 1);
+            let free = before.map_or(0, |earlier| {
+                starts[earlier] + bars[earlier].caption_width() + 1
+            });
             edge.column = next.max(free);
             starts[edge.bar] = edge.column;
             used = used.max(edge.column + bar.caption_width());

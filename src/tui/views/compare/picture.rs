@@ -10,7 +10,7 @@
 
 use laggard_explain::sentences::short_duration;
 use laggard_lab::{Comparison, ComparisonKind, Snapshot};
-use laggard_sim::{OperationOutcome, SharedSort, SimDuration, action::OperationKind};
+use laggard_sim::{OperationOutcome, SharedSort, SimTime, action::OperationKind};
 use laggard_support::text::{clip, pluralize};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
@@ -171,7 +171,7 @@ impl StatefulWidget for ComparisonPicture<'_> {
 fn titles(ui: &Ui, snapshot: &Snapshot, comparison: &Comparison) -> [String; 2] {
     let other = match &comparison.kind {
         ComparisonKind::Branch { fork_point, .. } => {
-            let forked = short_duration(SimDuration(fork_point.time.as_nanos()));
+            let forked = short_duration(fork_point.time.since(SimTime::ZERO));
             format!("the branch from {forked}")
         }
         ComparisonKind::Changed {
@@ -274,7 +274,7 @@ fn notes(comparison: &Comparison) -> Vec<String> {
     match &comparison.kind {
         ComparisonKind::Branch { branch_end, .. } => {
             if comparison.other.view.position.time > branch_end.time {
-                let end = short_duration(SimDuration(branch_end.time.as_nanos()));
+                let end = short_duration(branch_end.time.since(SimTime::ZERO));
                 notes.push(format!(
                     "The branch ended at {end}, and runs on without commands."
                 ));

@@ -70,12 +70,6 @@ pub fn for_each_line(
 
 /// Keeps a screen for later turns and returns 0 at once. Its exit status comes from [`run_turn`].
 pub fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Result<u8> {
-    let on_idle = || {
-        IS_IDLE.set(true);
-        if let Some(waker) = TURN_WAKER.take() {
-            waker.wake();
-        }
-    };
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_time()
         .on_thread_park(on_idle)
@@ -85,6 +79,14 @@ pub fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Result<u8> 
         screen: Box::pin(screen),
     }));
     Ok(0)
+}
+
+/// Ends the turn, because the screen has nothing left to do.
+fn on_idle() {
+    IS_IDLE.set(true);
+    if let Some(waker) = TURN_WAKER.take() {
+        waker.wake();
+    }
 }
 
 /// Does all work that is due. Returns the exit status once the program has ended.
