@@ -126,12 +126,13 @@ pub fn run() -> u8 {
 /// A mistake in it leads to the list of presets, because the visitor has no shell. The mistakes of
 /// a preset that a link carries are printed as usual.
 fn is_page_address() -> bool {
-    let is_plain = |address: &str| {
-        let others = ["--linear", "preset=", "moment="];
-        RunLink::is_link(address) && !others.iter().any(|other| address.contains(other))
-    };
     let address = std::env::args_os().nth(1).unwrap_or_default();
-    !cfg!(feature = "native") && address.to_str().is_some_and(is_plain)
+    !cfg!(feature = "native") && address.to_str().is_some_and(has_only_names_and_options)
+}
+
+fn has_only_names_and_options(address: &str) -> bool {
+    let others = ["--linear", "preset=", "moment="];
+    RunLink::is_link(address) && !others.iter().any(|other| address.contains(other))
 }
 
 fn run_command_line() -> CliResult {

@@ -413,13 +413,16 @@ fn preset_row(
 /// Returns R and W of the preset, or `None` if one of its levels counts replicas by zone.
 fn preset_quorums(scenario: &Scenario) -> Option<QuorumSizes> {
     let settings = &scenario.settings;
-    let size = |level: ConsistencyLevel| {
-        let required = settings.block_for(level, None);
-        let counts_all = required.counted == CountedReplicas::All && !level.needs_zones();
-        counts_all.then_some(usize::from(required.count))
-    };
+
     Some(QuorumSizes {
-        read: size(settings.read_level)?,
-        write: size(settings.write_level)?,
+        read: quorum_size(scenario, settings.read_level)?,
+        write: quorum_size(scenario, settings.write_level)?,
     })
+}
+
+/// Returns the number of answers that `level` needs, or `None` if it counts replicas by zone.
+fn quorum_size(scenario: &Scenario, level: ConsistencyLevel) -> Option<usize> {
+    let required = scenario.settings.block_for(level, None);
+    let counts_all = required.counted == CountedReplicas::All && !level.needs_zones();
+    counts_all.then_some(usize::from(required.count))
 }

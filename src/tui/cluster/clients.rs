@@ -576,17 +576,11 @@ impl OperationWords<'_> {
         }
         let held = self.view.held(self.node);
         let conflicts = snapshot.view.settings.conflict_resolution(self.view.key());
-        let came_later = |version: &Version| {
-            let record = snapshot.run.ledger().record(version.key, version.id);
-            let since = record.and_then(|record| record.reflected(self.node));
-            since.is_none_or(|since| since >= self.operation.invoked.time())
-        };
-        let is_ahead_of = |found: &KeyState| {
-            let mut versions = held.versions().iter();
-            versions.any(|version| !found.reflects(version, conflicts) && came_later(version))
-        };
+
         match (&self.operation.answer, &self.operation.accepted) {
-            (Some(OperationOutcome::Found(found)), _) => is_ahead_of(found),
+            (Some(OperationOutcome::Found(found)), _) => held.versions().iter().any(|version| {
+                !found.reflects(version, conflicts) && self.arrived_since_request(version)
+            }),
             (Some(_), Some(accepted)) => {
                 held.as_crdt().is_none()
                     && !held.contains(&accepted.version)
@@ -594,6 +588,18 @@ impl OperationWords<'_> {
             }
             _ => false,
         }
+    }
+
+    /// Returns true unless the replica already had `version` when the operation was invoked.
+    fn arrived_since_request(&self, version: &Version) -> bool {
+        let record = self
+            .view
+            .snapshot
+            .run
+            .ledger()
+            .record(version.key, version.id);
+        let since = record.and_then(|record| record.reflected(self.node));
+        since.is_none_or(|since| since >= self.operation.invoked.time())
     }
 }
 

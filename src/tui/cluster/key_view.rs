@@ -168,16 +168,20 @@ impl KeyView {
                 ..Card::default()
             },
             versions => {
-                let sibling = |version: &Version| Sibling {
-                    colour: colour_of(&version.value),
-                    text: self.labels.text(&version.value),
-                    version: format!("v{}", version.number),
-                };
+                let siblings = versions.iter().map(|version| self.sibling(version));
                 Card {
-                    face: Face::Siblings(versions.iter().map(|version| sibling(version)).collect()),
+                    face: Face::Siblings(siblings.collect()),
                     ..Card::default()
                 }
             }
+        }
+    }
+
+    fn sibling(&self, version: &Version) -> Sibling {
+        Sibling {
+            colour: colour_of(&version.value),
+            text: self.labels.text(&version.value),
+            version: format!("v{}", version.number),
         }
     }
 
@@ -206,7 +210,7 @@ impl KeyView {
             _ => self.face(value),
         };
         let version = if total == 0 {
-            vec!["version 1".to_owned(), "v1".to_owned()]
+            version_forms(1)
         } else {
             vec![
                 format!("has {seen} of {total} {noun}"),
@@ -423,14 +427,11 @@ impl KeyView {
             return None;
         }
         let held = self.held(node);
-        let is_stored = |version: &Version| match held.as_crdt() {
-            Some(_) => held.reflects(version, ConflictResolution::LogOrder),
-            None => held.contains(version),
-        };
+
         let stored = write
             .all_accepted()
             .iter()
-            .filter(|accepted| is_stored(&accepted.version));
+            .filter(|accepted| stores(held, &accepted.version));
         let forms = match stored.count() {
             0 => return None,
             1 => ["has the idempotency key", "has the key", "key"],
@@ -462,5 +463,13 @@ impl KeyView {
             }
         }
         Some(forms)
+    }
+}
+
+/// Returns true if `held` has `version` itself or, for a counter or a set, its effect.
+fn stores(held: &KeyState, version: &Version) -> bool {
+    match held.as_crdt() {
+        Some(_) => held.reflects(version, ConflictResolution::LogOrder),
+        None => held.contains(version),
     }
 }

@@ -270,18 +270,22 @@ fn shown_ring<'a>(scene: &Scene<'a>) -> Option<&'a RingView> {
     if view.keys.len() < 2 {
         return None;
     }
-    let divides_keys = |ring: &&RingView| {
-        let mut replicas = ring.tokens.iter().map(|(_, node)| snapshot.replica(*node));
-        replicas.any(|replica| replica.owns.contains(&false) || replica.will_own.contains(&false))
-    };
+
     let changing = view.transfer.as_ref().map(|transfer| transfer.node);
     let preferred = changing.or(scene.selected);
-    let has_preferred = |ring: &&RingView| {
-        let mut nodes = ring.tokens.iter().map(|(_, node)| *node);
-        nodes.any(|node| Some(node) == preferred)
-    };
-    let mut rings = view.rings.iter().filter(divides_keys);
+    let has_preferred =
+        |ring: &&RingView| ring.tokens.iter().any(|(_, node)| Some(*node) == preferred);
+    let mut rings = view.rings.iter().filter(|ring| divides_keys(ring, scene));
     rings.clone().find(has_preferred).or_else(|| rings.next())
+}
+
+/// Returns true if some replica of the ring does not own every key, or soon will not.
+fn divides_keys(ring: &RingView, scene: &Scene<'_>) -> bool {
+    let mut replicas = ring
+        .tokens
+        .iter()
+        .map(|(_, node)| scene.snapshot.replica(*node));
+    replicas.any(|replica| replica.owns.contains(&false) || replica.will_own.contains(&false))
 }
 
 /// Returns a replica's name between two blanks. The first becomes `×` if the replica is not up.

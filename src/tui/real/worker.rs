@@ -155,17 +155,20 @@ async fn execute(
 
 /// Returns a colour that neither server has, and of those the one that was not written for longest.
 pub(super) fn next_colour(status: &Status) -> &'static str {
-    let is_shown = |colour: &str| {
-        let mut servers = [&status.primary, &status.replica].into_iter();
-        servers.any(|demo| demo.value.as_deref() == Some(colour))
-    };
-    let last_use = |colour: &str| {
-        let mut commits = status.commits.iter();
-        commits.rposition(|commit| commit.demo_value.as_deref() == Some(colour))
-    };
     let colours = COLOURS.into_iter();
-    let best = colours.min_by_key(|colour| (is_shown(colour), last_use(colour)));
+    let best = colours.min_by_key(|colour| (is_shown(colour, status), last_use(colour, status)));
     best.unwrap_or(COLOURS[0])
+}
+
+fn is_shown(colour: &str, status: &Status) -> bool {
+    let mut servers = [&status.primary, &status.replica].into_iter();
+    servers.any(|demo| demo.value.as_deref() == Some(colour))
+}
+
+/// Returns the index of the last commit that wrote `colour`.
+fn last_use(colour: &str, status: &Status) -> Option<usize> {
+    let mut commits = status.commits.iter();
+    commits.rposition(|commit| commit.demo_value.as_deref() == Some(colour))
 }
 
 /// Returns the step below or above `lag`. A replica without a lag is held, which is above all steps.

@@ -135,18 +135,13 @@ pub(super) fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<St
         }
     }
 
-    // The ribbon of a group does not show the status of its replicas.
-    let looks_same = |one: &Holding, other: &Holding| {
-        let has_same_status = one.status == other.status && one.has_left == other.has_left;
-        one.held == other.held && (has_same_status || lane.nodes.len() > 1)
-    };
     let mut stretches: Vec<Stretch<'_>> = Vec::new();
     for (column, holding) in (0..).zip(shown) {
         let Some(holding) = holding else {
             continue;
         };
         match stretches.last_mut() {
-            Some(last) if looks_same(last.holding, holding) => {
+            Some(last) if look_alike(last.holding, holding, lane) => {
                 last.columns.end = column + 1;
             }
             _ => stretches.push(Stretch {
@@ -156,6 +151,14 @@ pub(super) fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<St
         }
     }
     stretches
+}
+
+/// Returns true if two holdings are drawn in the same way. The ribbon of a group does not show the
+/// status of its replicas.
+fn look_alike(one: &Holding, other: &Holding, lane: &Lane) -> bool {
+    let is_group = lane.nodes.len() > 1;
+    let has_same_status = one.status == other.status && one.has_left == other.has_left;
+    one.held == other.held && (has_same_status || is_group)
 }
 
 pub(super) fn newest_number(holding: &Holding) -> Option<u32> {

@@ -102,12 +102,9 @@ pub(super) fn draw_some_wires(
     let Some(ended) = &scene.chart.wires else {
         return;
     };
-    let is_shown = |wire: &&Wire| {
-        let is_hidden = scene.hidden == Some(wire.to) || scene.hidden == Some(wire.from);
-        scene.has_happened(wire.sent) && !is_hidden
-    };
+
     let all = ended.iter().chain(&scene.chart.in_flight);
-    let wires: Vec<&Wire> = all.filter(is_shown).collect();
+    let wires: Vec<&Wire> = all.filter(|wire| is_shown(scene, wire)).collect();
     if wires.len() > scene.capacity() {
         return;
     }
@@ -122,6 +119,12 @@ pub(super) fn draw_some_wires(
     for route in routes {
         route.draw(grid);
     }
+}
+
+/// Returns true if a message has been sent, and neither of its ends is hidden by a question.
+fn is_shown(scene: Scene<'_>, wire: &Wire) -> bool {
+    let is_hidden = scene.hidden == Some(wire.to) || scene.hidden == Some(wire.from);
+    scene.has_happened(wire.sent) && !is_hidden
 }
 
 /// The path of one wire. It leaves the sender vertically, runs along a horizontal track, and then

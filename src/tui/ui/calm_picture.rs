@@ -56,10 +56,8 @@ fn is_busy(snapshot: &Snapshot) -> bool {
 fn can_show_instead(held: &Snapshot, newest: &Snapshot) -> bool {
     let then = held.run.position().time;
     let now = newest.run.position().time;
-    newest.is_running()
-        && newest.run.generation() == held.run.generation()
-        && newest.commands == held.commands
-        && newest.focus == held.focus
-        && then <= now
-        && now.since(then) < newest.speed.virtual_span(HOLD)
+    let is_same_run =
+        newest.run.generation() == held.run.generation() && newest.commands == held.commands;
+    let is_recent = then <= now && now.since(then) < newest.speed.virtual_span(HOLD);
+    newest.is_running() && is_same_run && is_recent && newest.focus == held.focus
 }

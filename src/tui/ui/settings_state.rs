@@ -38,12 +38,20 @@ impl SettingRow {
     pub(crate) fn all(snapshot: &Snapshot) -> Vec<Self> {
         let others = SettingId::ALL.iter().map(|setting| Self::Live(*setting));
         let others = others.filter(|row| !FIRST.contains(row));
-        let applies = |row: &Self| match row {
+
+        FIRST
+            .into_iter()
+            .chain(others)
+            .filter(|row| row.applies(snapshot))
+            .collect()
+    }
+
+    fn applies(self, snapshot: &Snapshot) -> bool {
+        match self {
             Self::Replicas => true,
             Self::Conflicts => conflict_rule(snapshot).is_some(),
             Self::Live(setting) => setting.state(snapshot).is_ok(),
-        };
-        FIRST.into_iter().chain(others).filter(applies).collect()
+        }
     }
 }
 

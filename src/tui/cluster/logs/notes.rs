@@ -238,16 +238,14 @@ impl<'a> Notes<'a> {
         };
         // After a failover, the monitor's opinion of the old primary is more informative than its
         // opinion of the new one.
-        let is_primary = |node: &&NodeId| {
-            let member = self.snapshot.replica(**node).member.as_ref();
-            member.is_some_and(|member| member.role == MemberRole::Primary)
-        };
+
         let suspect = if monitor.believes_down.contains(&monitor.primary) {
             Some(monitor.primary)
         } else if simulation.promoted_after(monitor.primary).is_some() {
             None
         } else {
-            monitor.believes_down.iter().find(is_primary).copied()
+            let mut suspects = monitor.believes_down.iter().copied();
+            suspects.find(|node| self.is_primary(*node))
         };
 
         let name = self
@@ -278,6 +276,11 @@ impl<'a> Notes<'a> {
             with_lead("sees "),
             opinion.clone() + self.dim("?"),
         ]
+    }
+
+    fn is_primary(self, node: NodeId) -> bool {
+        let member = self.snapshot.replica(node).member.as_ref();
+        member.is_some_and(|member| member.role == MemberRole::Primary)
     }
 
     fn patroni(self, status: Option<PatroniStatus>) -> Note {
