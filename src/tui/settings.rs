@@ -72,7 +72,7 @@ settings! {
     CoordinatorRule "coordinator" rule_state::<CoordinatorRule>, None;
     Timeout "timeout" |snapshot| Ok(requests::timeout(snapshot)), Some(requests::TIMEOUT);
     MinReplicas "min replicas" repair::min_replicas, None;
-    MaxLag "  max lag" repair::max_lag, Some(repair::MAX_LAG);
+    MaxLag "max lag" repair::max_lag, Some(repair::MAX_LAG);
     ReadPreference "reads from" read_preference, None;
     PrimaryAccess "access" repair::primary_rule::<PrimaryAccess>, None;
     Elsewhere "other writes" fixed::writes_elsewhere, None;
@@ -80,11 +80,11 @@ settings! {
     Durability "durability" fixed::durability, None;
     ReadRepair "read repair" rule_state::<ReadRepair>, None;
     Hints "hints" repair::hints, Some(repair::HINTS);
-    HintHolder "  kept by" repair::hint_holder, None;
+    HintHolder "kept by" repair::hint_holder, None;
     AntiEntropy "anti-entropy" repair::anti_entropy, Some(repair::ANTI_ENTROPY);
-    Style "  its style" repair::style, None;
-    FanOut "  its fan-out" repair::fan_out, None;
-    Digest "  compares" repair::digest, None;
+    Style "its style" repair::style, None;
+    FanOut "its fan-out" repair::fan_out, None;
+    Digest "compares" repair::digest, None;
     Retransmission "sent again" fixed::retransmission, None;
     Tombstones "tombstones" fixed::tombstones, None;
     Detector "detector" fixed::failure_detector, None;
@@ -96,6 +96,14 @@ settings! {
 }
 
 impl SettingId {
+    /// Returns true if the setting refines an earlier one, below which the screen indents it.
+    pub(super) fn is_detail(self) -> bool {
+        matches!(
+            self,
+            Self::MaxLag | Self::HintHolder | Self::Style | Self::FanOut | Self::Digest
+        )
+    }
+
     /// Returns the settings with their states. Those that this cluster lacks come last, and those
     /// of other databases are left out.
     pub(super) fn all_with_state(snapshot: &Snapshot) -> Vec<(Self, SettingResult)> {

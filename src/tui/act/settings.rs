@@ -130,7 +130,7 @@ fn check_restart(restart: Restart, snapshot: &Snapshot) -> Result<(), Refusal> {
 
 /// Steps a setting that can change during the run.
 fn turn_live(setting: SettingId, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
-    let name = setting.name().trim_start();
+    let name = setting.name();
     let why = match setting.state(snapshot) {
         Err(why) => format!("{name}: {why}"),
         Ok(state) => match state.command_for(direction) {

@@ -271,8 +271,7 @@ impl OperationWords<'_> {
             let name = clip(&name, MAX_NAME_WIDTH, "…");
             parts.push(self.styles.span(name, role(ColourRole::Title)));
         }
-        let mut outcome = self.outcome(detail);
-        outcome.retain(|(word, _)| !is_faded || word != "STALE");
+        let outcome = self.outcome(detail);
         let chips = self.chips(detail);
         let is_terse = detail >= Detail::Verdict && !outcome.is_empty();
         let has_only_name = chips.is_empty() && !is_terse;
@@ -302,16 +301,6 @@ impl OperationWords<'_> {
         line
     }
 
-    /// Returns the verb for a client of this name. In a preset without clients, the client is called
-    /// "You", which needs another form.
-    fn verb_for(&self, name: &str) -> &'static str {
-        match self.verb() {
-            "reads" if name == "You" && self.operation.answer.is_none() => "are reading",
-            verb if name == "You" => verb.trim_end_matches('s'),
-            verb => verb,
-        }
-    }
-
     fn remarks(&self, detail: Detail) -> Vec<String> {
         let remarks = match detail {
             Detail::Full => vec![
@@ -334,20 +323,35 @@ impl OperationWords<'_> {
             .is_some_and(OperationOutcome::is_ok)
     }
 
-    fn verb(&self) -> &'static str {
+    /// Returns the verb for a client of this name. In a preset without clients, the client is
+    /// called "You", which needs the second person.
+    fn verb_for(&self, name: &str) -> &'static str {
         if is_old_failure(&self.view.snapshot, self.operation) {
             return "had tried";
         }
-        let (present, past) = match &*self.operation.act {
-            KeyOperation::Read if self.is_faded => ("reads", "had read"),
-            KeyOperation::Read => ("reads", "read"),
-            KeyOperation::Write { value, .. } if value.is_tombstone() => ("deletes", "deleted it"),
-            KeyOperation::Write { .. } => ("writes", "wrote"),
-            KeyOperation::Update(CrdtUpdate::Add(_)) => ("adds", "added"),
-            KeyOperation::Update(CrdtUpdate::Remove(_)) => ("removes", "removed"),
-            KeyOperation::Update(_) => ("counts", "counted"),
+        let read = if self.operation.answer.is_none() {
+            "are reading"
+        } else {
+            "read"
         };
-        if self.has_succeeded() { past } else { present }
+        let (third_person, second_person, past) = match &*self.operation.act {
+            KeyOperation::Read if self.is_faded => ("reads", read, "had read"),
+            KeyOperation::Read => ("reads", read, "read"),
+            KeyOperation::Write { value, .. } if value.is_tombstone() => {
+                ("deletes", "delete", "deleted it")
+            }
+            KeyOperation::Write { .. } => ("writes", "write", "wrote"),
+            KeyOperation::Update(CrdtUpdate::Add(_)) => ("adds", "add", "added"),
+            KeyOperation::Update(CrdtUpdate::Remove(_)) => ("removes", "remove", "removed"),
+            KeyOperation::Update(_) => ("counts", "count", "counted"),
+        };
+        if self.has_succeeded() {
+            past
+        } else if name == "You" {
+            second_person
+        } else {
+            third_person
+        }
     }
 
     fn chips(&self, detail: Detail) -> Vec<Span<'static>> {
@@ -404,13 +408,11 @@ impl OperationWords<'_> {
         let count = |some: usize, all: u16| (format!("{some} of {all}"), ColourRole::Dim);
         let attempts = operation.attempts.as_ref();
         let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
+        let shows_staleness =
+            operation.staleness.is_some() && !self.is_faded && !snapshot.has_question();
         let mut words = match operation.answer.as_ref().or(failure) {
             None => self.progress(detail),
-            Some(OperationOutcome::Found(_))
-                if operation.staleness.is_some() && !snapshot.has_question() =>
-            {
-                vec![trouble("STALE")]
-            }
+            Some(OperationOutcome::Found(_)) if shows_staleness => vec![trouble("STALE")],
             Some(OperationOutcome::Found(_)) => Vec::new(),
             Some(OperationOutcome::Written(_)) => vec![("OK".to_owned(), ColourRole::Text)],
             Some(OperationOutcome::Waited {

@@ -58,7 +58,7 @@ fn describe_step(step: &TraceStep, snapshot: &Snapshot) -> String {
     let client = step
         .client
         .map_or("the watcher", |client| names.client(client));
-    let mut line = format!("  Step {}, {client}: {}", step.number, step.word);
+    let mut line = format!("  Step {}, {client}: {}", step.number, step.words());
     // Writing to a String cannot fail.
     if let Some(value) = &step.value {
         let _ = write!(line, " {}", values_text(value));

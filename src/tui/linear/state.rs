@@ -103,7 +103,7 @@ pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
         if let Ok(state) = state {
             say(&format!(
                 "{}: {}. {}",
-                setting.name().trim(),
+                setting.name(),
                 state.value,
                 state.meaning
             ));

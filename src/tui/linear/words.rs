@@ -196,14 +196,14 @@ pub(super) fn replica_named(snapshot: &Snapshot, name: &str) -> Result<NodeId, L
 /// Parses the words after `set`: the name of a setting, and then a value or `next`.
 pub(super) fn parse_setting_change(words: &str, snapshot: &Snapshot) -> Result<Command, LineError> {
     let is_named = |id: &&SettingId| {
-        let rest = words.strip_prefix(id.name().trim());
+        let rest = words.strip_prefix(id.name());
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
     };
     let named = SettingId::ALL.iter().filter(is_named);
     let id = named
-        .max_by_key(|id| id.name().trim().len())
+        .max_by_key(|id| id.name().len())
         .ok_or(LineError::UnknownSetting)?;
-    let setting = id.name().trim();
+    let setting = id.name();
     let value = words[setting.len()..].trim();
 
     let state = id

@@ -382,6 +382,7 @@ fn live_name(setting: SettingId) -> String {
     match setting {
         SettingId::WriteLevel => "Write level (W)".to_owned(),
         SettingId::ReadLevel => "Read level (R)".to_owned(),
+        _ if setting.is_detail() => format!("  {}", setting.name()),
         _ => capitalize(setting.name()),
     }
 }

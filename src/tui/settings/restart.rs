@@ -178,9 +178,7 @@ impl Restart {
 
         let text = serde_yaml::to_string(&yaml)?;
         laggard_preset::parse("the preset", text.as_bytes()).map_err(|errors| {
-            let errors = errors.to_string();
-            let first_line = errors.lines().next().unwrap_or_default();
-            let first_problem = first_line.trim_start_matches("error: ").to_owned();
+            let first_problem = errors.list()[0].message.clone();
             RestartFailure::InvalidPreset { first_problem }
         })
     }

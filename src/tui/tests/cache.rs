@@ -53,7 +53,7 @@ fn run_for(stage: &mut Stage, keys: &str) {
 fn steps(snapshot: &Snapshot) -> Vec<String> {
     let steps = snapshot.cache_trace().into_iter();
     steps
-        .map(|step| format!("{} {}", step.number, step.word))
+        .map(|step| format!("{} {}", step.number, step.words()))
         .collect()
 }
 

@@ -42,7 +42,7 @@ impl PromptKind {
             Self::Replicas => "replicas",
             Self::Clock => "clock",
             Self::Links => "links",
-            Self::Setting(setting) => setting.name().trim_start(),
+            Self::Setting(setting) => setting.name(),
             Self::Filter => "filter",
             Self::Until => "run until",
         }

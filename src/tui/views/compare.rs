@@ -211,7 +211,7 @@ fn setting_candidates(snapshot: &Snapshot) -> Vec<ListEntry> {
                 .unwrap_or_else(|| setting_text(setting, &snapshot.view.names));
             let choice =
                 ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(setting_id));
-            let name = setting_id.name().trim_start();
+            let name = setting_id.name();
             let change = format!("{value}, not {}", state.value);
             let text = if value.contains(name) {
                 change
@@ -231,8 +231,7 @@ fn partial_value(
     setting: &SettingChange,
     snapshot: &Snapshot,
 ) -> Option<String> {
-    // The name of a sub-setting is indented.
-    if !setting_id.name().starts_with(' ') {
+    if !setting_id.is_detail() {
         return None;
     }
     let mut view = ClusterView::clone(&snapshot.view);

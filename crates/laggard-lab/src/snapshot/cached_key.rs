@@ -31,6 +31,8 @@ pub struct TraceStep {
     pub client: Option<ClientId>,
     /// The word for the step.
     pub word: &'static str,
+    /// What else happens in the step, such as `gets lease`.
+    pub remark: Option<&'static str>,
     /// Where the step goes.
     pub target: TraceTarget,
     /// The value that the step brings or fetches.
@@ -117,6 +119,14 @@ impl TraceSide {
 }
 
 impl TraceStep {
+    /// Returns the word for the step, followed by the remark if there is one.
+    pub fn words(&self) -> String {
+        match self.remark {
+            Some(remark) => format!("{}, {remark}", self.word),
+            None => self.word.to_owned(),
+        }
+    }
+
     fn new(side: TraceSide, word: &'static str, target: TraceTarget) -> Self {
         Self {
             number: 0,
@@ -124,6 +134,7 @@ impl TraceStep {
             op: None,
             client: None,
             word,
+            remark: None,
             target,
             value: None,
             progress: TraceProgress::Arrived,
@@ -132,6 +143,13 @@ impl TraceStep {
 
     fn lookup(word: &'static str) -> Self {
         Self::new(TraceSide::Reader, word, TraceTarget::Cache)
+    }
+
+    fn miss(remark: &'static str) -> Self {
+        Self {
+            remark: Some(remark),
+            ..Self::lookup("miss")
+        }
     }
 
     fn of_message(kind: CacheMessageKind, has_value: bool) -> Self {
@@ -335,10 +353,8 @@ impl Snapshot {
             CacheEventKind::Hit(_) => TraceStep::lookup("hit").with(Fetched),
             CacheEventKind::SharedLoad(_) => TraceStep::lookup("shared load").with(Fetched),
             CacheEventKind::Miss { has_lease: false } => TraceStep::lookup("miss"),
-            CacheEventKind::Miss { has_lease: true } => TraceStep::lookup("miss, gets lease"),
-            CacheEventKind::AwaitsLease | CacheEventKind::JoinedLoad => {
-                TraceStep::lookup("miss, waits")
-            }
+            CacheEventKind::Miss { has_lease: true } => TraceStep::miss("gets lease"),
+            CacheEventKind::AwaitsLease | CacheEventKind::JoinedLoad => TraceStep::miss("waits"),
             CacheEventKind::GaveUp => TraceStep::lookup("no answer").with(Lost),
             CacheEventKind::Bypassed => TraceStep::lookup("too old for token"),
             CacheEventKind::AskedStore { node, is_read } => {
@@ -357,7 +373,8 @@ impl Snapshot {
             } => {
                 let mut step = TraceStep::of_message(message, false);
                 if had_lease {
-                    step.word = "delete, ends lease";
+                    step.word = "delete";
+                    step.remark = Some("ends lease");
                 }
                 return Some(step);
             }

@@ -59,7 +59,7 @@ impl<'a> StepLabel<'a> {
     /// Returns the fullest form that fits `width`, or else the number alone.
     pub(super) fn line(&self, width: u16) -> Line<'static> {
         let full = self.words();
-        let word = self.word();
+        let word = self.step.word;
         let mut forms = Vec::new();
         for words in [&full, word] {
             for chip in self.chips() {
@@ -76,11 +76,7 @@ impl<'a> StepLabel<'a> {
 
     /// Returns the number, the word and any trouble.
     pub(super) fn brief(&self) -> Line<'static> {
-        self.form(self.word(), None)
-    }
-
-    fn word(&self) -> &'static str {
-        self.step.word.split(',').next().unwrap_or_default()
+        self.form(self.step.word, None)
     }
 
     fn number(&self) -> Span<'static> {
@@ -114,7 +110,7 @@ impl<'a> StepLabel<'a> {
     /// them.
     fn words(&self) -> String {
         let snapshot = self.scene.snapshot;
-        let mut words = self.step.word.to_owned();
+        let mut words = self.step.words();
         match self.step.client.map(|client| snapshot.client_name(client)) {
             None => words = format!("watcher: {words}"),
             Some(name) if Some(&name) != self.head.as_ref() => {
