@@ -84,8 +84,15 @@ pub(super) struct Legend<'a> {
     clients: &'a [&'a ClientLine],
     quorums: &'a Quorums<'a>,
     sides: &'a Sides,
-    /// The census, and the number of replicas that share a cell. A stack needs no counts.
-    counts: Option<(&'a Census, usize)>,
+    /// A stack needs no counts.
+    counts: Option<GridCounts<'a>>,
+}
+
+#[derive(Clone, Copy)]
+struct GridCounts<'a> {
+    census: &'a Census,
+    /// The number of replicas that share a cell.
+    members: usize,
 }
 
 /// The entries of a legend, each in the longest form that fits.
@@ -121,7 +128,7 @@ impl<'a> Legend<'a> {
 
     /// Adds what a grid needs: how many replicas hold each value, and who they are.
     pub(super) fn with_counts(mut self, census: &'a Census, members: usize) -> Self {
-        self.counts = Some((census, members));
+        self.counts = Some(GridCounts { census, members });
         self
     }
 
@@ -188,7 +195,7 @@ impl<'a> Legend<'a> {
         self.add_links(&mut entries);
         self.add_sides(&mut entries);
         self.add_quorums(&mut entries);
-        if let Some((census, members)) = self.counts {
+        if let Some(GridCounts { census, members }) = self.counts {
             self.add_counts(census, members, is_column, &mut entries);
             self.add_replicas(census, &mut entries);
         }

@@ -34,22 +34,24 @@ pub(super) struct PageAreas {
 }
 
 /// The rows that no part has taken yet.
-struct FreeRows(u16);
+struct FreeRows {
+    count: u16,
+}
 
 impl FreeRows {
     /// Raises `rows` towards `wanted`, as far as there are free rows.
     fn grow(&mut self, rows: &mut u16, wanted: u16) {
-        let more = wanted.saturating_sub(*rows).min(self.0);
+        let more = wanted.saturating_sub(*rows).min(self.count);
         *rows += more;
-        self.0 -= more;
+        self.count -= more;
     }
 
     /// Takes one row for a gap if one is free and `is_wanted`.
     fn gap(&mut self, is_wanted: bool) -> u16 {
-        if !is_wanted || self.0 == 0 {
+        if !is_wanted || self.count == 0 {
             return 0;
         }
-        self.0 -= 1;
+        self.count -= 1;
         1
     }
 }
@@ -59,7 +61,7 @@ impl PageRows {
     /// there are too few rows, the question and its choices come first. The last events get only
     /// the rows that are left over, because the picture shows them too.
     pub(super) fn divide(self, area: Rect) -> PageAreas {
-        let mut free = FreeRows(area.height);
+        let mut free = FreeRows { count: area.height };
         let mut rows = Self::default();
         free.grow(&mut rows.menu, self.menu.min(1));
         free.grow(&mut rows.prompt, self.prompt);

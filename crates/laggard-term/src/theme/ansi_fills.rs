@@ -55,7 +55,9 @@ pub(super) fn ansi_style(swatch: &Swatch, colours: &ValueColours, kind: ThemeKin
 
 /// Returns the squared distance between two colours in sRGB.
 fn distance(one: Rgb, other: Rgb) -> u32 {
-    let channels = [(one.0, other.0), (one.1, other.1), (one.2, other.2)];
+    let Rgb(red, green, blue) = one;
+    let Rgb(other_red, other_green, other_blue) = other;
+    let channels = [(red, other_red), (green, other_green), (blue, other_blue)];
     let squares = channels.map(|(one, other)| u32::from(one.abs_diff(other)).pow(2));
     squares.iter().sum()
 }

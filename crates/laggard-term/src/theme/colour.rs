@@ -152,10 +152,12 @@ impl Rgb {
             let sum = u16::from(own) * (100 - percent) + u16::from(other) * percent;
             u8::try_from(sum / 100).unwrap_or(u8::MAX)
         };
+        let Self(red, green, blue) = self;
+        let Self(other_red, other_green, other_blue) = other;
         Self(
-            mix(self.0, other.0),
-            mix(self.1, other.1),
-            mix(self.2, other.2),
+            mix(red, other_red),
+            mix(green, other_green),
+            mix(blue, other_blue),
         )
     }
 
