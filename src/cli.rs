@@ -4,6 +4,7 @@
 
 mod admin_code;
 mod args;
+mod command_group;
 mod config;
 mod error;
 mod export;

@@ -41,7 +41,7 @@ use self::{
     sweep::{CURES_HELP, SWEEP_HELP},
     with::WITH_HELP,
 };
-use super::{edition, help::CommandGroup};
+use super::{command_group::CommandGroup, edition};
 use crate::tui::ui::{Motion, Toggle, View};
 
 const SETTINGS_HELP: &str = "\

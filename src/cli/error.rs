@@ -12,8 +12,6 @@ use std::{
 
 use laggard_preset::problem::{DocumentErrors, RenderStyle};
 
-use super::output::print_error;
-
 /// The exit status for refused input or arguments.
 pub(super) const EXIT_REFUSED: u8 = 2;
 
@@ -53,11 +51,6 @@ impl CliError {
         Self::Document {
             report: format!("{}\n{advice}", render(errors).trim_end()),
         }
-    }
-
-    /// Prints the error to standard error.
-    pub(super) fn print(&self) {
-        print_error(&self.to_string());
     }
 }
 

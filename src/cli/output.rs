@@ -93,6 +93,13 @@ pub(super) fn print_error(text: &str) {
     let _ = write!(io::stderr(), "{text}{newline}");
 }
 
+impl CliError {
+    /// Prints the error to standard error.
+    pub(super) fn print(&self) {
+        print_error(&self.to_string());
+    }
+}
+
 /// Prints an error of a screen or server that was already running. Returns the exit status.
 pub(super) fn failure(error: &io::Error) -> u8 {
     print_error(&format!("laggard: {error}"));

@@ -13,7 +13,9 @@
 
 mod ask;
 mod cache;
+mod contents;
 mod course;
+mod output;
 mod state;
 mod words;
 
@@ -23,9 +25,9 @@ use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Headline};
 use laggard_preset::problem::quoted;
 use laggard_sim::NodeId;
 use laggard_support::text::pluralize;
+use output::{LineOutput, to_plain_text};
 pub use state::Repl;
 pub(super) use state::print_status;
-use state::{LineOutput, to_plain_text};
 use words::ReplCommand;
 
 use super::{

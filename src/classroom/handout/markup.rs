@@ -4,15 +4,15 @@ use laggard_explain::EventLine;
 use laggard_lab::Snapshot;
 use laggard_sim::scenario::PredictionChoice;
 use laggard_support::text::escape_xml;
-use laggard_term::{svg::light_still, theme::ThemeKind};
+use laggard_term::{
+    svg::light_still,
+    theme::{ColourDepth, Theme, ThemeKind},
+};
 use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr as _;
 
-use super::{
-    content::NarrationLine,
-    page::{describe_runs, fill_template, plates},
-};
-use crate::tui::plate::Plates;
+use super::content::NarrationLine;
+use crate::tui::plate::{Plates, describe_cluster};
 
 /// The language in which a sheet is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -159,6 +159,36 @@ impl Markup {
             Self::Html => escape_xml(&text.replace('\n', " ")),
         }
     }
+}
+
+/// Describes the cluster for screen readers, and the run that it is compared with, if there is one.
+pub(super) fn describe_runs(snapshot: &Snapshot) -> String {
+    let mut words = describe_cluster(snapshot);
+    if let Some(comparison) = &snapshot.comparison {
+        words.push("The other run:".into());
+        words.extend(describe_cluster(&comparison.other));
+    }
+    words.join(" ")
+}
+
+/// Replaces each `{{name}}` in the template. The parts may contain `{{`.
+pub(super) fn fill_template(template: &str, parts: &[(&str, String)]) -> String {
+    let mut text = String::new();
+    for piece in template.split("{{") {
+        let part = piece.split_once("}}").and_then(|(name, rest)| {
+            let (_, part) = parts.iter().find(|(known, _)| *known == name)?;
+            Some((part, rest))
+        });
+        match part {
+            Some((part, rest)) => text.extend([part, rest]),
+            None => text += piece,
+        }
+    }
+    text
+}
+
+pub(super) fn plates(kind: ThemeKind) -> Plates {
+    Plates::new(Theme::new(kind, ColourDepth::True))
 }
 
 /// Returns the picture as a Markdown code block, without empty rows above and below.

@@ -9,16 +9,16 @@ use laggard_sim::{RunPosition, SimDuration};
 use laggard_support::text::escape_xml;
 use laggard_term::{
     svg::{FrameSequence, ThemedFrame},
-    theme::{ColourDepth, Theme, ThemeKind},
+    theme::ThemeKind,
 };
 
 use super::{
     content::{AnsweredQuestion, HandoutContent, NarrationLine},
     frames::{moment_names, select_moments},
-    markup::Markup,
+    markup::{Markup, describe_runs, fill_template, plates},
     sheet::terms,
 };
-use crate::tui::plate::{Plates, describe_cluster};
+use crate::tui::plate::describe_cluster;
 
 /// The template. `{{name}}` marks the place of a part.
 const PAGE: &str = include_str!("page.html");
@@ -380,39 +380,9 @@ fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String 
     )
 }
 
-/// Describes the cluster for screen readers, and the run that it is compared with, if there is one.
-pub(super) fn describe_runs(snapshot: &Snapshot) -> String {
-    let mut words = describe_cluster(snapshot);
-    if let Some(comparison) = &snapshot.comparison {
-        words.push("The other run:".into());
-        words.extend(describe_cluster(&comparison.other));
-    }
-    words.join(" ")
-}
-
 /// Hides text that gives away an answer until the reader opens it.
 fn covered(html: &str) -> String {
     format!(
         "<details class=\"later\"><summary>Read this after you have answered</summary>{html}</details>"
     )
-}
-
-/// Replaces each `{{name}}` in the template. The parts may contain `{{`.
-pub(super) fn fill_template(template: &str, parts: &[(&str, String)]) -> String {
-    let mut text = String::new();
-    for piece in template.split("{{") {
-        let part = piece.split_once("}}").and_then(|(name, rest)| {
-            let (_, part) = parts.iter().find(|(known, _)| *known == name)?;
-            Some((part, rest))
-        });
-        match part {
-            Some((part, rest)) => text.extend([part, rest]),
-            None => text += piece,
-        }
-    }
-    text
-}
-
-pub(super) fn plates(kind: ThemeKind) -> Plates {
-    Plates::new(Theme::new(kind, ColourDepth::True))
 }

@@ -13,10 +13,7 @@ use std::{cell::Cell, mem, sync::Arc};
 use laggard_lab::{Laboratory, LaboratoryRequest, RequestResult, Snapshot, TimePrecision};
 use laggard_run::{CommandSource, check::Verdict};
 
-use super::{
-    state::{LineOutput, Repl},
-    words::parse_setting_change,
-};
+use super::{output::LineOutput, state::Repl, words::parse_setting_change};
 use crate::{
     presets::find_preset,
     tui::{

@@ -6,7 +6,7 @@ use laggard_explain::sentences::values_text;
 use laggard_lab::{Snapshot, TraceProgress, TraceStep, TraceTarget};
 use laggard_support::text::pluralize;
 
-use super::state::{LineOutput, describe_contents};
+use super::{contents::describe_contents, output::LineOutput};
 
 /// Prints a line for the cache and a line for each step, if the run has a cache.
 pub(super) fn print_cache(snapshot: &Snapshot, say: LineOutput<'_>) {

@@ -7,7 +7,10 @@ use laggard_run::script::{LessonPrompt, is_prompt};
 use laggard_sim::scenario::{Drawing, StepAction};
 use laggard_support::text::join;
 
-use super::state::{LineOutput, Repl, to_plain_text};
+use super::{
+    output::{LineOutput, to_plain_text},
+    state::Repl,
+};
 use crate::tui::{
     drawings::operation_sentences,
     save,

@@ -8,15 +8,15 @@ use laggard_lab::{
     ReplicaFreshness, Snapshot, StaleReadAction,
     sentences::{GOAL_MISSED, goal_reached_text},
 };
-use laggard_sim::{
-    DisplayNames, NodeId, Seed,
-    data::{KeyState, Version},
-    scenario::Scenario,
-};
+use laggard_sim::{NodeId, Seed, data::KeyState, scenario::Scenario};
 use laggard_support::text::{join, pluralize};
 use laggard_term::theme::{ASCII, ColourDepth, Theme, ThemeKind};
 
-use super::cache::print_cache;
+use super::{
+    cache::print_cache,
+    contents::{describe_contents, kept_losers},
+    output::LineOutput,
+};
 use crate::tui::{
     members::{is_future_owner, is_gone, membership_words},
     outage_label::OutageLabel,
@@ -74,28 +74,6 @@ pub(super) fn describe_attempt(snapshot: &Snapshot) -> Option<String> {
         GoalProgress::Missed => GOAL_MISSED.into(),
         GoalProgress::Reached(needed) => goal_reached_text(needed, attempt.goal.actions),
     })
-}
-
-/// A callback that receives the answer, one line at a time.
-pub(in crate::tui) type LineOutput<'a> = &'a mut dyn FnMut(&str);
-
-/// Removes control characters, and replaces the symbols that a screen reader cannot say with ASCII.
-pub(super) fn to_plain_text(text: &str) -> String {
-    let mut plain = String::new();
-    for character in text.chars() {
-        match character {
-            '→' => plain += "->",
-            '–' | '−' => plain += "-",
-            '×' => plain += "x",
-            '…' => plain += "...",
-            '·' => plain += ".",
-            '≤' => plain += "<=",
-            '≥' => plain += ">=",
-            control if control.is_control() => {}
-            other => plain.push(other),
-        }
-    }
-    plain
 }
 
 pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
@@ -233,13 +211,6 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     line
 }
 
-/// Returns the versions that lost a conflict but are still stored, except for tombstones.
-fn kept_losers(held: &KeyState) -> impl Iterator<Item = &Arc<Version>> {
-    held.hidden_versions()
-        .iter()
-        .filter(|version| !version.value.is_tombstone())
-}
-
 /// Counts the different values in these states. Each sibling and each stored loser counts as a
 /// value, and so does an empty state.
 fn count_values<'a>(states: impl Iterator<Item = &'a KeyState>) -> u64 {
@@ -253,25 +224,4 @@ fn count_values<'a>(states: impl Iterator<Item = &'a KeyState>) -> u64 {
         }
     }
     digests.len() as u64
-}
-
-/// Returns a phrase such as `holds figs (v3) and keeps the loser jam (v2)`.
-pub(super) fn describe_contents(held: &KeyState, names: &DisplayNames) -> String {
-    let name =
-        |version: &Arc<Version>| format!("{} ({})", version.value, names.version(version.name()));
-    let shown = held
-        .versions()
-        .iter()
-        .map(name)
-        .collect::<Vec<_>>()
-        .join(" and ");
-    match &kept_losers(held).map(name).collect::<Vec<_>>()[..] {
-        _ if held.is_empty() => "holds nothing".into(),
-        [] => format!("holds {shown}"),
-        [loser] => format!("holds {shown} and keeps the loser {loser}"),
-        losers => format!(
-            "holds {shown} and keeps the losers {}",
-            losers.join(" and ")
-        ),
-    }
 }

@@ -6,7 +6,7 @@ use laggard_sim::{NodeId, SimDuration, action::Command};
 use strum::VariantArray;
 use thiserror::Error;
 
-use super::state::{LineOutput, describe_replicas};
+use super::{output::LineOutput, state::describe_replicas};
 use crate::tui::{
     registry,
     registry::{Action, ActionGroup, KeymapLayer, TABLE},

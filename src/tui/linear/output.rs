@@ -1,0 +1,23 @@
+//! The lines that a session prints.
+
+/// A callback that receives the answer, one line at a time.
+pub(in crate::tui) type LineOutput<'a> = &'a mut dyn FnMut(&str);
+
+/// Removes control characters, and replaces the symbols that a screen reader cannot say with ASCII.
+pub(super) fn to_plain_text(text: &str) -> String {
+    let mut plain = String::new();
+    for character in text.chars() {
+        match character {
+            '→' => plain += "->",
+            '–' | '−' => plain += "-",
+            '×' => plain += "x",
+            '…' => plain += "...",
+            '·' => plain += ".",
+            '≤' => plain += "<=",
+            '≥' => plain += ">=",
+            control if control.is_control() => {}
+            other => plain.push(other),
+        }
+    }
+    plain
+}
