@@ -241,7 +241,7 @@ impl Session {
         if dependencies.is_empty() {
             return None;
         }
-        dependencies.sort_by_key(|version| version.id);
+        Version::sort_by_id(&mut dependencies);
         dependencies.dedup_by_key(|version| version.id);
         Some(Arc::new(dependencies))
     }

@@ -4,7 +4,7 @@ use std::{fmt, sync::Arc};
 
 use laggard_history::models::ConsistencyModel;
 use laggard_sim::{
-    ClientId, KeyId, NodeId, Probability, RunPosition, SimDuration, Simulation,
+    ClientId, KeyId, NodeId, Probability, RunPosition, SharedSort, SimDuration, Simulation,
     action::{
         Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, OperationKind,
         ReadCondition, ReplicaCondition,
@@ -469,7 +469,7 @@ fn same_values(versions: &[Arc<Version>], values: &[Value]) -> bool {
             .flat_map(Value::elements)
             .map(ToString::to_string)
             .collect();
-        texts.sort_unstable();
+        texts.shared_sort();
         texts
     };
     sorted(&mut versions.iter().map(|version| &version.value)) == sorted(&mut values.iter())

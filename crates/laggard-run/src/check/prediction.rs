@@ -12,7 +12,7 @@
 //! the order of a link.
 
 use laggard_sim::{
-    KeyId, NodeId, RandomPurpose, RandomStream, Seed, SimDuration, Simulation,
+    KeyId, NodeId, RandomPurpose, RandomStream, Seed, SharedSort, SimDuration, Simulation,
     action::{CountedReplicas, OperationKind, ReadTargets, RequiredResponses, WritePropagation},
     net::Network,
     protocol::{Placement, is_met, minimal_quorum, needs_replica_coordinator, owners},
@@ -189,7 +189,7 @@ impl StalenessForecast {
         let trials = (MAX_DRAWS / (4 * model.copies())).clamp(MIN_TRIALS, MAX_TRIALS);
         let visible = (0..trials as u64).map(|trial| Ok(model.trial(seed, trial)?.visible_after));
         let mut visible = visible.collect::<Result<Vec<SimDuration>, ForecastError>>()?;
-        visible.sort();
+        visible.sort_unstable();
         Ok(Self { visible })
     }
 
@@ -290,7 +290,7 @@ fn quorums_by_coordinator(
     let quorums = |here: NodeId| {
         let read = settings.block_for(settings.read_level, zone(here));
         let mut near = replicas.to_vec();
-        near.sort_by_key(|node| (*node != here, zone(*node) != zone(here)));
+        near.shared_sort_by_key(|node| (*node != here, zone(*node) != zone(here)));
         let read_targets = match asks {
             ReadTargets::All => near,
             ReadTargets::Exactly => minimal_quorum(read, &near, placement),
@@ -324,7 +324,7 @@ fn trial_result(
     answered: impl Fn(&[NodeId]) -> bool,
 ) -> Option<TrialResult> {
     let by_time = |mut of: Vec<(SimDuration, NodeId)>| {
-        of.sort();
+        of.sort_unstable();
         of.into_iter()
             .unzip::<SimDuration, NodeId, Vec<SimDuration>, Vec<NodeId>>()
     };

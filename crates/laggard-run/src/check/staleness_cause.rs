@@ -1,8 +1,8 @@
 //! Why a replica is stale: the writes that it misses, and what happened to the copies sent to it.
 
 use laggard_sim::{
-    BlockedBy, DropReason, KeyId, MessageId, NodeId, NodeStatus, PartitionId, SimTime, Simulation,
-    WriteId,
+    BlockedBy, DropReason, KeyId, MessageId, NodeId, NodeStatus, PartitionId, SharedSort, SimTime,
+    Simulation, WriteId,
     data::{Version, VersionName},
 };
 
@@ -142,7 +142,7 @@ pub fn trace_write(
             (message.id, arrives, obstacle)
         })
         .collect();
-    in_flight.sort_by_key(|(_, arrives, _)| *arrives);
+    in_flight.shared_sort_by_key(|(_, arrives, _)| *arrives);
 
     let waits = simulation
         .held_back(node)

@@ -1,8 +1,6 @@
 //! Chooses the number of decimals for times. Two are usual, but events less than 10 ms apart need
 //! three, or they would seem simultaneous.
 
-use std::collections::BTreeSet;
-
 use laggard_sim::{SimDuration, SimTime};
 
 const HUNDREDTH: SimDuration = SimDuration::millis(10);
@@ -39,7 +37,9 @@ impl TimePrecision {
 
     /// Works like [`Self::of`], for times in any order.
     pub fn of_unordered(times: impl IntoIterator<Item = SimTime>) -> Self {
-        Self::of(times.into_iter().collect::<BTreeSet<_>>())
+        let mut times: Vec<SimTime> = times.into_iter().collect();
+        times.sort_unstable();
+        Self::of(times)
     }
 
     /// Formats a time with this precision.

@@ -1,9 +1,9 @@
 //! A stable sort that is compiled once.
 //!
-//! The standard library compiles its sort anew for every closure, which adds several kilobytes of
-//! machine code for each call. The sort here orders indices through a trait object, so all callers
-//! share one copy. It is slower and it allocates, so the simulation's steps and the checkers'
-//! searches use the standard library's.
+//! The standard library compiles its sort anew for every closure. Each copy is about 12 kB of
+//! optimised code, which costs build time and enlarges the web page. The sort here orders indices
+//! through a trait object, so its many callers share one copy. It is slower and it allocates, so
+//! the simulation's frequent steps and the checkers' searches use the standard library's.
 
 use std::cmp::Ordering;
 
@@ -11,6 +11,14 @@ use std::cmp::Ordering;
 pub trait SharedSort<T> {
     /// Gives the same order as [`slice::sort_by`].
     fn shared_sort_by(&mut self, compare: impl Fn(&T, &T) -> Ordering);
+
+    /// Gives the same order as [`slice::sort`].
+    fn shared_sort(&mut self)
+    where
+        T: Ord,
+    {
+        self.shared_sort_by(T::cmp);
+    }
 
     /// Gives the same order as [`slice::sort_by_key`].
     fn shared_sort_by_key<K: Ord>(&mut self, key: impl Fn(&T) -> K) {

@@ -398,7 +398,7 @@ impl OrSet {
             .iter()
             .filter(|entry| !has(self, entry) && !seen.covers(entry.1));
         let mut kept: Vec<(Value, Dot)> = own.chain(others).cloned().collect();
-        kept.sort();
+        kept.sort_unstable();
         Self(kept)
     }
 }

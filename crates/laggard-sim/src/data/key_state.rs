@@ -19,7 +19,7 @@ use super::{
     CausalOrder, ConflictResolution, CrdtState, Dot, Version, VersionVector,
     conflicts::revision_order, siblings::SiblingSet,
 };
-use crate::base::{WriteId, mix};
+use crate::base::{SharedSort, WriteId, mix};
 
 /// The current versions of one key, at a replica or in a message.
 #[derive(Debug, Default)]
@@ -511,7 +511,7 @@ impl KeyState {
             .chain(other.versions())
             .cloned()
             .collect();
-        versions.sort_by_key(|version| version.id);
+        Version::sort_by_id(&mut versions);
         versions.dedup_by_key(|version| version.id);
         vector.join(&incoming);
         let merged = match versions.as_slice() {
@@ -559,10 +559,10 @@ impl KeyState {
         let mut all: Vec<Arc<Version>> = kept.into_iter().chain(added).cloned().collect();
         let mut shown = all.len();
         if conflicts == ConflictResolution::Winner {
-            all.sort_by(|one, other| revision_order(other, one));
+            all.shared_sort_by(|one, other| revision_order(other, one));
             shown = 1;
         } else {
-            all.sort_by_key(|version| version.id);
+            Version::sort_by_id(&mut all);
         }
         let over = replaced
             .first()

@@ -42,7 +42,7 @@ impl Value {
     /// Returns the set of `elements`, which may come in any order.
     pub fn set(elements: impl IntoIterator<Item = Self>) -> Self {
         let mut elements: Vec<Self> = elements.into_iter().collect();
-        elements.sort();
+        elements.sort_unstable();
         elements.dedup();
         Self::Set(elements.into())
     }

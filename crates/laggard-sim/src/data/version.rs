@@ -98,6 +98,11 @@ impl CausalOrder {
 }
 
 impl Version {
+    /// Sorts versions by the ids of their writes.
+    pub(crate) fn sort_by_id(versions: &mut [Arc<Self>]) {
+        versions.sort_by_key(|version| version.id);
+    }
+
     /// Returns a version without ancestors or dependencies.
     #[inline]
     pub fn new(id: WriteId, name: VersionName, value: Value, stamp: Timestamp, dot: Dot) -> Self {

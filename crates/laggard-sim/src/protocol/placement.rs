@@ -8,12 +8,12 @@
 //! This is Dynamo's preference list without virtual nodes. Placement per zone follows Cassandra's
 //! `NetworkTopologyStrategy`, which walks the ring of each data centre separately.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::sync::Arc;
 
 use super::{ActorIds, Members, Ring};
 use crate::{
     action::{ClusterSettings, Membership, quorum},
-    base::{KeyId, NodeId, ZoneId, mix},
+    base::{KeyId, NodeId, SharedSort, ZoneId, mix},
 };
 
 /// The zones of all replicas, and their tokens once the members have changed.
@@ -81,8 +81,9 @@ impl Topology {
     /// Creates a topology from the zone of each replica. Zones are numbered in the order of their
     /// names.
     pub fn new<'a>(zones: impl Iterator<Item = Option<&'a Arc<str>>> + Clone) -> Self {
-        let distinct_names: BTreeSet<&Arc<str>> = zones.clone().flatten().collect();
-        let zone_names: Vec<Arc<str>> = distinct_names.into_iter().cloned().collect();
+        let mut zone_names: Vec<Arc<str>> = zones.clone().flatten().cloned().collect();
+        zone_names.shared_sort();
+        zone_names.dedup();
 
         let mut members = vec![Vec::new(); zone_names.len()];
         let mut positions = Vec::new();

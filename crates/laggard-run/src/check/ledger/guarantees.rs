@@ -13,7 +13,7 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    ClientId, KeyId, NodeId, RunPosition, Simulation, WriteId,
+    ClientId, KeyId, NodeId, RunPosition, SharedSort, Simulation, WriteId,
     action::SessionGuarantee,
     data::{KeyState, Version},
 };
@@ -541,7 +541,7 @@ impl Ledger {
         }
         for past in self.clients.iter_mut().flat_map(|client| &mut client.pasts) {
             let mut entries = Vec::from(std::mem::take(&mut past.entries));
-            entries.sort_by_key(|entry| entry.number);
+            entries.shared_sort_by_key(|entry| entry.number);
             entries.dedup_by_key(|entry| entry.number);
             past.entries = entries
                 .split_off(entries.len().saturating_sub(MAX_PAST))

@@ -234,7 +234,7 @@ impl Ledger {
 
     /// Returns true if the replica has lost its disk at some time.
     pub fn lost_its_disk(&self, node: NodeId) -> bool {
-        self.disks_lost.contains(&node)
+        self.disks_lost.contains(node)
     }
 
     /// The lost writes that are still remembered.

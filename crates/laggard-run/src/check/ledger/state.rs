@@ -1,13 +1,10 @@
 //! The state of the ledger.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_sim::{
-    ChunkedList, ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration,
-    SimTime, Simulation, WriteId,
+    ChunkedList, ClientId, KeyId, NodeId, NodeSet, OperationId, OperationTable, RunPosition,
+    SimDuration, SimTime, Simulation, WriteId,
     action::SharedOperation,
     data::{KeyState, Version, VersionName},
 };
@@ -55,7 +52,7 @@ pub struct Ledger {
     /// `None` until an attempt of a write fails that its client will repeat.
     pub(super) retried: Option<Arc<RetriedWrites>>,
     pub(super) updates: Updates,
-    pub(super) disks_lost: BTreeSet<NodeId>,
+    pub(super) disks_lost: NodeSet,
     /// The latest outage of each replica that has been down.
     pub(super) outages: BTreeMap<NodeId, Outage>,
     pub(super) turning_points: ChunkedList<TurningPoint, 16>,
@@ -209,7 +206,7 @@ impl Ledger {
             rival_writes: Vec::new(),
             retried: None,
             updates: Updates::default(),
-            disks_lost: BTreeSet::new(),
+            disks_lost: NodeSet::default(),
             outages: BTreeMap::new(),
             turning_points: ChunkedList::of_newest(MAX_TURNING_POINTS),
             times_to_consistency: ChunkedList::of_newest(MAX_TIMES),

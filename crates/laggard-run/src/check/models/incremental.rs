@@ -9,7 +9,9 @@ use laggard_history::models::{
     ConsistencyModel, OrderSearchResult, RegisterHistory, RegisterOperation, SmallestK,
     UnknownAtomicity, decide, smallest_k,
 };
-use laggard_sim::{KeyId, RunPosition, Simulation, action::SessionGuarantee, data::ValueKind};
+use laggard_sim::{
+    KeyId, RunPosition, SharedSort, Simulation, action::SessionGuarantee, data::ValueKind,
+};
 use strum::VariantArray;
 
 use super::checkable_history::{CheckableHistory, STEPS_TO_SHRINK};
@@ -416,7 +418,7 @@ impl ConsistencyChecker {
         }
         let linearizable = self.check_linearizable(&judged, checkable);
         let verdict = |checked: &CheckedKey| Self::atomicity_verdict(checked, checkable);
-        judged.sort_by_key(|(key, k, _)| (std::cmp::Reverse(k.unwrap_or(MAX_K + 1)), *key));
+        judged.shared_sort_by_key(|(key, k, _)| (std::cmp::Reverse(k.unwrap_or(MAX_K + 1)), *key));
         let mut verdicts = vec![linearizable];
         verdicts.extend(judged.iter().take(MAX_KEYS).map(verdict));
         verdicts

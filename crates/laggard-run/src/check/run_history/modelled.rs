@@ -20,7 +20,7 @@ use laggard_history::{
     HistoryOutcome, HistoryValue, ObjectModel, Phase, RecordedOperation, SourceLines,
 };
 use laggard_sim::{
-    ClientId, KeyId, OperationId, SimTime, Simulation,
+    ClientId, KeyId, OperationId, SharedSort, SimTime, Simulation,
     action::KeyOperation,
     data::{CrdtUpdate, Value, ValueKind},
 };
@@ -182,7 +182,7 @@ impl RunHistory {
                     .map(|at| event(at, Phase::Return(outcome), result)),
             );
         }
-        events.sort_by_key(|event| {
+        events.shared_sort_by_key(|event| {
             (
                 event.order,
                 event.op.is_some() && event.kind != Phase::Invoke,

@@ -1,7 +1,7 @@
 //! Queries about replica sets for the simulation: the state of each member, and whether a message
 //! brings new data.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::sync::Arc;
 
 use super::{
     ConnectionState, ENTRY_BYTES, MemberRole, MemberState, RegionMessage, ReplicaSetMember,
@@ -153,10 +153,12 @@ impl Simulation {
 
     fn connected_replicas(&self, member: &ReplicaSetMember) -> ConnectedReplicas {
         let running = member.running_resyncs.iter().map(|resync| &resync.link);
-        let syncing: BTreeSet<NodeId> = running
+        let mut syncing: Vec<NodeId> = running
             .chain(&member.awaiting_full_resync)
             .map(|link| link.node)
             .collect();
+        syncing.sort_unstable();
+        syncing.dedup();
         let followers = member.followers.iter().filter(|follower| {
             let silence = self.position().time.since(follower.last_heard);
             let timeout = self.settings().protocol.connection_timeout();
@@ -167,7 +169,7 @@ impl Simulation {
             .filter(|node| !syncing.contains(node));
         ConnectedReplicas {
             online: online.collect(),
-            syncing: syncing.into_iter().collect(),
+            syncing,
         }
     }
 

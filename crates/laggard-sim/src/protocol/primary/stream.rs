@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use crate::{
     action::{FailoverMode, ProtocolPolicy as _, majority},
-    base::{NodeId, SimDuration, SimTime},
+    base::{NodeId, SharedSort, SimDuration, SimTime},
     data::Version,
 };
 
@@ -272,7 +272,7 @@ impl ReplicaSetMember {
             has_acked: false,
             last_heard: ctx.now(),
         });
-        self.followers.sort_by_key(|follower| follower.node);
+        self.followers.shared_sort_by_key(|follower| follower.node);
         // The new follower does not know the commit point yet.
         self.mongo.announced = None;
     }

@@ -14,7 +14,7 @@ use super::{
     replica::{CommitStage, PendingCommit, StandbyLink, UnflushedWrite},
 };
 use crate::{
-    base::{OperationId, RandomPurpose, Seed, SimDuration},
+    base::{OperationId, RandomPurpose, Seed, SharedSort, SimDuration},
     data::{KeyState, Value, Version},
     protocol::{
         ClientRequest, OperationOutcome,
@@ -341,7 +341,7 @@ impl SqlServer {
             .filter(|link| required > 0 && names.rank(link.standby).is_some())
             .collect();
         if names.selection == StandbySelection::First {
-            links.sort_by_key(|link| names.rank(link.standby));
+            links.shared_sort_by_key(|link| names.rank(link.standby));
             links.truncate(required);
         }
         links

@@ -18,7 +18,7 @@ use super::{
     policy::{EtcdReach, PatroniRules, PatroniSyncMode, SqlPolicy},
     replica::{CopyKind, MemberPoll, StandbyLink},
 };
-use crate::base::{NodeId, SimDuration};
+use crate::base::{NodeId, SharedSort, SimDuration};
 
 /// Patroni waits this long for the answer of another member (Patroni rule 1).
 const POLL_TIMEOUT: SimDuration = SimDuration::secs(2);
@@ -294,7 +294,7 @@ impl SqlServer {
             chosen.sort_unstable();
         } else {
             // One standby is enough, and the current one is preferred.
-            chosen.sort_by_key(|node| (!self.patroni.standbys.contains(node), *node));
+            chosen.shared_sort_by_key(|node| (!self.patroni.standbys.contains(node), *node));
             chosen.truncate(1);
         }
         if chosen != self.patroni.standbys {

@@ -12,7 +12,7 @@ use std::{cmp::Reverse, mem};
 
 use super::{IdleMessage, IdleTraffic, IsDispensable};
 use crate::{
-    base::{Growth, MessageId, ProgressVisitor, SimDuration, SimTime},
+    base::{Growth, MessageId, ProgressVisitor, SharedSort, SimDuration, SimTime},
     protocol::{DropReason, EventKind},
     sim::{
         EventQueue, Fact, Simulation, network::index::LazyMessageIndex, simulation::ScheduledEvent,
@@ -406,8 +406,8 @@ impl<'a> Cycle<'a> {
 
         // Timers of the same instant fire in the order in which they were set, so those that have
         // waited longest come first.
-        unmoved.sort_by_key(|timer| timer.rank);
-        moved.sort_by_key(|(interval, ..)| Reverse(*interval));
+        unmoved.shared_sort_by_key(|timer| timer.rank);
+        moved.shared_sort_by_key(|(interval, ..)| Reverse(*interval));
         for timer in unmoved {
             simulation.queue.push(timer.due, timer.event.clone());
         }

@@ -197,7 +197,7 @@ impl ReplicaSetMember {
             contents.retain(|version| version.key != entry.version.key);
             contents.extend(entry.replaced.clone());
         }
-        contents.sort_by_key(|version| version.id);
+        Version::sort_by_id(&mut contents);
         contents.into()
     }
 
