@@ -59,11 +59,14 @@ fn a_range_has_each_of_its_values_once_and_their_chances_add_up() {
         ("{first: 2, of: $side}", 1),
     ] {
         let values = values(&yaml(range), &scope()).expect(range);
-        let mut texts: Vec<String> = values.iter().map(|it| inline(&it.value)).collect();
+        let mut texts: Vec<String> = values
+            .iter()
+            .map(|weighted| inline(&weighted.value))
+            .collect();
         texts.sort();
         texts.dedup();
         assert_eq!((values.len(), texts.len()), (count, count), "{range}");
-        let sum: f64 = values.iter().map(|it| it.probability).sum();
+        let sum: f64 = values.iter().map(|weighted| weighted.probability).sum();
         assert!((sum - 1.0).abs() < 1e-9, "{range}");
     }
 }

@@ -697,7 +697,7 @@ script:
         ];
         let path = "script.1.write.value=7";
         let at_once = with(&[inserted[0], inserted[1], path]).expect("a preset");
-        let in_turn = with(&inserted).and_then(|it| it.with_changes(&[path.to_owned()]));
+        let in_turn = with(&inserted).and_then(|changed| changed.with_changes(&[path.to_owned()]));
         let in_turn = in_turn.expect("a preset");
 
         assert_eq!(at_once.text, in_turn.text);

@@ -3,7 +3,10 @@
 use crate::played::Operation;
 
 pub(crate) fn strongest_model(history: &[Operation]) -> String {
-    assert!(history.iter().all(|it| it.value.is_some()), "{history:?}");
+    assert!(
+        history.iter().all(|operation| operation.value.is_some()),
+        "{history:?}"
+    );
     let all: Vec<_> = history.iter().collect();
     if can_order(&[], &all, &Operation::ends_before) {
         "linearizable".into()
@@ -20,7 +23,7 @@ fn is_causal(history: &[Operation]) -> bool {
     history.iter().all(|own| {
         let view: Vec<_> = history
             .iter()
-            .filter(|it| !it.is_read || it.client == own.client)
+            .filter(|other| !other.is_read || other.client == own.client)
             .collect();
         can_order(&[], &view, &|first, second| causes(history, first, second))
     })
@@ -49,7 +52,9 @@ fn can_order(
     for index in 0..rest.len() {
         let mut later = rest.to_vec();
         let next = later.remove(index);
-        let latest = done.iter().rfind(|it| !it.is_read && it.key == next.key);
+        let latest = done
+            .iter()
+            .rfind(|earlier| !earlier.is_read && earlier.key == next.key);
         let stored = latest.map_or(Some("0"), |write| write.value.as_deref());
         if next.is_read && next.value.as_deref() != stored {
             continue;

@@ -25,7 +25,7 @@ impl Operation {
         let value = match (&*operation.act, &operation.answer) {
             (KeyOperation::Write { value, .. }, Some(OperationOutcome::Written(_))) => Some(value),
             (_, Some(OperationOutcome::Found(state))) => {
-                state.versions().first().map(|it| &it.value)
+                state.versions().first().map(|version| &version.value)
             }
             _ => None,
         };
@@ -61,11 +61,17 @@ impl Played {
     }
 
     pub(crate) fn last_read(&self) -> &Operation {
-        self.operations.iter().rfind(|it| it.is_read).unwrap()
+        self.operations
+            .iter()
+            .rfind(|operation| operation.is_read)
+            .unwrap()
     }
 
     pub(crate) fn last_write(&self) -> &Operation {
-        self.operations.iter().rfind(|it| !it.is_read).unwrap()
+        self.operations
+            .iter()
+            .rfind(|operation| !operation.is_read)
+            .unwrap()
     }
 
     /// Returns whether the last read misses the last write, which was acknowledged before it began.

@@ -25,7 +25,9 @@ impl<'a> Words<'a> {
     pub(crate) fn all<const COUNT: usize>(self, pattern: &str) -> [&'a str; COUNT] {
         let regex = Regex::new(pattern).unwrap();
         let matches = regex.captures_iter(self.0);
-        let groups: Vec<_> = matches.map(|it| it.get(1).unwrap().as_str()).collect();
+        let groups: Vec<_> = matches
+            .map(|captures| captures.get(1).unwrap().as_str())
+            .collect();
         groups.try_into().expect(self.0)
     }
 
@@ -39,7 +41,7 @@ impl<'a> Words<'a> {
 
     /// Returns all numbers that are not part of a name.
     pub(crate) fn numbers<const COUNT: usize>(self) -> [i32; COUNT] {
-        self.all(r"\b(\d+)\b").map(|it| it.parse().unwrap())
+        self.all(r"\b(\d+)\b").map(|digits| digits.parse().unwrap())
     }
 
     /// Returns the length of a list such as "Oslo, Lima and Rome".
