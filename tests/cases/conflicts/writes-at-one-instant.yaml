@@ -7,3 +7,4 @@ script:
   - until: converged
   - read: {key: x, at: b}
     claim: {read: last, returns: 2}
+expect: [{history: linearizable}, {stale_reads: 0}, {not: {violated: read_your_writes}}]

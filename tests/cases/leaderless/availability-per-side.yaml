@@ -13,3 +13,4 @@ script:
   - read: {by: few, key: x}
   - pause: 1s
 expect: [{timed_out: 2}, {refused: 0}, {stale_reads: 0}]
+# says: 3 of 3 on the side of a and b, 0 of 2 on the side of c

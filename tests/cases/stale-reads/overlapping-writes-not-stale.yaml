@@ -15,3 +15,4 @@ script:
   - pause: 1h
   - read: {by: three, key: x}
 expect: [{stale_reads: 0}, {lost_writes: 1}]
+# never says: STALE

@@ -1,0 +1,10 @@
+title: A promoted MongoDB member that lacks a majority write is not elected
+system: mongodb
+script:
+  - isolate: b
+  - write: {key: order, value: paid}
+  - until: {write: last, outcome: ok}
+  - heal: all
+  - promote: b
+  - pause: 25s
+expect: [{primary: a}, {lost_writes: 0}, {replica: b, key: order, holds: paid}]

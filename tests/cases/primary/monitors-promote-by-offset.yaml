@@ -1,0 +1,9 @@
+title: Of replicas with equal priorities, monitors promote the one with the most of the log
+cluster: {replication: {primary: {failover: {after: 5s, quorum: 2}}}}
+network: {latency: 20ms}
+script:
+  - {partition: {from: a, to: b}, after: 3s}
+  - write: {key: x, value: 2}
+  - {pause: 1500ms, claim: {all: [{replica: b, key: x, holds: ~}, {replica: c, key: x, holds: 2}]}}
+  - freeze: a
+  - {until: {any: [{primary: b}, {primary: c}]}, claim: {primary: c}}

@@ -1,0 +1,8 @@
+title: A member that elects its primary gets the initial values after it has lost its disk
+cluster: {replication: {primary: {election: members}}}
+data: {stock: 5}
+script:
+  - destroy: b
+  - restart: b
+  - {until: {replica: b, key: stock, holds: 5}, within: 10s}
+expect: [converged]
