@@ -12,28 +12,23 @@ mod clocks;
 mod cluster;
 mod committed_reads;
 mod conflicts;
-mod coordination;
 mod couchdb;
-mod elected_primary;
 mod expiry;
+mod failover;
 mod frozen;
 mod initial_values;
 mod joining;
-mod level_any;
 mod level_changes;
 mod members;
 mod misses;
 mod mongodb;
 mod one_log;
-mod primary;
 mod real_systems;
-mod refused_reads;
 mod regions;
 mod relayed_reads;
 mod repair;
 mod retries;
 mod routes;
-mod sessions;
 mod spreading;
 mod stories;
 mod support;
@@ -46,17 +41,12 @@ use laggard_testkit::repository;
 
 #[test]
 fn every_scenario_is_found_by_its_number() {
-    let sources = [
-        include_str!("scenarios/conflicts.rs"),
-        include_str!("scenarios/coordination.rs"),
-        include_str!("scenarios/primary.rs"),
-        include_str!("scenarios/sessions.rs"),
-    ];
+    let source = include_str!("scenarios/conflicts.rs");
     let cases = case_file_names();
     for number in 1..=18 {
         let name = format!("scenario_{number:02}");
         let test = format!("fn {name}_");
-        let has_test = sources.iter().any(|source| source.contains(&test));
+        let has_test = source.contains(&test);
         let has_case = cases.iter().any(|case| case.starts_with(&name));
         assert!(has_test || has_case, "nothing is named {name}");
     }

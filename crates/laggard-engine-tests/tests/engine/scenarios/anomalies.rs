@@ -10,6 +10,7 @@ use laggard_sim::{
         MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads,
     },
 };
+use laggard_testkit::preset_text;
 
 use crate::scenarios::support::play;
 
@@ -49,7 +50,7 @@ fn anomalies(report: &RunReport) -> Vec<(AnomalyKind, String, Option<WriteId>)> 
 
 #[test]
 fn a_seat_that_is_sold_on_both_sides_of_a_partition_is_lost_and_nothing_that_is_read_shows_it() {
-    let report = play(include_str!("../../../../../presets/split-brain.yaml"));
+    let report = play(preset_text("split-brain"));
     let holds = vec![
         Guarantee(ReadYourWrites),
         Guarantee(MonotonicWrites),
@@ -79,7 +80,7 @@ fn a_seat_that_is_sold_on_both_sides_of_a_partition_is_lost_and_nothing_that_is_
 
 #[test]
 fn two_primaries_of_one_set_are_a_split_brain() {
-    let report = play(include_str!("../../../../../presets/redis-failover.yaml"));
+    let report = play(preset_text("redis-failover"));
     let holds = vec![
         Guarantee(MonotonicWrites),
         VerdictSubject::StaleReads,

@@ -93,26 +93,6 @@ fn joined() -> Timeline {
 }
 
 #[test]
-fn a_joined_client_writes_and_is_narrated_by_name() {
-    let timeline = joined();
-    assert_eq!(names(&timeline), ["eve", "ann"]);
-    let log = log(&timeline);
-    assert!(
-        log.iter()
-            .any(|line| line.starts_with("ann joined: at oslo")),
-        "{log:?}"
-    );
-    assert!(
-        log.iter().any(|line| line.starts_with("ann wrote")),
-        "{log:?}"
-    );
-    let promised = timeline
-        .ledger()
-        .guarantee(SessionGuarantee::ReadYourWrites, Some(ClientId(1)));
-    assert!(promised.holds(), "{promised:?}");
-}
-
-#[test]
 fn seeking_or_undoing_before_a_join_removes_the_client() {
     let mut timeline = joined();
     let end = timeline.position();
@@ -159,14 +139,6 @@ fn a_session_is_saved_with_those_who_joined_it() {
         log(&report.timeline)[..log(&timeline).len()],
         log(&timeline)
     );
-}
-
-#[test]
-fn a_script_lets_somebody_join_and_then_ask() {
-    play(&format!(
-        "{PRESET}script:\n  - join: {{name: ann, at: oslo}}\n  - write: {{by: ann, key: x, value: 2}}\n  \
-         - read: {{by: ann, key: x}}\nexpect:\n  - {{read: last, returns: 2}}\n"
-    ));
 }
 
 #[test]

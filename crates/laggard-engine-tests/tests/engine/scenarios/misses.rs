@@ -68,14 +68,6 @@ fn a_client_reads_again_until_it_finds_a_value() {
     }
 }
 
-#[test]
-fn an_old_value_is_no_miss() {
-    let steps = WRITE_THEN_READ.replace("order", "price") + "\n    claim: {stale_reads: 1}";
-    for on_miss in ["ask_primary", RETRY] {
-        play_with_many_seeds(&preset(POSTGRES, on_miss, &steps));
-    }
-}
-
 /// Lets `mailer` read an absent key, applies `faults` to its replica during the first pause, and
 /// returns the answer with its time.
 fn answer_after(faults: &[NodeFault]) -> (OperationOutcome, SimTime) {

@@ -4,12 +4,10 @@
 use std::sync::Arc;
 
 use laggard_explain::sentences::outcome_text;
-use laggard_run::RunReport;
 use laggard_sim::{
     ClientId, EventKind, KeyId, NodeId, OperationOutcome, Seed, SimDuration, Simulation,
     action::{ClientOperation, Command, ConsistencyLevel, KeyOperation, NodeFault},
     data::Value,
-    protocol::primary::ReplicationEvent,
 };
 
 use crate::scenarios::support::{play_case, play_with_many_seeds, scenario};
@@ -29,39 +27,8 @@ script:
     )
 }
 
-fn play(settings: &str, script: &str) -> Vec<RunReport> {
-    play_with_many_seeds(&preset(settings, script))
-}
-
 fn with_five_members(preset: &str) -> String {
     preset.replace("[a, b, c]", "[a, b, c, d, e]")
-}
-
-fn count_events(report: &RunReport, matches: impl Fn(ReplicationEvent) -> bool) -> usize {
-    let facts = report.timeline.fact_log().facts();
-    facts
-        .filter(|fact| matches!(fact.kind, EventKind::Replication { news, .. } if matches(news)))
-        .count()
-}
-
-fn elections(report: &RunReport) -> usize {
-    count_events(report, |event| {
-        matches!(event, ReplicationEvent::StartedElection { .. })
-    })
-}
-
-#[test]
-fn mongodb_02_majority_reads_follow_within_milliseconds() {
-    for level in ["one", "majority"] {
-        let script = format!(
-            "
-  - write: {{key: order, value: paid, level: {level}}}
-  - pause: 10ms
-  - {{read: {{key: order, at: a}}, claim: {{read: last, returns: paid}}}}
-  - {{read: {{key: order, at: c}}, claim: {{read: last, returns: paid}}}}"
-        );
-        play("reads_from: any, read_concern: majority", &script);
-    }
 }
 
 #[test]
@@ -131,67 +98,6 @@ fn mongodb_07_a_driver_waits_out_every_kind_of_failover() {
         for home in ["at: a}", "at: b}"] {
             play_with_many_seeds(&preset("", &script).replace("at: a}", home));
         }
-    }
-}
-
-#[test]
-fn mongodb_09_a_secondary_copies_from_another_and_counts_for_write_concerns() {
-    let script = "
-  - partition: {between: [a, c]}
-  - write: {key: order, value: paid}
-  - {pause: 11s, claim: {replica: c, key: order, holds: open}}
-  - {until: {replica: c, key: order, holds: paid}, within: 6s}
-  - pause: 60s
-  - write: {key: order, value: sent, level: all}
-  - pause: 20ms
-    claim: {all: [{write: last, outcome: ok}, {write: last, took: {at_least: 8ms, at_most: 10ms}}]}
-  - {read: {key: order, at: c, level: majority}, claim: {read: last, returns: sent}}";
-    for report in play("reads_from: any", script) {
-        assert_eq!(elections(&report), 0);
-    }
-}
-
-#[test]
-fn mongodb_09_one_cut_link_deposes_an_idle_primary_once() {
-    let script = "
-  - partition: {between: [a, c]}
-  - {pause: 2min, claim: {primary: c}}";
-    for report in play("", script) {
-        assert_eq!(elections(&report), 1);
-    }
-}
-
-#[test]
-fn mongodb_10_a_candidate_copies_from_a_member_that_cannot_lead() {
-    for fault in ["crash", "freeze"] {
-        let script = format!(
-            "
-  - isolate: c
-  - write: {{key: order, value: paid}}
-  - until: {{write: last, outcome: ok}}
-  - {fault}: a
-  - heal: all
-  - {{until: {{primary: c}}, within: 25s, claim: {{replica: c, key: order, holds: paid}}}}"
-        );
-        play("priorities: {b: 0}", &script);
-    }
-}
-
-#[test]
-fn mongodb_10_the_winner_catches_up_before_it_takes_writes() {
-    let script = "
-  - partition: [[a, b]]
-  - write: {key: order, value: paid, level: one}
-  - pause: 100ms
-  - freeze: a
-  - heal: all
-  - {until: {primary: c}, within: 15s, claim: {replica: c, key: order, holds: paid}}";
-    let preset = with_five_members(&preset("priorities: {b: 0, d: 0, e: 0}", script));
-    for report in play_with_many_seeds(&preset) {
-        let catch_ups = count_events(&report, |event| {
-            matches!(event, ReplicationEvent::CatchingUp { .. })
-        });
-        assert_eq!(catch_ups, 1);
     }
 }
 

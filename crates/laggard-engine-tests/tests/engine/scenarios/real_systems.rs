@@ -11,16 +11,17 @@ use laggard_sim::{
     protocol::primary::{ReplicationEvent, Resync},
 };
 
-use crate::scenarios::support::scenario;
+use crate::scenarios::support::{case_text, scenario};
 
 const SEEDS: u64 = 20;
 
-fn play(yaml: &str, seed: u64) -> RunReport {
-    let report = laggard_explain::run(&Arc::new(scenario(yaml)), Seed(seed), |_, _| {});
+fn play(case: &str, seed: u64) -> RunReport {
+    let scenario = Arc::new(scenario(&case_text(case)));
+    let report = laggard_explain::run(&scenario, Seed(seed), |_, _| {});
     assert_eq!(
         report.exit_code(),
         0,
-        "seed {seed} of\n{yaml}\n{:#?}",
+        "seed {seed} of {case}: {:#?}",
         report.findings
     );
     report
@@ -43,25 +44,13 @@ fn resyncs(report: &RunReport, node: NodeId) -> Vec<Resync> {
 fn redis_sends_everything_where_offsets_have_moved_on_and_nothing_where_the_connection_lives() {
     let r1 = NodeId(0);
     let r2 = NodeId(1);
-    for (preset, node, expected) in [
-        (
-            include_str!("../../../../../tests/cases/redis/append-only-restart.yaml"),
-            r2,
-            &[Resync::Full][..],
-        ),
-        (
-            include_str!("../../../../../tests/cases/redis/idle-old-primary.yaml"),
-            r1,
-            &[Resync::Full],
-        ),
-        (
-            include_str!("../../../../../tests/cases/redis/late-after-a-cut.yaml"),
-            r2,
-            &[],
-        ),
+    for (case, node, expected) in [
+        ("redis/append-only-restart", r2, &[Resync::Full][..]),
+        ("redis/idle-old-primary", r1, &[Resync::Full]),
+        ("redis/late-after-a-cut", r2, &[]),
     ] {
         for seed in 0..SEEDS {
-            assert_eq!(resyncs(&play(preset, seed), node), expected, "{preset}");
+            assert_eq!(resyncs(&play(case, seed), node), expected, "{case}");
         }
     }
 }
@@ -70,9 +59,9 @@ fn redis_sends_everything_where_offsets_have_moved_on_and_nothing_where_the_conn
 /// caught up.
 #[test]
 fn redis_writers_wait_about_a_second_for_the_next_report_of_the_new_primary() {
-    let preset = include_str!("../../../../../tests/cases/redis/handed-over.yaml");
+    let case = "redis/handed-over";
     let took_over = |seed| {
-        let report = play(preset, seed);
+        let report = play(case, seed);
         let rises = |kind: &EventKind| {
             matches!(
                 kind,

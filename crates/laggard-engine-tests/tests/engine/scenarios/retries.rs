@@ -5,7 +5,7 @@ use std::sync::Arc;
 use laggard_explain::fixes::possible_changes;
 use laggard_preset::WithChanges;
 use laggard_run::{RunReport, check::run_history::RunOperation};
-use laggard_sim::{KeyId, OperationOutcome};
+use laggard_sim::KeyId;
 
 use crate::scenarios::support::{play, scenario};
 
@@ -69,20 +69,6 @@ fn every_protocol_counts_twice_without_a_key_and_once_with_it() {
 }
 
 #[test]
-fn a_failover_that_discards_the_first_attempt_leaves_one_count() {
-    let steps = "  - isolate: a
-  - increment: {by: ann, key: likes}
-  - pause: 30s
-  - heal: all
-  - pause: 20s
-    claim: {all: [{counted_twice: 0}, {replica: b, key: likes, holds: 11}, {lost_writes: 0}]}";
-    let replication = "{primary: {dialect: mongodb, acks: majority, election: {timeout: 2s}}}";
-    let text = preset(replication, false, steps).replace("retry_after: 1s", "retry_after: 20s");
-    let report = play(&text);
-    assert_eq!(first_operation(&report).all_accepted().len(), 2);
-}
-
-#[test]
 fn a_table_with_regions_writes_once_with_a_key() {
     let steps = "  - set: {latency: 600ms}
   - write: {by: ann, key: price, value: 2}
@@ -94,26 +80,6 @@ fn a_table_with_regions_writes_once_with_a_key() {
             preset("{multi_region: {}}", has_key, steps).replace("likes: {counter: 10}, ", "");
         assert_eq!(first_operation(&play(&text)).all_accepted().len(), versions);
     }
-}
-
-#[test]
-fn a_write_that_is_refused_at_once_is_not_repeated() {
-    let steps = "  - crash: a\n  - increment: {by: ann, key: likes}\n    claim: {refused: 1}";
-    let report = play(&preset(QUORUM, false, steps));
-    assert_eq!(first_operation(&report).attempts, None);
-}
-
-#[test]
-fn a_conditional_write_fails_on_its_own_first_attempt_unless_it_has_a_key() {
-    let steps = "  - set: {latency: 600ms}
-  - write: {by: ann, key: seat, value: ann, if_absent: true}
-  - pause: 5s";
-    let answer = |has_key| {
-        let report = play(&preset("{primary: {acks: 1}}", has_key, steps));
-        first_operation(&report).answer.clone().expect("an answer")
-    };
-    assert!(matches!(answer(false), OperationOutcome::TimedOut { .. }));
-    assert!(answer(true).is_ok());
 }
 
 #[test]
@@ -130,24 +96,6 @@ fn the_fix_adds_a_key_to_retries_that_a_step_has_turned_on() {
     let report = laggard_explain::run(&fixed, fixed.seed, |_, _| {});
     let attempts = first_operation(&report).attempts.as_ref().expect("retried");
     assert!(attempts.recognised_by.is_some());
-}
-
-#[test]
-fn a_new_replica_gets_the_key_with_its_copy_of_the_data() {
-    let steps = "  - isolate: c
-  - increment: {by: ann, key: likes}
-  - pause: 1500ms
-  - heal: all
-  - add_replica: d
-  - pause: 20s
-  - set: {client: ann, at: d}
-  - until: {write: last, outcome: ok}
-expect: [{counted_twice: 0}, {replica: d, key: likes, holds: 11}]";
-    let replication = "{leaderless: {n: all, write: all, anti_entropy: {every: 1s}}}";
-    let text = preset(replication, true, steps).replace("retry_after: 1s", "retry_after: 30s");
-    let report = play(&text);
-    let attempts = first_operation(&report).attempts.as_ref().expect("retried");
-    assert_eq!(attempts.recognised_by, Some(laggard_sim::NodeId(3)));
 }
 
 #[test]

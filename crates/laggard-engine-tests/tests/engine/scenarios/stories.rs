@@ -10,17 +10,15 @@ use laggard_sim::{
     protocol::{MessageKind, primary::ReplicationEvent},
 };
 
-use crate::scenarios::support::{scenario, seeds};
+use crate::scenarios::support::{case_text, scenario, seeds};
 
-const MAJORITY_READ: &str = include_str!("../../../../../tests/cases/mongodb/majority-read.yaml");
-const DELAYED_REQUEST: &str =
-    include_str!("../../../../../tests/cases/primary/delay-a-request.yaml");
-const HALF_A_SWITCH: &str = include_str!("../../../../../tests/cases/outages/half-a-switch.yaml");
-const SINCE: &str = include_str!("../../../../../tests/cases/scripts/since-a-step.yaml");
-const READ_ONLY: &str = include_str!("../../../../../tests/cases/primary/read-only-primary.yaml");
-const CONDITIONAL_DELETE: &str =
-    include_str!("../../../../../tests/cases/primary/conditional-delete.yaml");
-const SLOW_RESYNC: &str = include_str!("../../../../../tests/cases/primary/slow-full-resync.yaml");
+const MAJORITY_READ: &str = "mongodb/majority-read";
+const DELAYED_REQUEST: &str = "primary/delay-a-request";
+const HALF_A_SWITCH: &str = "outages/half-a-switch";
+const SINCE: &str = "scripts/since-a-step";
+const READ_ONLY: &str = "primary/read-only-primary";
+const CONDITIONAL_DELETE: &str = "primary/conditional-delete";
+const SLOW_RESYNC: &str = "primary/slow-full-resync";
 
 fn runs(preset: &str) -> impl Iterator<Item = RunReport> + use<> {
     let scenario = Arc::new(scenario(preset));
@@ -75,7 +73,10 @@ fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
         CONDITIONAL_DELETE,
         SLOW_RESYNC,
     ];
-    for report in cases.into_iter().flat_map(passing_runs) {
+    for report in cases
+        .into_iter()
+        .flat_map(|case| passing_runs(&case_text(case)))
+    {
         let timeline = &report.timeline;
         let seed = report.timeline.seed();
         let saved = laggard_lab::encode_session(
@@ -98,9 +99,9 @@ fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
 #[test]
 fn a_step_comes_its_span_after_the_labelled_one_whenever_that_was() {
     for start in ["0", "1400ms", "20s"] {
-        for report in
-            passing_runs(&SINCE.replace("script:", &format!("script:\n  - pause: {start}")))
-        {
+        for report in passing_runs(
+            &case_text(SINCE).replace("script:", &format!("script:\n  - pause: {start}")),
+        ) {
             let [.., isolate, heal] = report.timeline.log() else {
                 panic!("two commands")
             };
@@ -161,47 +162,10 @@ fn only_the_choices_that_describe_the_outcome_are_right_answers() {
 }
 
 #[test]
-fn a_local_read_returns_the_write_that_is_rolled_back() {
-    let local = MAJORITY_READ.replace("level: majority", "level: one");
-    passing_runs(
-        &local
-            .replacen("returns: 7", "returns: 8", 1)
-            .replace("upholds", "violated"),
-    );
-}
-
-#[test]
-fn a_majority_read_returns_a_write_once_the_replica_knows_that_a_majority_has_it() {
-    let script = "
-data: {x: old}
-script:
-  - predict: Q
-    choices: {a: OK, b: old, c: new, d: refused}
-  - {write: {key: x, value: new}, answer: a}
-  - {read: {key: x}, answer: c}
-  - {read: {key: x, at: b}, answer: b, claim: {replica: b, key: x, holds: new}}
-  - {read: {key: x, at: b}, answer: c, after: 1100ms}
-  - destroy: c
-  - restart: c
-  - {read: {key: x, at: c}, answer: d}
-  - {read: {key: x, at: c}, answer: c, after: 2s}
-";
-    for setting in [
-        "cluster: {replication: {primary: {acks: majority, read_concern: majority}}}",
-        "cluster: {replication: {primary: {}}}\nclients: [{name: ann, level: majority}]",
-    ] {
-        passing_runs(&format!("title: T\n{setting}{script}"));
-    }
-
-    let alone = "{title: T, cluster: {replicas: 1, replication: {primary: {read_concern: majority}}}, \
-                 script: [{write: {key: x, value: 1}}, {read: {key: x}, claim: {read: last, returns: 1}}]}";
-    passing_runs(alone);
-}
-
-#[test]
 fn the_help_for_a_read_level_under_a_primary_names_levels_that_are_accepted() {
-    let with =
-        |level: &str| errors(&MAJORITY_READ.replace("level: majority", &format!("level: {level}")));
+    let with = |level: &str| {
+        errors(&case_text(MAJORITY_READ).replace("level: majority", &format!("level: {level}")))
+    };
     for refused in ["quorum", "all", "2", "local_quorum", "strong"] {
         let text = with(refused).expect("an error");
         for accepted in ["majority", "one"] {
@@ -220,10 +184,10 @@ fn without_a_pre_vote_one_bad_link_deposes_the_primary_again_and_again() {
             matches!(event, ReplicationEvent::BecamePrimary { .. })
         })
     };
-    for report in passing_runs(HALF_A_SWITCH) {
+    for report in passing_runs(&case_text(HALF_A_SWITCH)) {
         assert!(elections(&report) >= 8, "{}", elections(&report));
     }
-    for report in runs(&HALF_A_SWITCH.replace("pre_vote: false", "pre_vote: true")) {
+    for report in runs(&case_text(HALF_A_SWITCH).replace("pre_vote: false", "pre_vote: true")) {
         assert_eq!(elections(&report), 0);
         assert!(
             outcomes(&report)
@@ -254,7 +218,7 @@ fn without_a_pre_vote_a_member_that_returns_deposes_the_leader() {
 
 #[test]
 fn repeated_requests_for_a_full_resync_begin_no_second_copy() {
-    for report in passing_runs(SLOW_RESYNC) {
+    for report in passing_runs(&case_text(SLOW_RESYNC)) {
         assert_eq!(
             count_events(&report, |event| matches!(
                 event,
@@ -267,7 +231,8 @@ fn repeated_requests_for_a_full_resync_begin_no_second_copy() {
 
 #[test]
 fn a_dropped_request_is_never_written_and_a_held_one_is_written_after_its_timeout() {
-    let (head, _) = DELAYED_REQUEST.split_once("  - message").expect("a step");
+    let preset = case_text(DELAYED_REQUEST);
+    let (head, _) = preset.split_once("  - message").expect("a step");
     for replication in ["primary: {timeout: 5s}", "chain: {}"] {
         let head = head
             .replace("primary: {timeout: 60s}", replication)

@@ -22,10 +22,15 @@ pub(crate) fn play(yaml: &str) -> RunReport {
     report
 }
 
+/// Returns the text of `tests/cases/NAME.yaml`.
+pub(crate) fn case_text(name: &str) -> String {
+    let path = repository().join(format!("tests/cases/{name}.yaml"));
+    fs::read_to_string(path).expect("the case exists")
+}
+
 /// Runs `tests/cases/NAME.yaml` like [`play`].
 pub(crate) fn play_case(name: &str) -> RunReport {
-    let path = repository().join(format!("tests/cases/{name}.yaml"));
-    play(&fs::read_to_string(path).expect("the case exists"))
+    play(&case_text(name))
 }
 
 /// Returns the seeds with which a scenario must hold: four by default, and 20 with `RUNS=all`.

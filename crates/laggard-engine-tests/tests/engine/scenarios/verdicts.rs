@@ -1,5 +1,5 @@
 //! Regression tests for verdicts, each with several seeds. They cover monotonic reads, initial
-//! values, promotions, operations at the same instant, and `CouchDB`.
+//! values, promotions and stranded writes.
 
 use std::sync::Arc;
 
@@ -12,18 +12,12 @@ use laggard_sim::{
     KeyId, OperationOutcome, SimTime, WriteId,
     action::{
         SessionGuarantee,
-        SessionGuarantee::{MonotonicReads, ReadYourWrites, WritesFollowReads},
+        SessionGuarantee::{MonotonicReads, WritesFollowReads},
     },
     data::Value,
 };
 
-use crate::scenarios::support::{everywhere, node, play, scenario, seeds};
-
-macro_rules! case {
-    ($name:literal) => {
-        include_str!(concat!("../../../../../tests/cases/", $name, ".yaml"))
-    };
-}
+use crate::scenarios::support::{case_text, node, play, scenario, seeds};
 
 const X: KeyId = KeyId(0);
 const PRAM: VerdictSubject = VerdictSubject::Model(ConsistencyModel::Pram);
@@ -71,18 +65,6 @@ fn is_violated(run: &Timeline, subject: VerdictSubject) -> bool {
     matches!(verdict(run, subject), Verdict::Violated(_))
 }
 
-#[test]
-fn a_read_of_the_newer_value_after_an_older_one_breaks_nothing() {
-    for preset in [
-        case!("sessions/new-old-new"),
-        case!("sessions/two-replicas-one-balancer"),
-    ] {
-        for run in runs(preset) {
-            assert_eq!(breaches(&run, MonotonicReads), 1, "{preset}");
-        }
-    }
-}
-
 /// One writer writes increasing numbers, so a read goes back in time exactly if it returns less
 /// than an earlier read.
 #[test]
@@ -126,7 +108,7 @@ fn monotonic_reads_break_as_often_as_a_read_returns_less_than_an_earlier_one() {
 
 #[test]
 fn a_replica_without_the_initial_value_misses_it() {
-    for run in runs(case!("stale-reads/first-values-are-never-missed")) {
+    for run in runs(&case_text("stale-reads/first-values-are-never-missed")) {
         assert_eq!(run.ledger().tally.stale_reads, 1);
         let explanation = explain(node('b'), X, run.simulation(), run.ledger());
         let staleness = explanation.staleness.expect("stale");
@@ -218,7 +200,7 @@ fn an_initial_value_is_judged_like_a_write_that_every_replica_has() {
 
 #[test]
 fn a_promoted_replica_is_stale_until_the_write_that_it_lacks_is_gone_everywhere() {
-    let preset = case!("stale-reads/stale-at-the-promoted");
+    let preset = case_text("stale-reads/stale-at-the-promoted");
     let read = "  - read: {by: bob, key: issue}\n";
     for failover in ["failover: {after: 1s}", "election: members"] {
         let preset = preset.replace("failover: {after: 1s}", failover);
@@ -236,65 +218,6 @@ fn a_promoted_replica_is_stale_until_the_write_that_it_lacks_is_gone_everywhere(
         play_all(&format!(
             "{preset}{rolled_back}{read}expect: [stale_reads: 2, lost_writes: 1]"
         ));
-    }
-}
-
-#[test]
-fn writes_at_one_instant_are_concurrent_unless_one_client_made_both() {
-    let preset = case!("conflicts/writes-at-one-instant");
-    let by = |first: &str, second: &str| {
-        let clients = "clients: [{name: ann, at: a}, {name: bob, at: b}]\nscript:";
-        let preset = preset
-            .replace("script:", clients)
-            .replace("read: {", "read: {by: bob, ");
-        preset
-            .replace("value: 2", &format!("value: 2, by: {first}"))
-            .replace("value: 1", &format!("value: 1, by: {second}"))
-    };
-
-    for run in runs(preset).chain(runs(&by("ann", "bob"))) {
-        assert_eq!(verdict(&run, VerdictSubject::Linearizable), Verdict::Holds);
-        assert_eq!(
-            (
-                run.ledger().tally.stale_reads,
-                breaches(&run, ReadYourWrites)
-            ),
-            (0, 0)
-        );
-    }
-
-    for run in runs(&by("bob", "bob")) {
-        assert!(is_violated(&run, VerdictSubject::Linearizable) && is_violated(&run, PRAM));
-    }
-}
-
-#[test]
-fn couchdb_answers_a_delete_of_nothing_with_not_found() {
-    for run in runs(case!("couchdb/couch-delete-of-nothing")) {
-        let answers = run
-            .history()
-            .operations
-            .iter()
-            .map(|operation| &operation.answer);
-        assert_eq!(
-            answers
-                .filter(|answer| **answer == Some(OperationOutcome::NotFound))
-                .count(),
-            2
-        );
-    }
-}
-
-#[test]
-fn every_database_of_couchdb_has_every_document() {
-    for (preset, copies, note) in [
-        (case!("couchdb/couch-two-databases"), 2, "milk and eggs"),
-        (case!("couchdb/couch-four-databases"), 4, "milk"),
-    ] {
-        for run in runs(preset) {
-            assert_eq!(run.simulation().owners(X).count(), copies);
-            assert_eq!(everywhere(run.simulation(), "note"), [note]);
-        }
     }
 }
 

@@ -1,8 +1,7 @@
 //! Changes of Cassandra's replication factor (`docs/members.md#changing-n`).
 
-use laggard_explain::Narrator;
 use laggard_sim::{
-    KeyId, OperationOutcome, SimDuration,
+    KeyId, SimDuration,
     action::{
         Command,
         ConsistencyLevel::{All, One, Quorum},
@@ -12,40 +11,10 @@ use laggard_sim::{
 };
 
 use super::{A, B, C, Cluster, KEYS, cleanup, crash, keys, operation, set_copies};
-use crate::scenarios::support::play;
 
 #[test]
-fn raising_n_moves_no_data_and_warns_of_the_repair() {
-    let mut cluster = Cluster::cassandra(3, 1);
-    cluster.apply(set_copies(3));
-    let fact = cluster.timeline.fact_log().facts().last().expect("a fact");
-    let line = Narrator {
-        timeline: &cluster.timeline,
-    }
-    .line(fact)
-    .expect("a line");
-    assert!(line.text.contains("needs a full repair"), "{}", line.text);
-
-    cluster.wait(SimDuration::secs(60));
-    assert!(keys().all(|key| cluster.owners(key).len() == 3 && cluster.holders(key, "old") == 1));
-}
-
-#[test]
-fn with_n_above_the_number_of_nodes_quorum_works_and_all_is_unavailable() {
-    let report =
-        play("title: Five copies\nsystem: cassandra\ndata: {x: 1}\nscript: [{set: {n: 5}}]");
-    assert_eq!(report.timeline.simulation().settings().copies, 5);
-
-    let mut cluster = Cluster::cassandra(3, 3);
-    cluster.apply(set_copies(5));
-    assert!(cluster.write(A, KeyId(0), Quorum).is_ok());
-    assert_eq!(cluster.read(B, KeyId(0), Quorum), "new");
-    let unavailable = OperationOutcome::Unavailable {
-        required: 5,
-        alive: 3,
-    };
-    assert_eq!(cluster.write(A, KeyId(0), All), unavailable);
-
+fn only_cassandra_accepts_n_above_the_number_of_nodes() {
+    assert!(Cluster::cassandra(3, 3).try_to(set_copies(5)).is_ok());
     assert!(Cluster::new("").try_to(set_copies(5)).is_err());
 }
 

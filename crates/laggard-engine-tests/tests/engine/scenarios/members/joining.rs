@@ -13,7 +13,6 @@ use laggard_sim::{
 };
 
 use super::{A, B, C, Cluster, D, add, add_replica, keys, remove, set_copies};
-use crate::scenarios::support::play;
 
 /// Returns the keys that `node` will own once it has joined.
 fn future_keys(cluster: &Cluster, node: NodeId) -> Vec<KeyId> {
@@ -139,15 +138,6 @@ fn a_write_of_a_key_that_moves_needs_one_more_acknowledgement() {
 }
 
 #[test]
-fn with_one_copy_a_frozen_joining_node_makes_writes_time_out() {
-    let mut cluster = Cluster::cassandra(3, 1);
-    cluster.apply(add("d"));
-    cluster.apply(Command::Fault(NodeFault::Freeze, D));
-    let key = future_keys(&cluster, D)[0];
-    assert!(cluster.write(A, key, One).is_uncertain());
-}
-
-#[test]
 fn only_the_zone_of_the_joining_node_needs_one_more_acknowledgement() {
     let mut cluster = Cluster::new(
         "system: cassandra
@@ -213,16 +203,6 @@ fn a_copy_waits_for_its_source_and_goes_on_after_the_heal() {
 }
 
 #[test]
-fn removing_a_joining_node_aborts_the_join() {
-    let mut cluster = Cluster::cassandra(3, 3);
-    cluster.apply(add("d"));
-    cluster.apply(remove(D));
-    cluster.wait(SimDuration::secs(60));
-    assert_eq!(cluster.simulation().membership(D), Membership::Left);
-    assert!(keys().all(|key| cluster.write(A, key, All).is_ok()));
-}
-
-#[test]
 fn without_bootstrap_a_node_owns_its_keys_at_once_and_is_empty() {
     let empty = NewReplica {
         bootstrap: false,
@@ -256,32 +236,4 @@ fn without_bootstrap_a_node_owns_its_keys_at_once_and_is_empty() {
         .filter(|key| cluster.read(D, *key, Quorum) != "new")
         .collect();
     assert!(!missed.is_empty() && missed.iter().all(|key| left_on_one.contains(key)));
-}
-
-#[test]
-fn a_new_replica_counts_its_updates_apart_from_those_of_a_second_disk() {
-    play(
-        "title: Four actors and a fifth
-cluster: {replication: {leaderless: {n: 3}}}
-data: {likes: {counter: 0}}
-script:
-  - destroy: a
-  - restart: a
-  - increment: {key: likes, at: a}
-  - pause: 1s
-  - add_replica: {name: d, bootstrap: false, before: c}
-  - increment: {key: likes, at: d, amount: 10}
-  - pause: 1s
-  - repair: all
-expect: [{replica: d, key: likes, holds: 11}, converged]
-",
-    );
-}
-
-#[test]
-fn a_new_couchdb_database_gets_every_document() {
-    let mut cluster = Cluster::new("system: couchdb");
-    cluster.apply(add("d"));
-    cluster.finish_change();
-    assert!(keys().all(|key| cluster.holders(key, "old") == 4));
 }

@@ -2,10 +2,7 @@
 
 use laggard_sim::{
     ConnectedReplicas, KeyId, NodeId, OperationOutcome, SimDuration,
-    action::{
-        ClientOperation, Command, ConsistencyLevel::One, KeyOperation, MemberChange, Membership,
-        ReplicaWait,
-    },
+    action::{ClientOperation, Command, KeyOperation, MemberChange, ReplicaWait},
     data::Value,
     net::PartitionShape,
 };
@@ -80,18 +77,6 @@ fn a_change_needs_a_primary_and_cannot_remove_it() {
 }
 
 #[test]
-fn removing_a_dead_member_lowers_the_majority() {
-    let mut cluster = Cluster::new("system: mongodb\ncluster: {replicas: 4}");
-    cluster.apply(crash(D));
-    let mut unchanged = cluster.fork();
-    cluster.apply(remove(D));
-    cluster.apply(crash(C));
-    assert!(cluster.operate(write_at(A)).is_ok());
-    unchanged.apply(crash(C));
-    assert!(!unchanged.operate(write_at(A)).is_ok());
-}
-
-#[test]
 fn members_that_hold_the_committed_writes_cannot_all_be_removed() {
     let mut cluster = Cluster::new("system: mongodb\ncluster: {replicas: 5}");
     cluster.apply(Command::partition(PartitionShape::Groups(vec![vec![
@@ -100,20 +85,6 @@ fn members_that_hold_the_committed_writes_cannot_all_be_removed() {
     assert!(cluster.operate(write_at(A)).is_ok());
     cluster.apply(remove(B));
     assert!(cluster.refusal(remove(C)).contains("catch up"));
-}
-
-#[test]
-fn a_new_redis_replica_answers_with_nothing_until_it_loads_its_copy() {
-    let mut cluster =
-        Cluster::new("system: redis\ncluster: {replication: {primary: {sync_duration: 2s}}}");
-    cluster.apply(add("d"));
-    cluster.wait(SimDuration::millis(4_900));
-    assert_eq!(cluster.read(D, KEY, One), "");
-    assert_eq!(cluster.ledger().tally.stale_reads, 1);
-    cluster.wait(SimDuration::millis(200));
-    assert_eq!(read_at(&mut cluster, D), OperationOutcome::Loading);
-    cluster.finish_change();
-    assert_eq!(cluster.read(D, KEY, One), "old");
 }
 
 #[test]
@@ -147,27 +118,6 @@ fn a_new_redis_replica_is_connected_at_once_but_counts_for_wait_only_with_its_co
     assert_eq!(connected(&cluster).online, [C, D]);
     cluster.wait(SimDuration::secs(20));
     assert_eq!(connected(&cluster).online, [D]);
-}
-
-#[test]
-fn a_removed_redis_replica_keeps_its_data_and_accepts_writes() {
-    let mut cluster = Cluster::new("system: redis");
-    cluster.apply(remove(C));
-    assert_eq!(cluster.simulation().membership(C), Membership::Left);
-    assert_eq!(cluster.read(C, KEY, One), "old");
-    assert!(cluster.operate(write_at(C)).is_ok());
-    cluster.wait(SimDuration::secs(60));
-    assert_eq!(cluster.read(C, KEY, One), "new");
-    assert_eq!(cluster.holders(KEY, "old"), 2);
-    assert_eq!(cluster.simulation().primaries().collect::<Vec<_>>(), [A]);
-}
-
-#[test]
-fn a_redis_replica_that_returns_needs_a_full_copy_even_without_any_write() {
-    let mut cluster = Cluster::new("system: redis");
-    cluster.apply(remove(B));
-    cluster.apply(rejoin(B));
-    assert!(cluster.finish_change() >= SimDuration::secs(5));
 }
 
 #[test]

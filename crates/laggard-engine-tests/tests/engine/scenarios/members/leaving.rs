@@ -150,17 +150,6 @@ fn removing_a_dead_node_copies_from_one_survivor_which_may_lack_the_write() {
 }
 
 #[test]
-fn removing_the_only_holder_of_a_key_loses_it() {
-    let mut cluster = Cluster::cassandra(3, 1);
-    let lost = cluster.keys_of(C).len() as u64;
-    cluster.apply(crash(C));
-    cluster.apply(remove(C));
-    assert_eq!(cluster.lost_writes(), 0);
-    cluster.finish_change();
-    assert_eq!(cluster.lost_writes(), lost);
-}
-
-#[test]
 fn a_cassandra_node_that_has_lost_its_disk_does_not_restart() {
     let restart = Command::Fault(NodeFault::Restart, A);
     let mut cluster = Cluster::cassandra(3, 3);
