@@ -73,7 +73,7 @@ pub mod class;
 mod comparison;
 pub mod drawings;
 pub mod export;
-mod grading;
+mod goal;
 mod journal;
 mod laboratory;
 mod notification;
@@ -90,7 +90,7 @@ pub use class::{
     server_info::{AccessCodes, ClockMode, ServerInfo},
 };
 pub use comparison::CompareWith;
-pub use grading::goal_attempt::{GoalAttempt, GoalProgress, check_goal};
+pub use goal::{GoalAttempt, GoalProgress, check_goal};
 pub use journal::{
     file::{EndedSession, JOURNAL_ENDING, JournalFile, JournalFolder},
     record::{JournalReadError, SavedRun, StatePart, VERSION, encode_journal},

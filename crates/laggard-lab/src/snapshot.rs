@@ -45,7 +45,7 @@ use laggard_sim::{
 
 use crate::{
     chart::{Detail, KeyChart},
-    grading::goal_attempt::GoalAttempt,
+    goal::GoalAttempt,
     notification::Notification,
     reload_report::ReloadReport,
     snapshot::{

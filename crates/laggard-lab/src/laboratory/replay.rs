@@ -16,7 +16,7 @@ use super::state::{
     StaleReadAction,
 };
 use crate::{
-    grading::goal_attempt::GoalAttempt,
+    goal::GoalAttempt,
     journal::record::{SavedRun, StatePart},
     sentences::StatusMessage,
     snapshot::{ClockState, sides::single_link},

@@ -17,7 +17,7 @@ use super::diagnoses::ActiveDiagnoses;
 use crate::{
     class::copy::ClassCopy,
     comparison::ComparisonRun,
-    grading::goal_attempt::GoalAttempt,
+    goal::GoalAttempt,
     journal::record::SavedRun,
     laboratory::request::LaboratoryRequest,
     notification::Notification,

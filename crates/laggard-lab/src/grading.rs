@@ -1,3 +1,0 @@
-//! Judges the attempts at the goal of a lesson.
-
-pub(crate) mod goal_attempt;
