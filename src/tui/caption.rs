@@ -244,21 +244,22 @@ fn goal_headline(attempt: &GoalAttempt, ui: &Ui) -> Headline {
     let goal = &attempt.goal;
     let left = match attempt.progress() {
         GoalProgress::Reached(needed) => {
-            return split_first_sentence(&sentences::goal_reached_text(needed, goal.actions));
+            return sentences::goal_reached(needed, goal.actions);
         }
         GoalProgress::ActionsLeft(left) => left,
         GoalProgress::NeedsTime | GoalProgress::Missed => 0,
     };
 
     let hint = ui.hint.checked_sub(1).and_then(|hint| goal.hints.get(hint));
-    let text = match (hint, attempt.progress()) {
-        (Some(hint), _) => format!("A hint: {hint}"),
-        (None, GoalProgress::NeedsTime) => sentences::GOAL_NEEDS_TIME.to_owned(),
-        (None, GoalProgress::Missed) => sentences::GOAL_MISSED.to_owned(),
-        (None, _) => goal.text.to_string(),
+    let mut headline = match (hint, attempt.progress()) {
+        (Some(hint), _) => {
+            let Headline { lead, rest } = split_first_sentence(hint);
+            Headline::new(format!("A hint: {lead}"), rest)
+        }
+        (None, GoalProgress::NeedsTime) => sentences::goal_needs_time(),
+        (None, GoalProgress::Missed) => Headline::new(sentences::GOAL_MISSED, ""),
+        (None, _) => split_first_sentence(&goal.text),
     };
-
-    let mut headline = split_first_sentence(&text);
     if left > 0 {
         headline.rest = format!("{} {}", headline.rest, sentences::actions_left_text(left));
     }

@@ -26,7 +26,7 @@ mod settings;
 mod status;
 
 pub use countdown::countdown_text;
-pub use goal::{GOAL_MISSED, GOAL_NEEDS_TIME, actions_left_text, goal_reached_text};
+pub use goal::{GOAL_MISSED, actions_left_text, goal_needs_time, goal_reached};
 pub use headline::{Headline, split_first_sentence};
 pub use protocols::{clock_setting, failover_setting, option_meaning};
 pub use refusals::Refusal;

@@ -6,7 +6,7 @@ use laggard_explain::sentences::list_text;
 use laggard_lab::{
     ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest, Notification,
     ReplicaFreshness, Snapshot, StaleReadAction,
-    sentences::{GOAL_MISSED, goal_reached_text},
+    sentences::{GOAL_MISSED, goal_reached},
 };
 use laggard_sim::{NodeId, Seed, data::KeyState, scenario::Scenario};
 use laggard_support::text::{join, pluralize};
@@ -72,7 +72,7 @@ pub(super) fn describe_attempt(snapshot: &Snapshot) -> Option<String> {
             "That works. Wait, and the run reaches the goal by itself.".into()
         }
         GoalProgress::Missed => GOAL_MISSED.into(),
-        GoalProgress::Reached(needed) => goal_reached_text(needed, attempt.goal.actions),
+        GoalProgress::Reached(needed) => goal_reached(needed, attempt.goal.actions).to_string(),
     })
 }
 
