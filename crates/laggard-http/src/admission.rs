@@ -1,6 +1,6 @@
 //! Admits participants and sessions, and ends them when
-//! [`PlaceLimits`](crate::place_limits::PlaceLimits) says so. Each of them occupies one *place*,
-//! which is a slot for a client in the cluster.
+//! [`SlotLimits`](crate::slot_limits::SlotLimits) says so. Each of them occupies one *slot*,
+//! which is room for a client in the cluster.
 
 use std::{sync::Arc, time::Duration};
 
@@ -15,7 +15,7 @@ use axum::{
 use futures_util::StreamExt as _;
 use laggard_lab::{
     CallError, ClockMode,
-    class::participants::{ClassPlace, HttpSession, JoinError, PlaceKind, client_named},
+    class::participants::{HttpSession, JoinError, SessionSlot, SlotKind, client_named},
 };
 use tokio::{sync::MutexGuard, time::sleep};
 
@@ -23,28 +23,28 @@ use crate::{
     access::{StudentAddress, TOKEN_COOKIE, cookie, random_token},
     answer::SESSION,
     phones::identity::find_participant,
-    place_limits::{BusyGuard, ClusterRoom, PlaceRefusal, REFILL_SECS},
     problem::{HttpError, HttpResult},
     service::{ClusterService, ServiceState},
+    slot_limits::{BusyGuard, ClusterRoom, REFILL_SECS, SlotRefusal},
 };
 
 /// A request begins a session by sending this word in the header [`SESSION`].
 const NEW_SESSION: &str = "new";
 
-/// Adds a participant if a place is available, and returns the participant's name.
+/// Adds a participant if a slot is available, and returns the participant's name.
 pub(crate) async fn join(
     service: &ClusterService,
     address: StudentAddress,
     name: &str,
     token: &str,
 ) -> HttpResult<Arc<str>> {
-    let _turn = make_room(service, address, PlaceKind::Participant).await?;
+    let _turn = make_room(service, address, SlotKind::Participant).await?;
     let name = service.class.join(address.ip, name, token)?;
-    service.place_limits().begin(token);
+    service.slot_limits().begin(token);
     Ok(name)
 }
 
-/// Middleware that marks a participant's place as busy during a request, or while the event stream
+/// Middleware that marks a participant's slot as busy during a request, or while the event stream
 /// of the participant's page is open.
 pub(crate) async fn track_participant(
     service: ServiceState,
@@ -53,7 +53,7 @@ pub(crate) async fn track_participant(
 ) -> Response {
     let token = cookie(request.headers(), TOKEN_COOKIE);
     let token = token.filter(|token| service.class.state().by_token(token).is_some());
-    let guard = token.map(|token| service.place_limits().visit(token));
+    let guard = token.map(|token| service.slot_limits().visit(token));
     let response = next.run(request).await;
     if guard.is_none() || response.body().size_hint().exact().is_some() {
         return response;
@@ -101,18 +101,18 @@ pub(crate) async fn attach_session(
     Ok(response)
 }
 
-/// Ends the places that nobody uses, until the task is dropped.
-pub(crate) async fn expire_places(service: Arc<ClusterService>) {
+/// Ends the slots that nobody uses, until the task is dropped.
+pub(crate) async fn expire_slots(service: Arc<ClusterService>) {
     loop {
         sleep(Duration::from_secs(REFILL_SECS)).await;
         let _turn = service.admission_lock.lock().await;
         let class = service.class.state();
-        let expired = service.place_limits().advance(&class);
+        let expired = service.slot_limits().advance(&class);
         // With `--when-asked`, responses must not depend on the wall clock. A client also cannot
         // leave while the playhead is in the past.
         if service.clock_mode == ClockMode::WallClock && !service.snapshot().is_in_past() {
-            for place in expired {
-                end_place(&service, place).await;
+            for slot in expired {
+                end_slot(&service, slot).await;
             }
         }
     }
@@ -123,11 +123,11 @@ async fn begin_session(
     address: StudentAddress,
 ) -> HttpResult<(HttpSession, BusyGuard)> {
     let secret = random_token()?;
-    let _turn = make_room(service, address, PlaceKind::Session).await?;
+    let _turn = make_room(service, address, SlotKind::Session).await?;
     let session = service
         .class
         .begin_session(address.ip, &secret, &service.snapshot().view);
-    Ok((session, service.place_limits().begin(&secret)))
+    Ok((session, service.slot_limits().begin(&secret)))
 }
 
 fn resume_session(service: &ClusterService, secret: &str) -> HttpResult<(HttpSession, BusyGuard)> {
@@ -143,15 +143,15 @@ fn resume_session(service: &ClusterService, secret: &str) -> HttpResult<(HttpSes
             "Begin a new one with Laggard-Session: new.",
         )
     })?;
-    Ok((session, service.place_limits().visit(secret)))
+    Ok((session, service.slot_limits().visit(secret)))
 }
 
-/// Frees a place, if necessary by ending another client's place. The free place is reserved as long
+/// Frees a slot, if necessary by ending another client's slot. The free slot is reserved as long
 /// as the caller holds the returned guard.
 async fn make_room(
     service: &ClusterService,
     address: StudentAddress,
-    kind: PlaceKind,
+    kind: SlotKind,
 ) -> HttpResult<MutexGuard<'_, ()>> {
     let turn = service.admission_lock.lock().await;
     let class = service.class.state();
@@ -165,32 +165,32 @@ async fn make_room(
     };
 
     let displaced = service
-        .place_limits()
+        .slot_limits()
         .make_room(&class, address.ip, kind, room)?;
-    if let Some(place) = displaced {
-        end_place(service, place).await;
+    if let Some(slot) = displaced {
+        end_slot(service, slot).await;
     }
     Ok(turn)
 }
 
-async fn end_place(service: &ClusterService, place: ClassPlace<'_>) {
-    match place.kind {
-        PlaceKind::Participant => {
-            let Some(participant) = service.class.state().by_token(place.secret).cloned() else {
+async fn end_slot(service: &ClusterService, slot: SessionSlot<'_>) {
+    match slot.kind {
+        SlotKind::Participant => {
+            let Some(participant) = service.class.state().by_token(slot.secret).cloned() else {
                 return;
             };
-            service.class.leave(place.secret);
+            service.class.leave(slot.secret);
             service.remove_client(&participant).await;
         }
-        PlaceKind::Session => {
-            service.class.end_session(place.name);
+        SlotKind::Session => {
+            service.class.end_session(slot.name);
             // The session's first request may not have reached the cluster yet, so ask for a fresh
             // snapshot.
             if let Some(client) =
-                client_named(&service.handle.fresh_snapshot().await.view, place.name)
+                client_named(&service.handle.fresh_snapshot().await.view, slot.name)
             {
                 service
-                    .dismiss(client, place.address, PlaceKind::Session)
+                    .dismiss(client, slot.address, SlotKind::Session)
                     .await;
             }
         }
@@ -208,7 +208,7 @@ impl From<JoinError> for HttpError {
                 let detail = "Another participant has that name, or one that looks like it.";
                 Self::new(StatusCode::CONFLICT, detail, format!("{free} is free."))
             }
-            JoinError::Full => PlaceRefusal::ClassFull.into(),
+            JoinError::Full => SlotRefusal::ClassFull.into(),
         }
     }
 }
@@ -224,7 +224,7 @@ mod tests {
     use crate::routes;
 
     #[tokio::test(start_paused = true)]
-    async fn an_idle_session_ends_with_its_client_and_an_open_page_keeps_its_place() {
+    async fn an_idle_session_ends_with_its_client_and_an_open_page_keeps_its_slot() {
         let scenario = laggard_preset::parse(
             "user-profile",
             laggard_testkit::preset_text("user-profile").as_bytes(),
@@ -246,7 +246,7 @@ mod tests {
             ClockMode::WallClock,
             Arc::default(),
         ));
-        tokio::spawn(expire_places(Arc::clone(&service)));
+        tokio::spawn(expire_slots(Arc::clone(&service)));
         let routes = Router::new()
             .route(
                 "/kv/{key}",
@@ -275,29 +275,29 @@ mod tests {
                 .await
                 .expect("an answer")
         };
-        let places_after = async |hours: u64| {
+        let slots_after = async |hours: u64| {
             sleep(Duration::from_secs(hours * 3_600)).await;
             service
                 .class
                 .state()
-                .places()
-                .map(|place| place.name.to_owned())
+                .slots()
+                .map(|slot| slot.name.to_owned())
                 .collect::<Vec<_>>()
         };
 
         for name in ["ada", "ben"] {
-            join(&service, address, name, name).await.expect("a place");
+            join(&service, address, name, name).await.expect("a slot");
         }
         let page = ask("/class", "cookie", "laggard=ada").await;
         ask("/kv/user123.profile", "laggard-session", "new").await;
-        assert_eq!(places_after(0).await, ["session1", "@ada", "@ben"]);
-        assert_eq!(places_after(1).await, ["@ada", "@ben"]);
+        assert_eq!(slots_after(0).await, ["session1", "@ada", "@ben"]);
+        assert_eq!(slots_after(1).await, ["@ada", "@ben"]);
         assert_eq!(
             client_named(&service.handle.fresh_snapshot().await.view, "session1"),
             None
         );
-        assert_eq!(places_after(3).await, ["@ada"]);
+        assert_eq!(slots_after(3).await, ["@ada"]);
         drop(page);
-        assert!(places_after(4).await.is_empty());
+        assert!(slots_after(4).await.is_empty());
     }
 }

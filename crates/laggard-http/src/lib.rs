@@ -54,7 +54,7 @@
 //!   request_log   logs one line for each request
 //!   access        checks codes and roles
 //!     origin        checks the Host header, and refuses cross-site requests
-//!   admission     admits participants and sessions; place_limits decides who gets a slot
+//!   admission     admits participants and sessions; slot_limits decides who gets a slot
 //!   routes        GET, PUT, PATCH and DELETE of a key
 //!     resource      maps /users/{id}/profile and /kv/{key} to a key and a value format
 //!     context       the header with which a write names the versions that it overwrites
@@ -86,7 +86,6 @@ mod openapi;
 mod origin;
 mod peer_limits;
 mod phones;
-mod place_limits;
 mod problem;
 mod request_log;
 mod resource;
@@ -94,6 +93,7 @@ mod routes;
 mod script_guard;
 mod server;
 mod service;
+mod slot_limits;
 mod sockets;
 
 pub use access::{InvalidJoinCode, parse_join_code};

@@ -12,7 +12,7 @@ use crate::problem::{HttpError, HttpResult};
 const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 const FETCH_DESTINATION: HeaderName = HeaderName::from_static("sec-fetch-dest");
 
-/// The paths that another site may link to. None of them runs an operation or takes a place.
+/// The paths that another site may link to. None of them runs an operation or takes a slot.
 const LINKABLE_PATHS: [&str; 3] = ["/", "/notes", "/openapi.json"];
 
 pub(crate) fn check_origin(request: &Parts, server: &ServerInfo) -> HttpResult<()> {

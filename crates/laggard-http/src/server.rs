@@ -15,7 +15,7 @@ use laggard_sim::action::NodeFault;
 
 use crate::{
     access::{AccessControl, authorize, random_token},
-    admission::{attach_session, expire_places, track_participant},
+    admission::{attach_session, expire_slots, track_participant},
     cluster,
     connections::{accept, read_body},
     events, history, metrics, openapi,
@@ -101,7 +101,7 @@ pub async fn run(
         server.clock,
         Arc::clone(&class),
     ));
-    tokio::spawn(expire_places(Arc::clone(&service)));
+    tokio::spawn(expire_slots(Arc::clone(&service)));
     let pass = random_token().map_err(|error| io::Error::other(error.detail))?;
     let control = Arc::new(AccessControl {
         server,

@@ -13,7 +13,7 @@ use axum::{
 use laggard_lab::{
     ActorHandle, CallError, CallerKind, ClockMode, CopyCall, ExternalCall, PausedClockPolicy,
     Snapshot,
-    class::participants::{Classroom, HttpSession, Participant, ParticipantClients, PlaceKind},
+    class::participants::{Classroom, HttpSession, Participant, ParticipantClients, SlotKind},
 };
 use laggard_preset::problem::nearest;
 use laggard_run::{CommandSource, check::run_history::RunOperation};
@@ -37,10 +37,10 @@ use crate::{
     answer,
     event_batches::{EventBatch, publish_events},
     phones::{copy_operations::CopyOperations, identity::find_participant},
-    place_limits::{PlaceLimits, RunResource},
     problem::{HttpError, HttpResult},
     script_guard,
     script_guard::Caller,
+    slot_limits::{RunResource, SlotLimits},
 };
 
 /// The state that all handlers share.
@@ -52,8 +52,8 @@ pub(crate) struct ClusterService {
     pub(crate) copy_operations: CopyOperations,
     /// The latest batch of events, for the listeners of `GET /events`.
     pub(crate) events: watch::Sender<EventBatch>,
-    place_limits: std::sync::Mutex<PlaceLimits>,
-    /// Held while a place begins or expires, so that only one place changes at a time.
+    slot_limits: std::sync::Mutex<SlotLimits>,
+    /// Held while a slot begins or expires, so that only one slot changes at a time.
     pub(crate) admission_lock: Mutex<()>,
     /// Held by `GET /history`, so that only one request at a time replays the session.
     pub(crate) replay_lock: Mutex<()>,
@@ -122,15 +122,15 @@ impl ClusterService {
             class,
             copy_operations: CopyOperations::default(),
             events,
-            place_limits: std::sync::Mutex::default(),
+            slot_limits: std::sync::Mutex::default(),
             admission_lock: Mutex::default(),
             replay_lock: Mutex::default(),
             command_sources,
         }
     }
 
-    pub(crate) fn place_limits(&self) -> MutexGuard<'_, PlaceLimits> {
-        self.place_limits
+    pub(crate) fn slot_limits(&self) -> MutexGuard<'_, SlotLimits> {
+        self.slot_limits
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
     }
@@ -200,7 +200,7 @@ impl ClusterService {
             && operation == OperationKind::Write
             && !contains_key(&self.snapshot(), key)
         {
-            let mut limits = self.place_limits();
+            let mut limits = self.slot_limits();
             limits.check(address, RunResource::Key)?;
             limits.spend(address, RunResource::Key);
         }
@@ -272,17 +272,17 @@ impl ClusterService {
     /// until another participant takes its name.
     pub(crate) async fn remove_client(&self, participant: &Participant) {
         if let Some(client) = participant.client(&self.snapshot().view) {
-            self.dismiss(client, participant.address, PlaceKind::Participant)
+            self.dismiss(client, participant.address, SlotKind::Participant)
                 .await;
         }
     }
 
-    /// Removes the client of a place that has ended, unless the playhead is in the past.
-    pub(crate) async fn dismiss(&self, client: ClientId, address: Option<IpAddr>, kind: PlaceKind) {
-        self.place_limits()
+    /// Removes the client of a slot that has ended, unless the playhead is in the past.
+    pub(crate) async fn dismiss(&self, client: ClientId, address: Option<IpAddr>, kind: SlotKind) {
+        self.slot_limits()
             .spend(address, RunResource::FormerClient(kind));
         if !self.snapshot().is_in_past() {
-            let source = self.command_source(if kind == PlaceKind::Session {
+            let source = self.command_source(if kind == SlotKind::Session {
                 "session"
             } else {
                 "phone"

@@ -6,7 +6,7 @@ mod state;
 use laggard_lab::{
     ServerInfo, Snapshot,
     class::participants::{
-        ClassState, FEW_PLACES, NameVisibility, PlaceKind, client_named, count_by_address,
+        ClassState, FEW_SLOTS, NameVisibility, SlotKind, client_named, count_by_address,
     },
     sentences::Refusal,
 };
@@ -50,7 +50,7 @@ const SELECTION_MARK: &str = "► ";
 /// Handles an action on the join page. Returns `None` if the page has no use for it.
 pub(super) fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
     let class = ui.class.state();
-    let count = class.places().count();
+    let count = class.slots().count();
     let state = &mut ui.views.join;
     state.selected = state.selected.min(count.saturating_sub(1));
     let addresses = ui.options.server.as_ref()?.addresses.len();
@@ -72,15 +72,15 @@ pub(super) fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Ve
             }]);
         }
         Action::Delete => {
-            let Some(place) = class.places().nth(count.checked_sub(state.selected + 1)?) else {
+            let Some(slot) = class.slots().nth(count.checked_sub(state.selected + 1)?) else {
                 return Some(ui.refuse_action("nobody has joined"));
             };
-            let client = if let Some(participant) = class.by_token(place.secret) {
-                ui.class.take_out(place.name);
+            let client = if let Some(participant) = class.by_token(slot.secret) {
+                ui.class.take_out(slot.name);
                 participant.client(&snapshot.view)
             } else {
-                ui.class.end_session(place.name);
-                client_named(&snapshot.view, place.name)
+                ui.class.end_session(slot.name);
+                client_named(&snapshot.view, slot.name)
             };
             return match client {
                 Some(client) if !snapshot.is_in_past() => {
@@ -192,7 +192,7 @@ impl JoinPage<'_> {
             let text = format!("All {MAX_CLIENTS} places for clients are taken.");
             paragraphs.push((text, ColourRole::Trouble));
         }
-        let is_empty = class.places().next().is_none();
+        let is_empty = class.slots().next().is_none();
         if server.codes.is_none() {
             let text = format!(
                 "Only this machine opens that. For phones begin with {}",
@@ -206,7 +206,7 @@ impl JoinPage<'_> {
             paragraphs.push((advice.into(), ColourRole::Text));
         }
         if !is_empty {
-            paragraphs.push((places_text(class), ColourRole::Title));
+            paragraphs.push((slots_text(class), ColourRole::Title));
             paragraphs.extend(crowd_text(class).map(|text| (text, ColourRole::Text)));
         }
         paragraphs
@@ -222,7 +222,7 @@ impl JoinPage<'_> {
                 format!("next address ({number} of {addresses})"),
             ));
         }
-        if class.places().next().is_some() {
+        if class.slots().next().is_some() {
             let verb = if class.names == NameVisibility::Hidden {
                 "show"
             } else {
@@ -244,7 +244,7 @@ impl JoinPage<'_> {
     /// Draws the names in columns, the newest first. If they need several pages, draws the page
     /// with the selected name.
     fn render_names(&self, class: &ClassState, area: Rect, buffer: &mut Buffer) {
-        let mut names: Vec<&str> = class.places().map(|place| place.name).collect();
+        let mut names: Vec<&str> = class.slots().map(|slot| slot.name).collect();
         names.reverse();
         if names.is_empty() || area.is_empty() {
             return;
@@ -275,10 +275,10 @@ impl JoinPage<'_> {
 }
 
 /// Returns a text such as "3 have joined, 2 sessions are open". The class must not be empty.
-fn places_text(class: &ClassState) -> String {
-    let count = |kind| class.places().filter(|place| place.kind == kind).count();
-    let participants = count(PlaceKind::Participant);
-    let sessions = count(PlaceKind::Session);
+fn slots_text(class: &ClassState) -> String {
+    let count = |kind| class.slots().filter(|slot| slot.kind == kind).count();
+    let participants = count(SlotKind::Participant);
+    let sessions = count(SlotKind::Session);
     let verb = if participants == 1 { "has" } else { "have" };
     let joined = format!("{participants} {verb} joined");
     let verb = if sessions == 1 { "is" } else { "are" };
@@ -293,9 +293,9 @@ fn places_text(class: &ClassState) -> String {
 /// Names the network address that holds the most session slots, if it holds more than a few. The
 /// address may belong to a router, or to a program that grabs slots.
 fn crowd_text(class: &ClassState) -> Option<String> {
-    let counts = count_by_address(class.places()).into_iter();
+    let counts = count_by_address(class.slots()).into_iter();
     let (count, address) = counts
         .filter_map(|(address, count)| Some((count, address?)))
         .max()?;
-    (count > FEW_PLACES).then(|| format!("{count} of them come from {address}"))
+    (count > FEW_SLOTS).then(|| format!("{count} of them come from {address}"))
 }

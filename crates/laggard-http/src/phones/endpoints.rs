@@ -122,7 +122,7 @@ pub(crate) async fn join(
         .into_response())
 }
 
-/// Removes the participant and its client, which frees the name and the place.
+/// Removes the participant and its client, which frees the name and the slot.
 pub(crate) async fn leave(service: ServiceState, headers: HeaderMap) -> HttpResult {
     let participant = require_participant(&service.class, &headers)?;
     service.class.leave(&participant.token);

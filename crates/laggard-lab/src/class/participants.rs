@@ -10,7 +10,7 @@
 //! ```
 
 mod names;
-mod places;
+mod slots;
 
 use std::{
     collections::BTreeSet,
@@ -24,8 +24,8 @@ use laggard_sim::{
 };
 pub use names::{NAME_PREFIX, is_name_char, looks_like_name};
 use names::{TakenNames, normalize_name};
-pub use places::{ClassPlace, FEW_PLACES, HttpSession, PlaceKind, count_by_address};
 use serde::{Deserialize, Serialize};
+pub use slots::{FEW_SLOTS, HttpSession, SessionSlot, SlotKind, count_by_address};
 use tokio::sync::watch;
 
 /// The class, shared between the screen and the server. [`Self::follow`] reports its changes.
@@ -493,16 +493,16 @@ impl ClassState {
             .find(|session| *session.secret == *secret)
     }
 
-    /// Returns the places of the sessions and then those of the participants, oldest first.
-    pub fn places(&self) -> impl Iterator<Item = ClassPlace<'_>> {
-        let sessions = self.sessions.iter().map(|session| ClassPlace {
-            kind: PlaceKind::Session,
+    /// Returns the slots of the sessions and then those of the participants, oldest first.
+    pub fn slots(&self) -> impl Iterator<Item = SessionSlot<'_>> {
+        let sessions = self.sessions.iter().map(|session| SessionSlot {
+            kind: SlotKind::Session,
             name: &session.name,
             secret: &session.secret,
             address: session.address,
         });
-        let participants = self.present().map(|participant| ClassPlace {
-            kind: PlaceKind::Participant,
+        let participants = self.present().map(|participant| SessionSlot {
+            kind: SlotKind::Participant,
             name: &participant.name,
             secret: &participant.token,
             address: participant.address,
@@ -510,9 +510,9 @@ impl ClassState {
         sessions.chain(participants)
     }
 
-    /// True if the places and the cluster's other clients leave no room for one more client.
+    /// True if the slots and the cluster's other clients leave no room for one more client.
     pub fn is_full(&self, view: &ClusterView) -> bool {
-        let mut names: BTreeSet<&str> = self.places().map(|place| place.name).collect();
+        let mut names: BTreeSet<&str> = self.slots().map(|slot| slot.name).collect();
         names.extend(view.active_clients().map(|(_, client)| &*client.name));
         names.len() >= MAX_CLIENTS
     }
@@ -573,7 +573,7 @@ mod tests {
     fn a_vote_can_be_changed_until_the_answer_and_counts_only_while_its_voter_is_there() {
         let class = Classroom::default();
         for name in ["ada", "ben", "cyn"] {
-            class.join(None, name, name).expect("a place");
+            class.join(None, name, name).expect("a slot");
         }
         assert!(!class.vote("ada", 0), "nothing is asked");
         let choice = |letter| PredictionChoice {
@@ -615,7 +615,7 @@ mod tests {
             follower.mark_unchanged();
             has_changed
         };
-        class.join(None, "ada", "secret").expect("a place");
+        class.join(None, "ada", "secret").expect("a slot");
         assert!(has_changed());
         class.take_out("@ben");
         class.withdraw();

@@ -1,39 +1,39 @@
-//! Decides who gets a place (a slot for a client in the cluster), and which places end. This module
-//! reads no clock. Time passes through [`PlaceLimits::advance`].
+//! Decides who gets a session slot (room for a client in the cluster), and which slots end. This module
+//! reads no clock. Time passes through [`SlotLimits::advance`].
 //!
 //! Sixty phones behind one router look like one program that floods the server and discards its
 //! cookies. However, a phone sends its secret back at once, and such a program does not. An address
-//! may therefore take many places, but may keep only a few unused ones.
+//! may therefore take many slots, but may keep only a few unused ones.
 
 use std::{cmp::Reverse, collections::BTreeMap, net::IpAddr, sync::Arc};
 
 use axum::http::StatusCode;
 use laggard_lab::class::participants::{
-    ClassPlace, ClassState, FEW_PLACES, PlaceKind, count_by_address,
+    ClassState, FEW_SLOTS, SessionSlot, SlotKind, count_by_address,
 };
 use laggard_sim::scenario::limits::MAX_CLIENTS;
 
 use crate::problem::HttpError;
 
-/// The places of each kind that one address may have. This is enough for a class behind one router.
-const MAX_PLACES: usize = 100;
-/// After this time an unused place ends, unless it is among the newest [`FEW_PLACES`] of its address.
+/// The slots of each kind that one address may have. This is enough for a class behind one router.
+const MAX_SLOTS: usize = 100;
+/// After this time an unused slot ends, unless it is among the newest [`FEW_SLOTS`] of its address.
 const UNUSED_SECS: u64 = 2 * 60;
-/// If no place is free, a newcomer may take a place that has had no request for this long.
+/// If no slot is free, a newcomer may take a slot that has had no request for this long.
 const IDLE_SECS: u64 = 10 * 60;
 const SESSION_SECS: u64 = 30 * 60;
-/// The idle time after which a participant's place ends. A phone may sleep through a whole lecture.
+/// The idle time after which a participant's slot ends. A phone may sleep through a whole lecture.
 const PARTICIPANT_SECS: u64 = 3 * 60 * 60;
 /// An address that has used up its share of a [`RunResource`] may spend one more unit after this
 /// time.
 pub(crate) const REFILL_SECS: u64 = 10;
 
 #[derive(Debug, Default)]
-pub(crate) struct PlaceLimits {
+pub(crate) struct SlotLimits {
     /// Seconds since the server began.
     now: u64,
-    /// The activity of each place, keyed by its secret.
-    activity: BTreeMap<String, PlaceActivity>,
+    /// The activity of each slot, keyed by its secret.
+    activity: BTreeMap<String, SlotActivity>,
     spent: BTreeMap<(IpAddr, RunResource), u32>,
 }
 
@@ -41,13 +41,13 @@ pub(crate) struct PlaceLimits {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum RunResource {
     /// The record of a client that has left, which stays in the history.
-    FormerClient(PlaceKind),
+    FormerClient(SlotKind),
     Key,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum PlaceRefusal {
-    /// The address uses [`MAX_PLACES`] of this kind.
+pub(crate) enum SlotRefusal {
+    /// The address uses [`MAX_SLOTS`] of this kind.
     AddressFull,
     ClassFull,
     Exhausted(RunResource),
@@ -60,22 +60,22 @@ pub(crate) enum ClusterRoom {
     Full,
 }
 
-/// Marks a place as busy while a request or an open page holds it.
+/// Marks a slot as busy while a request or an open page holds it.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct BusyGuard(Arc<()>);
 
 #[derive(Debug)]
-struct PlaceActivity {
+struct SlotActivity {
     last_seen: u64,
-    /// True once a request has sent the place's secret.
+    /// True once a request has sent the slot's secret.
     is_used: bool,
     guard: BusyGuard,
 }
 
-/// How much a place is used. Places are displaced in this order, and within one variant the place
+/// How much a slot is used. Slots are displaced in this order, and within one variant the slot
 /// with the oldest request goes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum PlaceUsage {
+enum SlotUsage {
     Unused {
         last_seen: u64,
     },
@@ -85,21 +85,21 @@ enum PlaceUsage {
     Active {
         last_seen: u64,
     },
-    /// A request or an open page holds the place, or it has no recorded activity yet.
+    /// A request or an open page holds the slot, or it has no recorded activity yet.
     Busy,
 }
 
-impl PlaceUsage {
+impl SlotUsage {
     fn is_spare(self) -> bool {
         matches!(self, Self::Unused { .. } | Self::Idle { .. })
     }
 }
 
-impl PlaceLimits {
-    /// Records a new place.
+impl SlotLimits {
+    /// Records a new slot.
     pub(crate) fn begin(&mut self, secret: &str) -> BusyGuard {
         let guard = BusyGuard::default();
-        let activity = PlaceActivity {
+        let activity = SlotActivity {
             last_seen: self.now,
             is_used: false,
             guard: guard.clone(),
@@ -108,14 +108,14 @@ impl PlaceLimits {
         guard
     }
 
-    /// Records a request that has sent the secret of a place.
+    /// Records a request that has sent the secret of a slot.
     pub(crate) fn visit(&mut self, secret: &str) -> BusyGuard {
         let guard = self
             .activity
             .get(secret)
             .map(|activity| activity.guard.clone())
             .unwrap_or_default();
-        let activity = PlaceActivity {
+        let activity = SlotActivity {
             last_seen: self.now,
             is_used: true,
             guard: guard.clone(),
@@ -124,40 +124,40 @@ impl PlaceLimits {
         guard
     }
 
-    /// Returns the place that must end before a newcomer can get one, or `None` if one is free.
+    /// Returns the slot that must end before a newcomer can get one, or `None` if one is free.
     pub(crate) fn make_room<'a>(
         &self,
         class: &'a ClassState,
         address: Option<IpAddr>,
-        kind: PlaceKind,
+        kind: SlotKind,
         room: ClusterRoom,
-    ) -> Result<Option<ClassPlace<'a>>, PlaceRefusal> {
+    ) -> Result<Option<SessionSlot<'a>>, SlotRefusal> {
         self.check(address, RunResource::FormerClient(kind))?;
         let own = || {
             class
-                .places()
-                .filter(|place| place.address == address && place.kind == kind)
+                .slots()
+                .filter(|slot| slot.address == address && slot.kind == kind)
         };
 
-        let is_spare = |place: &ClassPlace<'_>| self.usage(place).is_spare();
-        if address.is_some() && own().count() >= MAX_PLACES {
-            let spare = own().filter(is_spare).min_by_key(|place| self.usage(place));
-            return spare.map(Some).ok_or(PlaceRefusal::AddressFull);
+        let is_spare = |slot: &SessionSlot<'_>| self.usage(slot).is_spare();
+        if address.is_some() && own().count() >= MAX_SLOTS {
+            let spare = own().filter(is_spare).min_by_key(|slot| self.usage(slot));
+            return spare.map(Some).ok_or(SlotRefusal::AddressFull);
         }
 
         if room == ClusterRoom::Free {
             return Ok(None);
         }
 
-        // The address with the most places gives one up.
-        let counts = count_by_address(class.places());
-        let fair_share = FEW_PLACES.max(counts.get(&address).map_or(1, |count| count + 1));
+        // The address with the most slots gives one up.
+        let counts = count_by_address(class.slots());
+        let fair_share = FEW_SLOTS.max(counts.get(&address).map_or(1, |count| count + 1));
         let candidates = class
-            .places()
-            .filter(|place| is_spare(place) || counts[&place.address] > fair_share);
+            .slots()
+            .filter(|slot| is_spare(slot) || counts[&slot.address] > fair_share);
         let first =
-            candidates.min_by_key(|place| (Reverse(counts[&place.address]), self.usage(place)));
-        first.map(Some).ok_or(PlaceRefusal::ClassFull)
+            candidates.min_by_key(|slot| (Reverse(counts[&slot.address]), self.usage(slot)));
+        first.map(Some).ok_or(SlotRefusal::ClassFull)
     }
 
     /// Fails if the address has used up its share of the resource.
@@ -165,7 +165,7 @@ impl PlaceLimits {
         &self,
         address: Option<IpAddr>,
         resource: RunResource,
-    ) -> Result<(), PlaceRefusal> {
+    ) -> Result<(), SlotRefusal> {
         let share = if resource == RunResource::Key {
             1_000
         } else {
@@ -174,7 +174,7 @@ impl PlaceLimits {
         let spent = address.and_then(|address| self.spent.get(&(address, resource)));
         let is_exhausted = spent.is_some_and(|spent| *spent >= share);
         if is_exhausted {
-            Err(PlaceRefusal::Exhausted(resource))
+            Err(SlotRefusal::Exhausted(resource))
         } else {
             Ok(())
         }
@@ -186,8 +186,8 @@ impl PlaceLimits {
         }
     }
 
-    /// Lets [`REFILL_SECS`] pass. Returns the places that have expired.
-    pub(crate) fn advance<'a>(&mut self, class: &'a ClassState) -> Vec<ClassPlace<'a>> {
+    /// Lets [`REFILL_SECS`] pass. Returns the slots that have expired.
+    pub(crate) fn advance<'a>(&mut self, class: &'a ClassState) -> Vec<SessionSlot<'a>> {
         self.now += REFILL_SECS;
         self.spent.retain(|_, spent| {
             *spent -= 1;
@@ -196,85 +196,85 @@ impl PlaceLimits {
 
         let mut previous = std::mem::take(&mut self.activity);
         let mut unused: BTreeMap<IpAddr, usize> = BTreeMap::new();
-        let places: Vec<ClassPlace<'a>> = class.places().collect();
+        let slots: Vec<SessionSlot<'a>> = class.slots().collect();
         let mut expired = Vec::new();
-        for place in places.into_iter().rev() {
-            // A place from before a restart has no activity yet.
-            let restored = || PlaceActivity {
+        for slot in slots.into_iter().rev() {
+            // A slot from before a restart has no activity yet.
+            let restored = || SlotActivity {
                 last_seen: self.now,
                 is_used: true,
                 guard: BusyGuard::default(),
             };
-            let mut activity = previous.remove(place.secret).unwrap_or_else(restored);
+            let mut activity = previous.remove(slot.secret).unwrap_or_else(restored);
             if activity.is_busy() {
                 activity.last_seen = self.now;
             }
 
-            let mut lifetime = if place.kind == PlaceKind::Session {
+            let mut lifetime = if slot.kind == SlotKind::Session {
                 SESSION_SECS
             } else {
                 PARTICIPANT_SECS
             };
             if !activity.is_used
-                && let Some(address) = place.address
+                && let Some(address) = slot.address
             {
                 let newer = unused.entry(address).or_default();
-                if *newer >= FEW_PLACES {
+                if *newer >= FEW_SLOTS {
                     lifetime = UNUSED_SECS;
                 }
                 *newer += 1;
             }
 
             if self.now - activity.last_seen > lifetime {
-                expired.push(place);
+                expired.push(slot);
             }
-            self.activity.insert(place.secret.to_owned(), activity);
+            self.activity.insert(slot.secret.to_owned(), activity);
         }
         expired
     }
 
-    fn usage(&self, place: &ClassPlace<'_>) -> PlaceUsage {
-        let Some(activity) = self.activity.get(place.secret) else {
-            return PlaceUsage::Busy;
+    fn usage(&self, slot: &SessionSlot<'_>) -> SlotUsage {
+        let Some(activity) = self.activity.get(slot.secret) else {
+            return SlotUsage::Busy;
         };
         let last_seen = activity.last_seen;
         if activity.is_busy() {
-            PlaceUsage::Busy
+            SlotUsage::Busy
         } else if !activity.is_used {
-            PlaceUsage::Unused { last_seen }
+            SlotUsage::Unused { last_seen }
         } else if self.now - last_seen > IDLE_SECS {
-            PlaceUsage::Idle { last_seen }
+            SlotUsage::Idle { last_seen }
         } else {
-            PlaceUsage::Active { last_seen }
+            SlotUsage::Active { last_seen }
         }
     }
 }
 
-impl PlaceActivity {
+impl SlotActivity {
     fn is_busy(&self) -> bool {
         let BusyGuard(holders) = &self.guard;
         Arc::strong_count(holders) > 1
     }
 }
 
-impl From<PlaceRefusal> for HttpError {
-    fn from(refusal: PlaceRefusal) -> Self {
+impl From<SlotRefusal> for HttpError {
+    fn from(refusal: SlotRefusal) -> Self {
         let full =
             |detail: String, advice| Self::new(StatusCode::INSUFFICIENT_STORAGE, detail, advice);
         let exhausted = |detail| Self::too_many_requests(REFILL_SECS, detail);
         match refusal {
-            PlaceRefusal::AddressFull => full(
-                format!("Your address already has {MAX_PLACES} sessions."),
+            SlotRefusal::AddressFull => full(
+                format!("Your address already has {MAX_SLOTS} sessions."),
                 "Continue a session that you have, or ask again when one has ended.",
             ),
-            PlaceRefusal::ClassFull => full(
+            SlotRefusal::ClassFull => full(
                 format!("The class is full: {MAX_CLIENTS} take part at most."),
                 "Ask again when another participant has left.",
             ),
-            PlaceRefusal::Exhausted(RunResource::FormerClient(_)) => {
+            SlotRefusal::Exhausted(RunResource::FormerClient(_)) => {
                 exhausted("Too many clients from your address came and went.")
             }
-            PlaceRefusal::Exhausted(RunResource::Key) => {
+            SlotRefusal::Exhausted(RunResource::Key) => {
                 exhausted("Too many new keys came from your address.")
             }
         }
@@ -293,7 +293,7 @@ mod tests {
     #[derive(Default)]
     struct TestClass {
         class: Classroom,
-        limits: PlaceLimits,
+        limits: SlotLimits,
     }
 
     fn address(host: u8) -> IpAddr {
@@ -305,7 +305,7 @@ mod tests {
             for phone in phones.map(|phone| phone.to_string()) {
                 self.class
                     .join(Some(address(host)), &phone, &phone)
-                    .expect("a place");
+                    .expect("a slot");
                 self.limits.begin(&phone);
             }
         }
@@ -316,47 +316,47 @@ mod tests {
                 .collect()
         }
 
-        fn gives_way(&self, host: u8, room: ClusterRoom) -> Result<Option<usize>, PlaceRefusal> {
+        fn gives_way(&self, host: u8, room: ClusterRoom) -> Result<Option<usize>, SlotRefusal> {
             let class = self.class.state();
-            let place =
+            let slot =
                 self.limits
-                    .make_room(&class, Some(address(host)), PlaceKind::Participant, room)?;
-            Ok(place.map(|place| place.secret.parse().expect("a number")))
+                    .make_room(&class, Some(address(host)), SlotKind::Participant, room)?;
+            Ok(slot.map(|slot| slot.secret.parse().expect("a number")))
         }
 
-        /// Returns the number of places that remain.
+        /// Returns the number of slots that remain.
         fn wait(&mut self, seconds: u64) -> usize {
             for _ in 0..=seconds / REFILL_SECS {
                 let class = self.class.state();
-                for place in self.limits.advance(&class) {
-                    self.class.leave(place.secret);
+                for slot in self.limits.advance(&class) {
+                    self.class.leave(slot.secret);
                 }
             }
-            self.class.state().places().count()
+            self.class.state().slots().count()
         }
     }
 
     #[test]
-    fn an_address_keeps_the_places_that_it_uses_and_a_few_more() {
+    fn an_address_keeps_the_slots_that_it_uses_and_a_few_more() {
         let mut test = TestClass::default();
-        test.join(1, 0..MAX_PLACES);
+        test.join(1, 0..MAX_SLOTS);
         let open_pages = test.visit(0..10);
         test.visit(10..60);
         assert_eq!(test.gives_way(1, ClusterRoom::Free), Ok(Some(60)));
-        assert_eq!(test.wait(UNUSED_SECS), 60 + FEW_PLACES);
+        assert_eq!(test.wait(UNUSED_SECS), 60 + FEW_SLOTS);
         assert_eq!(test.wait(PARTICIPANT_SECS), 10);
         drop(open_pages);
         assert_eq!(test.wait(PARTICIPANT_SECS), 0);
     }
 
     #[test]
-    fn a_full_address_waits_for_an_idle_place_and_other_addresses_do_not() {
+    fn a_full_address_waits_for_an_idle_slot_and_other_addresses_do_not() {
         let mut test = TestClass::default();
-        test.join(1, 0..MAX_PLACES);
-        test.visit(0..MAX_PLACES);
+        test.join(1, 0..MAX_SLOTS);
+        test.visit(0..MAX_SLOTS);
         assert_eq!(
             test.gives_way(1, ClusterRoom::Free),
-            Err(PlaceRefusal::AddressFull)
+            Err(SlotRefusal::AddressFull)
         );
         assert_eq!(test.gives_way(2, ClusterRoom::Free), Ok(None));
         let _open_pages = test.visit(0..7);
@@ -367,11 +367,11 @@ mod tests {
     #[test]
     fn in_a_full_class_the_largest_crowd_gives_way() {
         let mut test = TestClass::default();
-        test.join(1, 0..FEW_PLACES);
-        let _few = test.visit(0..FEW_PLACES);
+        test.join(1, 0..FEW_SLOTS);
+        let _few = test.visit(0..FEW_SLOTS);
         assert_eq!(
             test.gives_way(9, ClusterRoom::Full),
-            Err(PlaceRefusal::ClassFull)
+            Err(SlotRefusal::ClassFull)
         );
         test.join(2, 10..20);
         test.join(3, 20..40);
@@ -379,20 +379,20 @@ mod tests {
         assert_eq!(test.gives_way(9, ClusterRoom::Full), Ok(Some(20)));
         assert_eq!(
             test.gives_way(3, ClusterRoom::Full),
-            Err(PlaceRefusal::ClassFull)
+            Err(SlotRefusal::ClassFull)
         );
     }
 
     #[test]
     fn an_address_that_joins_and_leaves_without_end_is_slowed_down() {
         let mut test = TestClass::default();
-        let resource = RunResource::FormerClient(PlaceKind::Participant);
+        let resource = RunResource::FormerClient(SlotKind::Participant);
         for _ in 0..100 {
             test.limits.spend(Some(address(1)), resource);
         }
         assert_eq!(
             test.gives_way(1, ClusterRoom::Free),
-            Err(PlaceRefusal::Exhausted(resource))
+            Err(SlotRefusal::Exhausted(resource))
         );
         assert_eq!(test.gives_way(2, ClusterRoom::Free), Ok(None));
         test.wait(0);
