@@ -13,6 +13,7 @@
 //! In the table of modules above, each row imports only from the rows below it. `views` holds the
 //! state of each tab and handles its keys.
 
+mod absence;
 mod act;
 pub(crate) mod app;
 mod caption;
@@ -26,7 +27,9 @@ mod flow;
 mod footer;
 pub mod game;
 mod header;
+mod junction;
 mod key_line;
+mod latency_range;
 mod lesson_menu;
 pub mod linear;
 mod list_window;

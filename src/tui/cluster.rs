@@ -32,7 +32,6 @@ mod mesh;
 mod network;
 mod other_keys;
 mod quorum;
-#[cfg(all(feature = "native", unix))]
 pub(super) mod real_pair;
 mod ring;
 mod row;

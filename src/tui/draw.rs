@@ -36,6 +36,7 @@ use super::{
     metrics::Metrics,
     notice::Notice,
     panels,
+    registry::{Action, main_key},
     ribbons::{Bookmark, Ribbons},
     spacing::row_if,
     ui::{LastFrame, ListKind, Overlay, SidePanel, StatusLine, SummaryPage, Ui, View},
@@ -298,7 +299,7 @@ impl Canvas<'_> {
 
     fn draw_metrics(&mut self, area: Rect) {
         let metrics = Metrics {
-            has_advice: !self.ui.is_export,
+            write_key: (!self.ui.is_export).then(|| main_key(Action::Write).to_string()),
             snapshot: self.snapshot,
             styles: self.ui.styles(),
         };

@@ -24,8 +24,8 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use crate::tui::{
+    latency_range::LatencyRange,
     registry::{self, Action},
-    settings::LatencyRange,
     ui::{LastFrame, Overlay, Toggle, Ui},
 };
 use rules::Rules;

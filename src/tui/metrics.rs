@@ -30,11 +30,7 @@ use ratatui::{
     widgets::{Paragraph, Widget},
 };
 
-use super::{
-    flow::flow,
-    registry::{Action, main_key},
-    scale::format_per_mille,
-};
+use super::{flow::flow, scale::format_per_mille};
 use chart::ConsistencyChart;
 
 /// With fewer writes than this, the 99th percentile is only the slowest write.
@@ -48,8 +44,8 @@ const NAME_WIDTH: usize = 17;
 pub(super) struct Metrics<'a> {
     pub(super) snapshot: &'a Snapshot,
     pub(super) styles: Styles<'a>,
-    /// False in an exported frame, which names no keys.
-    pub(super) has_advice: bool,
+    /// The name of the key that writes. It is `None` in an exported frame, which names no keys.
+    pub(super) write_key: Option<String>,
 }
 
 impl Widget for Metrics<'_> {
@@ -157,8 +153,10 @@ impl Metrics<'_> {
         let text = "The time to consistency is how long a write takes to reach every replica. A \
                     chart appears here when the first write has done so.";
         let mut lines = self.sentence(text, ColourRole::Dim, width);
-        if self.has_advice && self.unconverged_writes() == 0 {
-            let advice = format!("Press {} to write.", main_key(Action::Write));
+        if let Some(key) = &self.write_key
+            && self.unconverged_writes() == 0
+        {
+            let advice = format!("Press {key} to write.");
             lines.push(Line::default());
             lines.extend(self.sentence(advice, ColourRole::Text, width));
         }

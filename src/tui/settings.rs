@@ -22,7 +22,7 @@ use laggard_sim::{
         CoordinatorRule, PrimaryAccess, ReadPreference, ReadRepair, SemiSyncMode, SynchronousCommit,
     },
 };
-pub(super) use links::{LatencyRange, parse_probability};
+pub(super) use links::parse_probability;
 pub(super) use requests::parse_level;
 pub(super) use restart::{
     CONFLICT_RULES, MAX_REPLICAS, Restart, conflict_rule, conflict_rule_name, new_name,

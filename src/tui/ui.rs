@@ -86,7 +86,7 @@ pub(super) use side_clients::newcomer;
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
-pub(super) use value_colours::{ColourAssignment, absence_word};
+pub(super) use value_colours::ColourAssignment;
 pub(super) use verdict_list::verdict_entries;
 pub(super) use vote_log::VoteLog;
 pub(super) use watch_notice::WatchNotice;

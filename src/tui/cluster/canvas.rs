@@ -8,15 +8,7 @@ use ratatui::{
     text::{Line, Span},
 };
 
-const UP: usize = 1;
-const DOWN: usize = 2;
-const LEFT: usize = 4;
-const RIGHT: usize = 8;
-
-/// The box-drawing character for each combination of directions, indexed by their bits.
-const JUNCTIONS: [&str; 16] = [
-    " ", "│", "│", "│", "─", "╯", "╮", "┤", "─", "╰", "╭", "├", "─", "┴", "┬", "┼",
-];
+use crate::tui::junction::{DOWN, LEFT, RIGHT, UP, sides_of, symbol_of};
 
 pub(super) struct Canvas<'a> {
     pub(super) buffer: &'a mut Buffer,
@@ -60,7 +52,7 @@ impl<'a> Canvas<'a> {
             let at = Position::new(x, y);
             self.area.contains(at)
                 && !self.is_blank(at)
-                && !JUNCTIONS[1..].contains(&self.buffer[at].symbol())
+                && matches!(sides_of(self.buffer[at].symbol()), None | Some(0))
         };
         let is_between_words = is_text(x.saturating_sub(1)) && is_text(x + 1);
         if !is_text(x) && !is_between_words {
@@ -101,17 +93,16 @@ impl<'a> Canvas<'a> {
         self.join(at, if came_from == 0 { UP } else { came_from }, style);
     }
 
-    fn join(&mut self, at: Position, directions: usize, style: Style) {
+    fn join(&mut self, at: Position, directions: u8, style: Style) {
         if !self.area.contains(at) {
             return;
         }
         let is_blank = self.is_blank(at);
         let cell = &mut self.buffer[at];
-        let present = JUNCTIONS.iter().rposition(|glyph| *glyph == cell.symbol());
-        if let Some(present) = present
+        if let Some(present) = sides_of(cell.symbol())
             && (present != 0 || is_blank)
         {
-            cell.set_symbol(JUNCTIONS[present | directions])
+            cell.set_symbol(symbol_of(present | directions))
                 .set_style(style);
         }
     }
@@ -121,9 +112,9 @@ impl<'a> Canvas<'a> {
 struct Step {
     next: Position,
     /// The direction of the move.
-    forth: usize,
+    forth: u8,
     /// The opposite direction.
-    back: usize,
+    back: u8,
 }
 
 fn step_towards(from: Position, to: Position) -> Step {
@@ -146,7 +137,7 @@ fn step_towards(from: Position, to: Position) -> Step {
 
 /// Returns true if a character is blank, or part of a line that [`Canvas::path`] draws.
 pub(super) fn is_junction(symbol: &str) -> bool {
-    JUNCTIONS.contains(&symbol)
+    sides_of(symbol).is_some()
 }
 
 /// Returns the middle column of an area.

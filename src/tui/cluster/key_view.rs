@@ -15,7 +15,7 @@ use super::{
     card::{Card, Face, SetChange, SetElement, Sibling, Standing, version_forms},
     labels::ValueLabels,
 };
-use crate::tui::{members::waits_for_copy, ui::absence_word};
+use crate::tui::{absence::absence_word, members::waits_for_copy};
 
 /// A value in a note or a badge is clipped to this width.
 const NOTE_VALUE_WIDTH: usize = 8;

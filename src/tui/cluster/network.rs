@@ -30,7 +30,7 @@ use super::{
     cuts,
     scene::{Placement, Scene},
 };
-use crate::tui::settings::LatencyRange;
+use crate::tui::latency_range::LatencyRange;
 use links::{Link, LinkState};
 use route::Route;
 use surface::Surface;

@@ -2,9 +2,6 @@
 
 use std::time::Duration;
 
-use laggard_explain::sentences::short_duration;
-use laggard_postgres::{CommitStatus, DemoState, Status};
-use laggard_sim::SimDuration;
 use laggard_support::text::{clip, pluralize};
 use laggard_term::{
     paint::cells,
@@ -77,17 +74,47 @@ impl PairHeights {
     }
 }
 
-pub(crate) struct RealServer {
+/// One server of the pair.
+pub(crate) struct RealServer<'a> {
+    /// The value on its card, or `None` if it has none.
+    pub(crate) value: Option<&'a str>,
+    /// The version of that value, from 1.
+    pub(crate) version: u64,
+    /// The number of commits that it has applied.
+    pub(crate) applied: u64,
     pub(crate) port: u16,
     pub(crate) is_selected: bool,
     /// The forms of the line about its last client, the longest first.
     pub(crate) client: Vec<Line<'static>>,
 }
 
+/// One commit in the primary's log.
+pub(crate) struct RealCommit<'a> {
+    /// Its position in the log, from 1.
+    pub(crate) number: u64,
+    /// The value that it wrote, if it changed the value on the cards.
+    pub(crate) value: Option<&'a str>,
+    /// The table that it changed, if that is known.
+    pub(crate) table: Option<&'a str>,
+}
+
+/// The stream of commits from the primary to the replica.
+pub(crate) struct RealStream<'a> {
+    /// The latest commits, the oldest first.
+    pub(crate) commits: Vec<RealCommit<'a>>,
+    /// How long each commit is held back, or `None` if time does not release commits.
+    pub(crate) lag: Option<Duration>,
+    /// True while the user has stopped the stream.
+    pub(crate) is_paused: bool,
+    /// The age of the oldest commit that the replica lacks.
+    pub(crate) oldest_held_age: Option<Duration>,
+}
+
+/// The picture of a real primary and its replica.
 pub(crate) struct RealPair<'a> {
-    pub(crate) status: &'a Status,
-    pub(crate) primary: RealServer,
-    pub(crate) replica: RealServer,
+    pub(crate) stream: RealStream<'a>,
+    pub(crate) primary: RealServer<'a>,
+    pub(crate) replica: RealServer<'a>,
     /// Values that the cards may show later, so that their letters keep one size.
     pub(crate) words: &'a [&'a str],
     pub(crate) heights: PairHeights,
@@ -108,12 +135,11 @@ impl Widget for RealPair<'_> {
         let columns = Layout::horizontal([width, GAP, width].map(Length));
         let [left, gap, right] = area.layout(&columns);
 
-        let status = self.status;
         let servers = [
-            (&self.primary, "primary", left, status.committed),
-            (&self.replica, "replica", right, status.replayed),
+            (&self.primary, "primary", left),
+            (&self.replica, "replica", right),
         ];
-        for (index, (server, name, column, applied)) in servers.into_iter().enumerate() {
+        for (index, (server, name, column)) in servers.into_iter().enumerate() {
             self.draw_client(server, column.intersection(clients), buffer);
             let name = CardName {
                 name,
@@ -121,17 +147,17 @@ impl Widget for RealPair<'_> {
                 is_selected: server.is_selected,
             };
             self.draw_name(&name, server.port, column.intersection(names), buffer);
-            let entries = self.log(applied).row(width.into()).line;
+            let entries = self.log(server.applied).row(width.into()).line;
             entries.render(column.intersection(logs), buffer);
         }
 
         let replica = Card {
             note: self.replica_note(),
-            ..card(&status.replica)
+            ..card(&self.replica)
         };
         let areas = [left.intersection(cards), right.intersection(cards)];
         draw_cards(
-            &[card(&status.primary), replica],
+            &[card(&self.primary), replica],
             &areas,
             self.words.iter().map(ToString::to_string).collect(),
             self.styles,
@@ -147,13 +173,13 @@ impl Widget for RealPair<'_> {
         let start = Position::new(middle(left), stream.y);
         let route = Route::arc(start, middle(right), stream.bottom() - 1);
         let mut surface = Surface::new(area, areas.into(), buffer);
-        let wall = status.is_paused.then(|| middle(gap));
+        let wall = self.stream.is_paused.then(|| middle(gap));
         self.draw_stream(&route, wall, &mut surface);
     }
 }
 
 impl RealPair<'_> {
-    fn draw_client(&self, server: &RealServer, area: Rect, buffer: &mut Buffer) {
+    fn draw_client(&self, server: &RealServer<'_>, area: Rect, buffer: &mut Buffer) {
         let Some(line) = first_fitting(server.client.iter().cloned(), area.width) else {
             return;
         };
@@ -176,22 +202,22 @@ impl RealPair<'_> {
     /// Returns the log of a server that has this many commits.
     fn log(&self, applied: u64) -> LogStrip<'_> {
         LogStrip {
-            entries: self.status.commits.iter().map(entry).collect(),
-            length: self.status.committed,
+            entries: self.stream.commits.iter().map(entry).collect(),
+            length: self.primary.applied,
             applied,
             styles: self.styles,
         }
     }
 
     fn held_count(&self) -> u64 {
-        self.status.committed - self.status.replayed
+        self.primary.applied - self.replica.applied
     }
 
     /// Returns the forms of the note in the replica's footer.
     fn replica_note(&self) -> Vec<String> {
-        let Status {
+        let Self {
             primary, replica, ..
-        } = self.status;
+        } = self;
         match self.held_count() {
             0 => vec!["current".to_owned()],
             held if held == primary.version - replica.version => {
@@ -207,12 +233,12 @@ impl RealPair<'_> {
 
     /// Returns the forms of the note that says when the replica gets its next commit.
     fn held_note(&self) -> Vec<Line<'static>> {
-        let Self { status, styles, .. } = *self;
-        let Some(age) = status.oldest_held_age else {
+        let Self { stream, styles, .. } = self;
+        let Some(age) = stream.oldest_held_age else {
             return Vec::new();
         };
         let held = self.held_count();
-        let running_lag = if status.is_paused { None } else { status.lag };
+        let running_lag = if stream.is_paused { None } else { stream.lag };
         let Some(lag) = running_lag else {
             let forms = [pluralize(held, "commit"), held.to_string()];
             let line =
@@ -224,17 +250,17 @@ impl RealPair<'_> {
         let tenths = lag.saturating_sub(age).as_millis().div_ceil(100);
         let delay = format!("{}.{} s", tenths / 10, tenths % 10);
         let delay = styles.span(delay, ColourRole::Text);
-        let start = format!("gets #{} in ", status.replayed + 1);
+        let start = format!("gets #{} in ", self.replica.applied + 1);
         vec![styles.span(start, ColourRole::Dim) + delay]
     }
 
     /// Draws the stream with the oldest commit that is held. `wall` is the column at which the stream
     /// is stopped, if it is.
     fn draw_stream(&self, route: &Route, wall: Option<u16>, surface: &mut Surface<'_>) {
-        let Self { status, styles, .. } = *self;
-        let next = status.replayed + 1;
-        let commit = status.commits.iter().find(|commit| commit.number == next);
-        let value = commit.and_then(|commit| commit.demo_value.as_deref());
+        let Self { stream, styles, .. } = self;
+        let next = self.replica.applied + 1;
+        let commit = stream.commits.iter().find(|commit| commit.number == next);
+        let value = commit.and_then(|commit| commit.value);
         let style = match (value, wall) {
             (Some(value), None) => styles.ink(value),
             _ => styles.style(ColourRole::Border),
@@ -244,17 +270,20 @@ impl RealPair<'_> {
         if let Some(x) = wall {
             self.draw_wall(x, surface.area(), surface.canvas().buffer);
         }
-        let Some(age) = status.oldest_held_age else {
+        let Some(age) = stream.oldest_held_age else {
             return;
         };
 
         let heading = route.heading();
-        let text = value.map_or_else(|| format!("#{next}"), |it| clip(it, MAX_CHIP_WIDTH, "…"));
+        let text = value.map_or_else(
+            || format!("#{next}"),
+            |value| clip(value, MAX_CHIP_WIDTH, "…"),
+        );
         let text = heading.attach(&text);
         let colour = value.unwrap_or_default();
         let unfilled = Span::styled(format!(" {text} "), styles.ink(colour).bold());
         let forms = [styles.chip(colour, &text), unfilled].map(Line::from);
-        let lag = status.lag.unwrap_or_default().as_millis().max(1);
+        let lag = stream.lag.unwrap_or_default().as_millis().max(1);
         let progress = age.as_millis().min(lag) * u128::from(WHOLE_WAY) / lag;
         let limit = wall.map_or(usize::MAX, |x| route.cells_before(x));
         surface.put_traveller(
@@ -277,35 +306,29 @@ impl RealPair<'_> {
     }
 }
 
-fn card(demo: &DemoState) -> Card {
-    let face = match &demo.value {
-        Some(value) => Face::Value(value.clone()),
+fn card(server: &RealServer<'_>) -> Card {
+    let face = match server.value {
+        Some(value) => Face::Value(value.to_owned()),
         None => Face::Absent("nothing"),
     };
     Card {
-        colour: demo.value.clone().unwrap_or_default(),
+        colour: server.value.unwrap_or_default().to_owned(),
         face,
-        version: version_forms(demo.version),
+        version: version_forms(server.version),
         ..Card::default()
     }
 }
 
-fn entry(commit: &CommitStatus) -> Entry {
-    let content = match &commit.demo_value {
+fn entry(commit: &RealCommit<'_>) -> Entry {
+    let content = match commit.value {
         Some(value) => EntryContent::Value {
-            colour: value.clone(),
-            text: value.clone(),
+            colour: value.to_owned(),
+            text: value.to_owned(),
         },
-        None => EntryContent::OtherKey(commit.table.clone().unwrap_or_default()),
+        None => EntryContent::OtherKey(commit.table.unwrap_or_default().to_owned()),
     };
     Entry {
         number: commit.number,
         content,
     }
-}
-
-/// Returns a real duration in the words of a simulated one.
-pub(crate) fn duration_text(duration: Duration) -> String {
-    let nanos = u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX);
-    short_duration(SimDuration(nanos))
 }

@@ -28,10 +28,11 @@ use unicode_width::UnicodeWidthStr;
 
 use super::parts::{MARK, titled_rule, wrapped};
 use crate::tui::{
+    latency_range::LatencyRange,
     members::staying_replicas,
     settings::{
-        CONFLICT_RULES, LatencyRange, MAX_REPLICAS, Restart, SettingId, SettingState,
-        TurnDirection, conflict_rule, conflict_rule_name,
+        CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, SettingState, TurnDirection,
+        conflict_rule, conflict_rule_name,
     },
     spacing::row_if,
     ui::{SettingRow, SettingsState, Ui},

@@ -1,6 +1,10 @@
 //! The caption: who did what, then what follows from it or what to try next.
 
+use std::time::Duration;
+
+use laggard_explain::sentences::short_duration;
 use laggard_postgres::{Answer, CommitStatus, MissedCommit, Port};
+use laggard_sim::SimDuration;
 use laggard_support::text::{clip, pluralize};
 use laggard_term::theme::Styles;
 
@@ -8,7 +12,7 @@ use super::{
     state::{News, Read, State, Statement},
     worker::next_colour,
 };
-use crate::tui::{caption::Caption, cluster::real_pair::duration_text};
+use crate::tui::caption::Caption;
 
 /// The most columns of a name or a value in a sentence.
 const MAX_WORD_WIDTH: usize = 14;
@@ -162,4 +166,10 @@ fn missed_name(missed: &MissedCommit, state: &State) -> String {
         Some(value) => word(value),
         None => format!("#{}", missed.number),
     }
+}
+
+/// Returns a real duration in the words of a simulated one.
+pub(super) fn duration_text(duration: Duration) -> String {
+    let nanos = u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX);
+    short_duration(SimDuration(nanos))
 }

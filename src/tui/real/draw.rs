@@ -17,7 +17,7 @@ use ratatui::{
 };
 
 use super::{
-    caption::{caption, word},
+    caption::{caption, duration_text, word},
     help::HelpPage,
     state::{CommandInfo, State},
     statements::{StatementList, client_line},
@@ -25,7 +25,7 @@ use super::{
 };
 use crate::tui::{
     caption::min_height,
-    cluster::real_pair::{PairHeights, RealPair, RealServer, duration_text},
+    cluster::real_pair::{PairHeights, RealCommit, RealPair, RealServer, RealStream},
     draw::area_within_margins,
     header::{dial, split_right},
     key_line::{KeyLine, hint},
@@ -161,6 +161,23 @@ impl Frame<'_> {
         heights
     }
 
+    fn server(&self, port: Port) -> RealServer<'_> {
+        let Self { state, styles } = *self;
+        let status = &state.status;
+        let (server, demo, applied) = match port {
+            Port::Primary => (&state.servers.primary, &status.primary, status.committed),
+            Port::Replica => (&state.servers.replica, &status.replica, status.replayed),
+        };
+        RealServer {
+            value: demo.value.as_deref(),
+            version: demo.version,
+            applied,
+            port: server.port,
+            is_selected: state.selected == port,
+            client: client_line(state, port, styles),
+        }
+    }
+
     fn draw_body(&self, area: Rect, buffer: &mut Buffer) {
         let Self { state, styles } = *self;
         let heights = self.heights(area);
@@ -183,15 +200,10 @@ impl Frame<'_> {
             self.command_line(info, command.width)
                 .render(command, buffer);
         }
-        let server = |port, number| RealServer {
-            port: number,
-            is_selected: state.selected == port,
-            client: client_line(state, port, styles),
-        };
         let picture = RealPair {
-            status: &state.status,
-            primary: server(Port::Primary, state.servers.primary.port),
-            replica: server(Port::Replica, state.servers.replica.port),
+            stream: stream(&state.status),
+            primary: self.server(Port::Primary),
+            replica: self.server(Port::Replica),
             words: &COLOURS,
             heights: heights.pair,
             styles,
@@ -278,5 +290,19 @@ impl Frame<'_> {
         let hints = keys.filter_map(|(action, label)| hint(layer, action, label));
         let line = KeyLine::of_hints(hints.collect(), layer, self.styles);
         StatefulWidget::render(&line, area, buffer, &mut LastFrame::default());
+    }
+}
+
+fn stream(status: &Status) -> RealStream<'_> {
+    let commits = status.commits.iter().map(|commit| RealCommit {
+        number: commit.number,
+        value: commit.demo_value.as_deref(),
+        table: commit.table.as_deref(),
+    });
+    RealStream {
+        commits: commits.collect(),
+        lag: status.lag,
+        is_paused: status.is_paused,
+        oldest_held_age: status.oldest_held_age,
     }
 }

@@ -11,17 +11,7 @@ use ratatui::{
 };
 
 use super::rows::Rows;
-
-/// The sides of a cell that a line touches.
-pub(super) const UP: u8 = 1;
-pub(super) const DOWN: u8 = 2;
-pub(super) const LEFT: u8 = 4;
-pub(super) const RIGHT: u8 = 8;
-
-/// The box-drawing character for each combination of sides, indexed by their bits.
-const LINE_SYMBOLS: [&str; 16] = [
-    " ", "│", "│", "│", "─", "╯", "╮", "┤", "─", "╰", "╭", "├", "─", "┴", "┬", "┼",
-];
+use crate::tui::junction::{LEFT, RIGHT, symbol_of};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Content {
@@ -110,7 +100,7 @@ impl<'a> Grid<'a> {
             Content::Lines(before) => before | sides,
             _ => sides,
         };
-        let symbol = LINE_SYMBOLS[usize::from(sides)];
+        let symbol = symbol_of(sides);
         self.put(Position::new(x, y), symbol, style, Content::Lines(sides));
     }
 

@@ -12,10 +12,11 @@ use ratatui::{
 };
 
 use super::{
-    grid::{Content, DOWN, Grid, LEFT, RIGHT, UP},
+    grid::{Content, Grid},
     rows::Rows,
     scene::Scene,
 };
+use crate::tui::junction::{DOWN, LEFT, RIGHT, UP};
 
 /// Returns the partitions that have begun.
 pub(super) fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {

@@ -20,10 +20,7 @@ use super::{
 };
 use crate::{
     presets::builtin_presets,
-    tui::{
-        cluster::ClusterPicture,
-        ui::{Ui, absence_word},
-    },
+    tui::{absence::absence_word, cluster::ClusterPicture, ui::Ui},
 };
 
 /// The size of the cluster's picture on screens of 80x24, 40x28, 60x18, 120x36 and 200x55, and

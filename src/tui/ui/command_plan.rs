@@ -17,9 +17,9 @@ use laggard_sim::{
 
 use super::{Selection, refusal};
 use crate::tui::{
-    registry,
-    registry::Action,
-    settings::{LatencyRange, SettingId, TurnDirection},
+    latency_range::LatencyRange,
+    registry::{self, Action},
+    settings::{SettingId, TurnDirection},
     sql_status::SqlStatus,
 };
 

@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 use laggard_term::theme::ValueColours;
 
-use crate::tui::drawings::latest_operations;
+use crate::tui::{absence::absence_word, drawings::latest_operations};
 
 /// The number of recent writes of a key whose values keep their colours if they can.
 const RECENT_WRITES: usize = 8;
@@ -64,16 +64,6 @@ impl ColourAssignment {
         let newest = held_values(snapshot, snapshot.focus).into_iter().next();
         self.colours.set_newest(newest.map(ToString::to_string));
     }
-}
-
-/// Returns the text of a value that stands for a missing value, such as `none`.
-pub(crate) fn absence_word(value: &Value) -> Option<&'static str> {
-    let Value::Text(text) = value else {
-        return None;
-    };
-    ["none", "nothing"]
-        .into_iter()
-        .find(|word| **text == **word)
 }
 
 /// Returns true if a value gets its own colour. A deleted value and a word such as `none` do not,

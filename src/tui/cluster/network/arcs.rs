@@ -21,7 +21,7 @@ use super::{
 };
 use crate::tui::{
     cluster::{canvas::middle, scene::Placement},
-    settings::LatencyRange,
+    latency_range::LatencyRange,
 };
 
 /// With more cards than this, an arc for each pair would be a tangle.

@@ -3,7 +3,7 @@
 use laggard_lab::Snapshot;
 use laggard_sim::{NodeId, Probability, SimDuration, ZoneId, protocol::ReplicaRole};
 
-use crate::tui::{cluster::scene::Scene, settings::LatencyRange};
+use crate::tui::{cluster::scene::Scene, latency_range::LatencyRange};
 
 /// The connection between two replicas, in both directions.
 #[derive(Debug, Clone)]

@@ -122,7 +122,6 @@ impl Route {
     }
 
     /// Returns the number of cells of the track before it reaches the column `x`.
-    #[cfg(all(feature = "native", unix))]
     pub(in crate::tui::cluster) fn cells_before(&self, x: u16) -> usize {
         self.track.iter().take_while(|cell| cell.x != x).count()
     }

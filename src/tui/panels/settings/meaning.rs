@@ -9,8 +9,9 @@ use laggard_sim::{
 use laggard_support::text::capitalize;
 
 use crate::tui::{
+    latency_range::LatencyRange,
     scale::format_per_mille,
-    settings::{LatencyRange, Restart, SettingId, conflict_rule},
+    settings::{Restart, SettingId, conflict_rule},
     ui::SettingRow,
 };
 
