@@ -15,6 +15,7 @@ use laggard_term::{
     screen::Screen,
     theme::{ColourRole, Glyphs, Styles, Theme, ValueColours, replace_with_ascii},
 };
+use laggard_widgets::qr_code::QrCodeWidget;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -30,7 +31,6 @@ use super::{
     course,
     parts::Part,
 };
-use crate::tui::QrCodeWidget;
 
 /// How often the screen reads the bookmark.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);

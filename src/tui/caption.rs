@@ -13,6 +13,7 @@ use laggard_lab::{
 };
 use laggard_run::script::LessonPrompt;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_widgets::flow::flow;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -20,7 +21,7 @@ use ratatui::{
     widgets::{Paragraph, Widget},
 };
 
-use super::{coach, flow::flow, notice, ui::Ui};
+use super::{coach, notice, ui::Ui};
 
 /// The rows that are kept for a caption, even if it needs fewer.
 const MIN_HEIGHT: u16 = 2;

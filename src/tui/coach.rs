@@ -17,15 +17,16 @@ use laggard_lab::Snapshot;
 use laggard_run::check::Loss;
 use laggard_sim::{NodeId, action::KeyOperation, data::CrdtUpdate};
 use laggard_support::text::{clip, pluralize};
-
-use super::{
+use laggard_widgets::{
     members::{present_replicas, waits_for_copy},
-    registry::Action,
     sql_status::SqlStatus,
-    ui::{SidePanel, Ui, next_write},
 };
 
 use self::advice::{Advice, NAME_WIDTH, clip_name, name, repair, run_until_converged};
+use super::{
+    registry::Action,
+    ui::{SidePanel, Ui, next_write},
+};
 /// Returns advice about one topic, or `None` if the topic does not apply at this moment.
 type Topic = fn(&Ui, &Snapshot) -> Option<Advice>;
 

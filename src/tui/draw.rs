@@ -17,6 +17,14 @@ mod hidden_names;
 
 use laggard_lab::{Snapshot, class::participants::NameVisibility};
 use laggard_term::{paint::cells, theme::replace_with_ascii};
+use laggard_widgets::{
+    cluster::ClusterPicture,
+    drawings::ScriptDrawing,
+    events::EventTable,
+    metrics::Metrics,
+    ribbons::{Bookmark, Ribbons},
+    spacing::row_if,
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -27,18 +35,12 @@ use ratatui::{
 };
 
 use super::{
-    cluster::ClusterPicture,
-    drawings::ScriptDrawing,
-    events::EventTable,
     footer::{Footer, FooterHeight},
     header::Header,
     key_line::KeyLine,
-    metrics::Metrics,
     notice::Notice,
     panels,
     registry::{Action, main_key},
-    ribbons::{Bookmark, Ribbons},
-    spacing::row_if,
     ui::{LastFrame, ListKind, Overlay, SidePanel, StatusLine, SummaryPage, Ui, View},
     views::{self, ComparisonPicture},
 };

@@ -15,6 +15,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
+use laggard_widgets::latency_range::LatencyRange;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -24,7 +25,6 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use crate::tui::{
-    latency_range::LatencyRange,
     registry::{self, Action},
     ui::{LastFrame, Overlay, Toggle, Ui},
 };

@@ -4,6 +4,7 @@
 use laggard_lab::Snapshot;
 use laggard_sim::scenario::Drawing;
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
+use laggard_widgets::{cluster::ClusterPicture, drawings::ScriptDrawing, ribbons::Ribbons};
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},
@@ -11,10 +12,7 @@ use ratatui::{
     widgets::StatefulWidget,
 };
 
-use super::{
-    cluster::ClusterPicture, drawings::ScriptDrawing, linear, ribbons::Ribbons, ui::Ui,
-    views::ComparisonPicture,
-};
+use super::{linear, ui::Ui, views::ComparisonPicture};
 
 const COMPARISON_SIZE: Size = Size::new(78, 20);
 

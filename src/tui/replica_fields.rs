@@ -14,13 +14,14 @@ use laggard_sim::{
     protocol::primary::{ConnectionState, MemberRole, MemberState},
 };
 use laggard_support::text::{join, pluralize};
-
-use super::{
+use laggard_widgets::{
+    members::membership_words,
     outage_label::{OutageLabel, describe_messages},
+    role_label::RoleLabel,
     sql_status::SqlStatus,
-    ui::{Effect, SidePanel, Ui, badges},
 };
-use crate::tui::{members::membership_words, role_label::RoleLabel};
+
+use super::ui::{Effect, SidePanel, Ui, badges};
 
 #[derive(Debug)]
 pub(super) struct Field {

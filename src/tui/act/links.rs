@@ -10,9 +10,9 @@
 
 use laggard_lab::{Snapshot, sentences::Refusal};
 use laggard_sim::NodeId;
+use laggard_widgets::members::{numbered_replica, present_replicas};
 
 use crate::tui::{
-    members::{numbered_replica, present_replicas},
     registry::Action,
     settings::TurnDirection,
     ui::{ActionResult, CommandPlan, Effect, PickedLink, SidePanel, Ui, View},

@@ -1,9 +1,9 @@
 //! Keys while the settings panel is open.
 
 use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
+use laggard_widgets::members::staying_replicas;
 
 use crate::tui::{
-    members::staying_replicas,
     registry::Action,
     settings::{CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, TurnDirection, conflict_rule},
     ui::{

@@ -5,9 +5,9 @@ use std::mem;
 use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_sim::{KeyId, action::Command};
 use laggard_term::{guard::MouseCapture, theme::Theme};
+use laggard_widgets::members::numbered_replica;
 
 use crate::tui::{
-    members::numbered_replica,
     registry::Action,
     settings::{Restart, parse_replica_count},
     ui::{

@@ -9,12 +9,13 @@ use laggard_sim::{
         policy::{EtcdReach, SqlPolicy},
     },
 };
+use laggard_widgets::{members::waits_for_copy, sql_status::SqlStatus};
 
 use super::advice::{
     Advice, heal, is_untouched, name, promote, promote_beyond, run_until_converged,
     write_at_isolated, write_with_majority,
 };
-use crate::tui::{members::waits_for_copy, registry::Action, sql_status::SqlStatus, ui::Ui};
+use crate::tui::{registry::Action, ui::Ui};
 
 pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.sql()?;

@@ -7,6 +7,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles, replace_with_ascii},
 };
+use laggard_widgets::cluster::ClusterPicture;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -25,7 +26,6 @@ use super::{
     state::{DrawnAreas, GameScreen},
     text::{MOVE_LABEL, TextWrapper},
 };
-use crate::tui::cluster::ClusterPicture;
 
 /// From this width on the margins are three columns.
 const WIDE: u16 = 100;

@@ -2,6 +2,7 @@
 
 use laggard_game::TextTone;
 use laggard_term::theme::Styles;
+use laggard_widgets::qr_code::QrCodeWidget;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -10,7 +11,6 @@ use ratatui::{
 };
 
 use super::{state::GameClass, text::TextWrapper};
-use crate::tui::qr_code::QrCodeWidget;
 
 /// The columns for the text beside the QR code.
 const MIN_TEXT_WIDTH: u16 = 34;

@@ -7,9 +7,9 @@ use laggard_game::{GameChoice, GamePage, GameSession, with_full_stop};
 use laggard_run::Timeline;
 use laggard_sim::ReplicaView;
 use laggard_support::text::join;
+use laggard_widgets::role_label::RoleLabel;
 
 use super::ProgressFile;
-use crate::tui::role_label::RoleLabel;
 
 /// The key and the word for a choice that has no number.
 pub(super) struct Shortcut {

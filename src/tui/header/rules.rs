@@ -18,9 +18,10 @@ use laggard_sim::{
     scenario::DatabaseSystem,
 };
 use laggard_support::text::{clip, join, pluralize};
+use laggard_widgets::members::is_future_owner;
 use unicode_width::UnicodeWidthStr;
 
-use crate::tui::{members::is_future_owner, ui::Selection};
+use crate::tui::ui::Selection;
 
 const SEPARATOR: &str = " · ";
 

@@ -6,13 +6,13 @@ use laggard_lab::{LaboratoryRequest, Snapshot, StepFocus};
 use laggard_run::script::{LessonPrompt, is_prompt};
 use laggard_sim::scenario::{Drawing, StepAction};
 use laggard_support::text::join;
+use laggard_widgets::drawings::operation_sentences;
 
 use super::{
     output::{LineOutput, to_plain_text},
     state::Repl,
 };
 use crate::tui::{
-    drawings::operation_sentences,
     save,
     ui::{Assignment, Exercise, Overlay, SummaryPage},
 };

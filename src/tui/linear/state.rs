@@ -11,19 +11,18 @@ use laggard_lab::{
 use laggard_sim::{NodeId, Seed, data::KeyState, scenario::Scenario};
 use laggard_support::text::{join, pluralize};
 use laggard_term::theme::{ASCII, ColourDepth, Theme, ThemeKind};
+use laggard_widgets::{
+    members::{is_future_owner, is_gone, membership_words},
+    outage_label::OutageLabel,
+    sql_status::SqlStatus,
+};
 
 use super::{
     cache::print_cache,
     contents::{describe_contents, kept_losers},
     output::LineOutput,
 };
-use crate::tui::{
-    members::{is_future_owner, is_gone, membership_words},
-    outage_label::OutageLabel,
-    settings::SettingId,
-    sql_status::SqlStatus,
-    ui::Ui,
-};
+use crate::tui::{settings::SettingId, ui::Ui};
 
 /// A session in which typed lines are answered with sentences.
 #[derive(Debug)]

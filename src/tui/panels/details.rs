@@ -7,6 +7,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
+use laggard_widgets::flow::flow;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -19,7 +20,6 @@ use ratatui::{
 };
 
 use crate::tui::{
-    flow::flow,
     replica_fields::{Field, replica_fields},
     ui::{LastFrame, Ui},
 };

@@ -7,6 +7,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
+use laggard_widgets::flow::flow;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint::Length, Layout, Rect},
@@ -17,7 +18,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::fix_list::FixList;
-use crate::tui::{flow::flow, ui::Ui};
+use crate::tui::ui::Ui;
 
 /// Below this width the margins of the steps are narrower.
 const MIN_ROOMY_WIDTH: u16 = 58;

@@ -5,10 +5,9 @@ use laggard_explain::fixes::{FixReport, SearchState, TestedFix};
 use laggard_lab::Snapshot;
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
+use laggard_widgets::flow::flow;
 use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr as _;
-
-use crate::tui::flow::flow;
 
 const ALL_CHANGES: &str = "Everything else, over many seeds …";
 /// A price is shown beside its fix if at least this many columns are left for it.

@@ -13,6 +13,7 @@ use laggard_term::{
     shell::set_options,
     theme::{ColourRole, Styles},
 };
+use laggard_widgets::flow::flow;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -25,10 +26,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::tui::{
-    flow::flow,
-    ui::{FilterList, LastFrame, ListChoice, ListEntry},
-};
+use crate::tui::ui::{FilterList, LastFrame, ListChoice, ListEntry};
 
 /// When room is short, names are first shortened to this width, and only then do the figures lose
 /// detail. Names shrink to half this width before columns are dropped.

@@ -7,6 +7,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles, ValueColours},
 };
+use laggard_widgets::spacing::row_if;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -18,10 +19,7 @@ use ratatui::{
 };
 
 use super::parts::{titled_rule, wrapped};
-use crate::tui::{
-    registry::{Action, main_key},
-    spacing::row_if,
-};
+use crate::tui::registry::{Action, main_key};
 
 /// The entry of the glossary that the page defines.
 const TERM: &str = "eventual consistency";

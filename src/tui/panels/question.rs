@@ -15,6 +15,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
+use laggard_widgets::flow::flow;
 use ratatui::{
     layout::Rect,
     text::{Line, Span},
@@ -23,7 +24,6 @@ use ratatui::{
 use super::parts::MARK;
 use crate::tui::{
     caption::Caption,
-    flow::flow,
     ui::{Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
 };
 

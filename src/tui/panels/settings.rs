@@ -15,6 +15,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
+use laggard_widgets::{latency_range::LatencyRange, members::staying_replicas, spacing::row_if};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -28,13 +29,10 @@ use unicode_width::UnicodeWidthStr;
 
 use super::parts::{MARK, titled_rule, wrapped};
 use crate::tui::{
-    latency_range::LatencyRange,
-    members::staying_replicas,
     settings::{
         CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, SettingState, TurnDirection,
         conflict_rule, conflict_rule_name,
     },
-    spacing::row_if,
     ui::{SettingRow, SettingsState, Ui},
 };
 

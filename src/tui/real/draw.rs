@@ -1,10 +1,14 @@
 //! Divides one frame of the real servers among the widgets.
 
-use laggard_postgres::{Answer, Port};
+use laggard_postgres::{Answer, Port, Status};
 use laggard_support::text::{clip, pluralize};
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Glyphs, Styles, Theme, replace_with_ascii},
+};
+use laggard_widgets::{
+    cluster::real_pair::{PairHeights, RealCommit, RealPair, RealServer, RealStream},
+    spacing::{RowBudget, row_if},
 };
 use ratatui::{
     buffer::Buffer,
@@ -25,13 +29,11 @@ use super::{
 };
 use crate::tui::{
     caption::min_height,
-    cluster::real_pair::{PairHeights, RealCommit, RealPair, RealServer, RealStream},
     draw::area_within_margins,
     header::{dial, split_right},
     key_line::{KeyLine, hint},
     panels::titled_rule,
     registry::{Action, KeymapLayer},
-    spacing::{RowBudget, row_if},
     ui::LastFrame,
 };
 

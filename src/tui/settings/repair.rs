@@ -10,12 +10,12 @@ use laggard_sim::{
         PrimaryPolicy, SettingChange, WritePropagation,
     },
 };
+use laggard_widgets::members::staying_replicas;
 
 use super::{
     MissingSetting, SettingParser, SettingResult, SettingState,
     dial::{leaderless, parse_duration, parse_duration_or_off, rule_state},
 };
-use crate::tui::members::staying_replicas;
 
 pub(super) const HINTS: SettingParser = SettingParser {
     usage: "off, or for how long an absence they are stored: 1min, 3h",

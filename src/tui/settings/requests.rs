@@ -12,12 +12,12 @@ use laggard_sim::{
         ReplicationFactor, RequiredResponses, SettingChange,
     },
 };
+use laggard_widgets::{members::staying_replicas, scale::format_per_mille};
 
 use super::{
     SettingParser, SettingResult, SettingState, ValueError,
     dial::{leaderless, parse_duration},
 };
-use crate::tui::{members::staying_replicas, scale::format_per_mille};
 
 const LEVEL_USAGE: &str =
     "one, two, three, quorum, all, a number of replicas; local_quorum, each_quorum";

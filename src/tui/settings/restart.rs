@@ -16,11 +16,11 @@ use laggard_sim::{
     scenario::Scenario,
     units::{parse_duration, write_duration},
 };
+use laggard_widgets::members::staying_replicas;
 use serde_yaml::Value;
 use thiserror::Error;
 
 use super::ValueError;
-use crate::tui::members::staying_replicas;
 
 /// The largest number of replicas that the settings panel offers.
 pub(crate) const MAX_REPLICAS: usize = 1_000;

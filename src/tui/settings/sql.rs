@@ -8,12 +8,12 @@ use laggard_sim::{
     protocol::sql::policy::StandbySelection,
 };
 use laggard_support::distinct;
+use laggard_widgets::members::staying_replicas;
 
 use super::{
     MissingSetting, SettingParser, SettingResult, SettingState, ValueError,
     dial::{parse_duration, rule_state},
 };
-use crate::tui::members::staying_replicas;
 
 pub(super) const APPLY: SettingParser = SettingParser {
     usage: "from receipt to readable, for all servers or for one: 400ms, db3 3s",

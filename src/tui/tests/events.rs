@@ -1,13 +1,13 @@
 //! The Events tab: its table, its filter and its keys.
 
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
+use laggard_widgets::events::RunRows;
 
 use super::{
     pictures::hinting,
     stage::{Stage, favourite_colour},
 };
 use crate::tui::{
-    events::RunRows,
     registry::{Action, KeymapLayer},
     ui::{SidePanel, View},
 };

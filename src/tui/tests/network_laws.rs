@@ -9,6 +9,7 @@ use laggard_lab::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{MessageView, NodeId, OperationOutcome, net::PartitionShape, scenario::Scenario};
 use laggard_term::theme::{ColourDepth, ColourRole, ThemeKind};
+use laggard_widgets::cluster::NetworkLayout;
 use proptest::prelude::*;
 use ratatui::{
     buffer::Buffer,
@@ -17,7 +18,6 @@ use ratatui::{
 };
 
 use super::stage::{Stage, rows};
-use crate::tui::cluster::NetworkLayout;
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 36), (200, 55)];
 /// The settings of `replication`. `N` stands for the number of replicas, and `M` for at most three.

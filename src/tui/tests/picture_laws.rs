@@ -6,6 +6,7 @@ use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_sim::{NodeId, RunPosition, SimTime, data::Value};
 use laggard_term::theme::{ColourDepth, ColourRole, Theme, ThemeKind, UNICODE};
 use laggard_testkit::sample;
+use laggard_widgets::{absence::absence_word, cluster::ClusterPicture};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect, Size},
@@ -18,10 +19,7 @@ use super::{
     cache,
     stage::{Stage, rows},
 };
-use crate::{
-    presets::builtin_presets,
-    tui::{absence::absence_word, cluster::ClusterPicture, ui::Ui},
-};
+use crate::{presets::builtin_presets, tui::ui::Ui};
 
 /// The size of the cluster's picture on screens of 80x24, 40x28, 60x18, 120x36 and 200x55, and
 /// above another tab.

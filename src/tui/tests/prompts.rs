@@ -305,7 +305,7 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
                 .views
                 .events
                 .table
-                .selected(&crate::tui::events::RunRows::of(
+                .selected(&laggard_widgets::events::RunRows::of(
                     &snapshot,
                     &stage.ui.views.events.table,
                 ))

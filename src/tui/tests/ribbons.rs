@@ -10,6 +10,7 @@ use laggard_term::{
     platform::events::{KeyCode, MouseButton, MouseEventKind},
     theme::{ColourDepth, Theme, ThemeKind, UNICODE},
 };
+use laggard_widgets::ribbons::{Ribbons, RibbonsLayout};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -18,10 +19,7 @@ use ratatui::{
 };
 
 use super::stage::{Stage, rows};
-use crate::tui::{
-    ribbons::{Ribbons, RibbonsLayout},
-    ui::{Ui, View},
-};
+use crate::tui::ui::{Ui, View};
 
 fn layout(stage: &Stage) -> RibbonsLayout {
     stage.ui.frame.ribbons.clone().expect("ribbons")

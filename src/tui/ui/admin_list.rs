@@ -6,9 +6,9 @@ use laggard_sim::{
     action::{AdminOrder, AdminTask as Task, Command},
     protocol::sql::{ApplyState, ReceiverState, SqlRole},
 };
+use laggard_widgets::sql_status::SqlStatus;
 
 use super::{ListChoice, ListEntry};
-use crate::tui::sql_status::SqlStatus;
 
 /// The duration of a long query. It is longer than the default `max_standby_streaming_delay`.
 const LONG_QUERY: SimDuration = SimDuration::secs(40);

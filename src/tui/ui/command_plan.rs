@@ -14,13 +14,12 @@ use laggard_sim::{
     protocol::{primary::MemberRole, sql::SqlRole},
     scenario::DatabaseSystem,
 };
+use laggard_widgets::{latency_range::LatencyRange, sql_status::SqlStatus};
 
 use super::{Selection, refusal};
 use crate::tui::{
-    latency_range::LatencyRange,
     registry::{self, Action},
     settings::{SettingId, TurnDirection},
-    sql_status::SqlStatus,
 };
 
 /// Commands, and the sentence that confirms them once the actor has executed them.

@@ -1,12 +1,10 @@
 //! The positions of cards, key hints and views in the last frame, for the mouse and the arrow keys.
 
 use laggard_sim::NodeId;
+use laggard_widgets::{cluster::NetworkLayout, list_window::ListWindow, ribbons::RibbonsLayout};
 use ratatui::layout::{Position, Rect, Size};
 
-use crate::tui::{
-    cluster::NetworkLayout, footer::FooterHeight, list_window::ListWindow, registry::Action,
-    ribbons::RibbonsLayout, views::View,
-};
+use crate::tui::{footer::FooterHeight, registry::Action, views::View};
 
 /// A card that is dropped further than this many columns from every other card stays on its side.
 const MAX_DROP_DISTANCE: u16 = 12;

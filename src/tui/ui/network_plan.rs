@@ -7,9 +7,10 @@ use laggard_sim::{
     action::{Command, HealTarget},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
 };
+use laggard_widgets::members::present_replicas;
 
 use super::{CommandPlan, PickedLink, command_plan::check_several_replicas, side_clients};
-use crate::tui::{members::present_replicas, settings::TurnDirection};
+use crate::tui::settings::TurnDirection;
 
 /// A slowed link takes at least this long, so that a message can be watched on it.
 const VISIBLE_LATENCY: SimDuration = SimDuration::secs(1);

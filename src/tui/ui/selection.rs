@@ -5,9 +5,9 @@ use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, Command, KeyOperation},
 };
+use laggard_widgets::members::{is_gone, present_replicas};
 
 use super::side_clients::{client_beside, has_sided_clients, is_beside, newcomer};
-use crate::tui::members::{is_gone, present_replicas};
 
 #[derive(Debug, Default)]
 pub(crate) struct Selection {

@@ -9,8 +9,7 @@ use laggard_sim::{
     scenario::{Drawing, Scenario, StepAction},
 };
 use laggard_term::theme::ValueColours;
-
-use crate::tui::{absence::absence_word, drawings::latest_operations};
+use laggard_widgets::{absence::absence_word, drawings::latest_operations};
 
 /// The number of recent writes of a key whose values keep their colours if they can.
 const RECENT_WRITES: usize = 8;

@@ -2,11 +2,11 @@
 
 use laggard_lab::{LaboratoryRequest, Snapshot};
 use laggard_support::text::join;
+use laggard_widgets::events::RunRows;
 use ratatui::layout::Position;
 
 use super::states::EventsViewState;
 use crate::tui::{
-    events::RunRows,
     registry::Action,
     ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
 };

@@ -16,6 +16,7 @@ use laggard_term::{
     paint::{cells, wrap},
     theme::ColourRole,
 };
+use laggard_widgets::qr_code::QrCodeWidget;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -29,7 +30,6 @@ pub(crate) use state::JoinViewState;
 use unicode_width::UnicodeWidthStr;
 
 use crate::tui::{
-    qr_code::QrCodeWidget,
     registry::{Action, main_key},
     ui::{Effect, Ui, request_from_key},
 };

@@ -1,7 +1,9 @@
 //! The state of each view and page.
 
+use laggard_widgets::events::TableState;
+
 use super::join::JoinViewState;
-use crate::tui::{events::TableState, settings::SettingId};
+use crate::tui::settings::SettingId;
 
 #[derive(Debug, Default)]
 pub(crate) struct ViewStates {

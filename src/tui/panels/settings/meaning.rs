@@ -7,10 +7,9 @@ use laggard_sim::{
     data::ConflictResolution,
 };
 use laggard_support::text::capitalize;
+use laggard_widgets::{latency_range::LatencyRange, scale::format_per_mille};
 
 use crate::tui::{
-    latency_range::LatencyRange,
-    scale::format_per_mille,
     settings::{Restart, SettingId, conflict_rule},
     ui::SettingRow,
 };

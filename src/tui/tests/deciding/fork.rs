@@ -2,10 +2,10 @@
 //! until the next write.
 
 use laggard_lab::ClockState;
+use laggard_widgets::cluster::{ClusterPicture, fork::Fork};
 use ratatui::buffer::Buffer;
 
 use super::moment::{Moment, assert_rows, draw, text};
-use crate::tui::cluster::{ClusterPicture, fork::Fork};
 
 const GREEN: &str = "write: {by: ann, key: color, value: green}";
 const RED: &str = "write: {by: ben, key: color, value: red}";

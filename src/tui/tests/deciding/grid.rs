@@ -1,10 +1,11 @@
 //! The grid shows every replica of a large cluster, in any area.
 
 use laggard_sim::NodeId;
+use laggard_widgets::cluster::ClusterPicture;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
 
 use super::moment::{Moment, assert_rows, text};
-use crate::tui::{cluster::ClusterPicture, tests::stage::Stage};
+use crate::tui::tests::stage::Stage;
 
 const WRITE: &str = "write: {key: news, value: new}";
 

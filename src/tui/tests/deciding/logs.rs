@@ -1,6 +1,7 @@
 //! The logs show what each replica has received, applied and discarded.
 
 use laggard_sim::SimDuration;
+use laggard_widgets::cluster::logs::ReplicaLogs;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::Rect,
@@ -8,7 +9,6 @@ use ratatui::{
 };
 
 use super::moment::{Moment, assert_rows, draw, text};
-use crate::tui::cluster::logs::ReplicaLogs;
 
 const REDIS: &str = "system: redis
 cluster:

@@ -13,6 +13,7 @@ use laggard_lab::{Comparison, ComparisonKind, Snapshot};
 use laggard_sim::{OperationOutcome, SharedSort, SimTime, action::OperationKind};
 use laggard_support::text::{clip, pluralize};
 use laggard_term::{paint::cells, theme::ColourRole};
+use laggard_widgets::{cluster::ClusterPicture, spacing::row_if};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -24,7 +25,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::tui::{cluster::ClusterPicture, settings::SettingId, spacing::row_if, ui::Ui};
+use crate::tui::{settings::SettingId, ui::Ui};
 
 /// The runs are stacked if, side by side, their cards would be narrower than this.
 const MIN_CARD_WIDTH: usize = 11;

@@ -1,0 +1,219 @@
+//! The picture of the cluster: clients above, a card for each replica, and messages below.
+//!
+//! A [`scene`] collects what there is to show. The first arrangement that fits then draws it: a
+//! [`stack`] on a narrow screen, a [`mesh`], one [`row`] of cards, or a [`grid`] with a [`legend`].
+//! A [`cache`] stands above them. The mesh and the row also draw the [`network`].
+//!
+//! These modules use the following terms:
+//!
+//! - A *card* is the block that shows one replica's value.
+//! - A *chip* is a short label in the colour of a value, for example on a message in flight.
+//! - A *wall* is the line that a partition draws between its sides.
+//! - The *forms* of a text are its versions from long to short. The first that fits is drawn.
+
+mod band;
+mod cache;
+mod canvas;
+mod card;
+mod census;
+mod chips;
+mod clients;
+mod counter_sums;
+mod cuts;
+pub mod fork;
+mod grid;
+mod ink;
+mod key_view;
+mod labels;
+mod legend;
+mod letters;
+pub mod logs;
+mod mesh;
+mod network;
+mod other_keys;
+mod quorum;
+pub mod real_pair;
+mod ring;
+mod row;
+mod scene;
+mod sides;
+mod stack;
+mod strip;
+mod transfer;
+
+use cache::CacheAndStore;
+use chips::MessageNote;
+pub(crate) use clients::waiting_time;
+use grid::draw_grid;
+use laggard_lab::Snapshot;
+use laggard_sim::{KeyId, MessageId, NodeId};
+use laggard_term::theme::Styles;
+use mesh::Mesh;
+pub use network::NetworkLayout;
+use ratatui::{
+    buffer::Buffer,
+    layout::{Rect, Size},
+    widgets::{StatefulWidget, Widget},
+};
+
+use row::CardRow;
+use scene::{Placement, Scene, SceneOptions};
+use stack::CardStack;
+use transfer::Transfer;
+
+/// On a narrower screen the cards are stacked.
+const MIN_ROW_SCREEN_WIDTH: u16 = 60;
+/// In a larger cluster only the owners of the key get cards, provided that there are at most this
+/// many.
+const MAX_OWNER_CARDS: usize = 6;
+/// The minimum height at which the picture gives a row to the progress of a copy.
+const MIN_HEIGHT_WITH_PROGRESS: u16 = 5;
+/// The height of the picture with cards of the normal size.
+const HEIGHT: u16 = 18;
+/// The height of the picture with cards of twice the size.
+const DOUBLED_HEIGHT: u16 = 26;
+/// The minimum size of the body at which the cards are drawn at twice their size.
+const DOUBLING_SIZE: Size = Size::new(174, 41);
+
+/// The picture of the cluster. As a stateful widget, it reports the area of each replica.
+pub struct ClusterPicture<'a> {
+    snapshot: &'a Snapshot,
+    styles: Styles<'a>,
+    options: SceneOptions,
+}
+
+impl<'a> ClusterPicture<'a> {
+    pub fn new(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+        Self {
+            snapshot,
+            styles,
+            options: SceneOptions::default(),
+        }
+    }
+
+    /// Returns the number of rows that the picture should get in a body of this size.
+    pub fn preferred_height(size: Size) -> u16 {
+        if size.width >= DOUBLING_SIZE.width && size.height >= DOUBLING_SIZE.height {
+            DOUBLED_HEIGHT
+        } else if size.width < MIN_ROW_SCREEN_WIDTH {
+            size.height
+        } else {
+            size.height.min(HEIGHT)
+        }
+    }
+
+    /// Returns true if the replicas stand in a grid at every size, because more than a row of them
+    /// own each key.
+    pub fn is_grid(snapshot: &Snapshot) -> bool {
+        snapshot.run.simulation().owners(snapshot.focus).count() > MAX_OWNER_CARDS
+    }
+
+    /// Returns the part of `area` that a grid leaves free for the ribbons, if it leaves any.
+    pub fn ribbons_beside_grid(snapshot: &Snapshot, area: Rect) -> Option<Rect> {
+        grid::ribbons_area(area, snapshot.view.replicas.len()).filter(|_| !snapshot.has_cache())
+    }
+
+    /// Marks the selected replica, and shows the digit that selects each replica.
+    pub fn selected(mut self, node: NodeId) -> Self {
+        self.options.selected = Some(node);
+        self
+    }
+
+    /// Arranges up to six cards as if the area lacked its last `rows`. The links below a row of cards
+    /// may still use them.
+    pub fn reserving(mut self, rows: u16) -> Self {
+        self.options.reserved_rows = rows;
+        self
+    }
+
+    /// Marks the link between two replicas as the one that the keys change.
+    pub fn picked_link(mut self, from: NodeId, to: NodeId) -> Self {
+        self.options.picked_link = Some([from, to]);
+        self
+    }
+
+    /// Draws a band of each card for each of these keys.
+    pub fn keys(mut self, keys: Vec<KeyId>) -> Self {
+        self.options.keys = keys;
+        self
+    }
+
+    /// Writes a note beside the chip of a message.
+    pub fn message_note(mut self, message: MessageId, text: String) -> Self {
+        self.options.note = Some(MessageNote { message, text });
+        self
+    }
+
+    /// Draws the picture, and stores the area of each replica in `cards`. Returns the places of the
+    /// links and the messages.
+    pub fn draw(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) -> NetworkLayout {
+        let mut layout = NetworkLayout::default();
+        let area = area.intersection(buffer.area);
+        *cards = vec![Rect::ZERO; self.snapshot.view.replicas.len()];
+        if area.is_empty() {
+            return layout;
+        }
+        let scene = Scene::new(self.snapshot, self.styles, self.options);
+        let mut area = area;
+        // A grid has the progress of a copy in its legend.
+        if let Some(transfer) = Transfer::of(&scene)
+            && !Self::is_grid(self.snapshot)
+            && area.height >= MIN_HEIGHT_WITH_PROGRESS
+        {
+            let progress;
+            [area, progress] = band::split_top(area, area.height - 1);
+            transfer.render(progress, buffer);
+        }
+        let places = if scene.has_cache() {
+            CacheAndStore::new(&scene).draw(area, buffer, &mut layout)
+        } else {
+            draw_scene(&scene, area, buffer, &mut layout)
+        };
+        for place in places {
+            cards[place.node.index()] = place.area;
+        }
+        layout
+    }
+}
+
+impl StatefulWidget for ClusterPicture<'_> {
+    type State = Vec<Rect>;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
+        self.draw(area, buffer, cards);
+    }
+}
+
+impl Widget for ClusterPicture<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        StatefulWidget::render(self, area, buffer, &mut Vec::new());
+    }
+}
+
+/// Draws the first arrangement that fits. Returns the area of each replica.
+fn draw_scene(
+    scene: &Scene<'_>,
+    area: Rect,
+    buffer: &mut Buffer,
+    layout: &mut NetworkLayout,
+) -> Vec<Placement> {
+    let all = &scene.replicas;
+    let is_owner = |node: &NodeId| scene.views.iter().any(|view| view.takes_writes(*node));
+    let owners: Vec<NodeId> = all.iter().copied().filter(is_owner).collect();
+    let has_few_owners = all.len() > MAX_OWNER_CARDS && owners.len() <= MAX_OWNER_CARDS;
+    let nodes = if has_few_owners { &owners } else { all };
+    let [above_reserve, _] = band::split_top(area, scene.height_for_cards(area));
+    if nodes.len() > MAX_OWNER_CARDS {
+        draw_grid(scene, area, buffer)
+    } else if buffer.area.width < MIN_ROW_SCREEN_WIDTH
+        && let Some(stack) = CardStack::new(scene, nodes, above_reserve)
+    {
+        stack.draw(buffer)
+    } else if let Some(mesh) = Mesh::new(scene, above_reserve) {
+        mesh.draw(buffer, layout)
+    } else if let Some(row) = CardRow::new(scene, nodes, area) {
+        row.draw(buffer, layout)
+    } else {
+        draw_grid(scene, area, buffer)
+    }
+}

@@ -1,0 +1,361 @@
+//! Draws the cache as a card above the store, with the numbered steps of writers and readers.
+//!
+//! ```text
+//! Ann wrote 12 OK        cache                   Ben read 10
+//!  │                     ░░░░░░░░░░░░░░░░░░░░                 │
+//!  ├ 4 delete ─────────► ░░░░░░ empty ░░░░░░░ ◄─────── 1 miss ┤
+//!  │                     ░░░░░░░░░░░░░░░░░░░░ ╌╌ 5 fill 10 ───┤
+//!  ╰ 3 commit 12 ───╮                      ╭──── 2 load 10 ►──╯
+//!                   ▼                      │
+//!          1 db1         PRIMARY   2 db2        standby
+//!          ░░░░░░░░░░░░░░░░░░░░░   ░░░░░░░░░░░░░░░░░░░░
+//!   time ─ 1 miss ─ 2 load ─ 3 commit ─ 4 delete ─ 5 fill ─►
+//! ```
+//!
+//! The store is drawn as it would be without a cache, except that it has no clients.
+
+mod rails;
+mod step_label;
+
+use laggard_explain::sentences::short_duration;
+use laggard_lab::{TraceSide, TraceStep};
+use laggard_sim::{NodeId, cache::CacheEventKind};
+use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::ColourRole};
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::Line,
+    widgets::Widget,
+};
+
+use super::{
+    MAX_OWNER_CARDS,
+    band::split_top,
+    canvas::first_fitting,
+    card::{Card, CardName, Face, draw_cards},
+    clients::operation_line,
+    draw_scene,
+    network::NetworkLayout,
+    row::CARD_HEIGHT,
+    scene::{Placement, Scene},
+};
+use crate::spacing::{RowBudget, row_if};
+use rails::Rails;
+use step_label::StepLabel;
+
+/// In a lower area the cache stands beside the store, without any steps.
+const MIN_STACKED_HEIGHT: u16 = 8;
+/// In a narrower area the steps are a list beside the cache.
+const MIN_WIDTH_FOR_RAILS: u16 = 56;
+/// The rows of that list, unless the area is low.
+const LIST_HEIGHT: u16 = 7;
+/// The rows between the cache and the store: one for the labels, and one for the tips of the wires.
+const LINK_HEIGHT: u16 = 2;
+/// The columns on each side of the cache that are enough for any step.
+const SIDE_WIDTH: u16 = 36;
+/// The name of the cache, and a row for each of three steps.
+const MIN_CACHE_HEIGHT_FOR_STEPS: u16 = 4;
+const MIN_CARD_WIDTH: u16 = 12;
+const MAX_CARD_WIDTH: u16 = 48;
+/// The columns that a replica takes beyond the width of the cache, including its gap.
+const REPLICA_MARGIN: u16 = 7;
+
+pub(super) struct CacheAndStore<'a> {
+    scene: &'a Scene<'a>,
+    steps: Vec<TraceStep>,
+}
+
+impl<'a> CacheAndStore<'a> {
+    pub(super) fn new(scene: &'a Scene<'a>) -> Self {
+        Self {
+            scene,
+            steps: scene.focus().snapshot.cache_trace(),
+        }
+    }
+
+    /// Draws the first arrangement that fits. Returns the area of each replica.
+    pub(super) fn draw(
+        &self,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut NetworkLayout,
+    ) -> Vec<Placement> {
+        if area.height < MIN_STACKED_HEIGHT {
+            self.draw_side_by_side(area, buffer, layout)
+        } else if area.width < MIN_WIDTH_FOR_RAILS {
+            self.draw_with_list(area, buffer, layout)
+        } else {
+            self.draw_with_rails(area, buffer, layout)
+        }
+    }
+
+    fn replica_count(&self) -> u16 {
+        cells(self.scene.snapshot.view.replicas.len())
+    }
+
+    fn draw_side_by_side(
+        &self,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut NetworkLayout,
+    ) -> Vec<Placement> {
+        let columns = self.replica_count().min(cells(MAX_OWNER_CARDS)) + 1;
+        let width = (area.width / columns).saturating_sub(2).max(MIN_CARD_WIDTH);
+        let parts = Layout::horizontal([Length(width), Fill(1)]).spacing(3);
+        let [mut cache, store] = area.layout(&parts);
+        let places = self.draw_replicas(store, buffer, layout);
+        let bottom = places.iter().map(|place| place.area.bottom()).max();
+        let height = bottom.unwrap_or(area.bottom()).saturating_sub(area.y);
+        cache.height = height.max(2).min(area.height);
+        self.draw_cache(cache, buffer);
+        places
+    }
+
+    fn draw_with_list(
+        &self,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut NetworkLayout,
+    ) -> Vec<Placement> {
+        let [head, rest] = split_top(area, 1);
+        let height = (rest.height / 2).min(LIST_HEIGHT);
+        let [top, store] = rest.layout(&Layout::vertical([Length(height), Fill(1)]).spacing(1));
+        let parts = Layout::horizontal([Length(MIN_CARD_WIDTH), Fill(1)]).spacing(1);
+        let [cache, list] = top.layout(&parts);
+
+        let snapshot = &self.scene.focus().snapshot;
+        let sides = [TraceSide::Writer, TraceSide::Reader].into_iter();
+        let latest = sides.max_by_key(|side| {
+            snapshot
+                .last_operation_of(*side)
+                .map(|operation| operation.op)
+        });
+        if let Some(line) = latest.and_then(|side| self.head(side, head.width)) {
+            line.render(head, buffer);
+        }
+        self.draw_cache(cache, buffer);
+        let hidden = self.steps.len().saturating_sub(list.height.into());
+        for (step, row) in self.steps[hidden..].iter().zip(list.rows()) {
+            let label = StepLabel::new(self.scene, step).with_replica();
+            label.line(row.width).render(row, buffer);
+        }
+        self.draw_replicas(store, buffer, layout)
+    }
+
+    fn draw_with_rails(
+        &self,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut NetworkLayout,
+    ) -> Vec<Placement> {
+        let card_width = cells(usize::from(area.width) * 2 / 7).min(MAX_CARD_WIDTH);
+        let store_width = match self.replica_count() {
+            1 => card_width,
+            count => count.saturating_mul(card_width + REPLICA_MARGIN),
+        };
+        let stage =
+            area.centered_horizontally(Length(store_width.max(card_width + 2 * SIDE_WIDTH)));
+        let cache_rows = cache_height(area.height);
+        let order_rows = row_if(cache_rows > MIN_CACHE_HEIGHT_FOR_STEPS);
+        let [stage, order] = split_top(stage, stage.height - order_rows);
+        if let Some(line) = self.order_line(order.width) {
+            line.centered().render(order, buffer);
+        }
+        let [top, store] = split_top(stage, cache_rows - order_rows + LINK_HEIGHT);
+        let cache = Rect {
+            height: top.height - LINK_HEIGHT,
+            ..top.centered_horizontally(Length(card_width))
+        };
+
+        self.draw_cache(cache, buffer);
+        let places = self.draw_replicas(
+            store.centered_horizontally(Length(store_width)),
+            buffer,
+            layout,
+        );
+        let rails = Rails {
+            picture: self,
+            cache,
+            replicas: &places,
+            store_top: store.y,
+        };
+        rails.render(top, buffer);
+        places
+    }
+
+    /// Returns the steps on an axis of time, if a reader and a writer both take part. The rails sort
+    /// them by their places, which does not show who won a race.
+    fn order_line(&self, width: u16) -> Option<Line<'static>> {
+        let side = self.steps.first()?.side;
+        if self.steps.iter().all(|step| step.side == side) {
+            return None;
+        }
+        let forms = [" ─── ", " ─ ", " "].map(|wire| self.steps_joined_by(wire));
+        first_fitting(forms, width)
+    }
+
+    fn steps_joined_by(&self, wire: &str) -> Line<'static> {
+        let styles = self.scene.styles;
+        let mut line = Line::from(styles.span("time", ColourRole::Dim));
+        for step in &self.steps {
+            line += styles.span(wire, ColourRole::Border);
+            line.extend(StepLabel::new(self.scene, step).brief());
+        }
+        line + styles.span(" ─►", ColourRole::Border)
+    }
+
+    fn draw_replicas(
+        &self,
+        area: Rect,
+        buffer: &mut Buffer,
+        layout: &mut NetworkLayout,
+    ) -> Vec<Placement> {
+        let scene = self.scene;
+        if area.is_empty() {
+            return Vec::new();
+        }
+        if self.replica_count() > 1 || scene.views.len() > 1 {
+            return draw_scene(scene, area, buffer, layout);
+        }
+        // A single replica sends no messages, so its card gets all rows.
+        let node = NodeId(0);
+        let [name, card] = split_name(area);
+        let card = Rect {
+            height: card.height.min(2 * CARD_HEIGHT),
+            ..card
+        };
+        scene.draw_name(Placement { node, area: name }, Vec::new(), buffer);
+        scene.draw_cards(scene.focus(), &[Placement { node, area: card }], buffer);
+        let area = name.union(card);
+        vec![Placement { node, area }]
+    }
+
+    /// Returns the line about the last read or write, in at most `width` columns.
+    fn head(&self, side: TraceSide, width: u16) -> Option<Line<'static>> {
+        let view = self.scene.focus();
+        let styles = self.scene.styles;
+        let operation = view.snapshot.last_operation_of(side);
+        let line = operation.and_then(|operation| operation_line(view, operation, styles));
+        let mut forms = line.map_or_else(Vec::new, |line| line.forms[1..].to_vec());
+        if let Some(name) = step_label::head_name(&view.snapshot, &self.steps, side) {
+            let name = clip(&name, width.into(), "…");
+            forms.push(styles.span(name, ColourRole::Title).into());
+        }
+        first_fitting(forms, width)
+    }
+
+    fn draw_cache(&self, area: Rect, buffer: &mut Buffer) {
+        let styles = self.scene.styles;
+        let [top, card] = split_name(area);
+        let name = CardName {
+            name: "cache",
+            digit: None,
+            is_selected: false,
+        };
+        let name = name.line(top.width, styles);
+        let free = top.width.saturating_sub(cells(name.width() + 1));
+        name.render(top, buffer);
+        let remarks = self.remarks().into_iter();
+        let role = if self.scene.focus().snapshot.is_cache_down() {
+            ColourRole::Trouble
+        } else {
+            ColourRole::Text
+        };
+        let remarks = remarks.map(|text| Line::from(styles.span(text, role)));
+        if let Some(remark) = first_fitting(remarks, free) {
+            remark.right_aligned().render(top, buffer);
+        }
+        let words = self.scene.focus().labels.words();
+        draw_cards(&[self.card()], &[card], words, styles, buffer);
+    }
+
+    /// Returns the forms of the text beside the name of the cache, the longest first.
+    fn remarks(&self) -> Vec<String> {
+        let snapshot = &self.scene.focus().snapshot;
+        let key = snapshot.focus;
+        if snapshot.is_cache_down() {
+            return vec!["DOWN".to_owned()];
+        }
+        if let Some(holder) = snapshot.lease_holder(key) {
+            let name = snapshot.client_name(holder);
+            return vec![format!("lease: {name}"), "lease".to_owned()];
+        }
+        let expires = snapshot.cache_entry(key).and_then(|entry| entry.expires);
+        match expires {
+            Some(expires) if !snapshot.hides_cache() => {
+                let left = short_duration(expires.since(snapshot.view.position.time));
+                vec![format!("expires in {left}"), format!("TTL {left}"), left]
+            }
+            _ if self.scene.views.len() > 1 => vec![snapshot.key_name(key).to_owned()],
+            _ => Vec::new(),
+        }
+    }
+
+    fn card(&self) -> Card {
+        let view = self.scene.focus();
+        let snapshot = &view.snapshot;
+        if snapshot.hides_cache() {
+            return Card::default();
+        }
+        let Some(entry) = snapshot.cache_entry(view.key()) else {
+            return Card {
+                face: Face::Absent("empty"),
+                version: vec!["no entry".to_owned()],
+                note: self.removal().map(str::to_owned).into_iter().collect(),
+                ..Card::default()
+            };
+        };
+        let mut card = view.card_of_state(&entry.value);
+        if snapshot.has_question() {
+            return card;
+        }
+        if let Some(stale) = snapshot.cache_staleness(view.key()) {
+            if stale.versions > 0 {
+                card.note.push(format!("{} behind", stale.versions));
+            }
+            card.note.push("behind".to_owned());
+        } else if snapshot.is_cache_wrong(view.key()) {
+            card.note.push("outdated".to_owned());
+        }
+        card
+    }
+
+    /// Returns the word for what has removed the last entry, unless a reader has missed since.
+    fn removal(&self) -> Option<&'static str> {
+        let snapshot = &self.scene.focus().snapshot;
+        let mut events = snapshot.cache_events(snapshot.focus).rev();
+        let last = events.find_map(|step| match step.event.kind {
+            CacheEventKind::Deleted { value: Some(_), .. } => Some(Some("deleted")),
+            CacheEventKind::Expired(_) => Some(Some("expired")),
+            CacheEventKind::Evicted(_) => Some(Some("evicted")),
+            CacheEventKind::Miss { .. }
+            | CacheEventKind::Stored { .. }
+            | CacheEventKind::Restored(_) => Some(None),
+            _ => None,
+        });
+        last.flatten()
+    }
+}
+
+/// Returns the rows of the cache with its name. The store gets the rest of `height`.
+fn cache_height(height: u16) -> u16 {
+    let mut budget = RowBudget {
+        left: height.saturating_sub(MIN_STACKED_HEIGHT),
+    };
+    // The third row of the card holds a third step. The store then needs two rows for its
+    // messages or logs, and three more for cards as tall as the cache.
+    let mut rows = 3 + budget.take(1);
+    budget.take_up_to(2);
+    rows += budget.take(1);
+    budget.take_up_to(3);
+    rows + (budget.left / 2).min(CARD_HEIGHT / 2)
+}
+
+/// Divides an area into the row of a name and the card. A single row goes to the card.
+fn split_name(area: Rect) -> [Rect; 2] {
+    split_top(area, area.height.saturating_sub(1).min(1))
+}

@@ -1,0 +1,165 @@
+//! The text of one numbered step, such as `5 fill 10 v1 held`.
+
+use laggard_lab::{Snapshot, TraceSide, TraceStep, TraceTarget};
+use laggard_sim::data::KeyState;
+use laggard_support::text::clip;
+use laggard_term::theme::ColourRole;
+use ratatui::text::{Line, Span};
+
+use crate::cluster::{canvas::first_fitting, key_view::colour_of, scene::Scene};
+
+const MAX_VALUE_WIDTH: usize = 10;
+const MAX_NAME_WIDTH: usize = 8;
+
+pub(super) struct StepLabel<'a> {
+    scene: &'a Scene<'a>,
+    step: &'a TraceStep,
+    /// The client whose name stands above the step, so that the label need not repeat it.
+    head: Option<String>,
+    /// True if no wire leads to the step's replica, so that the label must name it.
+    names_replica: bool,
+}
+
+/// Returns the name of the client that stands above the steps of a side.
+pub(super) fn head_name(
+    snapshot: &Snapshot,
+    steps: &[TraceStep],
+    side: TraceSide,
+) -> Option<String> {
+    let of_side = steps.iter().filter(|step| step.side == side);
+    let client = match snapshot.last_operation_of(side) {
+        Some(operation) => operation.client,
+        None => of_side.max_by_key(|step| step.op)?.client?,
+    };
+    Some(snapshot.client_name(client))
+}
+
+impl<'a> StepLabel<'a> {
+    pub(super) fn new(scene: &'a Scene<'a>, step: &'a TraceStep) -> Self {
+        let snapshot = scene.snapshot;
+        Self {
+            scene,
+            step,
+            head: step.client.map(|client| snapshot.client_name(client)),
+            names_replica: false,
+        }
+    }
+
+    /// Names the step's client unless that is `head`.
+    pub(super) fn under(mut self, head: Option<String>) -> Self {
+        self.head = head;
+        self
+    }
+
+    pub(super) fn with_replica(mut self) -> Self {
+        self.names_replica = self.scene.snapshot.view.replicas.len() > 1;
+        self
+    }
+
+    /// Returns the fullest form that fits `width`, or else the number alone.
+    pub(super) fn line(&self, width: u16) -> Line<'static> {
+        let full = self.words();
+        let word = self.step.word;
+        let mut forms = Vec::new();
+        for words in [&full, word] {
+            for chip in self.chips() {
+                forms.push(self.form(words, Some(chip)));
+            }
+            if self.step.value.is_none() {
+                forms.push(self.form(words, None));
+            }
+        }
+        forms.push(self.brief());
+        forms.push(self.number() + self.text(word));
+        first_fitting(forms, width).unwrap_or_else(|| self.number().into())
+    }
+
+    /// Returns the number, the word and any trouble.
+    pub(super) fn brief(&self) -> Line<'static> {
+        self.form(self.step.word, None)
+    }
+
+    fn number(&self) -> Span<'static> {
+        let styles = self.scene.styles;
+        styles.span(self.step.number.to_string(), ColourRole::Title)
+    }
+
+    /// Returns a space and `words`, which are bold while the step is under way.
+    fn text(&self, words: &str) -> Span<'static> {
+        let role = if self.step.progress.is_open() {
+            ColourRole::Title
+        } else {
+            ColourRole::Text
+        };
+        self.scene.styles.span(format!(" {words}"), role)
+    }
+
+    fn form(&self, words: &str, chip: Option<Span<'static>>) -> Line<'static> {
+        let mut line = self.number() + self.text(words);
+        if let Some(chip) = chip {
+            line.extend([Span::raw(" "), chip]);
+        }
+        if let Some(trouble) = self.step.progress.trouble() {
+            let styles = self.scene.styles;
+            line.push_span(styles.span(format!(" {trouble}"), ColourRole::Trouble));
+        }
+        line
+    }
+
+    /// Returns the word of the step, with its client and its replica if the picture does not show
+    /// them.
+    fn words(&self) -> String {
+        let snapshot = self.scene.snapshot;
+        let mut words = self.step.words();
+        match self.step.client.map(|client| snapshot.client_name(client)) {
+            None => words = format!("watcher: {words}"),
+            Some(name) if Some(&name) != self.head.as_ref() => {
+                words = format!("{}: {words}", clip(&name, MAX_NAME_WIDTH, "…"));
+            }
+            Some(_) => {}
+        }
+        if let TraceTarget::Store(Some(node)) = self.step.target
+            && self.names_replica
+        {
+            let name = clip(snapshot.replica_name(node), MAX_NAME_WIDTH, "…");
+            words = format!("{words} at {name}");
+        }
+        words
+    }
+
+    /// Returns the forms of the step's value, the longest first.
+    fn chips(&self) -> Vec<Span<'static>> {
+        let styles = self.scene.styles;
+        match &self.step.value {
+            None => Vec::new(),
+            // A hit, a fill and a set would all tell what the covered cache holds.
+            Some(_) if self.scene.focus().snapshot.hides_cache() => vec![styles.grey_chip("?")],
+            Some(value) => self.value_chips(value),
+        }
+    }
+
+    fn value_chips(&self, held: &KeyState) -> Vec<Span<'static>> {
+        let styles = self.scene.styles;
+        let version = match held.versions() {
+            [] => return vec![styles.grey_chip("nothing")],
+            [version] => version,
+            siblings => return vec![styles.grey_chip(format!("{} siblings", siblings.len()))],
+        };
+        let labels = &self.scene.focus().labels;
+        let text = labels.short(&version.value, MAX_VALUE_WIDTH);
+        let mut forms = vec![text.clone()];
+        if !self.scene.snapshot.view.settings.is_crdt(version.key) {
+            forms.insert(0, format!("{text} v{}", version.number));
+            forms.push(format!("v{}", version.number));
+        }
+        let colour = colour_of(&version.value);
+        let chip = |text: String| {
+            if colour.is_empty() {
+                styles.grey_chip(text)
+            } else {
+                styles.chip(&colour, text)
+            }
+        };
+        forms.into_iter().map(chip).collect()
+    }
+}

@@ -1,0 +1,690 @@
+//! The clients above the cards, each with its last operation and the answer.
+
+use laggard_explain::sentences::short_duration;
+use laggard_lab::{AnswerCount, Snapshot, sentences::countdown_text};
+use laggard_run::check::{Loss, run_history::RunOperation};
+use laggard_sim::{
+    ClientView, NodeId, OperationId, OperationOutcome, SharedSort,
+    action::{Command, KeyOperation, RoutingPolicy},
+    data::{CrdtUpdate, Value, Version},
+};
+use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
+use ratatui::{
+    layout::Position,
+    text::{Line, Span},
+};
+
+use super::{
+    canvas::Canvas,
+    key_view::{KeyView, colour_of, short_version},
+};
+
+/// The number of recent operations on the shown keys that are searched for each client's last
+/// operation.
+const SEARCHED_OPERATIONS: usize = 64;
+/// At most this many siblings of an answer get a chip.
+const MAX_ANSWER_CHIPS: usize = 2;
+const MAX_NAME_WIDTH: usize = 12;
+/// An operation that needs more answers than this shows their number instead of a dot for each.
+const MAX_DOTS: usize = 5;
+/// The number of free columns between the texts of two clients.
+const GAP: u16 = 2;
+
+/// How much detail a client's line gives about an operation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Detail {
+    Full,
+    /// Without the replicas that were asked.
+    Brief,
+    /// Without the verb and without the replicas.
+    Bare,
+    /// The client and the verdict. The value stands in for the verdict of a fresh read.
+    Verdict,
+    /// Only the verdict, in at most nine columns.
+    Least,
+}
+
+impl Detail {
+    const ALL: [Self; 5] = [
+        Self::Full,
+        Self::Brief,
+        Self::Bare,
+        Self::Verdict,
+        Self::Least,
+    ];
+}
+
+/// The line of text about a client, above the replica that it uses.
+#[derive(Debug, Clone)]
+pub(super) struct ClientLine {
+    pub(super) node: NodeId,
+    /// The operation that the line describes, or `None` if the line only names clients that have
+    /// done nothing yet.
+    pub(super) operation: Option<OperationId>,
+    /// The line at each [`Detail`].
+    pub(super) forms: [Line<'static>; Detail::ALL.len()],
+    /// True if a load balancer chose the replica.
+    pub(super) is_balanced: bool,
+    /// True if the answer is outdated, because the replica has changed since.
+    pub(super) is_faded: bool,
+}
+
+impl ClientLine {
+    /// Puts an older operation at the same replica before this one, in the longest form. Both are
+    /// short, so that they stay above their card.
+    fn precede_by(&mut self, older: &Self, styles: Styles<'_>) {
+        let mut both = older.shortest_named_form().clone();
+        both.push_span(styles.span(" · ", ColourRole::Dim));
+        both.extend(self.forms[Detail::Bare as usize].spans.clone());
+        self.forms[Detail::Full as usize] = both;
+    }
+
+    /// Returns the shortest form that names the client.
+    pub(super) fn shortest_named_form(&self) -> &Line<'static> {
+        &self.forms[Detail::Verdict as usize]
+    }
+
+    /// Returns the forms that have the client, the value and the verdict.
+    pub(super) fn whole_forms(&self) -> &[Line<'static>] {
+        &self.forms[..=Detail::Bare as usize]
+    }
+}
+
+/// Returns the operations of the shown keys, the newest first.
+pub(super) fn recent_operations(
+    views: &[KeyView],
+) -> impl Iterator<Item = (&KeyView, &RunOperation)> {
+    let operations = views[0].snapshot.operations.operations.iter().rev();
+    operations
+        .filter_map(|operation| {
+            let view = views.iter().find(|view| view.key() == operation.key)?;
+            Some((view, operation))
+        })
+        .take(SEARCHED_OPERATIONS)
+}
+
+/// Returns at most one line for each replica, the newest first.
+///
+/// A client appears only with its last read and its last write, because an older operation would
+/// look like the present answer. It appears only on its present side of a partition. An
+/// older operation that still waits shares the longest form of its replica's line.
+pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientLine> {
+    let snapshot = &views[0].snapshot;
+    let mut lines: Vec<ClientLine> = Vec::new();
+    let mut seen = Vec::new();
+    let mut active = Vec::new();
+    let mut shared = Vec::new();
+    for (view, operation) in recent_operations(views) {
+        let kind = (operation.client, operation.act.is_read());
+        if seen.contains(&kind) {
+            continue;
+        }
+        seen.push(kind);
+        // A question would seem to be about an old failure. It matters only if it has left a write.
+        let is_over = is_old_failure(snapshot, operation) && operation.accepted.is_none();
+        if is_over && snapshot.has_question() {
+            continue;
+        }
+        active.push(operation.client);
+        if is_left_behind(snapshot, operation) {
+            continue;
+        }
+        let Some(line) = operation_line(view, operation, styles) else {
+            continue;
+        };
+        match lines.iter_mut().find(|newer| newer.node == line.node) {
+            None => lines.push(line),
+            Some(newer) if operation.answer.is_none() && !shared.contains(&line.node) => {
+                shared.push(line.node);
+                newer.precede_by(&line, styles);
+            }
+            Some(_) => {}
+        }
+    }
+
+    for (client, view) in snapshot.view.active_clients() {
+        if !active.contains(&client)
+            && !is_balanced(view)
+            && let Some(node) = snapshot.replica_of_client(client)
+            && lines.iter().all(|line| line.node != node)
+        {
+            let name = clip(&snapshot.client_name(client), MAX_NAME_WIDTH, "…");
+            lines.push(ClientLine {
+                node,
+                operation: None,
+                forms: Detail::ALL.map(|_| styles.span(&name, ColourRole::Dim).into()),
+                is_balanced: false,
+                is_faded: false,
+            });
+        }
+    }
+    lines
+}
+
+/// Returns true if an operation failed before the latest fault, repair or change of a setting.
+fn is_old_failure(snapshot: &Snapshot, operation: &RunOperation) -> bool {
+    let last_change = snapshot.operations.faults.last();
+    operation
+        .answer
+        .as_ref()
+        .is_some_and(|answer| !answer.is_ok())
+        && last_change.is_some_and(|change| operation.returned < Some(change.position))
+}
+
+/// Returns true if a wall now stands between an operation and its client. An operation that waits,
+/// or whose write is lost, still matters there.
+fn is_left_behind(snapshot: &Snapshot, operation: &RunOperation) -> bool {
+    if snapshot.view.sides.len() < 2 || snapshot.run.simulation().is_keyboard(operation.client) {
+        return false;
+    }
+    let places = operation
+        .contacts
+        .last()
+        .zip(snapshot.replica_of_client(operation.client));
+    let is_lost = |loss: &Loss| Some(loss.write) == operation.write();
+    places.is_some_and(|(then, now)| snapshot.has_wall(*then, now))
+        && operation.answer.is_some()
+        && !snapshot.losses.iter().any(is_lost)
+}
+
+pub(super) fn operation_line(
+    view: &KeyView,
+    operation: &RunOperation,
+    styles: Styles<'_>,
+) -> Option<ClientLine> {
+    let node = *operation.contacts.last()?;
+    let mut words = OperationWords {
+        view,
+        operation,
+        node,
+        styles,
+        is_faded: false,
+    };
+    words.is_faded = words.is_outdated();
+    Some(ClientLine {
+        node,
+        operation: Some(operation.op),
+        forms: Detail::ALL.map(|detail| words.line(detail)),
+        is_faded: words.is_faded,
+        is_balanced: went_through_balancer(&view.snapshot, operation),
+    })
+}
+
+/// Returns how long a client waited for an answer that did not come at once: `· took 280 ms`.
+pub(crate) fn waiting_time(operation: &RunOperation) -> Option<String> {
+    let waited = operation.returned?.time().since(operation.invoked.time());
+    (waited.as_nanos() > 0).then(|| format!("· took {}", short_duration(waited)))
+}
+
+/// Returns true if a load balancer chooses the replicas for this client.
+pub(super) fn is_balanced(client: &ClientView) -> bool {
+    matches!(
+        client.policy.route,
+        RoutingPolicy::RoundRobin | RoutingPolicy::Random | RoutingPolicy::Sticky
+    )
+}
+
+/// Returns true if a load balancer chose the replica. A command that names a replica bypasses the
+/// balancer.
+fn went_through_balancer(snapshot: &Snapshot, operation: &RunOperation) -> bool {
+    let client = snapshot.view.clients.get(operation.client.index());
+    if !client.is_some_and(is_balanced) {
+        return false;
+    }
+    let invoked = operation.invoked.time();
+    let commands = snapshot.run.log()[..snapshot.run.applied_commands()]
+        .iter()
+        .rev();
+    let mut recent = commands.take_while(|logged| logged.position.time >= invoked);
+    !recent.any(|logged| match &logged.command {
+        Command::Submit(asked) => {
+            logged.position.time == invoked
+                && asked.client == operation.client
+                && asked.node == operation.contacts.first().copied()
+        }
+        _ => false,
+    })
+}
+
+/// Puts one operation into words.
+struct OperationWords<'a> {
+    view: &'a KeyView,
+    operation: &'a RunOperation,
+    /// The replica that answers.
+    node: NodeId,
+    styles: Styles<'a>,
+    /// The result of [`Self::is_outdated`].
+    is_faded: bool,
+}
+
+impl OperationWords<'_> {
+    fn line(&self, detail: Detail) -> Line<'static> {
+        let is_faded = self.is_faded;
+        let role = |role| if is_faded { ColourRole::Dim } else { role };
+        let name = self.view.snapshot.client_name(self.operation.client);
+        let mut parts = Vec::new();
+        if detail != Detail::Least {
+            let name = clip(&name, MAX_NAME_WIDTH, "…");
+            parts.push(self.styles.span(name, role(ColourRole::Title)));
+        }
+        let outcome = self.outcome(detail);
+        let chips = self.chips(detail);
+        let is_terse = detail >= Detail::Verdict && !outcome.is_empty();
+        let has_only_name = chips.is_empty() && !is_terse;
+        if detail < Detail::Bare || has_only_name {
+            parts.push(
+                self.styles
+                    .span(self.verb_for(&name), role(ColourRole::Text)),
+            );
+        }
+        if !is_terse {
+            parts.extend(chips);
+        }
+        for (word, word_role) in outcome {
+            parts.push(self.styles.span(word, role(word_role)));
+        }
+        for remark in self.remarks(detail) {
+            parts.push(self.styles.span(remark, ColourRole::Dim));
+        }
+
+        let mut line = Line::default();
+        for part in parts {
+            if !line.spans.is_empty() {
+                line.push_span(" ");
+            }
+            line.push_span(part);
+        }
+        line
+    }
+
+    fn remarks(&self, detail: Detail) -> Vec<String> {
+        let remarks = match detail {
+            Detail::Full => vec![
+                self.token(),
+                self.responders(),
+                self.attempt(detail),
+                waiting_time(self.operation),
+            ],
+            Detail::Brief => vec![self.token(), self.lower_level(), self.attempt(detail)],
+            Detail::Bare => vec![self.lower_level(), self.attempt(detail)],
+            Detail::Verdict | Detail::Least => Vec::new(),
+        };
+        remarks.into_iter().flatten().collect()
+    }
+
+    fn has_succeeded(&self) -> bool {
+        self.operation
+            .answer
+            .as_ref()
+            .is_some_and(OperationOutcome::is_ok)
+    }
+
+    /// Returns the verb for a client of this name. In a preset without clients, the client is
+    /// called "You", which needs the second person.
+    fn verb_for(&self, name: &str) -> &'static str {
+        if is_old_failure(&self.view.snapshot, self.operation) {
+            return "had tried";
+        }
+        let read = if self.operation.answer.is_none() {
+            "are reading"
+        } else {
+            "read"
+        };
+        let (third_person, second_person, past) = match &*self.operation.act {
+            KeyOperation::Read if self.is_faded => ("reads", read, "had read"),
+            KeyOperation::Read => ("reads", read, "read"),
+            KeyOperation::Write { value, .. } if value.is_tombstone() => {
+                ("deletes", "delete", "deleted it")
+            }
+            KeyOperation::Write { .. } => ("writes", "write", "wrote"),
+            KeyOperation::Update(CrdtUpdate::Add(_)) => ("adds", "add", "added"),
+            KeyOperation::Update(CrdtUpdate::Remove(_)) => ("removes", "remove", "removed"),
+            KeyOperation::Update(_) => ("counts", "count", "counted"),
+        };
+        if self.has_succeeded() {
+            past
+        } else if name == "You" {
+            second_person
+        } else {
+            third_person
+        }
+    }
+
+    fn chips(&self, detail: Detail) -> Vec<Span<'static>> {
+        let width = match detail {
+            Detail::Full => 16,
+            Detail::Brief => 12,
+            Detail::Bare | Detail::Verdict => 8,
+            Detail::Least => 7,
+        };
+
+        let plain = |text: &str| Span::raw(clip(text, width, "…"));
+        match (&*self.operation.act, &self.operation.answer) {
+            (KeyOperation::Write { value, .. }, _) if value.is_tombstone() => Vec::new(),
+            (KeyOperation::Write { value, .. }, _) => vec![self.value_chip(value, width)],
+            (KeyOperation::Update(CrdtUpdate::Add(element) | CrdtUpdate::Remove(element)), _) => {
+                vec![plain(&element.to_string())]
+            }
+            (KeyOperation::Update(update), _) => vec![plain(&update.to_string())],
+            (KeyOperation::Read, Some(OperationOutcome::Found(found))) => {
+                let versions = found.versions();
+                if versions.iter().all(|version| version.value.is_tombstone()) {
+                    return vec![self.styles.grey_chip("nothing")];
+                }
+                if detail >= Detail::Verdict && versions.len() > 1 {
+                    return vec![Span::raw(format!("{} values", versions.len()))];
+                }
+                let shown = versions.iter().take(MAX_ANSWER_CHIPS);
+                let mut chips: Vec<_> = shown
+                    .map(|version| self.value_chip(&version.value, width))
+                    .collect();
+                if versions.len() > chips.len() {
+                    chips.push(plain(&format!("+{}", versions.len() - chips.len())));
+                }
+                chips
+            }
+            (KeyOperation::Read, _) => Vec::new(),
+        }
+    }
+
+    fn value_chip(&self, value: &Value, width: usize) -> Span<'static> {
+        let label = self.view.labels.short(value, width);
+        if self.is_faded {
+            self.styles.faded_chip(&colour_of(value), label)
+        } else {
+            self.styles.chip(&colour_of(value), label)
+        }
+    }
+
+    /// Returns the words after the value: `OK`, `STALE`, `●●○`.
+    fn outcome(&self, detail: Detail) -> Vec<(String, ColourRole)> {
+        let operation = self.operation;
+        let snapshot = &self.view.snapshot;
+        let trouble = |word: &str| (word.to_owned(), ColourRole::Trouble);
+        let count = |some: usize, all: u16| (format!("{some} of {all}"), ColourRole::Dim);
+        let attempts = operation.attempts.as_ref();
+        let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
+        let shows_staleness =
+            operation.staleness.is_some() && !self.is_faded && !snapshot.has_question();
+        let mut words = match operation.answer.as_ref().or(failure) {
+            None => self.progress(detail),
+            Some(OperationOutcome::Found(_)) if shows_staleness => vec![trouble("STALE")],
+            Some(OperationOutcome::Found(_)) => Vec::new(),
+            Some(OperationOutcome::Written(_)) => vec![("OK".to_owned(), ColourRole::Text)],
+            Some(OperationOutcome::Waited {
+                replicas, wanted, ..
+            }) => vec![
+                ("OK".to_owned(), ColourRole::Text),
+                count(usize::from(*replicas), *wanted),
+            ],
+            Some(OperationOutcome::TimedOut { .. }) => vec![trouble("TIMEOUT")],
+            Some(outcome) if outcome.is_refusal() => vec![trouble("REFUSED")],
+            Some(_) => vec![trouble("NO ANSWER")],
+        };
+        let is_twice =
+            snapshot.run.ledger().is_counted_twice(operation.op) && !snapshot.has_question();
+        for (applies, verdict) in [(self.is_lost(), "LOST"), (is_twice, "TWICE")] {
+            if applies && detail >= Detail::Verdict {
+                words = vec![trouble(verdict)];
+            } else if applies {
+                words.push(trouble(&format!("but {verdict}")));
+            }
+        }
+        words
+    }
+
+    /// Returns the answers that a waiting operation has, and the countdown to its timeout.
+    fn progress(&self, detail: Detail) -> Vec<(String, ColourRole)> {
+        let wait = self.view.snapshot.wait_of(self.operation);
+        let mut words = Vec::new();
+        if let Some(AnswerCount {
+            received, required, ..
+        }) = wait.answers
+        {
+            let answers = if required <= MAX_DOTS {
+                "●".repeat(received) + &"○".repeat(required - received)
+            } else if detail == Detail::Least {
+                format!("{received}/{required}")
+            } else {
+                format!("{received} of {required}")
+            };
+            words.push((answers, ColourRole::Text));
+        }
+        match wait.time_left.map(countdown_text) {
+            Some(left) if detail == Detail::Full => {
+                words.push((format!("timeout in {left}"), ColourRole::Trouble));
+            }
+            Some(left) if detail != Detail::Least || words.is_empty() => {
+                words.push((left, ColourRole::Trouble));
+            }
+            _ if words.is_empty() => words.push(("…".to_owned(), ColourRole::Dim)),
+            _ => {}
+        }
+        words
+    }
+
+    /// Returns the attempt of a write that its client repeats: `· attempt 2, key known`.
+    fn attempt(&self, detail: Detail) -> Option<String> {
+        let attempts = self.operation.attempts.as_ref()?;
+        if attempts.paused_after.is_some() {
+            let words = match detail {
+                Detail::Full | Detail::Brief => "· will retry",
+                Detail::Bare | Detail::Verdict | Detail::Least => "· retries",
+            };
+            return Some(words.to_owned());
+        }
+        if detail == Detail::Bare {
+            return None;
+        }
+        let key = match (attempts.has_key, attempts.recognised_by) {
+            (false, _) => "no key",
+            (true, Some(_)) => "key known",
+            (true, None) => "same key",
+        };
+        Some(format!("· attempt {}, {key}", attempts.count))
+    }
+
+    fn is_lost(&self) -> bool {
+        let snapshot = &self.view.snapshot;
+        let write = self.operation.write();
+        write.is_some()
+            && !snapshot.has_question()
+            && snapshot.losses.iter().any(|loss| Some(loss.write) == write)
+    }
+
+    /// Points out a read that asked one replica although the level in the header requires more.
+    fn lower_level(&self) -> Option<String> {
+        let snapshot = &self.view.snapshot;
+        let settings = &snapshot.view.settings;
+        let usual = settings.block_for(settings.read_level, snapshot.zone_of(self.node));
+        let asked_one = self.operation.act.is_read() && self.operation.required == 1;
+        let is_shown = self.has_succeeded() && settings.protocol.has_no_leader();
+        (is_shown && asked_one && usual.count > 1).then(|| "asked 1".to_owned())
+    }
+
+    /// Returns the replicas that made a quorum: `via ams+lon`.
+    fn responders(&self) -> Option<String> {
+        let snapshot = &self.view.snapshot;
+        let answered = &self.operation.answered;
+        let settings = &snapshot.view.settings;
+        if !self.has_succeeded() || !settings.protocol.has_no_leader() {
+            return None;
+        }
+        if answered.len() < 2 {
+            return self.lower_level();
+        }
+        let names: Vec<&str> = answered
+            .iter()
+            .map(|node| snapshot.replica_name(*node))
+            .collect();
+        Some(format!("via {}", names.join("+")))
+    }
+
+    /// Returns the version that the client's session token demands, if this is the client's last
+    /// operation.
+    fn token(&self) -> Option<String> {
+        let snapshot = &self.view.snapshot;
+        let client = snapshot.view.clients.get(self.operation.client.index())?;
+        if client.policy.guarantees.is_empty() {
+            return None;
+        }
+        let operations = snapshot.operations.operations.iter().rev();
+        let mut own = operations.filter(|operation| operation.client == self.operation.client);
+        if own.next()?.op != self.operation.op {
+            return None;
+        }
+        // The session may not have had its token yet.
+        let last_command = snapshot.run.log()[..snapshot.run.applied_commands()].last();
+        if last_command.is_some_and(|logged| matches!(logged.command, Command::SetClient { .. })) {
+            return None;
+        }
+        let write = snapshot.token_version(self.operation.client, self.view.key())?;
+        Some(format!("· token {}", short_version(snapshot, write)))
+    }
+
+    /// Returns true for a read that is the latest operation and was answered at this instant. Its
+    /// answer is not outdated even if the card differs, because the replica may have asked another.
+    fn has_just_read(&self) -> bool {
+        let snapshot = &self.view.snapshot;
+        let latest = snapshot.operations.operations.iter().next_back();
+        let answered_at = self.operation.returned.map(|returned| returned.time());
+        matches!(self.operation.answer, Some(OperationOutcome::Found(_)))
+            && latest.is_some_and(|latest| latest.op == self.operation.op)
+            && answered_at == Some(snapshot.view.position.time)
+    }
+
+    /// Returns true if the replica has changed since it answered.
+    fn is_outdated(&self) -> bool {
+        let snapshot = &self.view.snapshot;
+        if is_old_failure(snapshot, self.operation) && !self.is_lost() {
+            return true;
+        }
+        // Above a hidden card, an earlier read must not look like the answer to the question.
+        if snapshot.hidden_replica() == Some(self.node) {
+            return self.operation.act.is_read() && self.has_succeeded();
+        }
+        if self.is_lost() || self.has_just_read() {
+            return false;
+        }
+        if let (Some(_), Some(OperationOutcome::Found(found))) =
+            (self.operation.cached, &self.operation.answer)
+        {
+            let entry = snapshot.cache_entry(self.view.key());
+            return entry.is_none_or(|entry| entry.value != *found);
+        }
+        let held = self.view.held(self.node);
+        let conflicts = snapshot.view.settings.conflict_resolution(self.view.key());
+
+        match (&self.operation.answer, &self.operation.accepted) {
+            (Some(OperationOutcome::Found(found)), _) => held.versions().iter().any(|version| {
+                !found.reflects(version, conflicts) && self.arrived_since_request(version)
+            }),
+            (Some(_), Some(accepted)) => {
+                held.as_crdt().is_none()
+                    && !held.contains(&accepted.version)
+                    && held.reflects(&accepted.version, conflicts)
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns true unless the replica already had `version` when the operation was invoked.
+    fn arrived_since_request(&self, version: &Version) -> bool {
+        let record = self
+            .view
+            .snapshot
+            .run
+            .ledger()
+            .record(version.key, version.id);
+        let since = record.and_then(|record| record.reflected(self.node));
+        since.is_none_or(|since| since >= self.operation.invoked.time())
+    }
+}
+
+/// A client's line, and the column that its stem (the vertical line down to the card) points at.
+pub(super) struct AnchoredLine<'a> {
+    pub(super) line: &'a ClientLine,
+    pub(super) anchor: u16,
+}
+
+/// Draws as many lines as fit into the first row of `canvas`, each with a stem down to the last
+/// row. Returns the number drawn.
+///
+/// `lines` is ordered from newest to oldest. If room is short, the oldest lines are left out.
+pub(super) fn draw_lines(
+    canvas: &mut Canvas<'_>,
+    lines: &[AnchoredLine<'_>],
+    styles: Styles<'_>,
+) -> usize {
+    let area = canvas.area;
+    if area.is_empty() {
+        return 0;
+    }
+    // The name of an idle client is dropped before any answer is cut to its shortest form.
+    let answers = lines
+        .iter()
+        .filter(|anchored| anchored.line.operation.is_some())
+        .count();
+    for count in (1..=lines.len()).rev() {
+        let shown = &lines[..count];
+        let least = match count {
+            _ if count > answers => Detail::Brief,
+            1 => Detail::Least,
+            _ => Detail::Verdict,
+        };
+        for detail in 0..=least as usize {
+            let Some(columns) = place_lines(canvas, shown, detail) else {
+                continue;
+            };
+            for (anchored, x) in shown.iter().zip(columns) {
+                canvas.put(x, area.y, anchored.line.forms[detail].clone());
+                if area.height > 1 {
+                    let stem =
+                        [area.y + 1, area.bottom() - 1].map(|y| Position::new(anchored.anchor, y));
+                    canvas.path(&stem, styles.style(ColourRole::Border));
+                }
+            }
+            return count;
+        }
+    }
+    0
+}
+
+/// Returns the first column of each line, so that no two lines touch and each covers its anchor.
+/// Returns `None` if they do not fit.
+fn place_lines(canvas: &Canvas<'_>, lines: &[AnchoredLine<'_>], detail: usize) -> Option<Vec<u16>> {
+    let widths: Vec<u16> = lines
+        .iter()
+        .map(|anchored| cells(anchored.line.forms[detail].width()))
+        .collect();
+    let mut order: Vec<usize> = (0..lines.len()).collect();
+    order.shared_sort_by_key(|index| lines[*index].anchor);
+
+    // From the left, centre each line on its anchor, or push it right of the previous line.
+    let mut columns = vec![0; lines.len()];
+    let mut free_from = canvas.area.left();
+    for &index in &order {
+        let centred = canvas.centred_on(lines[index].anchor, widths[index].into());
+        columns[index] = centred.max(free_from);
+        free_from = columns[index].saturating_add(widths[index] + GAP);
+    }
+
+    // From the right, pull back the lines that overflow or that have left their anchor.
+    let mut free_until = canvas.area.right();
+    for &index in order.iter().rev() {
+        let anchor = lines[index].anchor;
+        let x = columns[index]
+            .min(anchor)
+            .min(free_until.checked_sub(widths[index])?);
+        if x < canvas.area.left() || x + widths[index] <= anchor {
+            return None;
+        }
+        columns[index] = x;
+        free_until = x.saturating_sub(GAP);
+    }
+    Some(columns)
+}

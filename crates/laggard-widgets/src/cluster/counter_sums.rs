@@ -1,0 +1,139 @@
+//! Shows, below each card of a counter, the sums from which the replica computes its value.
+
+use std::collections::BTreeMap;
+
+use laggard_sim::{
+    NodeId,
+    data::{CrdtUpdate, Value, ValueKind, Version},
+};
+use laggard_term::{paint::cells, theme::ColourRole};
+use ratatui::{
+    buffer::Buffer,
+    layout::{Margin, Rect},
+    text::Line,
+    widgets::Widget,
+};
+
+use super::{
+    canvas::first_fitting,
+    scene::{Placement, Scene},
+};
+use crate::spacing::row_if;
+
+pub(super) struct CounterSums<'a> {
+    scene: &'a Scene<'a>,
+    cards: &'a [Placement],
+    /// The updates, grouped by the replica that accepted them.
+    updates: BTreeMap<NodeId, Vec<&'a Version>>,
+}
+
+fn is_counter(scene: &Scene<'_>) -> bool {
+    let kind = scene.snapshot.view.settings.kind(scene.focus().key());
+    matches!(kind, ValueKind::Counter | ValueKind::GrowCounter) && scene.views.len() == 1
+}
+
+impl<'a> CounterSums<'a> {
+    /// Returns `None` unless the key is a counter whose updates are all remembered.
+    pub(super) fn new(scene: &'a Scene<'a>, cards: &'a [Placement]) -> Option<Self> {
+        let view = scene.focus();
+        let records = || scene.snapshot.run.ledger().records(view.key());
+        if !is_counter(scene) || records().count() != view.update_count() {
+            return None;
+        }
+        let mut updates: BTreeMap<NodeId, Vec<&Version>> = BTreeMap::new();
+        for record in records() {
+            updates
+                .entry(record.coordinator)
+                .or_default()
+                .push(&record.version);
+        }
+        Some(Self {
+            scene,
+            cards,
+            updates,
+        })
+    }
+
+    /// Returns the rows that the sums take if `room` is free, or `None` if they do not fit. The
+    /// initial value gets a row only if one is left.
+    pub(super) fn height(&self, room: u16) -> Option<u16> {
+        let needed = cells(self.updates.len());
+        let wanted = needed + row_if(self.initial().is_some());
+        (needed <= room).then_some(wanted.min(room))
+    }
+
+    /// Returns the value to which the sums are added, unless it is zero or there are no sums.
+    fn initial(&self) -> Option<i64> {
+        let ledger = self.scene.snapshot.run.ledger();
+        match ledger.initial_version(self.scene.focus().key())?.value {
+            Value::Number(value) if value != 0 && !self.updates.is_empty() => Some(value),
+            _ => None,
+        }
+    }
+
+    /// Returns the rows below the card of `node`: the forms of each label, and its number.
+    fn rows(&self, node: NodeId, height: u16) -> Vec<([String; 2], String)> {
+        let mut rows = Vec::new();
+        if let Some(initial) = self.initial()
+            && usize::from(height) > self.updates.len()
+        {
+            let labels = ["initial value", "initial"].map(str::to_owned);
+            rows.push((labels, initial.to_string()));
+        }
+        for (origin, updates) in &self.updates {
+            let name = self.scene.snapshot.replica_name(*origin);
+            let labels = [format!("counted at {name}"), name.to_owned()];
+            rows.push((labels, self.sums(updates, node)));
+        }
+        rows
+    }
+
+    /// Returns the increments and decrements among `updates` that a replica has: `+1 -4`.
+    fn sums(&self, updates: &[&Version], node: NodeId) -> String {
+        let state = self.scene.focus().held(node).as_crdt();
+        let mut added = 0;
+        let mut taken = 0;
+        for version in updates {
+            if let Value::Update(update) = &version.value
+                && state.is_some_and(|state| state.seen().covers(version.dot))
+            {
+                match **update {
+                    CrdtUpdate::Increment(amount) => added += u64::from(amount),
+                    CrdtUpdate::Decrement(amount) => taken += u64::from(amount),
+                    CrdtUpdate::Add(_) | CrdtUpdate::Remove(_) => {}
+                }
+            }
+        }
+        match (added, taken) {
+            (0, 0) => "?".to_owned(),
+            (_, 0) => format!("+{added}"),
+            (0, _) => format!("-{taken}"),
+            _ => format!("+{added} -{taken}"),
+        }
+    }
+}
+
+impl Widget for CounterSums<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let snapshot = self.scene.snapshot;
+        for card in self.cards {
+            if snapshot.hidden_replica() == Some(card.node)
+                || !self.scene.focus().is_owner(card.node)
+            {
+                continue;
+            }
+            let column = Rect::new(card.area.x, area.y, card.area.width, area.height);
+            let rows = self.rows(card.node, area.height);
+            for (row, (labels, number)) in column.inner(Margin::new(1, 0)).rows().zip(rows) {
+                let sums = Line::from(number).right_aligned();
+                let labels =
+                    labels.map(|label| Line::from(self.scene.styles.span(label, ColourRole::Dim)));
+                let room = row.width.saturating_sub(cells(sums.width() + 1));
+                if let Some(label) = first_fitting(labels, room) {
+                    label.render(row, buffer);
+                }
+                sums.render(row, buffer);
+            }
+        }
+    }
+}

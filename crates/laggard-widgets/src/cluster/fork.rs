@@ -1,0 +1,404 @@
+//! Draws a conflict as a fork: the common ancestor, both writes, what decided between them, and the
+//! fate of each.
+//!
+//! ```text
+//!             ╭─►  green v2   stamped 2.1 s   [oslo 0, lima 1, tokyo 0]   LOST
+//!             │
+//!  blue v1  ──┤    neither saw the other; the later stamp wins
+//!             │
+//!             ╰─►  red v3     stamped 2.6 s   [oslo 0, lima 0, tokyo 1]   kept
+//! ```
+
+mod within;
+
+use std::collections::BTreeSet;
+
+use laggard_explain::cause::Conflict;
+use laggard_lab::Snapshot;
+use laggard_run::check::WriteRecord;
+use laggard_sim::{NodeId, data::Version, scenario::Drawing};
+use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    text::{Line, Span},
+    widgets::{Paragraph, Widget},
+};
+use unicode_width::UnicodeWidthStr;
+
+use super::labels::ValueLabels;
+
+/// A value on a chip is clipped to this width.
+const MAX_VALUE_WIDTH: usize = 18;
+/// In a cluster up to this size, version vectors also list the replicas that have written nothing.
+const MAX_FULL_VECTOR: usize = 3;
+
+/// The picture of the latest conflict of the shown key.
+pub struct Fork<'a> {
+    styles: Styles<'a>,
+    /// `None` if the key had no value before.
+    ancestor: Option<Chip>,
+    /// The two writes, in the order in which they were made.
+    writes: [Chip; 2],
+    /// True if the second write descends from the first, so that they are drawn as a sequence.
+    is_sequence: bool,
+    /// The facts about both writes, the most important first.
+    columns: Vec<Column>,
+    /// What became of each write, such as `kept` or `LOST`.
+    fates: [Span<'static>; 2],
+    /// The sentence between the writes, the longest form first.
+    sentences: Vec<String>,
+}
+
+struct Chip {
+    /// The full text of the value, which decides the colour.
+    value: String,
+    text: String,
+    version: u32,
+}
+
+/// One fact about each of the two writes.
+struct Column {
+    /// The word before the figures, which a narrow fork omits.
+    label: &'static str,
+    cells: [String; 2],
+    role: ColourRole,
+}
+
+/// The widths and options with which a fork fits its area.
+#[derive(Clone, Copy)]
+struct Measure {
+    value_width: usize,
+    has_labels: bool,
+    has_ancestor: bool,
+    gap: usize,
+}
+
+impl Chip {
+    fn of(version: &Version, labels: &ValueLabels) -> Self {
+        Self {
+            value: version.value.to_string(),
+            text: labels.text(&version.value),
+            version: version.number,
+        }
+    }
+
+    fn label(&self, value_width: usize) -> String {
+        let value = clip(&self.text, value_width, "…");
+        format!("{value} v{}", self.version)
+    }
+}
+
+impl Column {
+    fn width(&self, measure: Measure) -> usize {
+        let label = if measure.has_labels { self.label } else { "" };
+        measure.gap + label.width() + self.cell_width()
+    }
+
+    fn cell_width(&self) -> usize {
+        self.cells[0].width().max(self.cells[1].width())
+    }
+}
+
+impl<'a> Fork<'a> {
+    /// The rows of the full form.
+    pub(crate) const HEIGHT: u16 = 5;
+    /// The height of the compact form. Nothing is drawn in an area with fewer rows.
+    pub const MIN_HEIGHT: u16 = 3;
+
+    /// Returns the fork of the shown key, from the moment when two writes meet until the next write
+    /// of that key.
+    pub fn of(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
+        // Under a running workload, conflicts come and go faster than anybody can read them.
+        let is_busy = snapshot.is_running() && snapshot.run.simulation().workload_running();
+        if snapshot.has_question() || is_busy {
+            return None;
+        }
+        let conflict = Conflict::latest(&snapshot.run, snapshot.focus)?;
+        let records = conflict.in_order();
+        let labels = ValueLabels::of(snapshot, snapshot.focus);
+        Some(Self {
+            styles,
+            ancestor: conflict
+                .ancestor()
+                .map(|version| Chip::of(version, &labels)),
+            writes: records.map(|record| Chip::of(&record.version, &labels)),
+            is_sequence: conflict.is_sequence(),
+            columns: columns(&conflict, snapshot),
+            fates: records.map(|record| {
+                let (word, role) = fate(record, &conflict, snapshot);
+                styles.span(word, role)
+            }),
+            sentences: conflict.sentences(),
+        })
+    }
+
+    /// Returns the most spacious `Measure` with which the chips, the first column and the fates fit
+    /// into `width`.
+    fn measure(&self, width: usize) -> Measure {
+        let mut measure = Measure {
+            value_width: MAX_VALUE_WIDTH,
+            has_labels: true,
+            has_ancestor: true,
+            gap: 3,
+        };
+        loop {
+            let first_column = self
+                .columns
+                .first()
+                .map_or(0, |column| column.width(measure));
+            if self.fixed_width(measure) + first_column <= width {
+                return measure;
+            }
+            if measure.gap > 1 {
+                measure.gap = 1;
+            } else if measure.has_labels {
+                measure.has_labels = false;
+            } else if measure.value_width > 6 {
+                measure.value_width -= 1;
+            } else if measure.has_ancestor {
+                measure.has_ancestor = false;
+            } else {
+                return measure;
+            }
+        }
+    }
+
+    /// Returns the width of everything but the columns.
+    fn fixed_width(&self, measure: Measure) -> usize {
+        let fate = self.fates[0].width().max(self.fates[1].width());
+        let arrow = "╭─► ".width();
+        self.trunk(measure).width() + arrow + self.label_width(measure) + 2 + measure.gap + fate
+    }
+
+    fn label_width(&self, measure: Measure) -> usize {
+        let widths = self
+            .writes
+            .iter()
+            .map(|chip| chip.label(measure.value_width).width());
+        widths.max().unwrap_or(0)
+    }
+
+    /// Returns the ancestor and the line that leaves it.
+    fn trunk(&self, measure: Measure) -> Line<'static> {
+        if !measure.has_ancestor {
+            return Line::default();
+        }
+        let chip = match &self.ancestor {
+            Some(chip) => self
+                .styles
+                .chip(&chip.value, chip.label(measure.value_width)),
+            None => self.styles.grey_chip("nothing"),
+        };
+        let wire = if measure.gap > 1 { " ──" } else { "─" };
+        Line::from(vec![chip, self.wire(wire)])
+    }
+
+    fn wire(&self, text: &str) -> Span<'static> {
+        self.styles.span(text, ColourRole::Border)
+    }
+
+    /// Returns the chip of one write, the columns that fit into `width`, and its fate.
+    fn write_spans(&self, index: usize, measure: Measure, width: usize) -> Vec<Span<'static>> {
+        let chip = &self.writes[index];
+        let label = padded(&chip.label(measure.value_width), self.label_width(measure));
+        let gap = Span::raw(" ".repeat(measure.gap));
+        let mut spans = vec![self.styles.chip(&chip.value, label)];
+        let mut free = width.saturating_sub(self.fixed_width(measure));
+        for column in &self.columns {
+            let Some(left) = free.checked_sub(column.width(measure)) else {
+                continue;
+            };
+            free = left;
+            spans.push(gap.clone());
+            if measure.has_labels {
+                spans.push(self.styles.span(column.label, ColourRole::Dim));
+            }
+            let cell = padded(&column.cells[index], column.cell_width());
+            spans.push(self.styles.span(cell, column.role));
+        }
+        spans.push(gap);
+        spans.push(self.fates[index].clone());
+        spans
+    }
+
+    fn sentence(&self, width: usize) -> Span<'static> {
+        let fitting = self.sentences.iter().find(|form| form.width() <= width);
+        self.styles
+            .span(fitting.cloned().unwrap_or_default(), ColourRole::Text)
+    }
+
+    /// Returns the number of columns that the fork takes if `room` is free.
+    pub(super) fn width(&self, room: u16) -> u16 {
+        let widest = self.lines(room.into()).iter().map(Line::width).max();
+        cells(widest.unwrap_or(0)).min(room)
+    }
+
+    /// Returns the five rows of the full form.
+    fn lines(&self, width: usize) -> [Line<'static>; 5] {
+        let measure = self.measure(width);
+        let trunk = self.trunk(measure);
+        let indent = Line::raw(" ".repeat(trunk.width()));
+        let row = |start: &Line<'static>, wire: &str, rest: Vec<Span<'static>>| {
+            let mut line = start.clone();
+            line.push_span(self.wire(wire));
+            line.extend(rest);
+            line
+        };
+        let first = self.write_spans(0, measure, width);
+        let second = self.write_spans(1, measure, width);
+        let sentence =
+            |wire: &str| vec![self.sentence(width.saturating_sub(trunk.width() + wire.width()))];
+        if self.is_sequence {
+            [
+                row(&trunk, "──► ", first),
+                row(&indent, "     │", Vec::new()),
+                row(&indent, "     ▼ ", sentence("     ▼ ")),
+                Line::default(),
+                row(&indent, "    ", second),
+            ]
+        } else {
+            let junction = if measure.gap > 1 { "┤    " } else { "┤ " };
+            [
+                row(&indent, "╭─► ", first),
+                row(&indent, "│", Vec::new()),
+                row(&trunk, junction, sentence(junction)),
+                row(&indent, "│", Vec::new()),
+                row(&indent, "╰─► ", second),
+            ]
+        }
+    }
+}
+
+impl Widget for &Fork<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        if area.height < Fork::MIN_HEIGHT {
+            return;
+        }
+        let [first, upper, middle, lower, second] = self.lines(usize::from(area.width));
+        let lines = if area.height < Fork::HEIGHT {
+            vec![first, middle, second]
+        } else if self.is_sequence {
+            vec![first, upper, middle, second]
+        } else {
+            vec![first, upper, middle, lower, second]
+        };
+        Paragraph::new(lines).render(area, buffer);
+    }
+}
+
+fn padded(text: &str, width: usize) -> String {
+    format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
+}
+
+/// Returns the word for what has become of one of the two writes, and its colour.
+fn fate(
+    record: &WriteRecord,
+    conflict: &Conflict<'_>,
+    snapshot: &Snapshot,
+) -> (&'static str, ColourRole) {
+    let write = record.version.id;
+    let has_won = write == conflict.winner.version.id;
+    if conflict.rule.keeps_revisions() {
+        let word = if has_won { "shown" } else { "hidden" };
+        (word, ColourRole::Text)
+    } else if has_won || conflict.rule.keeps_siblings() {
+        ("kept", ColourRole::Text)
+    } else if snapshot.losses.iter().any(|loss| loss.write == write) {
+        ("LOST", ColourRole::Trouble)
+    } else {
+        // This write does not count as lost, because some replica still holds it or it was never
+        // acknowledged.
+        ("loses", ColourRole::Trouble)
+    }
+}
+
+/// Returns the facts about both writes, beginning with the one by which the conflict rule decides.
+fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
+    let records = conflict.in_order();
+    let secondary = |cells| Column {
+        label: "",
+        cells,
+        role: ColourRole::Dim,
+    };
+    let writers = secondary(records.map(|record| writer(record, snapshot)));
+    let vectors = vectors(records, snapshot)
+        .filter(|_| knows_vectors(snapshot))
+        .map(secondary);
+
+    let mut columns = Vec::new();
+    if conflict.rule.uses_timestamps() {
+        columns.push(Column {
+            label: "stamped ",
+            cells: conflict.stamps(),
+            role: ColourRole::Title,
+        });
+        // If the later write loses, the column of writers comes first, because it matters whose
+        // clock gave that write its timestamp.
+        if conflict.loser.version.id > conflict.winner.version.id {
+            columns.push(writers);
+            columns.extend(vectors);
+        } else {
+            columns.extend(vectors);
+            columns.push(writers);
+        }
+    } else if conflict.rule.keeps_revisions() {
+        columns.push(Column {
+            label: "revision ",
+            cells: records.map(|record| record.version.revisions.generation().to_string()),
+            role: ColourRole::Title,
+        });
+        columns.push(writers);
+    } else {
+        columns.extend(vectors);
+        columns.push(writers);
+    }
+    columns
+}
+
+/// Returns false in a lesson that does not teach version vectors.
+fn knows_vectors(snapshot: &Snapshot) -> bool {
+    let mut steps = snapshot.scenario.script.iter();
+    snapshot.scenario.lesson.is_none()
+        || steps.any(|step| step.show == Some(Drawing::VersionVectors))
+}
+
+/// Returns who made a write, and where: `Ann, at lima`.
+fn writer(record: &WriteRecord, snapshot: &Snapshot) -> String {
+    let replica = snapshot.replica_name(record.coordinator);
+    match record.writer() {
+        Some(client) => format!("{}, at {replica}", snapshot.client_name(client)),
+        None => format!("at {replica}"),
+    }
+}
+
+/// Returns the version vectors of both writes, or `None` if they would mislead.
+///
+/// One vector can dominate the other although the writes are concurrent, because a dotted version
+/// does not claim to have seen its coordinator's earlier writes.
+fn vectors(records: [&WriteRecord; 2], snapshot: &Snapshot) -> Option<[String; 2]> {
+    let [earlier, later] = records.map(|record| record.version.history());
+    let is_sequence = records[1].version.descends_from(&records[0].version);
+    let looks_like_sequence = later.includes(&earlier);
+    if earlier.includes(&later) || looks_like_sequence != is_sequence {
+        return None;
+    }
+
+    let mut actors: BTreeSet<NodeId> = BTreeSet::new();
+    actors.extend(earlier.entries().map(|(actor, _)| actor));
+    actors.extend(later.entries().map(|(actor, _)| actor));
+    if snapshot.node_ids().count() <= MAX_FULL_VECTOR {
+        actors.extend(snapshot.node_ids());
+    }
+    Some([earlier, later].map(|vector| {
+        let entries: Vec<String> = actors
+            .iter()
+            .map(|actor| format!("{} {}", snapshot.actor_name(*actor), vector.get(*actor)))
+            .collect();
+        format!("[{}]", entries.join(", "))
+    }))
+}

@@ -1,0 +1,346 @@
+//! Draws each replica as large as its cell allows: as a card, as a tile with its version, or as a
+//! single sign.
+
+use std::collections::BTreeSet;
+
+use laggard_sim::{NodeId, NodeStatus};
+use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::ColourRole};
+use ratatui::{
+    buffer::Buffer,
+    layout::{Margin, Rect},
+    style::{Modifier, Style},
+    text::{Line, Span},
+    widgets::{Clear, Widget},
+};
+use unicode_width::UnicodeWidthStr;
+
+use super::square::{Cell, Square};
+use crate::{
+    cluster::{
+        canvas::middle,
+        card::Face,
+        census::Census,
+        quorum::Quorums,
+        scene::{Placement, Scene},
+        sides::Sides,
+    },
+    members::{membership_words, waits_for_copy},
+    outage_label::OutageLabel,
+    role_label::RoleLabel,
+};
+
+const MIN_CARD_WIDTH: u16 = 11;
+/// The rows of a card's name, value and version.
+const MIN_CARD_HEIGHT: u16 = 3;
+/// The rows of the lowest card with block letters.
+const LETTERS_CARD_HEIGHT: u16 = 7;
+/// The width of a name such as `3 tokyo`.
+const USUAL_NAME_WIDTH: usize = 7;
+const MIN_TILE_WIDTH: u16 = 4;
+/// From this width on, a tile of one row has room for its name.
+const MIN_WIDTH_FOR_NAME: u16 = 12;
+/// From this width on, the text of a cell keeps a column away from both edges.
+const MIN_WIDTH_FOR_MARGINS: u16 = 9;
+
+/// What the cells of one frame are drawn from.
+pub(super) struct Cells<'a> {
+    pub(super) scene: &'a Scene<'a>,
+    pub(super) census: &'a Census,
+    pub(super) quorums: &'a Quorums<'a>,
+    pub(super) sides: &'a Sides,
+    /// The ends of the links that are cut without a wall.
+    pub(super) cut_links: BTreeSet<[NodeId; 2]>,
+}
+
+/// A word about a replica at the right end of its cell.
+struct Tag {
+    /// The forms, the longest first.
+    forms: Vec<String>,
+    /// The colour of a tag that stands on the terminal's background, because it would be unreadable
+    /// on a fill. Other tags have the colours of the cell.
+    role: Option<ColourRole>,
+}
+
+/// Returns true if a cell has room for a card.
+pub(super) fn is_card(area: Rect) -> bool {
+    area.width >= MIN_CARD_WIDTH && area.height >= MIN_CARD_HEIGHT
+}
+
+impl Cells<'_> {
+    pub(super) fn draw(&self, square: &Square, buffer: &mut Buffer) {
+        let mut cards = Vec::new();
+        for cell in &square.cells {
+            let area = cell.area;
+            match cell.nodes[..] {
+                [] => {}
+                [node] if is_card(area) => cards.push(Placement { node, area }),
+                [node] if area.width >= MIN_TILE_WIDTH => self.draw_tile(node, area, buffer),
+                _ => self.draw_sign(cell, buffer),
+            }
+        }
+        self.draw_cards(&cards, buffer);
+    }
+
+    /// Draws cards whose first row has the name.
+    fn draw_cards(&self, cards: &[Placement], buffer: &mut Buffer) {
+        let (whole, mut below_names): (Vec<Placement>, Vec<Placement>) = cards
+            .iter()
+            .partition(|card| self.shares_row_with_name(**card));
+        for card in &mut below_names {
+            card.area.y += 1;
+            card.area.height -= 1;
+        }
+        for bodies in [whole, below_names] {
+            if !bodies.is_empty() {
+                self.scene.draw_cards(self.scene.focus(), &bodies, buffer);
+            }
+        }
+        for &Placement { node, area } in cards {
+            let name = Rect { height: 1, ..area };
+            buffer.set_style(name, self.card_fill(node));
+            self.draw_row(node, &self.name(node), name, buffer);
+        }
+    }
+
+    /// Returns true if a card has room for block letters only if the free row above them is the row
+    /// of its name.
+    fn shares_row_with_name(&self, Placement { node, area }: Placement) -> bool {
+        let face = || self.scene.focus().card(node, self.scene.styles).face;
+        area.height == LETTERS_CARD_HEIGHT
+            && self.card_fill(node).bg.is_some()
+            && matches!(face(), Face::Value(_) | Face::Unknown)
+    }
+
+    fn is_crashed(&self, node: NodeId) -> bool {
+        self.census.statuses[node.index()] == NodeStatus::Crashed
+    }
+
+    fn fill(&self, node: NodeId) -> Style {
+        if self.is_crashed(node) {
+            return Style::new();
+        }
+        self.census.class_of(node).fill(self.scene.styles)
+    }
+
+    /// Returns the style of a card's name. Above a card that is an outline or has several colours,
+    /// the name has no fill.
+    fn card_fill(&self, node: NodeId) -> Style {
+        let view = self.scene.focus();
+        let answers_reads = view.is_owner(node) && !waits_for_copy(self.scene.snapshot, node);
+        if answers_reads && view.held(node).versions().len() < 2 {
+            self.fill(node)
+        } else {
+            Style::new()
+        }
+    }
+
+    /// Returns a replica's name, after the digit that selects it.
+    fn name(&self, node: NodeId) -> String {
+        let name = self.scene.snapshot.replica_name(node);
+        let number = (node.index() + 1).to_string();
+        let has_key = self.scene.selected.is_some() && node.index() < 9;
+        if has_key && !name.ends_with(&number) {
+            format!("{number} {name}")
+        } else {
+            name.to_owned()
+        }
+    }
+
+    fn draw_tile(&self, node: NodeId, area: Rect, buffer: &mut Buffer) {
+        buffer.set_style(area, self.fill(node));
+        let label = &self.census.class_of(node).label;
+        let first_row = Rect { height: 1, ..area };
+        if area.height == 1 && area.width >= MIN_WIDTH_FOR_NAME {
+            let text = format!("{label} {}", self.scene.snapshot.replica_name(node));
+            return self.draw_row(node, &text, first_row, buffer);
+        }
+        if area.height == 1 {
+            return self.draw_row(node, label, first_row, buffer);
+        }
+        let name = self.scene.snapshot.replica_name(node);
+        let room = usize::from(area.width) - 1;
+        let name = format!(" {}", clip(name, room, "…"));
+        Span::raw(name).render(first_row, buffer);
+        let last_row = Rect::new(area.x, area.bottom() - 1, area.width, 1);
+        self.draw_row(node, label, last_row, buffer);
+    }
+
+    /// Draws the mark of the selection, `text`, and on the right the replica's tags. A tag matters
+    /// more than the end of the text, and the text matters more than the long form of a tag.
+    fn draw_row(&self, node: NodeId, text: &str, row: Rect, buffer: &mut Buffer) {
+        let is_selected = self.scene.selected == Some(node);
+        let is_wide = row.width >= MIN_WIDTH_FOR_MARGINS;
+        let inner = row.inner(Margin::new(is_wide.into(), 0));
+        let width = usize::from(inner.width);
+        let lead = usize::from(!is_wide);
+        // Cells with names of different lengths should have the same form of a tag.
+        let usual_width = if row.width >= MIN_CARD_WIDTH {
+            USUAL_NAME_WIDTH
+        } else {
+            0
+        };
+        let tags = fitted(self.tags(node), width - lead, text.width().max(usual_width));
+        let tags_width: usize = tags.iter().map(|(word, _)| word.width()).sum();
+
+        let room = width - lead - tags_width.min(width - lead);
+        let text = if is_wide {
+            clip(text, room.saturating_sub(tags.len().min(1)), "…")
+        } else {
+            clip_start(text, room)
+        };
+        let mut style = Style::new().add_modifier(Modifier::BOLD);
+        if is_selected {
+            style = style.add_modifier(Modifier::UNDERLINED);
+            Span::raw("►").render(row, buffer);
+        }
+        buffer.set_string(row.x + 1, row.y, text, style);
+
+        let mut x = inner.right() - cells(tags_width);
+        for (word, role) in tags {
+            let area = Rect::new(x, row.y, cells(word.width()), 1);
+            let mut style = Style::new();
+            if let Some(role) = role {
+                Clear.render(area, buffer);
+                style = self.scene.styles.style(role);
+            }
+            Line::styled(word, style).render(area, buffer);
+            x = area.right();
+        }
+    }
+
+    /// Returns the tags of a replica, the most important first.
+    fn tags(&self, node: NodeId) -> Vec<Tag> {
+        let snapshot = self.scene.snapshot;
+        let replica = snapshot.replica(node);
+        let tag = |forms: &[&str], role| Tag {
+            forms: forms.iter().map(|form| (*form).to_owned()).collect(),
+            role,
+        };
+        let mut tags = Vec::new();
+        if let Some(outage) = OutageLabel::of_replica(replica)
+            && !(snapshot.is_up(node) && waits_for_copy(snapshot, node))
+        {
+            let is_frozen = replica.status == NodeStatus::Frozen;
+            let sign = if is_frozen { "z" } else { "×" };
+            tags.push(tag(&[outage.large, sign], Some(ColourRole::Trouble)));
+        }
+        if self
+            .scene
+            .picked_link
+            .is_some_and(|ends| ends.contains(&node))
+        {
+            tags.push(tag(&[" ↔ ", "↔"], Some(ColourRole::Accent)));
+        }
+        if let Some(letter) = self.sides.letter_of(node) {
+            tags.push(tag(&[&format!("side {letter}"), letter], None));
+        }
+        if let Some(role) = replica
+            .role
+            .filter(|role| role.is_leader() && role.is_running)
+        {
+            let RoleLabel { name, short } = RoleLabel::of(role);
+            let short = short.unwrap_or_else(|| name.clone());
+            tags.push(tag(&[&name, &short, &name[..1]], None));
+        }
+        let marks = self.quorums.marks(node, self.scene.styles);
+        if !marks.is_empty() {
+            let forms = marks.iter().map(ToString::to_string).collect();
+            tags.push(Tag { forms, role: None });
+        }
+        if self.cut_links.iter().any(|ends| ends.contains(&node)) {
+            tags.push(tag(&[" CUT ", "/"], Some(ColourRole::Trouble)));
+        }
+        let membership = membership_words(snapshot, node);
+        if !membership.is_empty() {
+            tags.push(tag(membership, None));
+        }
+        tags
+    }
+
+    /// Draws a cell that has room for one sign or for a version. It has the colour of the oldest value among its
+    /// replicas, and two replicas get half of the cell each.
+    fn draw_sign(&self, cell: &Cell, buffer: &mut Buffer) {
+        let styles = self.scene.styles;
+        let Some(class) = self.census.oldest_of(&cell.nodes) else {
+            return;
+        };
+        let fill = class.fill(styles);
+        let is_crashed = cell.nodes.iter().any(|node| self.is_crashed(*node));
+        let trouble = styles.style(ColourRole::Trouble);
+        buffer.set_style(cell.area, if is_crashed { trouble } else { fill });
+
+        let sign = cell.nodes.iter().find_map(|node| self.sign(*node));
+        if sign.is_none() && cells(class.label.width()) < cell.area.width {
+            return Line::raw(&class.label)
+                .right_aligned()
+                .render(cell.area, buffer);
+        }
+        let place = &mut buffer[(middle(cell.area), cell.area.y)];
+        if let Some(sign) = sign {
+            place.set_char(sign);
+        } else if let [upper, lower] = cell.nodes[..]
+            && styles.has_half_blocks()
+        {
+            let colour = |node| self.fill(node).bg.unwrap_or_default();
+            place
+                .set_char('▀')
+                .set_fg(colour(upper))
+                .set_bg(colour(lower));
+        } else if fill.bg.is_none() && !fill.add_modifier.contains(Modifier::REVERSED) {
+            place.set_char('·');
+        }
+    }
+
+    /// Returns the most important sign of a replica.
+    fn sign(&self, node: NodeId) -> Option<char> {
+        if self.scene.selected == Some(node) {
+            return Some('►');
+        }
+        self.tags(node).first()?.forms.last()?.chars().next()
+    }
+}
+
+/// Chooses a form for as many tags as fit into `width` beside a text of `text_width` columns, of
+/// which two must remain. The most important tag comes last, so that it stands at the edge.
+fn fitted(tags: Vec<Tag>, width: usize, text_width: usize) -> Vec<(String, Option<ColourRole>)> {
+    let shortest = |tag: &Tag| tag.forms.last().map_or(0, |form| form.width());
+    let mut free = width.saturating_sub(text_width.min(2));
+    let mut kept = Vec::new();
+    for tag in tags {
+        if let Some(rest) = free.checked_sub(shortest(&tag)) {
+            free = rest;
+            kept.push(tag);
+        }
+    }
+
+    // The columns that the whole text leaves go first into blanks, and then into longer forms.
+    let mut spare = free.saturating_sub(text_width.saturating_sub(2) + 1);
+    let has_blanks = spare + 1 >= kept.len();
+    if has_blanks {
+        spare = (spare + 1).saturating_sub(kept.len().max(1));
+    }
+    let mut chosen = Vec::new();
+    for tag in kept {
+        if has_blanks && !chosen.is_empty() {
+            chosen.push((" ".to_owned(), None));
+        }
+        let room = spare + shortest(&tag);
+        if let Some(form) = tag.forms.into_iter().find(|form| form.width() <= room) {
+            spare = room - form.width();
+            chosen.push((form, tag.role));
+        }
+    }
+    chosen.reverse();
+    chosen
+}
+
+/// Shortens a label at its start, because versions differ in their last digits.
+fn clip_start(label: &str, width: usize) -> String {
+    let length = label.chars().count();
+    if length <= width {
+        return label.to_owned();
+    }
+    let end = label.chars().skip(length + 1 - width);
+    std::iter::once('…').chain(end).take(width).collect()
+}

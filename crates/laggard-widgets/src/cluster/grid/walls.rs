@@ -1,0 +1,100 @@
+//! Draws a partition as a border between neighbouring cells that are on different sides.
+
+use std::collections::BTreeMap;
+
+use laggard_term::theme::{ColourRole, Styles};
+use ratatui::{buffer::Buffer, layout::Position};
+
+use super::square::{Cell, Square};
+use crate::cluster::sides::Sides;
+
+const UP: usize = 1;
+const DOWN: usize = 2;
+const LEFT: usize = 4;
+const RIGHT: usize = 8;
+
+/// The heavy line for each combination of directions, indexed by their bits.
+const JUNCTIONS: [&str; 16] = [
+    " ", "┃", "┃", "┃", "━", "┛", "┓", "┫", "━", "┗", "┏", "┣", "━", "┻", "┳", "╋",
+];
+
+/// Draws the walls into those gaps that the square has. Returns the positions at which a wall goes
+/// up or down.
+pub(super) fn draw(
+    square: &Square,
+    sides: &Sides,
+    styles: Styles<'_>,
+    buffer: &mut Buffer,
+) -> Vec<Position> {
+    if !sides.has_wall() {
+        return Vec::new();
+    }
+    let mut upright = Vec::new();
+    for (position, directions) in segments(square, sides) {
+        if !square.area.contains(position) {
+            continue;
+        }
+        buffer[position]
+            .set_symbol(JUNCTIONS[directions])
+            .set_style(styles.style(ColourRole::Trouble));
+        if directions & (UP | DOWN) != 0 {
+            upright.push(position);
+        }
+    }
+    upright
+}
+
+/// Returns the directions in which a wall leaves each of its positions.
+fn segments(square: &Square, sides: &Sides) -> BTreeMap<Position, usize> {
+    let differs = |cell: &Cell, other: usize| {
+        let other = square.cells.get(other);
+        other.is_some_and(|other| are_separated(cell, other, sides))
+    };
+    let gap = square.gap;
+    let mut segments = BTreeMap::new();
+    let mut join = |from: Position, forth: usize, to: Position, back: usize| {
+        *segments.entry(from).or_default() |= forth;
+        *segments.entry(to).or_default() |= back;
+    };
+    for (index, cell) in square.cells.iter().enumerate() {
+        // The lines in the middle of the gaps around the cell. The clients of a row of cards stand
+        // on the line above it.
+        let area = cell.area;
+        let left = area.left().saturating_sub(gap.width.div_ceil(2));
+        let right = area.right() + gap.width / 2;
+        let top = area.top().saturating_sub(gap.height.min(1));
+        let bottom = area.bottom() + gap.height - 1;
+
+        let is_last_column = (index + 1) % square.columns == 0;
+        if gap.width > 0 && !is_last_column && differs(cell, index + 1) {
+            for y in top..bottom.max(top + 1) {
+                let next = (y + 1).min(bottom);
+                join(
+                    Position::new(right, y),
+                    DOWN,
+                    Position::new(right, next),
+                    UP,
+                );
+            }
+        }
+        if gap.height > 0 && differs(cell, index + square.columns) {
+            for x in left..right {
+                join(
+                    Position::new(x, bottom),
+                    RIGHT,
+                    Position::new(x + 1, bottom),
+                    LEFT,
+                );
+            }
+        }
+    }
+    segments
+}
+
+/// Returns true if two cells lie on different sides of a partition. An empty cell has no side.
+fn are_separated(one: &Cell, other: &Cell, sides: &Sides) -> bool {
+    match (one.nodes.first(), other.nodes.first()) {
+        (Some(one), Some(other)) => sides.index_of(*one) != sides.index_of(*other),
+        _ => false,
+    }
+}

@@ -1,0 +1,475 @@
+//! Builds the cards for one key of a snapshot.
+
+use laggard_explain::sentences::short_duration;
+use laggard_lab::{ReplicaFreshness, Snapshot, TraceSide};
+use laggard_sim::{
+    KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
+    action::Membership,
+    data::{ConflictResolution, CrdtState, CrdtUpdate, KeyState, Value, Version},
+    protocol::ReplicaRole,
+};
+use laggard_term::theme::{ColourRole, Styles};
+use ratatui::text::Line;
+
+use super::{
+    card::{Card, Face, SetChange, SetElement, Sibling, Standing, version_forms},
+    labels::ValueLabels,
+};
+use crate::{absence::absence_word, members::waits_for_copy};
+
+/// A value in a note or a badge is clipped to this width.
+const NOTE_VALUE_WIDTH: usize = 8;
+
+/// A snapshot that is focused on one key, with the labels of that key's values.
+pub(super) struct KeyView {
+    pub(super) snapshot: Snapshot,
+    pub(super) labels: ValueLabels,
+}
+
+/// Returns the text that decides the colour of a value. A deleted value is grey.
+pub(super) fn colour_of(value: &Value) -> String {
+    if value.is_tombstone() {
+        String::new()
+    } else {
+        value.to_string()
+    }
+}
+
+/// Returns the version that a write created, if the ledger still has it.
+pub(super) fn find_version(snapshot: &Snapshot, write: WriteId) -> Option<&Version> {
+    let ledger = snapshot.run.ledger();
+    if let Some(record) = ledger.find(write) {
+        return Some(&record.version);
+    }
+    let keys = snapshot.run.simulation().key_ids();
+    keys.filter_map(|key| ledger.initial_version(key))
+        .find(|version| version.id == write)
+}
+
+/// Returns a version such as `v2`, or an empty string if the ledger no longer has the write.
+pub(super) fn short_version(snapshot: &Snapshot, write: WriteId) -> String {
+    let number = snapshot.version_number(write);
+    number.map_or_else(String::new, |number| format!("v{number}"))
+}
+
+impl KeyView {
+    pub(super) fn new(snapshot: &Snapshot, key: KeyId) -> Self {
+        let snapshot = snapshot.with_focus(key);
+        Self {
+            labels: ValueLabels::of(&snapshot, snapshot.focus),
+            snapshot,
+        }
+    }
+
+    pub(super) fn key(&self) -> KeyId {
+        self.snapshot.focus
+    }
+
+    pub(super) fn held(&self, node: NodeId) -> &KeyState {
+        self.snapshot.run.simulation().held(node, self.key())
+    }
+
+    pub(super) fn is_owner(&self, node: NodeId) -> bool {
+        self.snapshot.replica(node).owns[self.key().index()]
+    }
+
+    /// Returns true if a replica owns the key or is about to own it.
+    pub(super) fn takes_writes(&self, node: NodeId) -> bool {
+        self.is_owner(node) || self.snapshot.replica(node).will_own[self.key().index()]
+    }
+
+    /// Returns true if a replica owns the key only until the present change of members ends.
+    pub(super) fn hands_over(&self, node: NodeId) -> bool {
+        self.is_owner(node) && !self.snapshot.replica(node).will_own[self.key().index()]
+    }
+
+    /// Returns the card of a replica.
+    pub(super) fn card(&self, node: NodeId, styles: Styles<'_>) -> Card {
+        if self.snapshot.hidden_replica() == Some(node) {
+            return Card::default();
+        }
+        let mut card = if self.is_owner(node) {
+            Card {
+                note: self.note(node),
+                standing: waits_for_copy(&self.snapshot, node).then_some(Standing::Copying),
+                ..self.card_of_state(self.held(node))
+            }
+        } else if self.takes_writes(node) {
+            Card {
+                standing: Some(Standing::FutureOwner),
+                ..self.card_of_state(self.held(node))
+            }
+        } else if self.snapshot.replica(node).membership == Membership::Left {
+            // Only a Redis replica is still drawn after it has left, and it goes on serving.
+            Card {
+                note: vec!["on its own".to_owned(), "alone".to_owned()],
+                ..self.card_of_state(self.held(node))
+            }
+        } else if !self.held(node).is_empty() {
+            Card {
+                standing: Some(Standing::FormerOwner),
+                ..self.card_of_state(self.held(node))
+            }
+        } else {
+            Card {
+                face: Face::NoCopy,
+                ..Card::default()
+            }
+        };
+        card.is_crashed = self.snapshot.replica(node).status == NodeStatus::Crashed;
+        card.badges = self.badges(node, styles);
+        self.show_expiry(node, &mut card, styles);
+        card
+    }
+
+    /// Adds the time that the replica's version has left by the replica's clock. Once that is over,
+    /// the card shows what a reader gets, and a badge shows the value that is still stored.
+    fn show_expiry(&self, node: NodeId, card: &mut Card, styles: Styles<'_>) {
+        let [version] = self.held(node).versions() else {
+            return;
+        };
+        let Some(left) = self.snapshot.run.simulation().time_left(node, version) else {
+            return;
+        };
+        if left > SimDuration::ZERO {
+            let left = short_duration(left);
+            let forms = [format!("expires in {left}"), format!("ttl {left}"), left];
+            let forms = forms.map(|form| Line::from(styles.span(form, ColourRole::Text)));
+            card.badges.insert(0, forms.into());
+        } else if !version.is_expired() {
+            card.colour = String::new();
+            card.face = Face::Absent("expired");
+            let leads = ["still stores ".to_owned(), "has ".to_owned()];
+            if let Some(badge) = self.write_badge(version.id, &leads, styles) {
+                card.badges.insert(0, badge);
+            }
+        }
+    }
+
+    /// Returns a card with the value and the version of a state.
+    pub(super) fn card_of_state(&self, held: &KeyState) -> Card {
+        if let Some(state) = held.as_crdt() {
+            return self.crdt_card(state);
+        }
+        match held.versions() {
+            [] => Card {
+                face: Face::Absent("nothing"),
+                version: vec!["no version".to_owned(), "-".to_owned()],
+                ..Card::default()
+            },
+            [version] => Card {
+                colour: colour_of(&version.value),
+                face: if version.is_expired() {
+                    Face::Absent("expired")
+                } else {
+                    self.face(&version.value)
+                },
+                version: version_forms(version.number),
+                ..Card::default()
+            },
+            versions => {
+                let siblings = versions.iter().map(|version| self.sibling(version));
+                Card {
+                    face: Face::Siblings(siblings.collect()),
+                    ..Card::default()
+                }
+            }
+        }
+    }
+
+    fn sibling(&self, version: &Version) -> Sibling {
+        Sibling {
+            colour: colour_of(&version.value),
+            text: self.labels.text(&version.value),
+            version: format!("v{}", version.number),
+        }
+    }
+
+    fn face(&self, value: &Value) -> Face {
+        if value.is_tombstone() {
+            return Face::Absent("deleted");
+        }
+        if let Some(word) = absence_word(value) {
+            return Face::Absent(word);
+        }
+        match self.labels.fields(value) {
+            Some(fields) => Face::Fields(fields),
+            None => Face::Value(self.labels.text(value)),
+        }
+    }
+
+    fn crdt_card(&self, state: &CrdtState) -> Card {
+        let records = || self.snapshot.run.ledger().records(self.key());
+        let missing = records().filter(|record| !state.seen().covers(record.version.dot));
+        let total = self.update_count();
+        let seen = total.saturating_sub(missing.count());
+        let noun = if total == 1 { "update" } else { "updates" };
+        let value = &state.as_version().value;
+        let face = match value {
+            Value::Set(elements) => Face::Set(self.set_elements(elements, state)),
+            _ => self.face(value),
+        };
+        let version = if total == 0 {
+            version_forms(1)
+        } else {
+            vec![
+                format!("has {seen} of {total} {noun}"),
+                format!("{seen}/{total}"),
+            ]
+        };
+        Card {
+            colour: colour_of(value),
+            face,
+            version,
+            ..Card::default()
+        }
+    }
+
+    /// Returns the number of updates of a counter or a set, including those that the ledger no
+    /// longer has.
+    pub(super) fn update_count(&self) -> usize {
+        let ledger = self.snapshot.run.ledger();
+        let initial = ledger
+            .initial_version(self.key())
+            .map_or(0, |version| version.number);
+        let newest = ledger.records(self.key()).last();
+        newest.map_or(0, |record| {
+            record.version.number.saturating_sub(initial) as usize
+        })
+    }
+
+    /// Lists the elements of a set, and marks the changes that some replica has yet to receive.
+    fn set_elements(&self, elements: &[Value], state: &CrdtState) -> Vec<SetElement> {
+        let element = |value: &Value, change| SetElement {
+            text: value.to_string(),
+            change,
+        };
+        let mut listed: Vec<SetElement> =
+            elements.iter().map(|value| element(value, None)).collect();
+        for record in self.snapshot.run.ledger().records(self.key()) {
+            let Value::Update(update) = &record.version.value else {
+                continue;
+            };
+            if record.consistent.is_some() || !state.seen().covers(record.version.dot) {
+                continue;
+            }
+            match &**update {
+                CrdtUpdate::Add(value) => {
+                    if let Some(index) = elements.iter().position(|element| element == value) {
+                        listed[index].change = Some(SetChange::Added);
+                    }
+                }
+                CrdtUpdate::Remove(value) if !elements.contains(value) => {
+                    listed.push(element(value, Some(SetChange::Removed)));
+                }
+                _ => {}
+            }
+        }
+        listed.shared_sort_by(|one, other| one.text.cmp(&other.text));
+        listed.dedup_by(|one, other| one.text == other.text);
+        listed
+    }
+
+    /// Returns the forms of the most important note on a replica's version.
+    fn note(&self, node: NodeId) -> Vec<String> {
+        let snapshot = &self.snapshot;
+        let held = self.held(node);
+        let term = snapshot
+            .replica(node)
+            .member
+            .as_ref()
+            .map(|member| member.term);
+        let term_note = term.map(|term| vec![format!("term {term}")]);
+        if held.as_crdt().is_some() {
+            return Vec::new();
+        }
+
+        let unconfirmed = &snapshot.convergence.unconfirmed;
+        let mut versions = held.versions().iter();
+        let is_unconfirmed = versions.any(|version| unconfirmed.contains(&version.id));
+        let unconfirmed_note = vec!["unacknowledged".to_owned(), "no OK".to_owned()];
+        if self.has_rival_primaries() && !is_unconfirmed {
+            return term_note.unwrap_or_default();
+        }
+        match snapshot.freshness(node) {
+            ReplicaFreshness::Hidden => return Vec::new(),
+            // Of two rivals, this tells the failed write from the one that succeeded.
+            ReplicaFreshness::InConflict if is_unconfirmed => return unconfirmed_note,
+            // After an election, the terms tell which value will stay.
+            ReplicaFreshness::InConflict if term > Some(1) && self.has_one_log() => {}
+            ReplicaFreshness::InConflict => return vec!["conflict".to_owned()],
+            ReplicaFreshness::Stale(stale) if stale.versions > 0 => {
+                return vec![format!("{} behind", stale.versions), "behind".to_owned()];
+            }
+            ReplicaFreshness::Stale(_) => return vec!["behind".to_owned()],
+            ReplicaFreshness::Fresh => {}
+        }
+
+        if is_unconfirmed {
+            return unconfirmed_note;
+        }
+        if let Some(lost) = self.value_lost_at(node) {
+            return vec![format!("was {}", self.labels.short(lost, NOTE_VALUE_WIDTH))];
+        }
+        if term > Some(1) {
+            term_note.unwrap_or_default()
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// Returns true if two members of one replica set both believe that they are its primary.
+    fn has_rival_primaries(&self) -> bool {
+        let view = &self.snapshot.view;
+        let leaders = view.replicas.iter().filter(|replica| {
+            replica.member.is_some() && replica.role.is_some_and(ReplicaRole::is_leader)
+        });
+        self.has_one_log() && leaders.count() > 1
+    }
+
+    fn has_one_log(&self) -> bool {
+        let regions = self.snapshot.view.settings.regions();
+        regions.is_none_or(|regions| regions.names.len() == 1)
+    }
+
+    /// Returns the value of a lost write that this replica accepted, as long as the replica holds
+    /// the write that beat it.
+    fn value_lost_at(&self, node: NodeId) -> Option<&Value> {
+        let loss = self
+            .snapshot
+            .losses
+            .iter()
+            .rfind(|loss| loss.key == self.key())?;
+        let winner = loss.dropped_for?.winner;
+        let record = self.snapshot.run.ledger().record(loss.key, loss.write)?;
+        // A replica that had the winner already has never stored the loser.
+        let winner_came = self.snapshot.run.ledger().find(winner)?.reflected(node)?;
+        let was_held = record.coordinator == node
+            && record.reflected(node) == Some(record.accepted.time)
+            && winner_came > record.accepted.time;
+        let holds_winner = self.held(node).contains_id(winner);
+        (was_held && holds_winner && record.version.id != winner).then_some(&record.version.value)
+    }
+
+    /// Returns the badges of a card: hints, held-back writes, a false suspicion and a skewed clock.
+    /// Each has several forms, the longest first.
+    fn badges(&self, node: NodeId, styles: Styles<'_>) -> Vec<Vec<Line<'static>>> {
+        let snapshot = &self.snapshot;
+        let replica = snapshot.replica(node);
+        let text = |text: String| styles.span(text, ColourRole::Text);
+        let mut badges = Vec::new();
+        for hint in &replica.hints {
+            let target = snapshot.replica_name(hint.target);
+            let leads = [
+                format!("hint for {target} "),
+                format!("hint→{target} "),
+                "hint ".to_owned(),
+            ];
+            badges.extend(self.write_badge(hint.write, &leads, styles));
+        }
+        for waiting in &replica.held_back {
+            let leads = ["holds back ".to_owned(), "waits ".to_owned()];
+            badges.extend(self.write_badge(waiting.write, &leads, styles));
+        }
+
+        badges.extend(self.idempotency_badge(node, styles));
+
+        let suspected = replica
+            .believes_down
+            .iter()
+            .find(|other| snapshot.is_up(**other) && !waits_for_copy(snapshot, **other));
+        if let Some(other) = suspected
+            && snapshot.is_up(node)
+        {
+            let name = snapshot.replica_name(*other);
+            let forms = [
+                format!("thinks {name} is down"),
+                format!("{name} down?"),
+                "down?".to_owned(),
+            ];
+            badges.push(forms.map(|form| Line::from(text(form))).into());
+        }
+
+        if replica.skew != 0 {
+            let amount = short_duration(SimDuration(replica.skew.unsigned_abs()));
+            let (word, sign) = if replica.skew > 0 {
+                ("ahead", '+')
+            } else {
+                ("behind", '-')
+            };
+            let forms = [
+                format!("clock {amount} {word}"),
+                format!("clock {sign}{amount}"),
+                format!("{sign}{amount}"),
+            ];
+            badges.push(
+                forms
+                    .map(|form| Line::from(styles.span(form, ColourRole::Trouble)))
+                    .into(),
+            );
+        }
+        badges
+    }
+
+    /// Returns the forms of a badge for a replica that stores the idempotency key of the last
+    /// write, if its client has had to repeat that write.
+    fn idempotency_badge(&self, node: NodeId, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
+        let write = self.snapshot.last_operation_of(TraceSide::Writer)?;
+        let attempts = write.attempts.as_ref()?;
+        // Before the second attempt, only the client's policy tells whether there is a key.
+        let client = self.snapshot.view.clients.get(write.client.index())?;
+        let retries = client.policy.on_timeout.retries();
+        let has_key = match attempts.count {
+            1 => retries.is_some_and(|retries| retries.has_key),
+            _ => attempts.has_key,
+        };
+        if !has_key {
+            return None;
+        }
+        let held = self.held(node);
+
+        let stored = write
+            .all_accepted()
+            .iter()
+            .filter(|accepted| stores(held, &accepted.version));
+        let forms = match stored.count() {
+            0 => return None,
+            1 => ["has the idempotency key", "has the key", "key"],
+            _ => ["has the key twice", "key twice", "key"],
+        };
+        let line = |form| Line::from(styles.span(form, ColourRole::Text));
+        Some(forms.map(line).into())
+    }
+
+    /// Returns the forms of a badge about a write: each of `leads`, followed by the write's chip.
+    /// Returns `None` for a write of another key.
+    fn write_badge(
+        &self,
+        write: WriteId,
+        leads: &[String],
+        styles: Styles<'_>,
+    ) -> Option<Vec<Line<'static>>> {
+        let version =
+            find_version(&self.snapshot, write).filter(|version| version.key == self.key())?;
+        let colour = colour_of(&version.value);
+        let labels = [
+            self.labels.short(&version.value, NOTE_VALUE_WIDTH),
+            format!("v{}", version.number),
+        ];
+        let mut forms = Vec::new();
+        for lead in leads {
+            for label in &labels {
+                forms.push(styles.span(lead, ColourRole::Text) + styles.chip(&colour, label));
+            }
+        }
+        Some(forms)
+    }
+}
+
+/// Returns true if `held` has `version` itself or, for a counter or a set, its effect.
+fn stores(held: &KeyState, version: &Version) -> bool {
+    match held.as_crdt() {
+        Some(_) => held.reflects(version, ConflictResolution::LogOrder),
+        None => held.contains(version),
+    }
+}

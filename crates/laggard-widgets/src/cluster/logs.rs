@@ -1,0 +1,277 @@
+//! Draws the replication log under each card. Applied entries are filled, entries that are only
+//! received are in brackets, and discarded entries branch off. Notes below say what the replica
+//! waits for, and what its monitor believes.
+//!
+//! ```text
+//! log  #1   #2 bob           log  #1  [#2 bob]
+//!       ╰─  #2 alice  × LOST applies #2 in 350 ms
+//! ```
+
+mod entries;
+pub(super) mod log_strip;
+mod notes;
+
+use laggard_explain::sentences::possessive;
+use laggard_lab::Snapshot;
+use laggard_sim::{KeyId, NodeId, protocol::LogView};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    text::{Line, Span},
+    widgets::Widget,
+};
+
+use super::{canvas::first_fitting, scene::Placement};
+use entries::{EntryChips, ShownKeys, recent_branch};
+use log_strip::EntryRow;
+use notes::{Note, Notes, Token};
+
+/// The logs of all replicas, each under its card.
+pub struct ReplicaLogs<'a> {
+    snapshot: &'a Snapshot,
+    styles: Styles<'a>,
+    keys: ShownKeys,
+    /// The replicas that have a card, from left to right.
+    cards: Vec<Placement>,
+}
+
+/// The rows under one card.
+struct Column {
+    x: u16,
+    /// The width that a discarded branch may take. It can extend under the following cards.
+    reach: u16,
+    rows: Vec<Line<'static>>,
+    /// What the replica's monitor believes. This goes in the same row for all replicas.
+    monitor: Option<Line<'static>>,
+}
+
+/// The room for the log under one card.
+#[derive(Clone, Copy)]
+struct Room {
+    width: u16,
+    /// The width that a discarded branch may take.
+    reach: u16,
+    /// True if the branch of another log occupies the second row.
+    is_under_branch: bool,
+}
+
+impl<'a> ReplicaLogs<'a> {
+    /// Returns true if the protocol keeps a log.
+    pub(crate) fn exist(snapshot: &Snapshot) -> bool {
+        let first = snapshot.view.replicas.first();
+        first.is_some_and(|replica| replica.member.is_some() || replica.sql.is_some())
+    }
+
+    /// Returns `None` if the protocol keeps no log. Entries of `keys` are coloured, and the others
+    /// are grey.
+    pub fn of(
+        snapshot: &'a Snapshot,
+        keys: impl IntoIterator<Item = KeyId>,
+        styles: Styles<'a>,
+    ) -> Option<Self> {
+        if !Self::exist(snapshot) {
+            return None;
+        }
+        Some(Self {
+            snapshot,
+            styles,
+            keys: ShownKeys::new(snapshot, keys),
+            cards: Vec::new(),
+        })
+    }
+
+    /// Puts the log of each of these replicas under its card. The cards go from left to right.
+    pub fn under(mut self, cards: impl IntoIterator<Item = (NodeId, Rect)>) -> Self {
+        let placement = |(node, area)| Placement { node, area };
+        self.cards = cards.into_iter().map(placement).collect();
+        self
+    }
+
+    /// Returns the number of rows that the logs fill now.
+    pub(crate) fn height(&self) -> u16 {
+        let columns = self.columns();
+        let longest = columns.iter().map(|column| column.rows.len()).max();
+        let has_monitor = columns.iter().any(|column| column.monitor.is_some());
+        cells(longest.unwrap_or(0).max(1) + usize::from(has_monitor))
+    }
+
+    fn chips(&self) -> EntryChips<'_> {
+        EntryChips {
+            snapshot: self.snapshot,
+            styles: self.styles,
+            keys: &self.keys,
+        }
+    }
+
+    fn columns(&self) -> Vec<Column> {
+        let simulation = self.snapshot.run.simulation();
+        let hidden = self.snapshot.hidden_replica();
+        let logs: Vec<Option<LogView>> = self
+            .cards
+            .iter()
+            .map(|card| simulation.log_view(card.node))
+            .collect();
+        let has_branch = |index: usize| {
+            let node = self.cards[index].node;
+            let log = logs[index].as_ref();
+            log.is_some_and(|log| recent_branch(log, node, self.snapshot).is_some())
+        };
+        let is_busy = self.snapshot.is_running() && simulation.workload_running();
+        let token = if is_busy {
+            None
+        } else {
+            Token::of_latest_client(self.snapshot)
+        };
+
+        let mut columns = Vec::new();
+        // The right end of the branches drawn so far. Where a branch passes under a card, that
+        // card's notes begin one row lower.
+        let mut branches_end = 0;
+        for (index, &Placement { node, area: card }) in self.cards.iter().enumerate() {
+            let Some(log) = &logs[index] else {
+                continue;
+            };
+            let notes = Notes {
+                snapshot: self.snapshot,
+                styles: self.styles,
+                keys: &self.keys,
+                node,
+                log,
+            };
+            let width = self.width_of(index);
+            // A branch may extend up to the next branch or wall.
+            let stop = (index + 1..self.cards.len()).find(|next| {
+                has_branch(*next) || self.snapshot.has_wall(node, self.cards[*next].node)
+            });
+            let last = stop.unwrap_or(self.cards.len()) - 1;
+            let right = self.cards[last].area.x + self.width_of(last);
+            let mut column = Column {
+                x: card.x,
+                reach: right.saturating_sub(card.x),
+                rows: Vec::new(),
+                monitor: first_fitting(notes.monitor(), width),
+            };
+            if hidden != Some(node) {
+                let room = Room {
+                    width,
+                    reach: column.reach,
+                    is_under_branch: branches_end > card.x,
+                };
+                column.rows = self.rows(notes, token.as_ref(), room);
+            }
+            if let Some(row) = column.rows.get(1) {
+                branches_end = branches_end.max(card.x.saturating_add(cells(row.width())));
+            }
+            columns.push(column);
+        }
+        columns
+    }
+
+    /// Returns the width of a log. It may take one column of the gap before a wall.
+    fn width_of(&self, index: usize) -> u16 {
+        let card = self.cards[index].area;
+        let limit = match self.cards.get(index + 1) {
+            Some(next) => next.area.x.saturating_sub(3).max(card.right()),
+            None => card.right(),
+        };
+        limit
+            .min(card.right().saturating_add(1))
+            .saturating_sub(card.x)
+    }
+
+    /// Returns the entries of a log, and below them its notes with the most important first.
+    fn rows(&self, notes: Notes<'_>, token: Option<&Token>, room: Room) -> Vec<Line<'static>> {
+        let entries = self.chips().row(notes.log, usize::from(room.width));
+        let mut rows = vec![entries.line.clone()];
+        let mut below = Vec::new();
+        if let Some(branch) = recent_branch(notes.log, notes.node, self.snapshot) {
+            let anchor = entries.anchor(branch.after).unwrap_or(1);
+            let drawn = self
+                .chips()
+                .branch(notes.node, branch, anchor, usize::from(room.reach));
+            rows.push(drawn.line);
+            let trouble = |text| Line::from(self.styles.span(text, ColourRole::Trouble));
+            below.push(drawn.note_below.into_iter().map(trouble).collect());
+        } else if room.is_under_branch {
+            rows.push(Line::default());
+        }
+
+        if let Some(token) = token.filter(|token| token.node == notes.node) {
+            below.push(self.token_note(token, notes.log, &entries));
+        }
+        below.push(notes.backlog());
+        below.push(notes.inbox());
+        below.push(notes.obstacle());
+        below.push(notes.divergence());
+        below.push(notes.expiring_lock());
+        below.push(notes.reported_lag());
+        rows.extend(
+            below
+                .into_iter()
+                .filter_map(|note| first_fitting(note, room.width)),
+        );
+        rows
+    }
+
+    /// Returns a note that points at the entry which a session token requires, or says that the log
+    /// lacks it.
+    fn token_note(&self, token: &Token, log: &LogView, entries: &EntryRow) -> Note {
+        let text = |text: String| self.styles.span(text, ColourRole::Text);
+        let name = format!("{} token", possessive(&token.owner));
+        let entry = log
+            .entries
+            .iter()
+            .find(|entry| entry.version.id == token.write);
+        let Some(entry) = entry else {
+            let record = self.snapshot.run.ledger().find(token.write);
+            let is_ahead = record.is_some_and(|record| record.reflected(token.node).is_none());
+            if !is_ahead {
+                return Note::new();
+            }
+            let forms = [format!("{name} is ahead"), "token ahead".to_owned()];
+            return forms.map(|form| Line::from(text(form))).into();
+        };
+        let Some(anchor) = entries.anchor(entry.number) else {
+            return vec![Line::from(text(format!("{name}: #{}", entry.number)))];
+        };
+
+        let indented =
+            |indent: usize, form| Line::from(vec![Span::raw(" ".repeat(indent)), text(form)]);
+        let mut forms = Note::new();
+        for name in [name.as_str(), "token"] {
+            forms.push(indented(anchor, format!("▲ {name}")));
+            if let Some(indent) = anchor.checked_sub(Span::raw(name).width() + 1) {
+                forms.push(indented(indent, format!("{name} ▲")));
+            }
+        }
+        forms
+    }
+}
+
+impl Widget for ReplicaLogs<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let mut columns = self.columns();
+        let height = usize::from(area.height);
+        let longest = columns.iter().map(|column| column.rows.len()).max();
+        let monitor_row = longest.unwrap_or(0).min(height.saturating_sub(1)).max(1);
+        for column in &mut columns {
+            if column.rows.len() <= monitor_row
+                && let Some(monitor) = column.monitor.take()
+            {
+                column.rows.resize(monitor_row, Line::default());
+                column.rows.push(monitor);
+            }
+        }
+
+        for column in &columns {
+            for (row, line) in area.rows().zip(&column.rows) {
+                let place = Rect::new(column.x, row.y, column.reach.min(cells(line.width())), 1);
+                line.render(place.intersection(area), buffer);
+            }
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! Lays out the last entries of a log as a row of chips. It serves simulated and real logs alike.
+
+use laggard_support::text::clip;
+use laggard_term::theme::{ColourRole, Styles};
+use ratatui::text::{Line, Span};
+use unicode_width::UnicodeWidthStr;
+
+/// The value on an entry is clipped to this width.
+pub(super) const MAX_VALUE_WIDTH: usize = 12;
+/// From this width on, a row begins with the word `log`.
+const LABELLED_WIDTH: usize = 16;
+/// Grey entries name their keys only if this many entries still fit.
+const NAMED_ENTRIES: usize = 3;
+
+/// Whether the grey entries, whose keys have no cards, show the names of their keys.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum KeyNames {
+    Shown,
+    Omitted,
+}
+
+/// What an entry has written.
+pub(crate) enum EntryContent {
+    /// A value of a key that has cards.
+    Value {
+        /// The full text of the value, which decides the colour.
+        colour: String,
+        text: String,
+    },
+    /// The name of a key that has no cards.
+    OtherKey(String),
+}
+
+pub(crate) struct Entry {
+    pub(crate) number: u64,
+    pub(crate) content: EntryContent,
+}
+
+impl Entry {
+    pub(super) fn label(&self, value_width: usize, key_names: KeyNames) -> String {
+        let text = match &self.content {
+            EntryContent::Value { text, .. } => text,
+            EntryContent::OtherKey(name) if key_names == KeyNames::Shown => name,
+            EntryContent::OtherKey(_) => "",
+        };
+        if text.is_empty() || value_width == 0 {
+            return format!("#{}", self.number);
+        }
+        // A colon separates the entry's number from a value that begins with a digit.
+        let colon = if text.starts_with(|first: char| first.is_ascii_digit()) {
+            ":"
+        } else {
+            ""
+        };
+        format!("#{}{colon} {}", self.number, clip(text, value_width, "…"))
+    }
+
+    pub(super) fn applied_chip(&self, label: String, styles: Styles<'_>) -> Span<'static> {
+        match &self.content {
+            EntryContent::Value { colour, .. } => styles.chip(colour, label),
+            EntryContent::OtherKey(_) => styles.grey_chip(label),
+        }
+    }
+
+    /// Returns an entry that is not applied yet, in brackets.
+    fn received_chip(&self, label: &str, styles: Styles<'_>) -> Span<'static> {
+        let role = match self.content {
+            EntryContent::Value { .. } => ColourRole::Text,
+            EntryContent::OtherKey(_) => ColourRole::Dim,
+        };
+        // In a theme without fills, applied entries already have square brackets.
+        let text = if styles.has_fills() {
+            format!("[{label}]")
+        } else {
+            format!("({label})")
+        };
+        styles.span(text, role)
+    }
+}
+
+/// The last entries of one log.
+pub(crate) struct EntryRow {
+    pub(crate) line: Line<'static>,
+    /// The number of each visible entry, and the column of the last digit of that number.
+    anchors: Vec<(u64, usize)>,
+}
+
+impl EntryRow {
+    /// Returns the column at which a branch or a token attaches to an entry, or `None` if the entry
+    /// is not visible.
+    pub(super) fn anchor(&self, number: u64) -> Option<usize> {
+        let anchor = self.anchors.iter().find(|(known, _)| *known == number);
+        anchor.map(|(_, column)| *column)
+    }
+}
+
+/// The end of one log.
+pub(crate) struct LogStrip<'a> {
+    /// The last entries, the oldest first.
+    pub(crate) entries: Vec<Entry>,
+    /// The number of the last entry.
+    pub(crate) length: u64,
+    /// The entries after this number are in brackets.
+    pub(crate) applied: u64,
+    pub(crate) styles: Styles<'a>,
+}
+
+impl LogStrip<'_> {
+    /// Returns as many of the last entries as fit into `width` columns.
+    pub(crate) fn row(&self, width: usize) -> EntryRow {
+        let mut line = Line::default();
+        if width >= LABELLED_WIDTH || self.entries.is_empty() {
+            line.push_span(self.styles.span("log ", ColourRole::Dim));
+        }
+        let mut anchors = Vec::new();
+        if self.entries.is_empty() {
+            let text = match self.length {
+                0 => "empty".to_owned(),
+                length => format!("at #{length}"),
+            };
+            line.push_span(self.styles.span(text, ColourRole::Dim));
+            return EntryRow { line, anchors };
+        }
+        let mut free = (width + 1).saturating_sub(line.width());
+        let named_width = |entry: &Entry| entry.label(MAX_VALUE_WIDTH, KeyNames::Shown).width() + 3;
+        let last_entries = self.entries.iter().rev().take(NAMED_ENTRIES);
+        let key_names = if last_entries.map(named_width).sum::<usize>() <= free {
+            KeyNames::Shown
+        } else {
+            KeyNames::Omitted
+        };
+
+        let mut value_width = MAX_VALUE_WIDTH;
+        let mut chips = Vec::new();
+        for entry in self.entries.iter().rev() {
+            let chip = |value_width| {
+                let label = entry.label(value_width, key_names);
+                if entry.number <= self.applied {
+                    entry.applied_chip(label, self.styles)
+                } else {
+                    entry.received_chip(&label, self.styles)
+                }
+            };
+            // If a chip does not fit, its value is shortened for the newest entry, and omitted for
+            // an older entry.
+            while value_width > 0 && chip(value_width).width() >= free {
+                value_width = if chips.is_empty() && value_width > 3 {
+                    value_width - 1
+                } else {
+                    0
+                };
+            }
+            let chip = chip(value_width);
+            let Some(left) = free.checked_sub(chip.width() + 1) else {
+                break;
+            };
+            free = left;
+            chips.push((entry.number, chip));
+        }
+
+        for (number, chip) in chips.into_iter().rev() {
+            if !anchors.is_empty() {
+                line.push_span(" ");
+            }
+            anchors.push((number, line.width() + 1 + number.to_string().len()));
+            line.push_span(chip);
+        }
+        EntryRow { line, anchors }
+    }
+}

@@ -1,0 +1,236 @@
+//! The links between the replicas that have cards, and what is notable about each.
+
+use laggard_lab::Snapshot;
+use laggard_sim::{NodeId, Probability, SimDuration, ZoneId, protocol::ReplicaRole};
+
+use crate::{cluster::scene::Scene, latency_range::LatencyRange};
+
+/// The connection between two replicas, in both directions.
+#[derive(Debug, Clone)]
+pub(crate) struct Link {
+    /// The lower id comes first.
+    pub(crate) ends: [NodeId; 2],
+    pub(crate) state: LinkState,
+    pub(crate) latency: LatencyRange,
+    pub(super) distinction: Distinction,
+    pub(super) purpose: Purpose,
+    /// The zones of the ends, in order.
+    pub(super) zones: [Option<ZoneId>; 2],
+    /// The share of messages that the link loses, unless it is zero or the same on all links.
+    pub(super) loss: Option<Probability>,
+    pub(super) is_picked: bool,
+    pub(super) has_traffic: bool,
+}
+
+/// How far a link's latency and losses set it apart from the others.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Distinction {
+    Ordinary,
+    /// The link is much slower or faster than most, differs by direction, or loses more.
+    Unusual,
+    /// A command has given the link a latency of its own.
+    Changed,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum LinkState {
+    Open,
+    /// Only the messages of this end get through.
+    OneWay {
+        from: NodeId,
+    },
+    Cut,
+    /// A wall stands between the ends.
+    Walled,
+}
+
+/// What a link is used for in the normal course of things.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// Both ends send writes to each other.
+    Peers,
+    /// The other end follows the log of `source`.
+    Log { source: NodeId },
+    /// The other end copies the old keys of `source`, because the members change.
+    Keys { source: NodeId },
+    /// No writes use the link, as between two followers of one primary.
+    None,
+}
+
+impl Link {
+    /// Returns the link between each pair of `nodes`.
+    pub(crate) fn between_all(scene: &Scene<'_>, nodes: &[NodeId]) -> Vec<Self> {
+        let mut links = Vec::new();
+        for (index, &one) in nodes.iter().enumerate() {
+            for &other in &nodes[..index] {
+                links.push(Self::new(scene, [one.min(other), one.max(other)]));
+            }
+        }
+        links.sort_unstable_by_key(|link| link.ends);
+
+        let usual: Vec<SimDuration> = links.iter().map(|link| link.median_among(&links)).collect();
+        for (link, SimDuration(usual)) in links.iter_mut().zip(usual) {
+            let is_slow = link.latency.slowest.as_nanos() / 2 > usual;
+            let is_fast = link.latency.fastest.as_nanos() < usual / 2;
+            if is_slow || is_fast {
+                link.distinction = link.distinction.max(Distinction::Unusual);
+            }
+        }
+        links
+    }
+
+    /// Returns the median latency of the links between the same zones as this one.
+    fn median_among(&self, links: &[Self]) -> SimDuration {
+        let alike = links.iter().filter(|link| link.zones == self.zones);
+        let mut latencies: Vec<SimDuration> = alike.map(|link| link.latency.slowest).collect();
+        latencies.sort_unstable();
+        latencies[(latencies.len() - 1) / 2]
+    }
+
+    fn new(scene: &Scene<'_>, ends: [NodeId; 2]) -> Self {
+        let snapshot = scene.snapshot;
+        let network = snapshot.run.simulation().network();
+        let [one, other] = ends;
+        let there = network.typical(one, other);
+        let back = network.typical(other, one);
+        let loss = [(one, other), (other, one)]
+            .map(|(from, to)| network.profile(from, to).loss)
+            .into_iter()
+            .find(|loss| !loss.is_never() && snapshot.view.links.loss.is_none());
+        let distinction = if was_changed(snapshot, ends) {
+            Distinction::Changed
+        } else if there != back || loss.is_some() {
+            Distinction::Unusual
+        } else {
+            Distinction::Ordinary
+        };
+        let mut zones = ends.map(|node| snapshot.zone_of(node));
+        zones.sort_unstable();
+        let mut link = Self {
+            zones,
+            ends,
+            state: state(scene, ends),
+            latency: LatencyRange {
+                fastest: there.min(back),
+                slowest: there.max(back),
+            },
+            distinction,
+            purpose: purpose(snapshot, ends),
+            loss,
+            is_picked: false,
+            has_traffic: false,
+        };
+        link.is_picked = scene
+            .picked_link
+            .is_some_and(|[from, to]| link.joins(from, to));
+        let mut messages = scene.chips.iter().map(|chip| &chip.message);
+        link.has_traffic = messages.any(|message| link.joins(message.from, message.to));
+        link
+    }
+
+    /// Returns true if the link has a label that messages make way for.
+    pub(crate) fn is_notable(&self) -> bool {
+        self.is_picked || self.is_unusual() || matches!(self.purpose, Purpose::Keys { .. })
+    }
+
+    /// Returns true if there is nothing to see on the link.
+    pub(crate) fn is_idle(&self) -> bool {
+        !self.has_traffic && !self.is_notable() && !self.is_cut()
+    }
+
+    /// Returns true if the link must be told apart from the others.
+    pub(crate) fn needs_own_line(&self) -> bool {
+        self.is_picked || self.is_cut()
+    }
+
+    pub(super) fn is_unusual(&self) -> bool {
+        self.distinction != Distinction::Ordinary
+    }
+
+    pub(super) fn joins(&self, one: NodeId, other: NodeId) -> bool {
+        self.ends == [one, other] || self.ends == [other, one]
+    }
+
+    /// Returns the end from which data flows, unless it flows both ways or not at all.
+    pub(super) fn source(&self) -> Option<NodeId> {
+        match self.purpose {
+            Purpose::Log { source } | Purpose::Keys { source } => Some(source),
+            Purpose::Peers | Purpose::None => None,
+        }
+    }
+
+    /// Returns true if the link itself is cut, in one direction or in both.
+    pub(super) fn is_cut(&self) -> bool {
+        matches!(self.state, LinkState::Cut | LinkState::OneWay { .. })
+    }
+}
+
+fn state(scene: &Scene<'_>, [one, other]: [NodeId; 2]) -> LinkState {
+    let snapshot = scene.snapshot;
+    match (snapshot.blocks(one, other), snapshot.blocks(other, one)) {
+        (false, false) => LinkState::Open,
+        (false, true) => LinkState::OneWay { from: one },
+        (true, false) => LinkState::OneWay { from: other },
+        (true, true) if scene.has_wall_between(one, other) => LinkState::Walled,
+        (true, true) => LinkState::Cut,
+    }
+}
+
+fn was_changed(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> bool {
+    let scenario = &snapshot.scenario;
+    let now = snapshot.run.simulation().network();
+    snapshot.view.links.delay.is_none()
+        && other.index() < scenario.replicas.len()
+        && scenario.network.profile(one, other).delay != now.profile(one, other).delay
+}
+
+fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
+    let directions = [(one, other), (other, one)];
+    for (source, follower) in directions {
+        if upstream(snapshot, follower) == Some(source) {
+            return Purpose::Log { source };
+        }
+    }
+    let copies = snapshot
+        .view
+        .transfer
+        .iter()
+        .flat_map(|transfer| &transfer.streams);
+    for copy in copies {
+        if directions.contains(&(copy.from, copy.to)) {
+            return Purpose::Keys { source: copy.from };
+        }
+    }
+
+    let settings = &snapshot.view.settings;
+
+    let joins_regions = settings.regions().is_some()
+        && is_leader(snapshot, one)
+        && is_leader(snapshot, other)
+        && snapshot.zone_of(one) != snapshot.zone_of(other);
+    if settings.protocol.has_no_leader() || joins_regions {
+        Purpose::Peers
+    } else {
+        Purpose::None
+    }
+}
+
+fn is_leader(snapshot: &Snapshot, node: NodeId) -> bool {
+    let role = snapshot.replica(node).role;
+    role.is_some_and(ReplicaRole::is_leader)
+}
+
+/// Returns the replica from which `node` gets its writes, if it follows one.
+fn upstream(snapshot: &Snapshot, node: NodeId) -> Option<NodeId> {
+    let replica = snapshot.replica(node);
+    if let Some(server) = &replica.sql {
+        return server.follows;
+    }
+    if let Some(member) = &replica.member {
+        return member.source;
+    }
+    replica.role?;
+    let chain = snapshot.run.simulation().chain();
+    let pair = chain.windows(2).find(|pair| pair[1] == node)?;
+    Some(pair[0])
+}

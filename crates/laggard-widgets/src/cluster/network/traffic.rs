@@ -1,0 +1,285 @@
+//! Draws the messages on their wires.
+//!
+//! A chip has covered as much of its wire as of its latency, but it never passes a wall or the mark
+//! of a cut. It waits there until it is due, because the simulation drops a message only then. If the
+//! cut heals first, the chip goes on.
+
+use std::cmp::Reverse;
+
+use laggard_lab::DroppedMessage;
+use laggard_sim::{DropReason, NodeId, NodeStatus, SharedSort};
+use laggard_term::{paint::cells, theme::ColourRole};
+use ratatui::{
+    layout::{Position, Rect},
+    text::{Line, Span},
+};
+
+use super::{
+    Network, NetworkLayout,
+    links::{Link, LinkState},
+    route::{Heading, Route},
+    surface::{Aim, Surface, WHOLE_WAY},
+};
+use crate::cluster::{
+    canvas::middle,
+    chips::{Cargo, Chip, arrival_forms, recent_drops},
+    scene::Scene,
+};
+
+/// With more chips than this, and in a mesh, chips have short forms.
+const MAX_LONG_CHIPS: usize = 3;
+/// A short form is so narrow that this many would fit into a row.
+const CROWDED_CHIPS_IN_A_ROW: usize = 10;
+
+pub(super) struct Traffic<'a, 'b> {
+    pub(super) network: &'a Network<'a>,
+    pub(super) layout: &'a mut NetworkLayout,
+    pub(super) surface: &'a mut Surface<'b>,
+}
+
+/// Returns the colour of the write that a link carries, if it carries one.
+pub(super) fn colour_on(link: &Link, scene: &Scene<'_>) -> Option<String> {
+    if !link.has_traffic || scene.is_busy() {
+        return None;
+    }
+    let chip = scene.chips.iter().rfind(|chip| {
+        chip.cargo() == Cargo::Write && link.joins(chip.message.from, chip.message.to)
+    })?;
+    let colour = chip.label(&scene.views).colour;
+    (!colour.is_empty()).then_some(colour)
+}
+
+impl Traffic<'_, '_> {
+    pub(super) fn draw(mut self) {
+        let scene = self.network.scene;
+        for dropped in recent_drops(scene.snapshot) {
+            self.draw_drop(dropped);
+        }
+        // Writes get their places first. Among them, a chip near an end of its way pushes the others
+        // towards the middle, so that no chip seems to have overtaken another.
+        let now = scene.snapshot.view.position.time;
+        let mut chips: Vec<&Chip> = scene.chips.iter().collect();
+        chips.shared_sort_by_key(|chip| {
+            let progress = chip.covered(WHOLE_WAY, now);
+            let has_left_lately = progress < WHOLE_WAY / 2;
+            let sent = has_left_lately.then_some(Reverse(chip.message.id));
+            let is_minor = chip.cargo() != Cargo::Write && chip.note.is_none();
+            (is_minor, progress.min(WHOLE_WAY - progress), sent)
+        });
+        let mut announced = Vec::new();
+        for chip in chips {
+            let message = &chip.message;
+            if let Some(wire) = self.network.wire_between(message.from, message.to) {
+                self.draw_chip(chip, &wire.route_from(message.from));
+            } else if chip.is_arriving(scene.snapshot) && !announced.contains(&message.to) {
+                announced.push(message.to);
+                self.put_at_card(message.to, &arrival_forms(scene, chip, "▲ "));
+            }
+        }
+        if !scene.has_logs() {
+            self.draw_inboxes();
+        }
+    }
+
+    /// Returns the index of the first cell of a route at which messages from `from` to `to` are
+    /// stopped, or the length of the route if nothing stops them.
+    fn limit(&self, route: &Route, from: NodeId, to: NodeId) -> usize {
+        let length = route.track.len();
+        if !self.network.scene.snapshot.blocks(from, to) {
+            return length;
+        }
+        let ends = [from.min(to), from.max(to)];
+        let marks = self.layout.cuts.iter().filter(|(cut, _)| *cut == ends);
+        let obstacles: Vec<&Rect> = marks
+            .map(|(_, mark)| mark)
+            .chain(&self.layout.walls)
+            .collect();
+        let is_stopped =
+            |cell: &Position| obstacles.iter().any(|obstacle| obstacle.contains(*cell));
+        route
+            .track
+            .iter()
+            .position(is_stopped)
+            .unwrap_or(length / 2)
+    }
+
+    fn draw_chip(&mut self, chip: &Chip, route: &Route) {
+        let scene = self.network.scene;
+        let message = &chip.message;
+        let limit = self.limit(route, message.from, message.to);
+        let now = scene.snapshot.view.position.time;
+        if scene.is_busy() {
+            // There are too many messages for words, so each is a dot.
+            let index = usize::from(chip.covered(cells(route.track.len()), now));
+            if let Some(at) = route.track[..limit].get(index.min(limit.saturating_sub(2))) {
+                self.surface.put_on_line(*at, self.dot(chip));
+            }
+            return;
+        }
+
+        let forms = self.forms(chip, route);
+        let progress = chip.covered(WHOLE_WAY, now);
+        let Some(spot) = self.surface.put_traveller(route, &forms, progress, limit) else {
+            return;
+        };
+        self.layout.chips.push((message.id, spot));
+        if let Some(note) = chip.note.as_deref().filter(|note| !note.is_empty()) {
+            self.draw_note(note, spot, route.heading());
+        }
+    }
+
+    fn dot(&self, chip: &Chip) -> Span<'static> {
+        let scene = self.network.scene;
+        let sign = match chip.cargo() {
+            Cargo::Write => "●",
+            Cargo::Gossip | Cargo::Answer | Cargo::Signal(_) => "○",
+        };
+        Span::styled(sign, scene.styles.ink(&chip.label(&scene.views).colour))
+    }
+
+    /// Returns the forms of a chip, the longest first. Gossip has no fill, and neither has a chip
+    /// that could only stand beside a card.
+    fn forms(&self, chip: &Chip, route: &Route) -> Vec<Line<'static>> {
+        let scene = self.network.scene;
+        let styles = scene.styles;
+        let label = chip.label(&scene.views);
+        let heading = route.heading();
+        let mut texts: Vec<String> = label
+            .forms
+            .iter()
+            .map(|form| heading.attach(form))
+            .collect();
+        let width = usize::from(self.surface.area().width);
+        let is_crowded = !route.is_arc() || scene.chips.len() > MAX_LONG_CHIPS;
+        if is_crowded {
+            let room = width / CROWDED_CHIPS_IN_A_ROW;
+            let fitting = label.forms.iter().position(|form| form.len() <= room);
+            let shortest = if chip.cargo() == Cargo::Gossip { 2 } else { 1 };
+            let longest_kept = texts.len().saturating_sub(shortest);
+            texts.drain(..fitting.unwrap_or(longest_kept).min(longest_kept));
+        }
+
+        let mut forms = Vec::new();
+        if chip.cargo() != Cargo::Gossip {
+            forms.extend(
+                texts
+                    .iter()
+                    .map(|text| Line::from(label.span(text, styles))),
+            );
+        }
+        let ink = styles.ink(&label.colour).bold();
+        let unfilled = texts.iter().map(|text| format!(" {text} "));
+        let unfilled = unfilled.chain(label.forms.last().cloned());
+        forms.extend(unfilled.map(|text| Line::from(Span::styled(text, ink))));
+        forms.push(self.dot(chip).into());
+        forms
+    }
+
+    /// Says beside a chip what the user has done to its message, and bars its way.
+    fn draw_note(&mut self, note: &str, chip: Rect, heading: Heading) {
+        let styles = self.network.scene.styles;
+        let ahead = match heading {
+            Heading::Right => Some(chip.right()),
+            Heading::Left => chip.x.checked_sub(1),
+            Heading::Up | Heading::Down => None,
+        };
+        if let Some(x) = ahead {
+            let bar = styles.span("┃", ColourRole::Trouble);
+            self.surface.put_on_line(Position::new(x, chip.y), bar);
+        }
+
+        let note = Line::from(styles.span(note, ColourRole::Trouble));
+        let area = self.surface.area();
+        let x = self.surface.canvas().centred_on(middle(chip), note.width());
+        let below = chip.bottom()..area.bottom();
+        let above = (area.top()..chip.y).rev();
+        for y in below.chain(above) {
+            if self
+                .surface
+                .put_if_clear(Position::new(x, y), &note)
+                .is_some()
+            {
+                return;
+            }
+        }
+    }
+
+    /// Marks the place at which a message has just been dropped.
+    fn draw_drop(&mut self, dropped: &DroppedMessage) {
+        let styles = self.network.scene.styles;
+        let texts: &[&str] = match dropped.reason {
+            DropReason::Partition(_) => &["×"],
+            _ => &[" × dropped ", "×"],
+        };
+        let line = |text: &&str| Line::from(styles.span(*text, ColourRole::Trouble));
+        let forms: Vec<Line<'_>> = texts.iter().map(line).collect();
+        let Some(wire) = self.network.wire_between(dropped.from, dropped.to) else {
+            return;
+        };
+        if wire.link.state == LinkState::Cut {
+            // Its mark is a cross already.
+            return;
+        }
+        let route = wire.route_from(dropped.from);
+        let limit = self.limit(&route, dropped.from, dropped.to);
+        if matches!(dropped.reason, DropReason::Partition(_)) && limit == route.track.len() {
+            // The cut has healed since.
+            return;
+        }
+        for form in &forms {
+            // A short reach lets the drops on one wire share a mark.
+            let aim = Aim {
+                target: limit.saturating_sub(1),
+                reach: form.width() / 2 + 2,
+                limit,
+            };
+            if self.surface.put_along(&route, form, aim).is_some() {
+                return;
+            }
+        }
+    }
+
+    /// Counts the messages that wait until a frozen replica thaws.
+    fn draw_inboxes(&mut self) {
+        let scene = self.network.scene;
+        for card in self.network.cards {
+            let replica = scene.snapshot.replica(card.node);
+            if replica.status == NodeStatus::Frozen && replica.inbox > 0 {
+                let forms = [" waiting", " wait"].map(|words| {
+                    let text = format!(" {}{words} ", replica.inbox);
+                    Line::from(scene.styles.span(text, ColourRole::Trouble))
+                });
+                self.put_at_card(card.node, &forms);
+            }
+        }
+    }
+
+    /// Draws the first of `forms` that has room directly below or above a card.
+    fn put_at_card(&mut self, node: NodeId, forms: &[Line<'_>]) {
+        let Some(card) = self.network.cards.iter().find(|card| card.node == node) else {
+            return;
+        };
+        let area = card.area;
+        let rows = [
+            area.bottom(),
+            area.y.saturating_sub(1),
+            area.bottom() + 1,
+            area.bottom() + 2,
+        ];
+        for form in forms
+            .iter()
+            .filter(|form| cells(form.width()) <= area.width)
+        {
+            let x = self.surface.canvas().centred_on(middle(area), form.width());
+            for y in rows {
+                if self
+                    .surface
+                    .put_if_clear(Position::new(x, y), form)
+                    .is_some()
+                {
+                    return;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,392 @@
+//! Collects everything that the picture of the cluster shows, before it is arranged.
+
+use laggard_lab::Snapshot;
+use laggard_sim::{KeyId, NodeId, SharedSort, protocol::ReplicaRole};
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
+use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
+
+use super::{
+    canvas::first_fitting,
+    card::{Card, CardName, draw_cards},
+    chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded},
+    clients::{ClientLine, client_lines},
+    cuts::cut_links,
+    fork::Fork,
+    key_view::KeyView,
+    logs::ReplicaLogs,
+    other_keys::draw_bands,
+};
+use crate::{
+    members::{membership_words, present_replicas, waits_for_copy},
+    outage_label::OutageLabel,
+    role_label::RoleLabel,
+    spacing::row_if,
+};
+
+/// Cards up to this width have only one blank column between them.
+const NARROW_CARD_WIDTH: u16 = 15;
+
+/// The options that the caller of the picture has set.
+#[derive(Debug, Clone, Default)]
+pub(super) struct SceneOptions {
+    pub(super) selected: Option<NodeId>,
+    /// The keys to show. If it is empty, the snapshot chooses them.
+    pub(super) keys: Vec<KeyId>,
+    pub(super) note: Option<MessageNote>,
+    pub(super) picked_link: Option<[NodeId; 2]>,
+    pub(super) reserved_rows: u16,
+}
+
+pub(super) struct Scene<'a> {
+    pub(super) snapshot: &'a Snapshot,
+    pub(super) styles: Styles<'a>,
+    pub(super) selected: Option<NodeId>,
+    /// The ends of the link that the user is changing.
+    pub(super) picked_link: Option<[NodeId; 2]>,
+    /// The rows at the bottom of the area that the cards must do without.
+    reserved_rows: u16,
+    /// The groups of replicas between which walls stand.
+    wall_sides: Vec<Vec<NodeId>>,
+    /// The replicas that are drawn, sorted by id.
+    pub(super) replicas: Vec<NodeId>,
+    /// For each replica, its place in the order of the rings.
+    ring_places: Vec<usize>,
+    /// The shown keys. There is at least one.
+    pub(super) views: Vec<KeyView>,
+    pub(super) clients: Vec<ClientLine>,
+    pub(super) chips: Vec<Chip>,
+    pub(super) fork: Option<Fork<'a>>,
+}
+
+/// The area that a replica takes on the screen.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Placement {
+    pub(super) node: NodeId,
+    pub(super) area: Rect,
+}
+
+impl<'a> Scene<'a> {
+    pub(super) fn new(snapshot: &'a Snapshot, styles: Styles<'a>, options: SceneOptions) -> Self {
+        let keys = if options.keys.is_empty() {
+            snapshot.shown_keys()
+        } else {
+            options.keys
+        };
+        let replicas = present_replicas(snapshot);
+        let mut scene = Self {
+            snapshot,
+            styles,
+            selected: options.selected,
+            picked_link: options.picked_link,
+            reserved_rows: options.reserved_rows,
+            wall_sides: snapshot.divide_by_walls(&replicas),
+            replicas,
+            ring_places: ring_places(snapshot),
+            views: keys
+                .into_iter()
+                .map(|key| KeyView::new(snapshot, key))
+                .collect(),
+            clients: Vec::new(),
+            chips: Vec::new(),
+            fork: None,
+        };
+        if !scene.has_cache() {
+            scene.clients = client_lines(&scene.views, styles);
+        }
+        scene.chips = chips(snapshot, options.note.as_ref());
+        keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
+        scene.fork = Fork::of(&scene.focus().snapshot, styles);
+        scene
+    }
+
+    /// Returns true if a cache is drawn. The clients then stand beside it, and not above the cards.
+    pub(super) fn has_cache(&self) -> bool {
+        self.snapshot.has_cache()
+    }
+
+    /// Returns the view of the key that the user has chosen, or else of the first one.
+    pub(super) fn focus(&self) -> &KeyView {
+        let focus = self
+            .views
+            .iter()
+            .find(|view| view.key() == self.snapshot.focus);
+        focus.unwrap_or(&self.views[0])
+    }
+
+    /// Returns the logs for these cards, which must be in one row, or `None` if no logs are shown.
+    pub(super) fn logs(&self, cards: &[Placement]) -> Option<ReplicaLogs<'a>> {
+        let keys = self.views.iter().map(KeyView::key);
+        let logs = ReplicaLogs::of(self.snapshot, keys, self.styles)?;
+        Some(logs.under(cards.iter().map(|card| (card.node, card.area))))
+    }
+
+    /// Returns true if logs are shown.
+    pub(super) fn has_logs(&self) -> bool {
+        ReplicaLogs::exist(self.snapshot)
+    }
+
+    /// Returns the replicas in ring order, or in the order of their ids if there is no ring.
+    pub(super) fn replicas_in_ring_order(&self) -> Vec<NodeId> {
+        let mut nodes = self.replicas.clone();
+        nodes.shared_sort_by_key(|node| self.ring_places[node.index()]);
+        nodes
+    }
+
+    /// Groups `nodes` by their side of the partition, and sorts each side by zone and then in ring
+    /// order. Empty sides are left out.
+    pub(super) fn sides(&self, nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
+        let mut sides = self.wall_sides.clone();
+        let zones = &self.snapshot.view.zones;
+        for side in &mut sides {
+            side.retain(|node| nodes.binary_search(node).is_ok());
+            side.shared_sort_by_key(|node| {
+                let zone = zones.iter().position(|zone| *zone == zones[node.index()]);
+                (zone, self.ring_places[node.index()])
+            });
+        }
+        sides.retain(|side| !side.is_empty());
+        sides
+    }
+
+    /// Returns the rows of `area` without those that are reserved, unless too few would remain.
+    pub(super) fn height_for_cards(&self, area: Rect) -> u16 {
+        match area.height.checked_sub(self.reserved_rows) {
+            Some(rest @ 2..) => rest,
+            _ => area.height,
+        }
+    }
+
+    pub(super) fn is_drawn(&self, node: NodeId) -> bool {
+        self.replicas.binary_search(&node).is_ok()
+    }
+
+    /// Returns true if a workload is running, so that single messages cannot be followed.
+    pub(super) fn is_busy(&self) -> bool {
+        self.snapshot.run.simulation().workload_running()
+    }
+
+    pub(super) fn has_walls(&self) -> bool {
+        self.wall_sides.len() > 1
+    }
+
+    pub(super) fn has_wall_between(&self, one: NodeId, other: NodeId) -> bool {
+        self.side_of(one).binary_search(&other).is_err()
+    }
+
+    /// Returns the replicas that no wall separates from `node`, sorted by id.
+    fn side_of(&self, node: NodeId) -> &[NodeId] {
+        let mut sides = self.wall_sides.iter();
+        let side = sides.find(|side| side.binary_search(&node).is_ok());
+        side.map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the forms of the words for what clients can do on the side of `node`, the longest
+    /// first. The list is empty if that is uncertain.
+    pub(super) fn availability(&self, node: NodeId) -> Vec<Line<'static>> {
+        let snapshot = &self.focus().snapshot;
+        let Some(availability) = snapshot.side_availability(self.side_of(node)) else {
+            return Vec::new();
+        };
+        let role = if availability.can_write && availability.can_read {
+            ColourRole::Text
+        } else {
+            ColourRole::Trouble
+        };
+        let line = |text| Line::from(self.styles.span(text, role));
+        availability.forms().into_iter().map(line).collect()
+    }
+
+    pub(super) fn has_zones(&self) -> bool {
+        let zones = &self.snapshot.view.zones;
+        zones.iter().any(|zone| *zone != zones[0])
+    }
+
+    pub(super) fn zone_name(&self, node: NodeId) -> &str {
+        self.snapshot
+            .replica(node)
+            .zone
+            .as_deref()
+            .unwrap_or("no zone")
+    }
+
+    /// Returns the forms of a wall's label, the longest first.
+    pub(super) fn wall_labels(&self) -> Vec<Line<'static>> {
+        let word = self.styles.span("PARTITION", ColourRole::Trouble);
+        let mut labels = vec![Line::from(word.clone())];
+        if let Some(stopped) = self.stopped_count() {
+            let count = self
+                .styles
+                .span(format!(" × {stopped} stopped"), ColourRole::Dim);
+            labels.insert(0, word + count);
+        }
+        labels
+    }
+
+    /// Returns the number of messages that the only wall has stopped, unless it is zero.
+    pub(super) fn stopped_count(&self) -> Option<u64> {
+        let partitions = self.snapshot.view.partitions.iter();
+        let stopped: u64 = partitions.map(|partition| partition.dropped).sum();
+        let is_only_obstacle = self.wall_sides.len() == 2 && cut_links(self).is_empty();
+        (stopped > 0 && is_only_obstacle && !self.snapshot.has_question()).then_some(stopped)
+    }
+
+    /// Draws a card in each place. If several keys are shown, each gets a band of the card.
+    pub(super) fn draw_keys(&self, placements: &[Placement], buffer: &mut Buffer) {
+        let height = placements.first().map_or(0, |place| place.area.height);
+        let count = cells(self.views.len());
+        if count == 1 || height < count {
+            return self.draw_cards(self.focus(), placements, buffer);
+        }
+        let spacing = row_if(height + 1 >= 3 * count || height + 1 == 2 * count);
+        let pitch = (height + spacing) / count;
+        for (index, view) in (0..).zip(&self.views) {
+            let mut cards = Vec::new();
+            let mut areas = Vec::new();
+            for Placement { node, area } in placements {
+                let card = view.card(*node, self.styles);
+                cards.push(card.naming_key(self.snapshot.key_name(view.key())));
+                let y = area.y + index * pitch;
+                let is_last = index + 1 == count;
+                let rows = if is_last {
+                    area.bottom() - y
+                } else {
+                    pitch - spacing
+                };
+                areas.push(Rect::new(area.x, y, area.width, rows));
+            }
+            draw_cards(&cards, &areas, view.labels.words(), self.styles, buffer);
+        }
+    }
+
+    /// Draws the cards of one key, all with letters of one size.
+    pub(super) fn draw_cards(&self, view: &KeyView, placements: &[Placement], buffer: &mut Buffer) {
+        let placements = draw_bands(self, placements, buffer);
+        let cards: Vec<Card> = placements
+            .iter()
+            .map(|placement| view.card(placement.node, self.styles))
+            .collect();
+        let areas: Vec<Rect> = placements.iter().map(|placement| placement.area).collect();
+        draw_cards(&cards, &areas, view.labels.words(), self.styles, buffer);
+    }
+
+    /// Draws a replica's number and name. To their right goes the first of these that fits: its
+    /// fault, its membership, one of `remarks`, its role.
+    pub(super) fn draw_name(
+        &self,
+        placement: Placement,
+        remarks: Vec<Line<'static>>,
+        buffer: &mut Buffer,
+    ) {
+        let Placement { node, area } = placement;
+        let mut forms = self.fault(node);
+        forms.extend(self.membership(node));
+        forms.extend(remarks);
+        forms.extend(self.role(node));
+        let mut name = self.name(node, area.width);
+        // The name makes room for a fault, or else for the role of a leader.
+        let role = self.snapshot.replica(node).role;
+        let mut vital = self.fault(node);
+        if vital.is_empty() && role.is_some_and(ReplicaRole::is_leader) {
+            vital = self.role(node);
+        }
+        let vital_width = vital.last().map_or(0, Line::width);
+        if vital_width > 0 && name.width() + vital_width >= usize::from(area.width) {
+            name = self.name(node, area.width.saturating_sub(cells(vital_width + 1)));
+        }
+        let free = area.width.saturating_sub(cells(name.width() + 1));
+        name.render(area, buffer);
+        if let Some(remark) = first_fitting(forms, free) {
+            // Narrow cards are only one column apart, so the remark could be read with the next name.
+            let has_margin = area.width <= NARROW_CARD_WIDTH && cells(remark.width()) < free;
+            let width = if has_margin {
+                area.width - 1
+            } else {
+                area.width
+            };
+            remark
+                .right_aligned()
+                .render(Rect { width, ..area }, buffer);
+        }
+    }
+
+    fn name(&self, node: NodeId, width: u16) -> Line<'static> {
+        // The digit keys select the first nine replicas. Without a selection no digits are shown.
+        let has_key = self.selected.is_some() && node.index() < 9;
+        let name = CardName {
+            name: self.snapshot.replica_name(node),
+            digit: has_key.then(|| node.index() + 1),
+            is_selected: self.selected == Some(node),
+        };
+        name.line(width, self.styles)
+    }
+
+    /// Returns the forms of the word for a replica's fault, the longest first.
+    fn fault(&self, node: NodeId) -> Vec<Line<'static>> {
+        let replica = self.snapshot.replica(node);
+        // The database of a new SQL server starts only when it has its copy. That is no fault.
+        let is_starting = self.snapshot.is_up(node) && waits_for_copy(self.snapshot, node);
+        let outage = OutageLabel::of_replica(replica).filter(|_| !is_starting);
+        let line = |outage: OutageLabel| self.styles.span(outage.large, ColourRole::Trouble).into();
+        outage.map(line).into_iter().collect()
+    }
+
+    /// Returns the forms of the words for a replica that joins, leaves or gives up the shown key.
+    fn membership(&self, node: NodeId) -> Vec<Line<'static>> {
+        let line = |word: &str, role| Line::from(self.styles.span(word, role));
+        let words = membership_words(self.snapshot, node);
+        if words.is_empty() && self.focus().hands_over(node) {
+            let words = ["hands over", "gives"];
+            return words.map(|word| line(word, ColourRole::Dim)).into();
+        }
+        words
+            .iter()
+            .map(|word| line(word, ColourRole::Title))
+            .collect()
+    }
+
+    /// Returns the forms of a replica's role, or else the number of its siblings or hidden
+    /// revisions.
+    fn role(&self, node: NodeId) -> Vec<Line<'static>> {
+        let dim = |text: &str| Line::from(self.styles.span(text, ColourRole::Dim));
+        if let Some(role) = self.snapshot.replica(node).role {
+            let colour = if role.is_leader() {
+                ColourRole::Title
+            } else {
+                ColourRole::Dim
+            };
+            let label = RoleLabel::of(role);
+            let forms = std::iter::once(&label.name).chain(&label.short);
+            return forms
+                .map(|form| Line::from(self.styles.span(&**form, colour)))
+                .collect();
+        }
+
+        if self.snapshot.hidden_replica() == Some(node) {
+            return Vec::new();
+        }
+        let held = self.focus().held(node);
+        let hidden = held
+            .hidden_versions()
+            .iter()
+            .filter(|version| !version.value.is_tombstone());
+        match (held.versions().len(), hidden.count()) {
+            (0 | 1, 0) => Vec::new(),
+            (0 | 1, hidden) => vec![dim(&format!("+{hidden} hidden"))],
+            (siblings, _) => vec![dim(&format!("{siblings} siblings"))],
+        }
+    }
+}
+
+/// Returns the place of each replica in the order of the rings. Replicas on no ring come last.
+fn ring_places(snapshot: &Snapshot) -> Vec<usize> {
+    let tokens = snapshot.view.rings.iter().flat_map(|ring| &ring.tokens);
+    let last_place = tokens.clone().count();
+    let mut places = vec![last_place; snapshot.view.replicas.len()];
+    for (place, (_, node)) in tokens.enumerate() {
+        places[node.index()] = place;
+    }
+    places
+}

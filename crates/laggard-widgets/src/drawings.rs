@@ -1,0 +1,125 @@
+//! The drawings that a script can ask for with `show`. They stand below low cards, or take the place
+//! of a cluster that is too large for those. The timeline draws the clocks of events itself.
+
+mod exchange;
+mod merge;
+mod operations;
+mod rounds;
+mod vectors;
+
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    data::{Value, Version},
+    scenario::Drawing,
+};
+use laggard_support::text::clip;
+use laggard_term::{paint::cells, theme::Styles};
+pub use operations::{latest_operations, operation_sentences};
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::{Line, Span},
+    widgets::{Paragraph, Widget},
+};
+
+/// The rows of the lowest cards: their names and their values.
+const MIN_CARD_ROWS: u16 = 2;
+/// A larger cluster has no cards above a drawing.
+const MAX_CARDS: usize = 6;
+/// The rows of a table below the cards, with the blank row above it.
+const TABLE_ROWS: u16 = 6;
+/// A value on a chip is clipped to this width.
+const MAX_VALUE_WIDTH: usize = 14;
+/// The columns between two cells of a table.
+const GAP: usize = 2;
+
+/// The drawing that the script asks for.
+pub struct ScriptDrawing {
+    lines: Vec<Line<'static>>,
+    has_cards: bool,
+}
+
+impl ScriptDrawing {
+    /// Returns `None` if the script asks for no drawing, if the run has nothing for it yet, or if
+    /// it does not fit `area`. The cluster is then drawn as usual.
+    pub fn of(snapshot: &Snapshot, styles: Styles<'_>, area: Rect) -> Option<Self> {
+        let lines = match snapshot.drawing() {
+            Drawing::Replicas | Drawing::LamportClocks | Drawing::VectorClocks => None,
+            Drawing::VersionVectors => vectors::lines(snapshot, styles),
+            Drawing::Merge => merge::lines(snapshot, styles),
+            Drawing::Rounds => rounds::lines(snapshot, styles, area),
+            Drawing::Exchange => exchange::lines(snapshot, styles, area.width),
+            Drawing::Operations => operations::lines(snapshot, styles, area),
+        }?;
+        let width = lines.iter().map(Line::width).max().unwrap_or(0);
+        if cells(width) > area.width || cells(lines.len()) > area.height {
+            return None;
+        }
+        let has_cards = snapshot.view.replicas.len() <= MAX_CARDS;
+        Some(Self { lines, has_cards })
+    }
+
+    /// Returns the rows that the cards leave free at every step, because some step has a table.
+    pub fn reserved_rows(snapshot: &Snapshot) -> u16 {
+        let mut drawings = snapshot.scenario.script.iter().filter_map(|step| step.show);
+        let is_table = |drawing| matches!(drawing, Drawing::VersionVectors | Drawing::Merge);
+        if drawings.any(is_table) {
+            TABLE_ROWS
+        } else {
+            0
+        }
+    }
+
+    /// Draws it, and returns the part of `area` that is left for the cards. That may be empty.
+    pub fn draw(self, area: Rect, buffer: &mut Buffer) -> Rect {
+        let height = cells(self.lines.len());
+        let width = cells(self.lines.iter().map(Line::width).max().unwrap_or(0));
+        let spare = area.height - height;
+        let mut cards = Rect::ZERO;
+        let mut place = area;
+        if self.has_cards && spare >= MIN_CARD_ROWS {
+            let rows = Layout::vertical([Fill(1), Length(height.max(TABLE_ROWS - 1))]);
+            [cards, place] = rows.spacing((spare - MIN_CARD_ROWS).min(1)).areas(area);
+        }
+        Paragraph::new(self.lines).render(place.centered(Length(width), Length(height)), buffer);
+        cards
+    }
+}
+
+/// Returns a value with its version number, on the value's colour.
+fn version_chip(version: &Version, styles: Styles<'_>) -> Span<'static> {
+    let number = version.number;
+    if version.value == Value::Tombstone {
+        return styles.grey_chip(format!("tombstone v{number}"));
+    }
+    let value = version.value.to_string();
+    let short = clip(&value, MAX_VALUE_WIDTH, "…");
+    styles.chip(&value, format!("{short} v{number}"))
+}
+
+/// Returns the rows of a table, with each column as wide as its widest cell.
+fn table(rows: Vec<Vec<Line<'static>>>) -> Vec<Line<'static>> {
+    let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
+    let width_of = |column: usize| {
+        let cells = rows.iter().filter_map(|row| row.get(column));
+        cells.map(Line::width).max().unwrap_or(0)
+    };
+    let widths: Vec<usize> = (0..columns).map(width_of).collect();
+    rows.into_iter()
+        .map(|row| table_row(row, &widths))
+        .collect()
+}
+
+fn table_row(cells: Vec<Line<'static>>, widths: &[usize]) -> Line<'static> {
+    let mut line = Line::default();
+    let mut padding = 0;
+    for (cell, width) in cells.into_iter().zip(widths) {
+        line.push_span(" ".repeat(padding));
+        padding = width - cell.width() + GAP;
+        line.extend(cell.spans);
+    }
+    line
+}

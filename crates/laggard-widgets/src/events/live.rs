@@ -1,0 +1,534 @@
+//! Turns the operations and events that the run still keeps into table rows, and describes one row
+//! in sentences.
+
+use laggard_explain::{
+    EventCategory, EventLine,
+    sentences::{
+        anomaly_text, answer_text, guarantee_text, outcome_text, request_text, standing_text,
+        write_outcome_text,
+    },
+};
+use laggard_history::HistoryOutcome;
+use laggard_lab::{Snapshot, TimePrecision};
+use laggard_run::check::{
+    AnomalyKind, WriteOutcome,
+    run_history::{AnomaliesByOperation, OperationStatus, RunOperation},
+};
+use laggard_sim::{
+    NodeId, OperationOutcome, RunPosition, SharedSort,
+    data::{Value, Version},
+};
+use laggard_term::{
+    paint::cells,
+    theme::ColourRole::{self, Dim, Text, Title, Trouble},
+};
+use unicode_width::UnicodeWidthStr;
+
+use super::{
+    browser::TableState,
+    row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow, truncated},
+    sentence::is_routine,
+};
+
+/// The width that most verdicts need.
+const VERDICT_WIDTH: u16 = 24;
+/// The width of `STALE, breaks read your writes`.
+const GUARANTEE_VERDICT_WIDTH: u16 = 30;
+
+/// The number of row IDs that each step of the run has.
+const IDS_PER_STEP: u64 = 1 << 12;
+
+/// A longer series of routine events is folded, so that the operations stay in sight.
+const MAX_ROUTINE_SERIES: usize = 3;
+
+/// What a row is about.
+enum Subject<'a> {
+    Operation(&'a RunOperation),
+    Event(&'a EventLine),
+    /// A line that stands for several routine events.
+    Folded(EventLine),
+}
+
+struct Row<'a> {
+    id: u64,
+    subject: Subject<'a>,
+}
+
+/// The verdict on an operation in a few words.
+struct RowVerdict {
+    text: String,
+    kind: VerdictKind,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum VerdictKind {
+    /// Nothing is wrong, and there is nothing to point out.
+    Routine,
+    /// Nothing is wrong, and the result is worth a look.
+    Notable,
+    /// The operation was refused, or its outcome is unknown.
+    Failure,
+    /// The operation succeeded, but read stale data, broke a guarantee or was lost.
+    Anomaly,
+}
+
+impl VerdictKind {
+    fn of_write(outcome: WriteOutcome) -> Self {
+        match outcome {
+            WriteOutcome::Visible => Self::Notable,
+            WriteOutcome::Superseded => Self::Routine,
+            WriteOutcome::Stranded
+            | WriteOutcome::Overwritten
+            | WriteOutcome::RolledBack
+            | WriteOutcome::Lost => Self::Anomaly,
+        }
+    }
+
+    fn role(self) -> ColourRole {
+        match self {
+            Self::Routine => Dim,
+            Self::Notable => Text,
+            Self::Failure | Self::Anomaly => Trouble,
+        }
+    }
+
+    fn saying(self, text: impl Into<String>) -> RowVerdict {
+        RowVerdict {
+            text: text.into(),
+            kind: self,
+        }
+    }
+}
+
+/// The operations and events of a snapshot as table rows. It is built anew for each frame or key press.
+pub struct RunRows<'a> {
+    snapshot: &'a Snapshot,
+    rows: Vec<Row<'a>>,
+    anomalies: AnomaliesByOperation,
+    columns: Vec<TableColumn>,
+    precision: TimePrecision,
+}
+
+impl<'a> RunRows<'a> {
+    pub fn of(snapshot: &'a Snapshot, state: &TableState) -> Self {
+        let mut rows = subjects(snapshot);
+        if !state.is_unfolded && !state.is_filtered() {
+            rows = folded(rows);
+        }
+        Self {
+            snapshot,
+            rows,
+            anomalies: AnomaliesByOperation::of(
+                &snapshot.operations,
+                snapshot.run.ledger().anomalies(),
+            ),
+            columns: columns(snapshot),
+            precision: snapshot.time_precision(),
+        }
+    }
+
+    pub(super) fn columns(&self) -> &[TableColumn] {
+        &self.columns
+    }
+
+    fn operation(&self, index: usize) -> Option<&'a RunOperation> {
+        match self.rows.get(index)?.subject {
+            Subject::Operation(operation) => Some(operation),
+            Subject::Event(_) | Subject::Folded(_) => None,
+        }
+    }
+
+    /// Returns the event of a row, or `None` for the row of an operation.
+    pub fn event(&self, index: usize) -> Option<&EventLine> {
+        match &self.rows.get(index)?.subject {
+            Subject::Operation(_) => None,
+            Subject::Event(event) => Some(event),
+            Subject::Folded(line) => Some(line),
+        }
+    }
+
+    /// Returns true if a row stands for several events.
+    pub fn is_folded(&self, index: usize) -> bool {
+        let row = self.rows.get(index);
+        row.is_some_and(|row| matches!(row.subject, Subject::Folded(_)))
+    }
+
+    /// Returns the position of an event or of an operation's answer, and the replica there. Returns
+    /// `None` while the operation has no answer.
+    pub fn moment(&self, index: usize) -> Option<(RunPosition, Option<NodeId>)> {
+        if let Some(event) = self.event(index) {
+            return Some((event.position, event.node));
+        }
+        let operation = self.operation(index)?;
+        Some((operation.returned?.position, replica_of(operation)))
+    }
+
+    fn time_cell(&self, at: RunPosition) -> TableCell {
+        let width = usize::from(self.columns[0].min_width);
+        let time = time_text(self.precision, at);
+        plain(format!("{time:>width$}"), Dim)
+    }
+
+    fn event_row(&self, event: &EventLine) -> TableRow {
+        let at = event.position.time.as_nanos();
+        TableRow {
+            cells: vec![
+                self.time_cell(event.position),
+                plain(event.text.clone(), Text),
+            ],
+            kind: "event".to_owned(),
+            interval: Interval {
+                from: at,
+                to: Some(at),
+            },
+            ..TableRow::default()
+        }
+    }
+
+    fn verdict(&self, operation: &RunOperation) -> RowVerdict {
+        use VerdictKind::{Anomaly, Failure, Notable, Routine};
+
+        // What goes wrong with an operation that never succeeded is part of its failure.
+        let wrong = if has_succeeded(operation) {
+            Anomaly
+        } else {
+            Failure
+        };
+        // A verdict would give away the answer to an open question.
+        if self.snapshot.has_question() && has_succeeded(operation) {
+            return Routine.saying("OK");
+        }
+        if self.anomalies.lost(operation.op) {
+            let how = match self.snapshot.write_outcomes.get(&operation.op) {
+                Some(WriteOutcome::RolledBack) => "LOST: rolled back",
+                Some(WriteOutcome::Overwritten) => "LOST: overwritten",
+                _ => "LOST",
+            };
+            return wrong.saying(how);
+        }
+
+        let broken: Vec<String> = self
+            .anomalies
+            .broken(operation.op)
+            .map(guarantee_text)
+            .collect();
+        let broken = if broken.is_empty() {
+            String::new()
+        } else {
+            format!("breaks {}", broken.join(", "))
+        };
+        let label = match &operation.answer {
+            Some(outcome) => {
+                outcome_text(outcome, "", operation.act.kind(), &self.snapshot.view.names).label
+            }
+            None => String::new(),
+        };
+
+        match operation.status() {
+            OperationStatus::Stale(staleness) => {
+                let stale = format!("STALE, {} behind", staleness.versions);
+                if broken.is_empty() {
+                    wrong.saying(stale)
+                } else {
+                    wrong.saying(format!("STALE, {broken}"))
+                }
+            }
+            _ if !broken.is_empty() => wrong.saying(broken),
+            OperationStatus::Fresh => Notable.saying("fresh"),
+            OperationStatus::Acknowledged => {
+                match self.snapshot.write_outcomes.get(&operation.op) {
+                    Some(WriteOutcome::Overwritten) => Anomaly.saying("overwritten"),
+                    Some(outcome) => VerdictKind::of_write(*outcome).saying(outcome.name()),
+                    None => Routine.saying("acknowledged"),
+                }
+            }
+            OperationStatus::Waiting => Notable.saying("waiting"),
+            OperationStatus::Refused => Failure.saying(format!("refused: {label}")),
+            OperationStatus::Unknown => Failure.saying(format!("unknown: {label}")),
+        }
+    }
+}
+
+impl RowSource for RunRows<'_> {
+    fn count(&self) -> usize {
+        self.rows.len()
+    }
+
+    fn row(&self, index: usize) -> TableRow {
+        let Some(operation) = self.operation(index) else {
+            let event = self.event(index);
+            return event.map_or_else(TableRow::default, |event| self.event_row(event));
+        };
+        let verdict = self.verdict(operation);
+        let outcome = match operation.outcome() {
+            HistoryOutcome::Ok => "ok",
+            HistoryOutcome::Fail => "failed refused",
+            HistoryOutcome::Unknown if operation.answer.is_none() => "waiting",
+            HistoryOutcome::Unknown => "unknown",
+        };
+        let names = &self.snapshot.view.names;
+        let client = names.client(operation.client);
+        let key = names.key(operation.key);
+        let client_name = self.snapshot.client_name(operation.client);
+        let replica = match operation.cached {
+            Some(_) => "cache",
+            None => replica_of(operation).map_or("", |node| self.snapshot.replica_name(node)),
+        };
+
+        TableRow {
+            cells: vec![
+                self.time_cell(operation.invoked.position),
+                plain(truncated(&client_name), Title),
+                plain(truncated(&key), Text),
+                operation_cell(operation),
+                plain(truncated(&replica), Text),
+                plain(operation.level.to_string(), Dim),
+                plain(verdict.text, verdict.kind.role()),
+            ],
+            client: client.to_owned(),
+            key: key.to_owned(),
+            kind: operation.act.verb().to_owned(),
+            outcome,
+            interval: Interval {
+                from: operation.invoked.time().as_nanos(),
+                to: operation
+                    .returned
+                    .map(|returned| returned.time().as_nanos()),
+            },
+            is_anomaly: verdict.kind == VerdictKind::Anomaly,
+        }
+    }
+
+    fn id(&self, index: usize) -> u64 {
+        self.rows[index].id
+    }
+}
+
+/// Returns the operations in the order of their invocation, with the other events between them.
+fn subjects(snapshot: &Snapshot) -> Vec<Row<'_>> {
+    let operations = snapshot.operations.operations.iter();
+    let mut by_step: Vec<_> = operations
+        .map(|operation| {
+            (
+                operation.invoked.position.step,
+                Subject::Operation(operation),
+            )
+        })
+        .collect();
+    let events = snapshot.events.iter().rev();
+    let events = events.filter(|event| is_listed(event, snapshot));
+    by_step.extend(events.map(|event| (event.position.step, Subject::Event(event))));
+    by_step.shared_sort_by_key(|(step, _)| *step);
+
+    let mut next_id = 0;
+    let mut rows = Vec::new();
+    for (step, subject) in by_step {
+        let id = step.saturating_mul(IDS_PER_STEP).max(next_id);
+        next_id = id.saturating_add(1);
+        rows.push(Row { id, subject });
+    }
+    rows
+}
+
+/// Replaces each long series of routine events by one row, which has the ID of the first.
+fn folded(rows: Vec<Row<'_>>) -> Vec<Row<'_>> {
+    let mut kept = Vec::new();
+    let mut series = Vec::new();
+    for row in rows {
+        match row.subject {
+            Subject::Event(event) if is_routine(event.category) => series.push((row.id, event)),
+            _ => {
+                kept.extend(series_rows(&series));
+                series.clear();
+                kept.push(row);
+            }
+        }
+    }
+    kept.extend(series_rows(&series));
+    kept
+}
+
+fn series_rows<'a>(series: &[(u64, &'a EventLine)]) -> Vec<Row<'a>> {
+    if series.len() <= MAX_ROUTINE_SERIES {
+        let rows = series.iter().map(|(id, event)| Row {
+            id: *id,
+            subject: Subject::Event(event),
+        });
+        return rows.collect();
+    }
+    let (id, first) = series[0];
+    let line = EventLine {
+        position: first.position,
+        category: EventCategory::Stored,
+        text: format!("… {} events of single copies and messages", series.len()),
+        cause: None,
+        value: None,
+        node: first.node,
+        is_operation: false,
+    };
+    vec![Row {
+        id,
+        subject: Subject::Folded(line),
+    }]
+}
+
+/// Returns false for an event that the row of its operation covers, or that would give away the
+/// answer to an open question.
+fn is_listed(event: &EventLine, snapshot: &Snapshot) -> bool {
+    if event.is_operation {
+        return false;
+    }
+    match event.category {
+        EventCategory::WriteDiscarded | EventCategory::Anomaly => !snapshot.has_question(),
+        EventCategory::Stored => snapshot
+            .hidden_replica()
+            .is_none_or(|hidden| event.node != Some(hidden)),
+        _ => true,
+    }
+}
+
+/// Returns the replica that handled an operation, or else the last one that its client tried.
+fn replica_of(operation: &RunOperation) -> Option<NodeId> {
+    operation.coordinator.or(operation.contacts.last().copied())
+}
+
+fn time_text(precision: TimePrecision, at: RunPosition) -> String {
+    let time = precision.format(at.time);
+    match time.strip_suffix('s') {
+        Some(seconds) => format!("{seconds} s"),
+        None => time,
+    }
+}
+
+/// Returns the columns of the table, sized for the names and times in `snapshot`.
+fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
+    let view = &snapshot.view;
+    let operations = &snapshot.operations.operations;
+    let client = widest(view.clients.iter().map(|client| client.name.width()));
+    let key = if view.keys.len() > 1 {
+        widest(view.keys.iter().map(|key| key.width())).max(3)
+    } else {
+        0
+    };
+    let levels = operations
+        .iter()
+        .map(|operation| operation.level.to_string().len());
+    let level = widest(levels).clamp(5, 12);
+    let now = time_text(snapshot.time_precision(), view.position);
+    let time = cells(now.width()).min(14);
+    let replica = widest(view.replicas.iter().map(|replica| replica.name.width())).clamp(5, 12);
+    let mut anomalies = snapshot.run.ledger().anomalies().iter();
+    let verdict = if anomalies.any(|anomaly| matches!(anomaly.kind, AnomalyKind::Broken(_))) {
+        GUARANTEE_VERDICT_WIDTH
+    } else {
+        VERDICT_WIDTH
+    };
+
+    vec![
+        TableColumn::new("time", time..=time),
+        TableColumn::new("client", client.clamp(6, 8)..=client.clamp(6, 16)).drop_priority(1),
+        TableColumn::new("key", key.min(6)..=key.min(20)).drop_priority(3),
+        TableColumn::new("operation", 16..=28),
+        TableColumn::new("at", replica.min(7)..=replica).drop_priority(4),
+        TableColumn::new("level", level.min(5)..=level).drop_priority(5),
+        TableColumn::new("verdict", verdict..=34),
+    ]
+}
+
+fn widest(widths: impl Iterator<Item = usize>) -> u16 {
+    cells(widths.max().unwrap_or(0))
+}
+
+fn has_succeeded(operation: &RunOperation) -> bool {
+    operation
+        .answer
+        .as_ref()
+        .is_some_and(OperationOutcome::is_ok)
+}
+
+fn plain(text: String, role: ColourRole) -> TableCell {
+    vec![(text, CellStyle::Plain(role))]
+}
+
+/// Returns the verb of an operation, followed by the values that it read or wrote.
+fn operation_cell(operation: &RunOperation) -> TableCell {
+    let mut cell = plain(format!("{} ", operation.act.verb()), Text);
+    if let Some(OperationOutcome::Found(held)) = &operation.answer {
+        if held.versions().is_empty() {
+            cell.extend(plain("nothing".to_owned(), Dim));
+        }
+        for version in held.versions().iter().take(4) {
+            // A counter or a set combines many writes, so its chip has no version number.
+            cell.push(match held.as_crdt() {
+                Some(_) => chip(version, truncated(&version.value)),
+                None => numbered_chip(version),
+            });
+        }
+    } else if let Some(accepted) = &operation.accepted {
+        let version = &accepted.version;
+        if matches!(version.value, Value::Update(_) | Value::Tombstone) {
+            if let Some(argument) = operation.act.argument() {
+                cell.extend(plain(format!("{} ", truncated(&argument)), Text));
+            }
+            cell.extend(plain(format!("v{}", version.number), Text));
+        } else {
+            cell.push(numbered_chip(version));
+        }
+    } else if let Some(argument) = operation.act.argument() {
+        cell.extend(plain(truncated(&argument), Text));
+    }
+    cell
+}
+
+fn numbered_chip(version: &Version) -> (String, CellStyle) {
+    chip(
+        version,
+        format!("{} v{}", truncated(&version.value), version.number),
+    )
+}
+
+fn chip(version: &Version, label: String) -> (String, CellStyle) {
+    (label, CellStyle::Value(version.value.to_string()))
+}
+
+impl RunRows<'_> {
+    /// Describes the row at `index` in sentences, each with its colour.
+    pub fn describe(&self, index: Option<usize>) -> Vec<(String, ColourRole)> {
+        if let Some(event) = index.and_then(|index| self.event(index)) {
+            let time = time_text(self.precision, event.position);
+            let mut lines = vec![(format!("At {time}: {}", event.text), Text)];
+            if let Some(cause) = &event.cause {
+                lines.push((format!("Caused by: {cause}"), Dim));
+            }
+            return lines;
+        }
+        let Some(operation) = index.and_then(|index| self.operation(index)) else {
+            return vec![("nothing is chosen".into(), Dim)];
+        };
+        let names = &self.snapshot.view.names;
+        let mut lines = vec![
+            (request_text(operation, names), Text),
+            (answer_text(operation, names), Text),
+        ];
+        let role = match operation.status() {
+            OperationStatus::Stale(_) | OperationStatus::Unknown => Trouble,
+            OperationStatus::Fresh
+            | OperationStatus::Refused
+            | OperationStatus::Acknowledged
+            | OperationStatus::Waiting => Text,
+        };
+        if let Some(text) = standing_text(operation, |write| self.snapshot.version_text(write)) {
+            lines.push((text, role));
+        }
+        if let Some(&outcome) = self.snapshot.write_outcomes.get(&operation.op) {
+            lines.push((
+                write_outcome_text(outcome).into(),
+                VerdictKind::of_write(outcome).role(),
+            ));
+        }
+        for anomaly in self.anomalies.by(operation.op) {
+            lines.push((anomaly_text(anomaly), Trouble));
+        }
+        lines
+    }
+}

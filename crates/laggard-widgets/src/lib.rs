@@ -1,0 +1,33 @@
+//! The pictures of laggard. Each widget draws a [`laggard_lab::Snapshot`] into a ratatui buffer. It
+//! knows no keys and no state of the screen, and it gives no verdict of its own.
+//!
+//! | picture | widget |
+//! |-|-|
+//! | the cards of the replicas, with their clients and links | [`cluster::ClusterPicture`] |
+//! | the Timeline tab | [`ribbons::Ribbons`] |
+//! | the Events tab | [`events::EventTable`] |
+//! | the Metrics tab | [`metrics::Metrics`] |
+//! | what a lesson asks for with `show` | [`drawings::ScriptDrawing`] |
+//!
+//! The other modules have the labels and the layout helpers that these pictures share with the
+//! program's panels.
+
+#![warn(missing_docs)]
+
+pub mod absence;
+pub mod cluster;
+pub mod drawings;
+pub mod events;
+pub mod flow;
+mod junction;
+pub mod latency_range;
+pub mod list_window;
+pub mod members;
+pub mod metrics;
+pub mod outage_label;
+pub mod qr_code;
+pub mod ribbons;
+pub mod role_label;
+pub mod scale;
+pub mod spacing;
+pub mod sql_status;

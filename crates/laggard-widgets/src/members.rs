@@ -1,0 +1,75 @@
+//! The replicas that belong to the cluster, and words for those that join or leave.
+
+use laggard_lab::{Snapshot, sentences::Refusal};
+use laggard_sim::{
+    NodeId, NodeStatus, ReplicaView, TransferKind, action::Membership, scenario::DatabaseSystem,
+};
+
+/// Returns true if a replica has left the cluster and does not run. The screen leaves it out.
+pub fn is_gone(replica: &ReplicaView) -> bool {
+    replica.membership == Membership::Left && replica.status != NodeStatus::Up
+}
+
+/// Returns the replicas that are not [gone](is_gone), sorted by id.
+pub fn present_replicas(snapshot: &Snapshot) -> Vec<NodeId> {
+    let is_present = |node: &NodeId| !is_gone(snapshot.replica(*node));
+    snapshot.node_ids().filter(is_present).collect()
+}
+
+/// Returns the replica that the screen shows with this number, which counts from 1.
+pub fn numbered_replica(number: u8, snapshot: &Snapshot) -> Result<NodeId, Refusal> {
+    let number = usize::from(number);
+    let count = snapshot.view.replicas.len();
+    if !(1..=count).contains(&number) {
+        return Err(Refusal::NoSuchReplica { count, number });
+    }
+    let node = NodeId::at(number - 1);
+    if is_gone(snapshot.replica(node)) {
+        let name = snapshot.replica_name(node);
+        return Err(format!("{name} has left the cluster").into());
+    }
+    Ok(node)
+}
+
+/// Returns the replicas that will be members once the present change has ended, sorted by id.
+pub fn staying_replicas(snapshot: &Snapshot) -> Vec<NodeId> {
+    let nodes = snapshot.node_ids();
+    nodes
+        .filter(|node| is_staying(snapshot.replica(*node).membership))
+        .collect()
+}
+
+fn is_staying(membership: Membership) -> bool {
+    matches!(membership, Membership::Member | Membership::Joining)
+}
+
+/// Returns true if a replica gets the writes of the shown key, but does not own that key yet.
+pub fn is_future_owner(snapshot: &Snapshot, node: NodeId) -> bool {
+    let replica = snapshot.replica(node);
+    let key = snapshot.focus.index();
+    replica.will_own[key] && !replica.owns[key]
+}
+
+/// Returns true if a new replica answers no reads because it is still copying the data. A Redis
+/// replica answers from the start.
+pub fn waits_for_copy(snapshot: &Snapshot, node: NodeId) -> bool {
+    snapshot.replica(node).membership == Membership::Joining
+        && snapshot.scenario.system != Some(DatabaseSystem::Redis)
+}
+
+/// Returns the forms of the word for a replica's membership, the longest first. An ordinary member
+/// has none.
+pub fn membership_words(snapshot: &Snapshot, node: NodeId) -> &'static [&'static str] {
+    let is_replaced = snapshot
+        .view
+        .transfer
+        .as_ref()
+        .is_some_and(|transfer| transfer.kind == TransferKind::Replacement);
+    match snapshot.replica(node).membership {
+        Membership::Member => &[],
+        Membership::Joining if is_replaced => &["REPLACEMENT", "JOINING", "NEW"],
+        Membership::Joining => &["JOINING", "JOINS", "NEW"],
+        Membership::Leaving => &["LEAVING", "GOES"],
+        Membership::Left => &["HAS LEFT", "LEFT"],
+    }
+}

@@ -1,0 +1,121 @@
+//! The cells between the ribbons. The grid knows what each cell holds, so that lines join and
+//! texts do not cover each other.
+
+use std::ops::{Range, RangeInclusive};
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect},
+    style::Style,
+    text::Line,
+};
+
+use super::rows::Rows;
+use crate::junction::{LEFT, RIGHT, symbol_of};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Content {
+    Free,
+    /// One or more wires, with the bits of the sides that they touch.
+    Lines(u8),
+    /// The line of a partition.
+    Wall,
+    /// A ribbon, a text or the end of a wire. Nothing covers it.
+    Solid,
+}
+
+impl Content {
+    /// Returns true unless a text, a wall or a horizontal line is in the way.
+    pub(super) fn is_crossable(self) -> bool {
+        match self {
+            Self::Free => true,
+            Self::Lines(sides) => sides & (LEFT | RIGHT) == 0,
+            Self::Wall | Self::Solid => false,
+        }
+    }
+}
+
+pub(super) struct Grid<'a> {
+    buffer: &'a mut Buffer,
+    area: Rect,
+    contents: Vec<Content>,
+}
+
+impl<'a> Grid<'a> {
+    pub(super) fn new(columns: Rect, rows: &Rows, buffer: &'a mut Buffer) -> Self {
+        let area = Rect {
+            y: rows.all.start,
+            height: rows.all.end - rows.all.start,
+            ..columns
+        };
+        let mut contents = Vec::new();
+        for y in rows.all.clone() {
+            let content = if rows.is_ribbon(y) {
+                Content::Solid
+            } else {
+                Content::Free
+            };
+            contents.resize(contents.len() + usize::from(area.width), content);
+        }
+        Self {
+            buffer,
+            area,
+            contents,
+        }
+    }
+
+    fn index(&self, x: u16, y: u16) -> Option<usize> {
+        if !self.area.contains(Position::new(x, y)) {
+            return None;
+        }
+        let row = usize::from(y - self.area.y);
+        Some(row * usize::from(self.area.width) + usize::from(x - self.area.x))
+    }
+
+    /// Returns the content of a cell. Everything outside the grid is solid.
+    pub(super) fn content(&self, x: u16, y: u16) -> Content {
+        let index = self.index(x, y);
+        index.map_or(Content::Solid, |index| self.contents[index])
+    }
+
+    /// Returns true if every cell of `columns` in row `y` passes `test`.
+    pub(super) fn all(&self, mut columns: Range<u16>, y: u16, test: fn(Content) -> bool) -> bool {
+        columns.all(|x| test(self.content(x, y)))
+    }
+
+    /// Draws a symbol unless the cell is solid.
+    pub(super) fn put(&mut self, at: Position, symbol: &str, style: Style, content: Content) {
+        if let Some(index) = self.index(at.x, at.y)
+            && self.contents[index] != Content::Solid
+        {
+            self.contents[index] = content;
+            self.buffer[at].reset();
+            self.buffer[at].set_symbol(symbol).set_style(style);
+        }
+    }
+
+    /// Adds a piece of a wire to the lines of a cell.
+    pub(super) fn join(&mut self, x: u16, y: u16, sides: u8, style: Style) {
+        let sides = match self.content(x, y) {
+            Content::Lines(before) => before | sides,
+            _ => sides,
+        };
+        let symbol = symbol_of(sides);
+        self.put(Position::new(x, y), symbol, style, Content::Lines(sides));
+    }
+
+    pub(super) fn wall(&mut self, columns: RangeInclusive<u16>, y: u16, style: Style) {
+        for x in columns {
+            self.put(Position::new(x, y), "━", style, Content::Wall);
+        }
+    }
+
+    /// Writes a text over lines. The caller has checked that no solid cell is in the way.
+    pub(super) fn text(&mut self, x: u16, y: u16, text: &Line<'_>) {
+        let width = u16::try_from(text.width()).unwrap_or(0);
+        for x in x..x + width {
+            self.put(Position::new(x, y), " ", Style::new(), Content::Solid);
+        }
+        self.buffer.set_line(x, y, text, width);
+    }
+}

@@ -1,0 +1,106 @@
+//! The rows of the ribbons: their order, their thickness and the room between them.
+
+use std::ops::Range;
+
+use laggard_lab::chart::KeyChart;
+use laggard_sim::NodeId;
+use laggard_term::paint::cells;
+
+/// Three rows between two ribbons hold a wire, a partition and a mark.
+const FULL_GAP: u16 = 3;
+const MAX_GAP: u16 = 5;
+const MAX_THICKNESS: u16 = 3;
+
+/// One ribbon. It stands for several replicas if there are more replicas than rows.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Lane {
+    pub nodes: Vec<NodeId>,
+    /// The rows of the screen that the ribbon covers.
+    pub rows: Range<u16>,
+}
+
+impl Lane {
+    pub(super) fn is_cache(&self) -> bool {
+        self.nodes == [KeyChart::CACHE]
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Rows {
+    pub lanes: Vec<Lane>,
+    /// The number of free rows between two ribbons.
+    pub(super) gap: u16,
+    /// The rows of all ribbons, with their marks.
+    pub(super) all: Range<u16>,
+}
+
+impl Rows {
+    /// Arranges `nodes` from the top of `room`, which must not be empty.
+    pub(super) fn new(nodes: &[NodeId], room: Range<u16>) -> Self {
+        let height = room.end - room.start;
+        // If replicas must share ribbons, one row is kept for the note that explains this.
+        let group_size = if nodes.len() <= usize::from(height) {
+            1
+        } else {
+            nodes.len().div_ceil(usize::from(height - 1).max(1))
+        };
+        let groups = nodes.chunks(group_size);
+        let count = cells(groups.len());
+        let fits = |gap: u16, thickness: u16| {
+            let gaps = usize::from(count.saturating_sub(1)) * usize::from(gap);
+            1 + usize::from(count) * usize::from(thickness) + gaps <= usize::from(height)
+        };
+
+        // Spare rows first widen the gaps, then thicken the ribbons, then widen the gaps again.
+        let mut gap = 0;
+        let mut thickness = 1;
+        while group_size == 1 && gap < FULL_GAP && fits(gap + 1, thickness) {
+            gap += 1;
+        }
+        while gap == FULL_GAP && thickness < MAX_THICKNESS && fits(gap, thickness + 1) {
+            thickness += 1;
+        }
+        while thickness == MAX_THICKNESS && gap < MAX_GAP && fits(gap + 1, thickness) {
+            gap += 1;
+        }
+
+        let mut top = room.start;
+        if count < height {
+            top += 1;
+        }
+        let mut lanes = Vec::new();
+        let mut bottom = top;
+        for group in groups {
+            bottom = top + thickness;
+            lanes.push(Lane {
+                nodes: group.to_vec(),
+                rows: top..bottom,
+            });
+            top = bottom.saturating_add(gap);
+        }
+        if gap > 0 && bottom < room.end {
+            bottom += 1;
+        }
+        Self {
+            lanes,
+            gap,
+            all: room.start..bottom,
+        }
+    }
+
+    /// Returns the index of the lane that shows a replica.
+    pub(super) fn lane_of(&self, node: NodeId) -> Option<usize> {
+        self.lanes
+            .iter()
+            .position(|lane| lane.nodes.contains(&node))
+    }
+
+    /// Returns the row of a partition between the lane `upper` and the next one.
+    pub(super) fn wall_row(&self, upper: usize) -> u16 {
+        self.lanes[upper].rows.end + self.gap.saturating_sub(1) / 2
+    }
+
+    pub(super) fn is_ribbon(&self, row: u16) -> bool {
+        self.lanes.iter().any(|lane| lane.rows.contains(&row))
+    }
+}

@@ -1,0 +1,116 @@
+//! Draws the two rows of the time axis, with the playhead, marked moments and forks of branches.
+
+use std::ops::Range;
+
+use laggard_explain::sentences::short_duration;
+use laggard_sim::SimTime;
+use laggard_term::{paint::cells, theme::ColourRole};
+use ratatui::buffer::Buffer;
+use unicode_width::UnicodeWidthStr;
+
+use super::{scene::Scene, wires};
+
+pub(super) const HEIGHT: u16 = 2;
+
+/// A moment that the user has marked.
+#[derive(Debug, Clone, Copy)]
+pub struct Bookmark {
+    pub(crate) number: u8,
+    pub(crate) at: SimTime,
+}
+
+pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer) {
+    let layout = scene.layout;
+    let y = layout.rows.all.end;
+    let mut put = |x: u16, symbol: &str, role| {
+        buffer[(x, y)].reset();
+        buffer.set_string(x, y, symbol, scene.styles.style(role));
+    };
+
+    for column in 0..layout.axis.width() {
+        let symbol = if layout.axis.is_idle(column) {
+            "╌"
+        } else {
+            "─"
+        };
+        put(layout.area.x + column, symbol, ColourRole::Border);
+    }
+    let ticks = layout.axis.ticks();
+    for tick in &ticks {
+        put(layout.area.x + tick.column, "┬", ColourRole::Border);
+    }
+    // Without gaps between the ribbons, partitions are drawn on the axis.
+    if layout.rows.gap == 0 {
+        for cut in wires::cuts(scene) {
+            let columns = wires::cut_columns(scene, cut);
+            let word = if columns.len() > 13 {
+                "━ partition "
+            } else {
+                "×"
+            };
+            let mut letters = word.chars();
+            for x in columns {
+                let symbol = letters.next().unwrap_or('━');
+                put(x, &symbol.to_string(), ColourRole::Trouble);
+            }
+        }
+    }
+
+    for fork in scene.snapshot.fork_points() {
+        if fork <= scene.end.time {
+            put(layout.x(fork), "╲", ColourRole::Title);
+        }
+    }
+    for bookmark in bookmarks
+        .iter()
+        .filter(|bookmark| bookmark.at <= scene.end.time)
+    {
+        let number = bookmark.number.to_string();
+        put(layout.x(bookmark.at), &number, ColourRole::Accent);
+    }
+
+    let present = draw_playhead(scene, buffer);
+    let mut free_from = layout.area.x;
+    for tick in &ticks {
+        let x = layout.area.x + tick.column;
+        let end = x.saturating_add(cells(tick.label.width()));
+        let meets_playhead = x <= present.end && end >= present.start;
+        if x >= free_from && end <= layout.area.right() && !meets_playhead {
+            buffer.set_string(x, y + 1, &tick.label, scene.styles.style(ColourRole::Dim));
+            free_from = end + 1;
+        }
+    }
+}
+
+/// Draws the playhead. Returns the columns that its label covers.
+fn draw_playhead(scene: Scene<'_>, buffer: &mut Buffer) -> Range<u16> {
+    let layout = scene.layout;
+    let now = scene.playhead().time;
+    let x = layout.x(now);
+    let y = layout.rows.all.end;
+    let is_in_past = scene.snapshot.is_in_past() && !scene.snapshot.has_question();
+    if !is_in_past {
+        let start = x.saturating_sub(2).max(layout.area.x);
+        buffer.set_string(start, y + 1, "now", scene.styles.style(ColourRole::Title));
+        return start..start + 3;
+    }
+
+    let accent = scene.styles.style(ColourRole::Accent);
+    for row in layout.rows.all.clone() {
+        let mut around = x - 1..(x + 2).min(layout.area.right());
+        let is_blank = around.all(|x| buffer[(x, row)].symbol() == " ");
+        if is_blank && !layout.rows.is_ribbon(row) {
+            buffer.set_string(x, row, "╎", accent);
+        }
+    }
+
+    let time = short_duration(now.since(SimTime::ZERO));
+    let width = cells(time.width()) + 2;
+    let (start, label) = if x + width <= layout.area.right() {
+        (x, format!("▲ {time}"))
+    } else {
+        ((x + 1).saturating_sub(width), format!("{time} ▲"))
+    };
+    buffer.set_string(start, y + 1, label, accent);
+    start..start + width
+}

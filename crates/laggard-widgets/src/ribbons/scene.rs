@@ -1,0 +1,76 @@
+//! The data and the layout that all parts of the timeline share.
+
+use laggard_lab::{
+    Snapshot,
+    chart::{CausalPast, KeyChart},
+};
+use laggard_sim::{NodeId, RunPosition, SimTime};
+use laggard_term::theme::Styles;
+use ratatui::layout::{Position, Rect};
+
+use super::{axis::TimeAxis, rows::Rows};
+
+/// The position of the ribbons on the screen.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RibbonsLayout {
+    /// The columns of the axis, and the rows from the first mark to the labels of the axis.
+    pub area: Rect,
+    pub axis: TimeAxis,
+    pub rows: Rows,
+}
+
+impl RibbonsLayout {
+    /// Returns the screen column of a time.
+    pub fn x(&self, at: SimTime) -> u16 {
+        self.area.x + self.axis.column(at)
+    }
+
+    /// Returns the replica whose ribbon is at a position.
+    pub fn replica_at(&self, at: Position) -> Option<NodeId> {
+        let mut lanes = self.rows.lanes.iter();
+        let lane = lanes.find(|lane| lane.rows.contains(&at.y))?;
+        lane.nodes.first().copied()
+    }
+}
+
+/// Everything that is needed to draw a part of the timeline.
+#[derive(Clone, Copy)]
+pub(super) struct Scene<'a> {
+    pub(super) snapshot: &'a Snapshot,
+    pub(super) styles: Styles<'a>,
+    pub(super) chart: &'a KeyChart,
+    pub(super) layout: &'a RibbonsLayout,
+    /// Nothing after this position is drawn.
+    pub(super) end: RunPosition,
+    /// The replica whose value is hidden, because it would give away the answer to the open
+    /// question.
+    pub(super) hidden: Option<NodeId>,
+    /// The highlighted causal past. Everything outside it is faded.
+    pub(super) causes: Option<&'a CausalPast>,
+}
+
+impl Scene<'_> {
+    pub(super) fn playhead(&self) -> RunPosition {
+        self.snapshot.run.position()
+    }
+
+    /// Returns how many marks, or wires, can be drawn before they become too dense to read.
+    pub(super) fn capacity(&self) -> usize {
+        const COLUMNS_FOR_EACH: u16 = 3;
+        const MIN_CAPACITY: u16 = 8;
+        let columns = self.layout.axis.column(self.end.time);
+        usize::from((columns / COLUMNS_FOR_EACH).max(MIN_CAPACITY))
+    }
+
+    pub(super) fn has_happened(&self, at: RunPosition) -> bool {
+        at.step <= self.end.step
+    }
+
+    /// Returns true for what happens after the playhead, or outside the highlighted causal past.
+    pub(super) fn is_faded(&self, node: NodeId, at: RunPosition) -> bool {
+        match self.causes {
+            Some(causes) => !causes.contains(node, at),
+            None => at.step > self.playhead().step,
+        }
+    }
+}

@@ -1,0 +1,314 @@
+//! Draws messages as wires between the ribbons, and partitions as lines that stop them.
+
+use std::ops::RangeInclusive;
+
+use laggard_lab::chart::{Cut, Wire};
+use laggard_sim::{DropReason, NodeId, SharedSort, net::PartitionShape};
+use laggard_term::{paint::cells, theme::ColourRole};
+use ratatui::{
+    layout::Position,
+    style::Style,
+    text::{Line, Span},
+};
+
+use super::{
+    grid::{Content, Grid},
+    rows::Rows,
+    scene::Scene,
+};
+use crate::junction::{DOWN, LEFT, RIGHT, UP};
+
+/// Returns the partitions that have begun.
+pub(super) fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {
+    let cuts = scene.chart.cuts.iter();
+    cuts.filter(move |cut| scene.has_happened(cut.from))
+}
+
+pub(super) fn cut_columns(scene: Scene<'_>, cut: &Cut) -> RangeInclusive<u16> {
+    let end = cut.to.filter(|to| scene.has_happened(*to));
+    scene.layout.x(cut.from.time)..=scene.layout.x(end.unwrap_or(scene.end).time)
+}
+
+/// Returns the indexes of the lanes below which the line of a partition is drawn.
+fn lanes_above(scene: Scene<'_>, cut: &Cut) -> Vec<usize> {
+    let rows = &scene.layout.rows;
+    match cut.shape {
+        PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => {
+            match (rows.lane_of(from), rows.lane_of(to)) {
+                (Some(from), Some(to)) => vec![from.min(to)],
+                _ => Vec::new(),
+            }
+        }
+        PartitionShape::Groups(_) | PartitionShape::Isolate(_) => {
+            let node = |lane: usize| rows.lanes[lane].nodes[0];
+            let uppers = 0..rows.lanes.len().saturating_sub(1);
+            let is_cut = |upper: &usize| {
+                !rows.lanes[*upper].is_cache() && cut.shape.blocks(node(*upper), node(upper + 1))
+            };
+            uppers.filter(is_cut).collect()
+        }
+    }
+}
+
+pub(super) fn draw_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
+    let style = scene.styles.style(ColourRole::Trouble);
+    for cut in cuts(scene) {
+        for upper in lanes_above(scene, cut) {
+            let row = scene.layout.rows.wall_row(upper);
+            grid.wall(cut_columns(scene, cut), row, style);
+        }
+    }
+}
+
+/// Names each partition as far to the right on its line as possible, or else beside the line.
+pub(super) fn label_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
+    let name = |node: NodeId| scene.snapshot.replica_name(node);
+    for cut in cuts(scene) {
+        let text = match cut.shape {
+            PartitionShape::Link(from, to) => format!(" {} ↔ {} cut ", name(from), name(to)),
+            PartitionShape::OneWay { from, to } => format!(" {} → {} cut ", name(from), name(to)),
+            PartitionShape::Groups(_) | PartitionShape::Isolate(_) => " partition ".to_owned(),
+        };
+        let (first, last) = cut_columns(scene, cut).into_inner();
+        for upper in lanes_above(scene, cut) {
+            let row = scene.layout.rows.wall_row(upper);
+            let label = Line::from(scene.styles.span(&text, ColourRole::Trouble));
+            let width = cells(label.width());
+            let is_wall =
+                |x: &u16| grid.all(*x..x + width, row, |content| content == Content::Wall);
+            let is_free =
+                |x: &u16| grid.all(*x..x + width, row, |content| content == Content::Free);
+            let on_line = (first + 1..last.saturating_sub(width)).rfind(is_wall);
+            let beside = [first.saturating_sub(width), last + 1]
+                .into_iter()
+                .find(is_free);
+            if let Some(x) = on_line.or(beside) {
+                grid.text(x, row, &label);
+            }
+        }
+    }
+}
+
+/// Draws the wires unless there are too many. Of two wires that would overlap, the first is drawn.
+pub(super) fn draw_wires(scene: Scene<'_>, grid: &mut Grid<'_>) {
+    draw_some_wires(scene, grid, |_| true);
+}
+
+/// Draws those of the wires for which `is_wanted` returns true.
+pub(super) fn draw_some_wires(
+    scene: Scene<'_>,
+    grid: &mut Grid<'_>,
+    is_wanted: impl Fn(&Wire) -> bool,
+) {
+    let Some(ended) = &scene.chart.wires else {
+        return;
+    };
+
+    let all = ended.iter().chain(&scene.chart.in_flight);
+    let wires: Vec<&Wire> = all.filter(|wire| is_shown(scene, wire)).collect();
+    if wires.len() > scene.capacity() {
+        return;
+    }
+    let mut routes: Vec<Route> = Vec::new();
+    let wanted = wires.into_iter().filter(|wire| is_wanted(wire));
+    for route in wanted.filter_map(|wire| Route::of(scene, wire)) {
+        match routes.iter_mut().find(|other| other.can_carry(&route)) {
+            Some(other) => other.destinations.extend(route.destinations),
+            None => routes.push(route),
+        }
+    }
+    for route in routes {
+        route.draw(grid);
+    }
+}
+
+/// Returns true if a message has been sent, and neither of its ends is hidden by a question.
+fn is_shown(scene: Scene<'_>, wire: &Wire) -> bool {
+    let is_hidden = scene.hidden == Some(wire.to) || scene.hidden == Some(wire.from);
+    scene.has_happened(wire.sent) && !is_hidden
+}
+
+/// The path of one wire. It leaves the sender vertically, runs along a horizontal track, and then
+/// goes vertically to its tip.
+struct Route {
+    first_column: u16,
+    last_column: u16,
+    /// The rows from the sender's ribbon to the tip, without the ribbon.
+    rows: Vec<u16>,
+    /// The indexes in `rows` of the possible tracks, the best first.
+    tracks: Vec<usize>,
+    /// The side of a cell that faces the sender. `ahead` is the side that faces the receiver.
+    back: u8,
+    ahead: u8,
+    style: Style,
+    /// `None` for a message in flight.
+    tip: Option<Tip>,
+    /// The names after the arrow of a message in flight, if clocks are drawn.
+    destinations: Vec<String>,
+}
+
+/// The end of a wire whose message has arrived or was dropped.
+#[derive(Clone, Copy)]
+struct Tip {
+    symbol: &'static str,
+    style: Style,
+    is_dropped: bool,
+}
+
+/// Returns the indexes in `path` of the rows along which a wire may run, the best first. `path`
+/// must not be empty.
+fn tracks(path: &[u16], rows: &Rows) -> Vec<usize> {
+    let tip_index = path.len() - 1;
+    let is_in_gap = |index: &usize| !rows.is_ribbon(path[*index]);
+    let mut tracks: Vec<usize> = (0..tip_index).rev().take_while(is_in_gap).collect();
+    tracks.push(tip_index);
+
+    // In earlier gaps, a wire avoids the row above each ribbon, which is needed for marks.
+    let is_spare = |index: &usize| is_in_gap(index) && !rows.is_ribbon(path[*index] + 1);
+    tracks.extend((0..tip_index).rev().filter(is_spare));
+    tracks
+}
+
+impl Route {
+    fn of(scene: Scene<'_>, wire: &Wire) -> Option<Self> {
+        let layout = scene.layout;
+        let from = layout.rows.lane_of(wire.from)?;
+        let to = layout.rows.lane_of(wire.to)?;
+        let sender = &layout.rows.lanes[from].rows;
+        let receiver = &layout.rows.lanes[to].rows;
+        let is_downward = from < to;
+        let mut rows: Vec<u16> = if is_downward {
+            (sender.end..receiver.start).collect()
+        } else {
+            (receiver.end..sender.start).rev().collect()
+        };
+
+        let end = wire.end.filter(|end| scene.has_happened(end.position));
+        let dropped = end.and_then(|end| end.dropped);
+        if let Some(DropReason::Partition(id)) = dropped
+            && let Some(cut) = cuts(scene).find(|cut| cut.id == id)
+        {
+            let uppers = lanes_above(scene, cut).into_iter();
+            let walls: Vec<u16> = uppers.map(|upper| layout.rows.wall_row(upper)).collect();
+            if let Some(index) = rows.iter().position(|row| walls.contains(row)) {
+                rows.truncate(index + 1);
+            }
+        }
+        if rows.is_empty() {
+            return None;
+        }
+
+        let is_faded = match end {
+            Some(end) if scene.causes.is_some() => {
+                dropped.is_some() || scene.is_faded(wire.to, end.position)
+            }
+            None if scene.causes.is_some() => true,
+            _ => scene.is_faded(wire.from, wire.sent),
+        };
+        let style = if is_faded {
+            scene.styles.style(ColourRole::Border)
+        } else {
+            scene.styles.ink(&wire.version.value.to_string())
+        };
+        let tip = end.map(|end| {
+            if dropped.is_some() {
+                return Tip {
+                    symbol: "×",
+                    style: scene.styles.style(ColourRole::Trouble),
+                    is_dropped: true,
+                };
+            }
+            let arrow = if is_downward { "▼" } else { "▲" };
+            let symbol = if end.has_effect { arrow } else { "○" };
+            Tip {
+                symbol,
+                style,
+                is_dropped: false,
+            }
+        });
+        let (back, ahead) = if is_downward { (UP, DOWN) } else { (DOWN, UP) };
+        let mut tracks = tracks(&rows, &layout.rows);
+        let mut destinations = Vec::new();
+        // Clocks are read by following the wires. A wire that crossed a third ribbon when it was
+        // sent would seem to have arrived there, so it stays beside its sender.
+        if scene.snapshot.drawing().has_clocks() {
+            let crossing = rows.iter().position(|row| layout.rows.is_ribbon(*row));
+            tracks.shared_sort_by_key(|track| crossing.is_some_and(|first| *track > first));
+            if tip.is_none() {
+                destinations.push(scene.snapshot.replica_name(wire.to).to_owned());
+            }
+        }
+        Some(Self {
+            first_column: layout.x(wire.sent.time),
+            last_column: layout.x(end.map_or(scene.end.time, |end| end.position.time)),
+            tracks,
+            destinations,
+            rows,
+            back,
+            ahead,
+            style,
+            tip,
+        })
+    }
+
+    /// Returns true if two messages in flight left together, so that one arrow can name both ends.
+    fn can_carry(&self, other: &Self) -> bool {
+        let start = |route: &Self| (route.first_column, route.rows[0], route.ahead, route.style);
+        !self.destinations.is_empty()
+            && !other.destinations.is_empty()
+            && start(self) == start(other)
+    }
+
+    fn draw(&self, grid: &mut Grid<'_>) {
+        let first = self.first_column;
+        let last = self.last_column;
+        let is_free =
+            |track: &&usize| grid.all(first + 1..last, self.rows[**track], Content::is_crossable);
+        let tip_index = self.rows.len() - 1;
+        if let Some(&track) = self.tracks.iter().find(is_free) {
+            self.draw_line(track, grid);
+        } else if !self.tip.is_some_and(|tip| tip.is_dropped) {
+            // There is no room for the wire. The only tip that is worth drawing without its wire is
+            // the cross of a dropped message.
+            return;
+        }
+        if let Some(Tip { symbol, style, .. }) = self.tip {
+            let at = Position::new(last, self.rows[tip_index]);
+            grid.put(at, symbol, style, Content::Solid);
+        }
+    }
+
+    fn draw_line(&self, track: usize, grid: &mut Grid<'_>) {
+        let first = self.first_column;
+        let last = self.last_column;
+        let track_row = self.rows[track];
+        for row in &self.rows[..track] {
+            grid.join(first, *row, UP | DOWN, self.style);
+        }
+        if first < last {
+            grid.join(first, track_row, self.back | RIGHT, self.style);
+        }
+        for x in first + 1..last {
+            grid.join(x, track_row, LEFT | RIGHT, self.style);
+        }
+        if self.tip.is_none() {
+            if !self.destinations.is_empty() {
+                let names = format!(" {}", self.destinations.join(", "));
+                let label = Line::from(Span::styled(names, self.style));
+                let columns = last + 1..last + 1 + cells(label.width());
+                if grid.all(columns, track_row, |content| content == Content::Free) {
+                    grid.text(last + 1, track_row, &label);
+                } else if usize::from(last.saturating_sub(first)) > label.width() + 1 {
+                    grid.text(last - 1 - cells(label.width()), track_row, &label);
+                }
+            }
+            let at = Position::new(last, track_row);
+            return grid.put(at, "►", self.style, Content::Solid);
+        }
+        let entry = if first < last { LEFT } else { self.back };
+        grid.join(last, track_row, entry | self.ahead, self.style);
+        for row in &self.rows[track + 1..] {
+            grid.join(last, *row, UP | DOWN, self.style);
+        }
+    }
+}

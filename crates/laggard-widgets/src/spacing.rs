@@ -1,0 +1,27 @@
+//! Optional rows in a layout.
+
+/// Returns the height of an optional row: 1 if `is_shown`, and otherwise 0.
+pub fn row_if(is_shown: bool) -> u16 {
+    u16::from(is_shown)
+}
+
+/// The rows that have not been given to any part yet.
+pub struct RowBudget {
+    pub(crate) left: u16,
+}
+
+impl RowBudget {
+    /// Takes `rows` and returns that number. Returns 0 if not enough are left.
+    pub fn take(&mut self, rows: u16) -> u16 {
+        if rows > self.left {
+            return 0;
+        }
+        self.left -= rows;
+        rows
+    }
+
+    /// Takes as many rows as are left, but at most `rows`. Returns their number.
+    pub fn take_up_to(&mut self, rows: u16) -> u16 {
+        self.take(rows.min(self.left))
+    }
+}
