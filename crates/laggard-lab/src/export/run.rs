@@ -10,7 +10,6 @@ use laggard_sim::{Fact, KeyId, Seed, Simulation, scenario::Scenario};
 use serde::Deserialize;
 
 use super::{csv, edn, json, shiviz};
-use crate::Snapshot;
 
 /// The file format of an export.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
@@ -74,22 +73,20 @@ impl ExportedRun {
         })
     }
 
-    /// Replays a session up to the present instant.
+    /// Replays a session from its start up to the playhead of `run`.
     ///
     /// # Errors
     ///
     /// Fails if the timeline has dropped the start of the run.
-    pub fn from_snapshot(snapshot: &Snapshot, format: ExportFormat) -> Result<Self, ExportError> {
-        let log = snapshot
-            .commands_so_far()
-            .map_err(ExportError::CannotReplay)?
-            .to_vec();
-        let scenario = &snapshot.scenario;
-        let seed = snapshot.seed;
-        let timeline = Timeline::new(Arc::clone(scenario), seed);
-        let end = snapshot.view.position;
+    pub fn from_timeline(run: &Timeline, format: ExportFormat) -> Result<Self, ExportError> {
+        if let Some(pruned) = run.pruned() {
+            return Err(ExportError::CannotReplay(pruned));
+        }
+        let log = &run.log()[..run.applied_commands()];
+        let scenario = run.simulation().scenario();
+        let timeline = Timeline::new(Arc::clone(scenario), run.seed());
         Ok(Self::record(scenario, format, |each| {
-            laggard_run::replay(timeline, &log, end, each)
+            laggard_run::replay(timeline, log, run.position(), each)
         }))
     }
 
