@@ -4,7 +4,7 @@ mod pictures;
 
 use std::sync::Arc;
 
-use laggard_lab::export::{ExportError, ExportFormat, ExportedRun};
+use laggard_export::{ExportError, ExportFormat, ExportedRun};
 use laggard_preset::problem::{nearest, quoted};
 use laggard_run::check::run_history::Unmodelled;
 use laggard_sim::{Seed, scenario::Scenario};

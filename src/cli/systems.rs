@@ -5,7 +5,7 @@
 
 use std::{io::IsTerminal as _, iter};
 
-use laggard_lab::export::json_document;
+use laggard_export::json_document;
 use laggard_preset::{
     problem::{nearest, quoted},
     systems::{PROFILES, SystemProfile, UNLISTED_SYSTEM_HELP, all_settings, find_profile},

@@ -17,7 +17,7 @@ use laggard_explain::{
     kept_conflict_text,
     sentences::{WriteFinding, list_text, split_version_name},
 };
-use laggard_lab::export::{find_key, json_line};
+use laggard_export::{find_key, json_line};
 use laggard_preset::problem::{nearest, quoted};
 use laggard_run::{
     Timeline,

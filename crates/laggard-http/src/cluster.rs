@@ -8,7 +8,8 @@ use axum::{
     http::{StatusCode, Uri},
     response::{IntoResponse, Response},
 };
-use laggard_lab::{ClockMode, ClockState, Snapshot, export::value_json};
+use laggard_export::value_json;
+use laggard_lab::{ClockMode, ClockState, Snapshot};
 use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, check::PropertyVerdict};
 use laggard_sim::{

@@ -6,7 +6,7 @@ use axum::{
     http::{StatusCode, header},
     response::IntoResponse as _,
 };
-use laggard_lab::export::{ExportError, ExportFormat, ExportedRun};
+use laggard_export::{ExportError, ExportFormat, ExportedRun};
 use serde::Deserialize;
 use tokio::task::spawn_blocking;
 

@@ -8,14 +8,13 @@ use axum::{
     http::{StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
-use laggard_lab::export::{json_line, value_json};
+use laggard_export::{json_line, value_json};
 use laggard_preset::file::Literal;
 use laggard_sim::{
     data::{CrdtUpdate, Value, Version},
     scenario::limits::MAX_AMOUNT,
 };
-use serde::Deserialize;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value as Json};
 
 use crate::problem::{HttpError, HttpResult};

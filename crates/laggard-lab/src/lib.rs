@@ -8,7 +8,6 @@
 //! | read the state at one instant | [`Snapshot`], [`caption`], [`chart`] |
 //! | run in real time, as a tokio task | [`spawn`], [`ActorHandle`] |
 //! | save and resume a session | [`encode_session`], [`JournalWriter`], [`SavedRun`] |
-//! | export a run | [`export`] |
 //! | teach | [`class`], [`GoalAttempt`] |
 //!
 //! A [`Laboratory`] has no clock and no thread, so it needs no async runtime. Its caller decides how
@@ -72,7 +71,6 @@ pub mod chart;
 pub mod class;
 mod comparison;
 pub mod drawings;
-pub mod export;
 mod goal;
 mod journal;
 mod laboratory;
@@ -83,6 +81,8 @@ pub mod saved;
 pub mod sentences;
 mod snapshot;
 mod speed;
+
+pub use laggard_run::check::TimePrecision;
 
 pub use actor::{ActorHandle, journal_writer::JournalWriter, spawn, spawn_with_journal};
 pub use class::{
@@ -100,7 +100,6 @@ pub use laboratory::{
     StaleReadAction,
     request::{LaboratoryRequest, NewRun},
 };
-pub use laggard_run::check::TimePrecision;
 pub use notification::Notification;
 pub use paused::{SnapshotSeries, paused_comparison, paused_snapshot};
 pub use reload_report::ReloadReport;

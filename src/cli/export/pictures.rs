@@ -1,7 +1,7 @@
 //! `laggard export PRESET --format svg` or `cast`: draws the screen at one instant of a run, in motion, or as
 //! a recording.
 
-use laggard_lab::export::find_key;
+use laggard_export::find_key;
 use laggard_preset::problem::quoted;
 use laggard_run::RunReport;
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};

@@ -4,7 +4,7 @@ mod json;
 
 use std::fmt::Write as _;
 
-use json::JudgeJson;
+use laggard_export::json_line;
 use laggard_history::{
     History, ObjectHistory, OutcomeCounts,
     formats::HistoryFormat,
@@ -14,7 +14,8 @@ use laggard_history::{
     },
     shortened_to,
 };
-use laggard_lab::export::json_line;
+
+use json::JudgeJson;
 
 /// If a history has more keys than this, the report lists only the violated and undecided keys, up
 /// to this number.

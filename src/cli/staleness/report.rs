@@ -6,8 +6,7 @@
 
 mod json;
 
-use json::StalenessJson;
-use laggard_lab::export::json_line;
+use laggard_export::json_line;
 use laggard_preset::latencies::Measurement;
 use laggard_run::check::{DurationHistogram, QuorumHistograms, QuorumSizes};
 use laggard_sim::{Probability, SimDuration, units::group_digits};
@@ -15,6 +14,7 @@ use serde::Serialize;
 use textwrap::{core::Word, wrap_algorithms::wrap_first_fit};
 
 use super::trials::ProbeCounts;
+use json::StalenessJson;
 
 const WIDTH: u16 = 80;
 /// The values of k for which k-staleness is shown.

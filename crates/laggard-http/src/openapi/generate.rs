@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use laggard_lab::export::ExportFormat;
+use laggard_export::ExportFormat;
 use laggard_preset::schema::generate_schema;
 use schemars::{JsonSchema, Schema, SchemaGenerator, generate::SchemaSettings, json_schema};
 use serde_json::{Map, Value as Json};

@@ -9,7 +9,7 @@ use laggard_explain::{
     fixes::TestedFix,
     statistics::{Figure, PooledFigures},
 };
-use laggard_lab::export::{ExportFormat, ExportedRun};
+use laggard_export::{ExportFormat, ExportedRun};
 use laggard_preset::WithChanges as _;
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_testkit::repository;

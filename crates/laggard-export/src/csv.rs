@@ -102,7 +102,7 @@ const COLUMNS: [CsvColumn; 23] = [
     }),
 ];
 
-pub(super) fn text(history: &RunHistory, key: Option<KeyId>, names: &DisplayNames) -> String {
+pub(crate) fn text(history: &RunHistory, key: Option<KeyId>, names: &DisplayNames) -> String {
     let mut text = csv_row(COLUMNS.map(|(name, _)| name));
     for operation in words::operations_on(history, key) {
         text += &csv_row(COLUMNS.map(|(_, field)| field(operation, names)));

@@ -25,7 +25,7 @@ use laggard_explain::sentences::outcome_name;
 const SCHEMA: &str = "laggard-history/2";
 
 /// Returns the export of `history`. With a `key`, it has only the operations on that key.
-pub(super) fn text(
+pub(crate) fn text(
     history: &RunHistory,
     seed: Seed,
     key: Option<KeyId>,

@@ -11,7 +11,7 @@ use laggard_sim::{DisplayNames, KeyId, Simulation, action::Command};
 
 use super::words;
 
-pub(super) fn text(
+pub(crate) fn text(
     history: &RunHistory,
     key: Option<KeyId>,
     run: &Simulation,

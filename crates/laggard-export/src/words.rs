@@ -9,7 +9,7 @@ use laggard_sim::{ClientId, DisplayNames, KeyId, action::Command, data::VersionV
 use laggard_explain::sentences::{config_text, partition_name, partition_text};
 
 /// Returns a unique name for a client. The second client called `ann` is `ann#2`.
-pub(super) fn client_name(client: ClientId, names: &DisplayNames) -> String {
+pub(crate) fn client_name(client: ClientId, names: &DisplayNames) -> String {
     let name = names.client(client);
     match (0..client.index())
         .filter(|earlier| names.client(ClientId::at(*earlier)) == name)
@@ -21,7 +21,7 @@ pub(super) fn client_name(client: ClientId, names: &DisplayNames) -> String {
 }
 
 /// Returns the name and the counter of each actor in `vector`.
-pub(super) fn vector_entries(vector: &VersionVector, names: &DisplayNames) -> Vec<(String, u32)> {
+pub(crate) fn vector_entries(vector: &VersionVector, names: &DisplayNames) -> Vec<(String, u32)> {
     vector
         .entries()
         .map(|(actor, counter)| (names.actor(actor), counter))
@@ -29,7 +29,7 @@ pub(super) fn vector_entries(vector: &VersionVector, names: &DisplayNames) -> Ve
 }
 
 /// All operations, or those on one key.
-pub(super) fn operations_on(
+pub(crate) fn operations_on(
     history: &RunHistory,
     key: Option<KeyId>,
 ) -> impl Iterator<Item = &RunOperation> {
@@ -39,7 +39,7 @@ pub(super) fn operations_on(
         .filter(move |operation| key.is_none_or(|key| key == operation.key))
 }
 
-pub(super) fn outcome_name(outcome: HistoryOutcome) -> &'static str {
+pub(crate) fn outcome_name(outcome: HistoryOutcome) -> &'static str {
     match outcome {
         HistoryOutcome::Ok => "ok",
         HistoryOutcome::Fail => "fail",
@@ -48,7 +48,7 @@ pub(super) fn outcome_name(outcome: HistoryOutcome) -> &'static str {
 }
 
 /// Returns the name of a fault and a description of what it affected.
-pub(super) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'static str, String) {
+pub(crate) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'static str, String) {
     match kind {
         FaultKind::Partition { id, name, shape } => (
             "partition",
@@ -69,7 +69,7 @@ pub(super) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'stati
 }
 
 /// One line of printable text: control characters are escaped.
-pub(super) fn one_line(text: &str) -> String {
+pub(crate) fn one_line(text: &str) -> String {
     let mut line = String::with_capacity(text.len());
     for c in text.chars() {
         if c.is_control() || matches!(c, '\u{2028}' | '\u{2029}') {

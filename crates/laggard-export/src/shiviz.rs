@@ -40,7 +40,7 @@ type VectorClock = BTreeMap<usize, u64>;
 
 /// Turns the facts of a run into events.
 #[derive(Debug, Default)]
-pub(super) struct ShivizLog {
+pub(crate) struct ShivizLog {
     /// The unique names of the replicas and the clients, without spaces.
     hosts: Vec<String>,
     /// The host of each replica.
@@ -76,7 +76,7 @@ struct PendingOperation {
 }
 
 impl ShivizLog {
-    pub(super) fn new(scenario: &Scenario) -> Self {
+    pub(crate) fn new(scenario: &Scenario) -> Self {
         let mut log = Self::default();
         for replica in &scenario.replicas {
             log.add_replica(&replica.name);
@@ -164,7 +164,7 @@ impl ShivizLog {
     }
 
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
-    pub(super) fn observe(&mut self, fact: &Fact, timeline: &Timeline) {
+    pub(crate) fn observe(&mut self, fact: &Fact, timeline: &Timeline) {
         let simulation = timeline.simulation();
         let line = || Narrator { timeline }.line(fact).map(|line| line.text);
         let name = |node: &NodeId| simulation.replicas()[node.index()].name.to_string();
@@ -357,7 +357,7 @@ impl ShivizLog {
         self.pending.remove(&op);
     }
 
-    pub(super) fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         let mut text = format!("{PARSER_REGEX}\n\n");
         for ShivizEvent {
             text: event,

@@ -8,6 +8,21 @@
 //! json     operations and faults with every known detail
 //! csv      a line for each operation
 //! ```
+//!
+//! ```
+//! use std::sync::Arc;
+//!
+//! use laggard_export::{ExportFormat, ExportedRun};
+//!
+//! let preset = "{title: One write, data: {x: 0}, script: [write: {key: x, value: 1}]}";
+//! let scenario = Arc::new(laggard_preset::parse("example", preset.as_bytes())?);
+//! let run = ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Csv);
+//! let table = run.text(ExportFormat::Csv, None).expect("CSV can express every run");
+//! assert_eq!(table.lines().count(), 2);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+#![warn(missing_docs)]
 
 mod csv;
 mod edn;
