@@ -36,6 +36,7 @@ mod replica_fields;
 mod resume;
 mod save;
 mod settings;
+mod still;
 mod tab_bar;
 pub mod ui;
 mod views;

@@ -14,7 +14,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use laggard_lab::Snapshot;
+use laggard_lab::{ServerInfo, Snapshot};
 use laggard_preset::io::describe_io_error;
 use laggard_sim::scenario::{Scenario, ScriptStep};
 use laggard_support::{
@@ -24,10 +24,7 @@ use laggard_support::{
 use laggard_term::platform::has_exited;
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    presets::{builtin_text, find_preset},
-    tui::ui::Ui,
-};
+use crate::presets::{builtin_text, find_preset};
 
 /// A position in the course.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,26 +52,37 @@ pub enum BookmarkError {
     Unreadable,
 }
 
+/// What the screen knows about the open lesson, besides its snapshot.
+pub(crate) struct OpenLesson<'a> {
+    /// The name or the path of the open preset.
+    pub(crate) preset: Option<&'a str>,
+    /// All lessons, in order.
+    pub(crate) course: &'a [String],
+    /// The HTTP server, which has the speaker's notes.
+    pub(crate) server: Option<&'a ServerInfo>,
+    /// True during practice or homework, which leave the bookmark where it is.
+    pub(crate) is_exercise: bool,
+}
+
 impl Bookmark {
-    fn of(ui: &Ui, snapshot: &Snapshot) -> Option<Self> {
+    fn of(open: &OpenLesson<'_>, snapshot: &Snapshot) -> Option<Self> {
         let scenario = &snapshot.scenario;
         let is_lesson = scenario.lesson.is_some();
-        if !is_lesson || ui.exercise.is_active() {
+        if !is_lesson || open.is_exercise {
             return None;
         }
         let step = snapshot.script.next;
         Some(Self {
-            lesson: absolute_name(ui.preset.as_ref()?),
+            lesson: absolute_name(open.preset?),
             step,
             said: last_sentence(scenario, step),
-            course: ui
-                .options
+            course: open
                 .course
                 .iter()
                 .map(|lesson| absolute_name(lesson))
                 .collect(),
             process: process_id(),
-            page: ui.options.server.as_ref().map(|server| server.notes_url()),
+            page: open.server.map(ServerInfo::notes_url),
         })
     }
 
@@ -191,11 +199,11 @@ impl BookmarkWriter {
     /// Fails if the file cannot be written. The writer does not try again after that.
     pub(crate) fn save_if_changed(
         &mut self,
-        ui: &Ui,
+        open: &OpenLesson<'_>,
         snapshot: &Snapshot,
     ) -> Result<(), SaveError> {
         let position = Some(ScriptPosition {
-            preset: ui.preset.clone(),
+            preset: open.preset.map(str::to_owned),
             next_step: snapshot.script.next,
         });
         if snapshot.script.waits_for.is_some() || self.last_position == position {
@@ -206,7 +214,7 @@ impl BookmarkWriter {
         };
 
         self.last_position = position;
-        let Some(bookmark) = Bookmark::of(ui, snapshot) else {
+        let Some(bookmark) = Bookmark::of(open, snapshot) else {
             return Ok(());
         };
 

@@ -31,7 +31,10 @@ use super::{
     ui::{Effect, Exercise, Motion, Ui},
     watch::{POLL_INTERVAL, PresetWatcher, WatchEvent},
 };
-use crate::{classroom::bookmark::BookmarkWriter, presets::find_preset};
+use crate::{
+    classroom::bookmark::{BookmarkWriter, OpenLesson},
+    presets::find_preset,
+};
 
 /// The time between two frames while only the clock moves, which shows tenths of a second.
 const CLOCK_INTERVAL: Duration = Duration::from_millis(100);
@@ -89,7 +92,13 @@ impl Application for App {
         self.shown = self.take_snapshot().await;
         self.size = screen.area().as_size();
         self.is_outdated = false;
-        if let Err(why) = self.bookmark.save_if_changed(&self.ui, &self.shown) {
+        let lesson = OpenLesson {
+            preset: self.ui.preset.as_deref(),
+            course: &self.ui.options.course,
+            server: self.ui.options.server.as_deref(),
+            is_exercise: self.ui.exercise.is_active(),
+        };
+        if let Err(why) = self.bookmark.save_if_changed(&lesson, &self.shown) {
             self.ui.status.warn(why.to_string());
         }
         let ui = &mut self.ui;

@@ -35,13 +35,15 @@ use ratatui::{
 };
 
 use super::{
-    footer::{Footer, FooterHeight},
+    footer::Footer,
     header::Header,
     key_line::KeyLine,
     notice::Notice,
     panels,
     registry::{Action, main_key},
-    ui::{LastFrame, ListKind, Overlay, SidePanel, StatusLine, SummaryPage, Ui, View},
+    ui::{
+        FooterHeight, LastFrame, ListKind, Overlay, SidePanel, StatusLine, SummaryPage, Ui, View,
+    },
     views::{self, ComparisonPicture},
 };
 

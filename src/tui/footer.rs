@@ -36,29 +36,13 @@ use super::{
     panels::{QuestionLines, QuestionWidget},
     registry::Action,
     tab_bar::TabBar,
+    ui::{FooterHeight, Room},
     ui::{LastFrame, Ui},
 };
 
 /// The status row and the tab bar. An exported frame has neither.
 const CONTROL_ROWS: u16 = 2;
 const PAUSE_NOTICE: &str = "paused until the next write or fault";
-
-/// The height of the footer in the last frame. It stays while the preset and the room do.
-#[derive(Debug, Clone)]
-pub(crate) struct FooterHeight {
-    scenario: Arc<Scenario>,
-    room: Room,
-    rows: u16,
-}
-
-/// What the height of the footer depends on, besides the preset.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Room {
-    width: u16,
-    /// The blank rows between the picture and the caption.
-    blank: u16,
-    is_export: bool,
-}
 
 /// The caption or the question, the notice, and the tab bar.
 pub(super) struct Footer<'a> {

@@ -9,13 +9,10 @@ use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_run::{RunReport, Timeline, script::LessonPrompt};
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
 use laggard_term::theme::{Glyphs, Theme};
-use ratatui::{
-    buffer::{Buffer, Cell},
-    layout::{Position, Rect, Size},
-};
+use ratatui::{buffer::Buffer, layout::Size};
 
 use super::{
-    draw::draw,
+    still::render_for_export,
     ui::{Ui, View},
 };
 
@@ -55,28 +52,6 @@ pub(crate) fn render_frame(
     let mut ui = options.ui();
     ui.view = options.view_of(&snapshot);
     render_for_export(&mut ui, &snapshot, options.size)
-}
-
-/// Draws the screen without keys and advice.
-pub(super) fn render_for_export(ui: &mut Ui, snapshot: &Snapshot, size: Size) -> Buffer {
-    let mut buffer = Buffer::empty(Rect::from((Position::ORIGIN, size)));
-    ui.assign_colours(snapshot);
-    ui.is_export = true;
-    draw(ui, snapshot, &mut buffer);
-    ui.is_export = false;
-    buffer
-}
-
-/// Returns the screen as plain text, at the size of the last frame.
-pub(super) fn visible_text(ui: &mut Ui, snapshot: &Snapshot) -> String {
-    let size = ui.frame.size;
-    buffer_text(&render_for_export(ui, snapshot, size))
-}
-
-fn buffer_text(buffer: &Buffer) -> String {
-    let rows = buffer.content.chunks(usize::from(buffer.area.width).max(1));
-    rows.map(|row| row.iter().map(Cell::symbol).collect::<String>() + "\n")
-        .collect()
 }
 
 /// An animation pauses at a caption for this long, plus [`PAUSE_PER_LETTER`] for each letter.
@@ -181,7 +156,7 @@ mod tests {
     use strum::VariantArray;
 
     use super::*;
-    use crate::presets::builtin_presets;
+    use crate::{presets::builtin_presets, tui::still::buffer_text};
 
     /// A frame of a past moment equals the frame that would have been drawn at that moment.
     #[test]

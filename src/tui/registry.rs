@@ -5,6 +5,7 @@
 
 mod keys;
 mod table;
+mod view;
 
 use std::fmt::Write;
 
@@ -12,6 +13,7 @@ use keys::KeyPress;
 pub use keys::{ActionGroup, HintVisibility, KeyChord, KeymapLayer};
 use strum::VariantArray;
 pub use table::{Action, ActionEntry, TABLE};
+pub use view::View;
 
 use laggard_term::platform::events::KeyEvent;
 

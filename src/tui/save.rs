@@ -20,7 +20,7 @@ use ratatui::layout::Size;
 use tokio::time::Instant;
 
 use super::{
-    picture::render_for_export,
+    still::render_for_export,
     ui::{Assignment, Ui, VoteLog},
 };
 

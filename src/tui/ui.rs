@@ -26,6 +26,7 @@ mod effect;
 mod exercise;
 mod explanation_panel;
 mod filter_list;
+mod footer_height;
 mod last_frame;
 mod list_contents;
 mod list_entry;
@@ -46,6 +47,7 @@ mod stop_list;
 mod timeline_mark;
 mod value_colours;
 mod verdict_list;
+mod view_states;
 mod vote_log;
 mod watch_notice;
 
@@ -61,6 +63,7 @@ pub(crate) use exercise::Assignment;
 pub(super) use exercise::{Exercise, Practice, PracticeRecord};
 use explanation_panel::ExplanationPanel;
 pub(super) use filter_list::FilterList;
+pub(super) use footer_height::{FooterHeight, Room};
 use laggard_lab::{
     LaboratoryRequest, Snapshot, StepFocus, class::participants::Classroom, sentences::Refusal,
 };
@@ -88,16 +91,14 @@ pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
 pub(super) use value_colours::ColourAssignment;
 pub(super) use verdict_list::verdict_entries;
+use view_states::ViewStates;
 pub(super) use vote_log::VoteLog;
 pub(super) use watch_notice::WatchNotice;
 
-pub use super::views::View;
+pub use super::registry::View;
 use laggard_term::theme::{Glyphs, Styles, Theme};
 
-use super::{
-    registry::{Action, KeymapLayer},
-    views::ViewStates,
-};
+use super::registry::{Action, KeymapLayer};
 use crate::link::RunLink;
 
 /// Everything that the screen remembers between two frames.

@@ -1,25 +1,21 @@
-//! The views and the pages. Each has a file or a folder here, with its state and its reactions to
-//! keys and to the mouse.
+//! The views and the pages. Each has a file or a folder here, with its reactions to keys and to
+//! the mouse.
 
 mod compare;
 mod events;
 mod join;
-mod states;
-mod table;
 mod timeline;
 
-pub(super) use compare::{ComparisonPicture, branch_candidates};
-pub(super) use join::JoinPage;
 use laggard_lab::Snapshot;
 use ratatui::layout::Position;
-pub(super) use states::ViewStates;
-pub use table::View;
 
 use super::{
     registry::Action,
     replica_fields::copy_selected_replica,
-    ui::{Effect, SidePanel, Ui},
+    ui::{Effect, SidePanel, Ui, View},
 };
+pub(super) use compare::{ComparisonPicture, branch_candidates};
+pub(super) use join::JoinPage;
 
 /// Lets the open page or the current view handle an action. Returns `None` if the action has no
 /// special meaning there.

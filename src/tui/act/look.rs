@@ -7,8 +7,8 @@ use laggard_term::theme::Theme;
 use strum::VariantArray;
 
 use crate::tui::{
-    picture::visible_text,
     registry::Action,
+    still::visible_text,
     ui::{
         Effect, FilterList, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel, Ui, View,
         action_entries, glossary_entries,

@@ -13,7 +13,7 @@ use super::keys::{
     KeyChord::{self, Control, ControlKey, Key, Range},
     KeymapLayer, key,
 };
-use crate::tui::views::View;
+use super::view::View;
 
 /// One row of the table of actions.
 #[derive(Debug, Clone, Copy)]

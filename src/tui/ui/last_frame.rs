@@ -4,7 +4,10 @@ use laggard_sim::NodeId;
 use laggard_widgets::{cluster::NetworkLayout, list_window::ListWindow, ribbons::RibbonsLayout};
 use ratatui::layout::{Position, Rect, Size};
 
-use crate::tui::{footer::FooterHeight, registry::Action, views::View};
+use crate::tui::{
+    registry::{Action, View},
+    ui::FooterHeight,
+};
 
 /// A card that is dropped further than this many columns from every other card stays on its side.
 const MAX_DROP_DISTANCE: u16 = 12;

@@ -12,10 +12,7 @@ use super::{ListChoice, ListEntry, Motion, UiOptions};
 use crate::{
     classroom::parts::Part,
     presets::{builtin_presets, find_preset},
-    tui::{
-        registry::{self, ActionEntry, ActionGroup},
-        views::View,
-    },
+    tui::registry::{self, ActionEntry, ActionGroup, View},
 };
 
 /// Returns every action, under the heading of its group.

@@ -15,9 +15,8 @@ use crate::{
     classroom::course::lesson_name,
     tui::{
         find::{MatchRank, PRESETS, match_rank},
-        registry::{self, Action},
+        registry::{self, Action, View},
         settings::SettingId,
-        views::View,
     },
 };
 

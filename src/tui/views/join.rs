@@ -1,8 +1,6 @@
 //! The page on which a class joins by phone: the address as a QR code and as text, the
 //! participants, and advice if no phone can connect.
 
-mod state;
-
 use laggard_lab::{
     ServerInfo, Snapshot,
     class::participants::{
@@ -26,7 +24,6 @@ use ratatui::{
     text::{Line, Text},
     widgets::{HighlightSpacing, List, ListState, StatefulWidget, Widget},
 };
-pub(crate) use state::JoinViewState;
 use unicode_width::UnicodeWidthStr;
 
 use crate::tui::{

@@ -2,7 +2,6 @@
 
 use laggard_widgets::events::TableState;
 
-use super::join::JoinViewState;
 use crate::tui::settings::SettingId;
 
 #[derive(Debug, Default)]
@@ -27,4 +26,14 @@ pub(crate) struct EventsViewState {
     pub(crate) table: TableState,
     /// True if a panel below the table explains the selected row.
     pub(crate) is_explaining: bool,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct JoinViewState {
+    /// True while the page covers the screen.
+    pub(crate) is_open: bool,
+    /// The index of the shown address, modulo the number of addresses.
+    pub(crate) address: usize,
+    /// The index of the selected participant or session, the newest first.
+    pub(crate) selected: usize,
 }

@@ -1,0 +1,22 @@
+//! The height of the footer, which one frame passes on to the next.
+
+use std::sync::Arc;
+
+use laggard_sim::scenario::Scenario;
+
+/// The height of the footer in the last frame. It stays while the preset and the room do.
+#[derive(Debug, Clone)]
+pub(crate) struct FooterHeight {
+    pub(crate) scenario: Arc<Scenario>,
+    pub(crate) room: Room,
+    pub(crate) rows: u16,
+}
+
+/// What the height of the footer depends on, besides the preset.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Room {
+    pub(crate) width: u16,
+    /// The blank rows between the picture and the caption.
+    pub(crate) blank: u16,
+    pub(crate) is_export: bool,
+}
