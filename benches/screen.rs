@@ -16,9 +16,9 @@ mod clock;
 use std::{sync::Arc, time::Duration};
 
 use laggard::tui::{
-    draw::present,
-    registry::Action,
-    ui::{Effect, Ui, View},
+    frame::draw::present,
+    keys::Action,
+    state::{Effect, Ui, View},
 };
 use laggard_lab::{
     ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction, spawn,

@@ -16,8 +16,9 @@
     reason = "only the program, its web page, its tests and its benchmarks call this library"
 )]
 
-pub mod classroom;
 pub mod cli;
+pub mod course;
 pub mod link;
 pub mod presets;
+pub mod print;
 pub mod tui;

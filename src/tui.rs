@@ -1,46 +1,41 @@
 //! The terminal user interface. It draws snapshots of the simulation and turns keys into actions.
 //!
 //! ```text
-//! terminal::input ──▶ registry::lookup ──▶ Action ──▶ act ──▶ Effect ──▶ app ──▶ laboratory
-//! terminal::screen ◀── draw ◀── Snapshot ◀──────────────────────────────────────────┘
-//!
-//! app      connects the laboratory to the event loop
-//! act      what each action does       draw      divides one frame among the widgets
-//! widgets  cluster, ribbons, footer, header, panels, events, metrics
-//! ui       the state of the screen     registry  the actions with their keys
+//! terminal ──▶ keys ──▶ Action ──▶ act ──▶ Effect ──▶ app ──▶ laboratory
+//!                                   │                             │
+//!                                   ▼                             │
+//! terminal ◀── frame ◀─────────── state, Snapshot ◀───────────────╯
 //! ```
 //!
-//! In the table of modules above, each row imports only from the rows below it. `views` holds the
-//! state of each tab and handles its keys.
+//! | module | responsibility |
+//! |-|-|
+//! | `app` | Connects the laboratory to the event loop. |
+//! | `keys` | Lists every action with its keys. |
+//! | `act` | Carries out each action. |
+//! | `state` | Holds the selection, the open panel and all other state of the screen. |
+//! | `frame` | Draws the header, the caption and the key line, and places the widgets. |
+//! | `panels`, `views` | Draw the panels and lists, and handle the keys of each tab. |
+//! | `settings` | Lists the settings that the user can change. |
+//! | `files` | Saves, resumes and watches files. |
+//!
+//! `game`, `linear`, `notes` and `postgres` are the other front ends. None of them imports another.
 
 mod act;
 pub(crate) mod app;
-mod caption;
-mod coach;
-pub mod draw;
-pub(crate) mod find;
-mod footer;
+pub mod files;
+pub mod frame;
 pub mod game;
-mod header;
-mod key_line;
+pub mod keys;
 mod lesson_menu;
 pub mod linear;
-mod notice;
+pub mod notes;
 mod panels;
-pub(crate) mod picture;
-pub(crate) mod plate;
 #[cfg(all(feature = "native", unix))]
-pub(crate) mod real;
-pub mod registry;
-mod replica_fields;
-mod resume;
-mod save;
+pub(crate) mod postgres;
 mod settings;
-mod still;
-mod tab_bar;
-pub mod ui;
-mod views;
-pub mod watch;
+pub mod state;
+pub(crate) mod views;
+pub(crate) mod word_search;
 
 #[cfg(test)]
 mod tests;

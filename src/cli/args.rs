@@ -14,6 +14,7 @@ use std::{net::SocketAddr, path::PathBuf};
 use clap::{Parser, Subcommand, ValueEnum, builder::PossibleValue};
 use clap_complete::Shell;
 use laggard_search::sweep::SeedRange;
+use laggard_term::cast::AsciicastVersion;
 use strum::VariantArray;
 
 #[cfg(all(feature = "native", unix))]
@@ -34,15 +35,13 @@ pub(super) use self::{
     grade::{GradeFormat, NameSource},
     sweep::{SweepFormatArg, SweepOutputArgs},
 };
-use laggard_term::cast::AsciicastVersion;
-
 use self::{
     judge::JUDGE_HELP,
     sweep::{CURES_HELP, SWEEP_HELP},
     with::WITH_HELP,
 };
 use super::{command_group::CommandGroup, edition};
-use crate::tui::ui::{Motion, Toggle, View};
+use crate::tui::state::{Motion, Toggle, View};
 
 const SETTINGS_HELP: &str = "\
 The options --theme, --color, --glyphs, --motion, --mouse, --remote and --cast

@@ -175,7 +175,7 @@ mod tests {
         super::args::{ColorArg, ThemeArg},
         *,
     };
-    use crate::tui::ui::Toggle;
+    use crate::tui::state::Toggle;
 
     /// Returns a function that looks up variables in `pairs`.
     fn environment(pairs: &'static [(&str, &str)]) -> impl Fn(&str) -> Option<OsString> + Copy {

@@ -21,7 +21,7 @@ use super::{
     output::print_error,
 };
 use crate::{
-    classroom::{course::lesson_name, parts::Part},
+    course::{lessons::lesson_name, parts::Part},
     link::RunLink,
     presets::{LESSON_PREFIX, builtin_text, lesson_names},
 };

@@ -16,14 +16,10 @@ use super::{
     output::write_output,
 };
 use crate::{
-    classroom::{
-        course::lesson_name,
-        handout,
-        handout::{HandoutContent, Markup, PresetReference},
-        parts::Part,
-    },
+    course::{lessons::lesson_name, parts::Part},
     link::RunLink,
     presets::lesson_names,
+    print::handout::{self, HandoutContent, Markup, PresetReference},
 };
 
 const BUILD_HELP: &str = "help: `cargo xtask package web` builds laggard.html";

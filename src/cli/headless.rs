@@ -29,7 +29,7 @@ use super::{
     script_warnings::script_warnings,
 };
 use crate::{
-    classroom::course::{lesson_name, unintroduced_terms},
+    course::lessons::{lesson_name, unintroduced_terms},
     presets::{lesson_names, problems_of},
 };
 

@@ -15,7 +15,7 @@ use super::{
     args::{Args, STATUS_HELP},
     command_group::CommandGroup,
 };
-use crate::classroom::{course::lesson_name, parts::Part};
+use crate::course::{lessons::lesson_name, parts::Part};
 
 /// The template of the help. Most of it is inserted as `{after-help}`, because clap keeps both a
 /// short and a long text for that placeholder.

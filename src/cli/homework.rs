@@ -10,7 +10,7 @@ use super::{
     error::CliResult,
     given::{expand_lesson_lists, find_lesson, load},
 };
-use crate::{classroom::course::lesson_name, presets::problems_of, tui::ui::Assignment};
+use crate::{course::lessons::lesson_name, presets::problems_of, tui::state::Assignment};
 
 #[derive(Debug, thiserror::Error)]
 enum HomeworkError {

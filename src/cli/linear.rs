@@ -12,7 +12,7 @@ use super::{
     output::{flush, print},
     screen::{DEFAULT_PRESET, choose_course},
 };
-use crate::tui::{linear::Repl, ui::Assignment};
+use crate::tui::{linear::Repl, state::Assignment};
 
 #[derive(Debug, thiserror::Error)]
 enum InputError {

@@ -5,8 +5,8 @@ use laggard_preset::problem::{nearest, quoted};
 
 use super::{error::CliResult, output::print};
 use crate::{
-    classroom::parts::Part,
-    tui::find::{PRESETS, SearchablePreset, ranked_matches},
+    course::parts::Part,
+    tui::word_search::{PRESETS, SearchablePreset, ranked_matches},
 };
 
 const LIST_ALL: &str = "`laggard list` shows every preset";

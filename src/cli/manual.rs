@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::{help, settings::SETTINGS};
-use crate::tui::registry;
+use crate::tui::keys;
 
 /// Returns what clap generates for the commands, followed by the settings and the keys.
 pub(super) fn page() -> String {
@@ -22,8 +22,8 @@ pub(super) fn page() -> String {
     }
 
     page += ".SH KEYS\n";
-    for entry in &*registry::TABLE {
-        let keys = registry::keys_of(entry.action)
+    for entry in &*keys::TABLE {
+        let keys = keys::keys_of(entry.action)
             .replace('\\', "\\\\")
             .replace('-', "\\-");
         let _ = writeln!(page, ".TP\n\\fB{keys}\\fR\n{}", entry.doc);

@@ -11,7 +11,7 @@ use super::{
     output::write_output,
     screen::{resolve_appearance, run_screen},
 };
-use crate::classroom::speaker_screen::{self, NotesPage};
+use crate::tui::notes::{self, NotesPage};
 
 #[derive(Debug, thiserror::Error)]
 #[error("no lesson was ever opened here\n`laggard lesson` begins the course")]
@@ -26,7 +26,7 @@ pub(super) fn notes(args: &AppearanceArgs) -> CliResult {
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(CliError::terminal)?;
 
     Ok(run_screen(async move {
-        speaker_screen::run(
+        notes::run(
             &mut guard,
             appearance.theme,
             appearance.glyphs,

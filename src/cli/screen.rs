@@ -27,12 +27,12 @@ use super::{
     output::{failure, flush, print},
 };
 use crate::{
-    classroom::{bookmark::Bookmark, parts::Part},
+    course::{bookmark::Bookmark, parts::Part},
     link::RunLink,
     presets::{lesson_names, problems_of},
     tui::{
         app,
-        ui::{Assignment, Effect, Toggle, Ui, UiOptions},
+        state::{Assignment, Effect, Toggle, Ui, UiOptions},
     },
 };
 

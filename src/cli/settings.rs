@@ -11,7 +11,7 @@ use clap::ValueEnum;
 use laggard_term::{cast::AsciicastVersion, theme::GlyphChoice};
 
 use super::args::{ColorArg, ThemeArg};
-use crate::tui::ui::{Motion, Toggle};
+use crate::tui::state::{Motion, Toggle};
 
 /// One setting, with its choices and its documentation.
 #[derive(Debug)]

@@ -6,7 +6,7 @@ use laggard_preset::problem::quoted;
 use laggard_sim::Seed;
 
 use super::{error::CliResult, given::is_journal};
-use crate::tui::watch::PresetWatcher;
+use crate::tui::files::watch::PresetWatcher;
 
 const NEEDS_FILE: &str = "--watch needs the file of a preset";
 const HELP: &str =

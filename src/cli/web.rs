@@ -25,7 +25,7 @@ use super::{
     error::CliResult,
 };
 pub(super) use crate::presets::find_preset;
-use crate::tui::watch::PresetWatcher;
+use crate::tui::files::watch::PresetWatcher;
 
 /// A feature that the user asked for but that the web page lacks.
 #[derive(Debug, thiserror::Error)]

@@ -27,8 +27,8 @@ use laggard_lab::Snapshot;
 use laggard_sim::action::KeyOperation;
 
 use super::{
-    registry::Action,
-    ui::{
+    keys::Action,
+    state::{
         ActionResult, CommandPlan, Effect, Exercise, ListKind, PromptKind, SidePanel, Ui,
         WatchNotice, next_removal, next_write, palette_entries, preset_entries, refusal,
         session_entries, verdict_entries,

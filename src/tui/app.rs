@@ -24,15 +24,17 @@ use ratatui::layout::Size;
 use tokio::{sync::watch, time::Instant};
 
 use super::{
-    draw::present,
-    registry::{self, Action, KeymapLayer, lookup},
-    resume::SessionResumer,
-    save::{self, SaveError, ScreenRecording},
-    ui::{Effect, Exercise, Motion, Ui},
-    watch::{POLL_INTERVAL, PresetWatcher, WatchEvent},
+    files::{
+        resume::SessionResumer,
+        save::{self, SaveError, ScreenRecording},
+        watch::{POLL_INTERVAL, PresetWatcher, WatchEvent},
+    },
+    frame::draw::present,
+    keys::{self, Action, KeymapLayer, lookup},
+    state::{Effect, Exercise, Motion, Ui},
 };
 use crate::{
-    classroom::bookmark::{BookmarkWriter, OpenLesson},
+    course::bookmark::{BookmarkWriter, OpenLesson},
     presets::find_preset,
 };
 
@@ -402,18 +404,18 @@ pub(super) fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Eff
             .question
             .is_late_vote(lookup(KeymapLayer::Question, key), action)
         {
-            let name = registry::entry(action).map_or("that", |entry| entry.name);
+            let name = keys::entry(action).map_or("that", |entry| entry.name);
             return ui.refuse_action(Refusal::VoteOver(name));
         }
         return ui.on_action(action, snapshot);
     }
-    let Some(typed) = registry::typed_char(key) else {
+    let Some(typed) = keys::typed_char(key) else {
         return Vec::new();
     };
     if ui.overlay.is_typing() {
         return ui.type_text(&typed.to_string(), snapshot);
     }
-    let help = registry::key_in(layer, Action::Help).unwrap_or_else(|| "?".into());
+    let help = keys::key_in(layer, Action::Help).unwrap_or_else(|| "?".into());
     ui.refuse_action(Refusal::UnknownKey { key: typed, help })
 }
 

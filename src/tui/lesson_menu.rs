@@ -3,11 +3,11 @@
 
 use std::path::Path;
 
-use super::ui::{ListChoice, ListEntry, ListKind, Ui, preset_entries};
+use super::state::{ListChoice, ListEntry, ListKind, Ui, preset_entries};
 use crate::{
-    classroom::{
+    course::{
         bookmark::{Bookmark, BookmarkError},
-        course::{lesson_name, minutes},
+        lessons::{lesson_name, minutes},
         parts::Part,
     },
     presets::{builtin_presets, find_preset},

@@ -9,7 +9,7 @@
 //! ```
 //!
 //! A line is either a command from the module `words`, or an action of the registry.
-//! [`Ui`](super::ui::Ui) handles an action as it does on the screen.
+//! [`Ui`](super::state::Ui) handles an action as it does on the screen.
 
 mod ask;
 mod cache;
@@ -25,15 +25,15 @@ use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Headline};
 use laggard_preset::problem::quoted;
 use laggard_sim::NodeId;
 use laggard_support::text::pluralize;
-use output::{LineOutput, to_plain_text};
-pub use state::Repl;
-pub(super) use state::print_status;
-use words::ReplCommand;
 
 use super::{
-    registry::{self, Action},
-    ui::{Effect, Overlay, SidePanel, StatusLine},
+    keys::{self, Action},
+    state::{Effect, Overlay, SidePanel, StatusLine},
 };
+use output::{LineOutput, to_plain_text};
+pub use state::Repl;
+pub(crate) use state::print_status;
+use words::ReplCommand;
 
 /// The longest accepted line, in bytes.
 const MAX_LINE_LENGTH: usize = 4_096;
@@ -237,7 +237,7 @@ impl Repl {
         snapshot: &Snapshot,
         say: LineOutput<'_>,
     ) -> Vec<Effect> {
-        let name = registry::entry(action).map_or("that", |entry| entry.name);
+        let name = keys::entry(action).map_or("that", |entry| entry.name);
         let mut effects = Vec::new();
         match &self.ui.overlay {
             Overlay::Prompt(prompt) if arguments.is_empty() => {

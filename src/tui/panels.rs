@@ -9,6 +9,7 @@ mod list;
 mod parts;
 mod prompt;
 mod question;
+pub(super) mod replica_fields;
 mod settings;
 mod summary_page;
 mod watch_notice;

@@ -10,11 +10,13 @@ use laggard_lab::Snapshot;
 use ratatui::layout::Position;
 
 use super::{
-    registry::Action,
+    keys::Action,
+    panels::replica_fields::selected_replica_summary,
     replica_fields::copy_selected_replica,
-    ui::{Effect, SidePanel, Ui, View},
+    state::{Effect, SidePanel, Ui, View},
 };
-pub(super) use compare::{ComparisonPicture, branch_candidates};
+pub(crate) use compare::ComparisonPicture;
+pub(super) use compare::branch_candidates;
 pub(super) use join::JoinPage;
 
 /// Lets the open page or the current view handle an action. Returns `None` if the action has no

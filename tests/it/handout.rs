@@ -4,7 +4,7 @@
 use std::{process::Command, sync::LazyLock};
 
 use laggard::{
-    classroom::parts::{CLOSING_TITLE, Part},
+    course::parts::{CLOSING_TITLE, Part},
     presets::lesson_names,
 };
 use laggard_sim::scenario::StepAction;

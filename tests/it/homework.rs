@@ -8,7 +8,7 @@ use std::{
 };
 
 use laggard::{
-    classroom::parts::Part,
+    course::parts::Part,
     presets::{find, problems_of},
 };
 use laggard_practice::{Homework, letter};

@@ -42,10 +42,10 @@ const FIGURES_WIDTH: u16 = 25;
 const NAME_WIDTH: usize = 17;
 
 pub struct Metrics<'a> {
-    pub(crate) snapshot: &'a Snapshot,
-    pub(crate) styles: Styles<'a>,
+    pub snapshot: &'a Snapshot,
+    pub styles: Styles<'a>,
     /// The name of the key that writes. It is `None` in an exported frame, which names no keys.
-    pub(crate) write_key: Option<String>,
+    pub write_key: Option<String>,
 }
 
 impl Widget for Metrics<'_> {

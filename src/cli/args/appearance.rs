@@ -3,7 +3,7 @@
 use clap::ValueEnum;
 use laggard_term::theme::{ColourDepth, GlyphChoice, ThemeKind};
 
-use crate::tui::ui::Toggle;
+use crate::tui::state::Toggle;
 
 /// What a screen looks like.
 #[derive(Debug, clap::Args)]

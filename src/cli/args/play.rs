@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use crate::{
     cli::{args::AppearanceArgs, edition},
-    tui::ui::Motion,
+    tui::state::Motion,
 };
 
 #[derive(Debug, clap::Args)]

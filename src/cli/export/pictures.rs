@@ -22,10 +22,8 @@ use crate::{
         long_run::with_progress_message,
         output::write_output,
     },
-    tui::{
-        picture::{Animation, RenderOptions, render_frame},
-        ui::View,
-    },
+    print::picture::{Animation, RenderOptions, render_frame},
+    tui::state::View,
 };
 
 /// The size of a picture if the user gives none.

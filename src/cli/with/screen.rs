@@ -22,7 +22,7 @@ use crate::{
         output::print_error,
         screen::{Appearance, resolve_appearance, run_screen},
     },
-    tui::real::{CommandInfo, RealScreen, ServerInfo, Servers},
+    tui::postgres::{CommandInfo, RealScreen, ServerInfo, Servers},
 };
 
 /// The time that the command has to clean up after the user has quit.

@@ -8,8 +8,8 @@ use laggard_sim::{
 };
 
 use crate::tui::{
-    registry::Action,
-    ui::{
+    keys::Action,
+    state::{
         ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay, Ui,
         admin_entries, cache_fault_entries, message_entries, message_fault_entries, newcomer,
         request_from_key,

@@ -7,7 +7,7 @@ use laggard_term::shell::shell_quote;
 use crate::{
     link::RunLink,
     tui::{
-        ui::{ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui},
+        state::{ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui},
         views,
     },
 };

@@ -11,8 +11,8 @@ use laggard_sim::{RandomPurpose, Seed, SimTime, scenario::Scenario};
 use crate::{
     presets::problems_of,
     tui::{
-        registry::Action,
-        ui::{
+        keys::Action,
+        state::{
             ActionResult, Assignment, Effect, Exercise, Overlay, Practice, SidePanel, SummaryPage,
             Toggle, Ui, View, refusal,
         },

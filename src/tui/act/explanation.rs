@@ -3,9 +3,8 @@
 use laggard_lab::{CompareWith, LaboratoryRequest, PauseKind, Snapshot};
 
 use crate::tui::{
-    registry,
-    registry::{Action, ActionGroup},
-    ui::{Effect, SidePanel, Ui},
+    keys::{self, Action, ActionGroup},
+    state::{Effect, SidePanel, Ui},
 };
 
 impl Ui {
@@ -42,7 +41,7 @@ impl Ui {
 
     /// Closes the open panel if it would hide the caption, which reports the result of `action`.
     pub(super) fn close_explanation_before(&mut self, action: Action) {
-        let group = registry::entry(action).map(|entry| entry.group);
+        let group = keys::entry(action).map(|entry| entry.group);
         let is_command = matches!(group, Some(ActionGroup::Data | ActionGroup::Faults));
         let moves_in_script = matches!(
             action,

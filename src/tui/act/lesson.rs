@@ -12,12 +12,11 @@ use laggard_run::script::LessonPrompt;
 use laggard_sim::{SimTime, scenario::Goal};
 
 use crate::{
-    classroom::{course, parts::Part},
+    course::{lessons, parts::Part},
     presets::problems_of,
     tui::{
-        registry,
-        registry::{Action, ActionGroup},
-        ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View},
+        keys::{self, Action, ActionGroup},
+        state::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View},
     },
 };
 
@@ -77,7 +76,7 @@ impl Ui {
             }
             (_, Some(_)) => {
                 if !matches!(
-                    registry::entry(action)?.group,
+                    keys::entry(action)?.group,
                     ActionGroup::Program | ActionGroup::Move
                 ) {
                     // The caption goes back from a hint to the goal.
@@ -112,7 +111,7 @@ impl Ui {
     /// its lessons instead.
     fn open_next_lesson(&mut self) -> ActionResult {
         if let Some(part) = self.finished_part() {
-            self.summary_page = SummaryPage::Course(course::rules(&part.lessons));
+            self.summary_page = SummaryPage::Course(lessons::rules(&part.lessons));
             return Ok(Vec::new());
         }
         if let Some(next) = self.next_lesson() {
@@ -121,7 +120,7 @@ impl Ui {
         if self.course_position().is_none() {
             return Err(Refusal::LastLesson);
         }
-        self.summary_page = SummaryPage::Course(course::rules(&self.options.course));
+        self.summary_page = SummaryPage::Course(lessons::rules(&self.options.course));
         Ok(Vec::new())
     }
 
@@ -313,7 +312,7 @@ impl Ui {
 
     /// Hides the names of all participants, or shows them again.
     pub(super) fn toggle_names(&mut self) -> Vec<Effect> {
-        let key = registry::main_key(Action::Names);
+        let key = keys::main_key(Action::Names);
         self.done(match self.class.toggle_names() {
             NameVisibility::Hidden => format!("names are hidden; {key} shows them"),
             NameVisibility::Shown => format!("names are shown; {key} hides them"),

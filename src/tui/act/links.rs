@@ -13,9 +13,9 @@ use laggard_sim::NodeId;
 use laggard_widgets::members::{numbered_replica, present_replicas};
 
 use crate::tui::{
-    registry::Action,
+    keys::Action,
     settings::TurnDirection,
-    ui::{ActionResult, CommandPlan, Effect, PickedLink, SidePanel, Ui, View},
+    state::{ActionResult, CommandPlan, Effect, PickedLink, SidePanel, Ui, View},
 };
 
 impl Ui {

@@ -7,9 +7,9 @@ use laggard_term::theme::Theme;
 use strum::VariantArray;
 
 use crate::tui::{
-    registry::Action,
-    still::visible_text,
-    ui::{
+    frame::still::visible_text,
+    keys::Action,
+    state::{
         Effect, FilterList, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel, Ui, View,
         action_entries, glossary_entries,
     },

@@ -9,8 +9,8 @@ use ratatui::layout::Position;
 
 use super::cluster::hold_messages;
 use crate::tui::{
-    registry::Action,
-    ui::{ActionResult, CommandPlan, Effect, Overlay, SidePanel, Sides, Ui},
+    keys::Action,
+    state::{ActionResult, CommandPlan, Effect, Overlay, SidePanel, Sides, Ui},
     views,
 };
 

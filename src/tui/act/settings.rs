@@ -4,9 +4,9 @@ use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_widgets::members::staying_replicas;
 
 use crate::tui::{
-    registry::Action,
+    keys::Action,
     settings::{CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, TurnDirection, conflict_rule},
-    ui::{
+    state::{
         ActionResult, CommandPlan, Effect, PromptKind, SettingRow, SidePanel, Ui, key_source,
         refusal, request_from_key,
     },

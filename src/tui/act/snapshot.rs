@@ -3,7 +3,7 @@
 use laggard_lab::{Snapshot, StepFocus};
 use laggard_sim::scenario::Drawing;
 
-use crate::tui::ui::{
+use crate::tui::state::{
     ListKind, Overlay, SidePanel, Ui, View, message_entries, session_entries, verdict_entries,
 };
 

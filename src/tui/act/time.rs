@@ -4,9 +4,9 @@ use laggard_lab::{LaboratoryRequest, Snapshot, Speed, sentences::Refusal};
 use laggard_sim::{RunPosition, SharedSort, action::Condition};
 
 use crate::tui::{
-    coach,
-    registry::Action,
-    ui::{
+    frame::coach,
+    keys::Action,
+    state::{
         ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, TimelineMark, Ui,
         branch_entries, stop_entries, with_heading,
     },

@@ -8,9 +8,9 @@ use laggard_term::{guard::MouseCapture, theme::Theme};
 use laggard_widgets::members::numbered_replica;
 
 use crate::tui::{
-    registry::Action,
+    keys::Action,
     settings::{Restart, parse_replica_count},
-    ui::{
+    state::{
         ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt, PromptKind,
         Toggle, Ui, refusal, request_from_key, stop_request,
     },

@@ -13,7 +13,7 @@ use laggard_term::{
 use ratatui::layout::{Position, Rect};
 
 use super::{ProgressFile, animation::StoryAnimation};
-use crate::tui::ui::{ColourAssignment, Motion};
+use crate::tui::state::{ColourAssignment, Motion};
 
 /// One step of scrolling moves the text by this many lines.
 const SCROLL_LINES: usize = 3;

@@ -22,8 +22,8 @@ use super::{GameScreen, ProgressFile, app::GameApp, draw::draw, page_text};
 use crate::{
     presets::{builtin_level, builtin_level_names},
     tui::{
+        state::Motion,
         tests::{emulator::Emulator, gallery::check_drawn},
-        ui::Motion,
     },
 };
 

@@ -17,9 +17,9 @@ use super::{output::LineOutput, state::Repl, words::parse_setting_change};
 use crate::{
     presets::find_preset,
     tui::{
-        registry::Action,
-        save,
-        ui::{
+        files::save,
+        keys::Action,
+        state::{
             Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, SidePanel,
             SummaryPage, stop_entries, stop_request,
         },

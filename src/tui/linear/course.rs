@@ -13,8 +13,8 @@ use super::{
     state::Repl,
 };
 use crate::tui::{
-    save,
-    ui::{Assignment, Exercise, Overlay, SummaryPage},
+    files::save,
+    state::{Assignment, Exercise, Overlay, SummaryPage},
 };
 
 impl Repl {

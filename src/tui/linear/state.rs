@@ -22,7 +22,7 @@ use super::{
     contents::{describe_contents, kept_losers},
     output::LineOutput,
 };
-use crate::tui::{settings::SettingId, ui::Ui};
+use crate::tui::{settings::SettingId, state::Ui};
 
 /// A session in which typed lines are answered with sentences.
 #[derive(Debug)]
@@ -97,7 +97,7 @@ pub(super) fn describe_replicas(snapshot: &Snapshot) -> String {
 }
 
 /// Prints whether the replicas agree, then a line for each replica, then partitions and lost writes.
-pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput<'_>) {
+pub(crate) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput<'_>) {
     say(&describe_convergence(snapshot));
     print_cache(snapshot, say);
 

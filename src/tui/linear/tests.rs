@@ -5,11 +5,13 @@ use std::{ops::ControlFlow, sync::Arc};
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_testkit::sample;
 
-use crate::presets::{find, lesson_names};
-use crate::tui::{
-    linear::Repl,
-    registry::{KeyChord, KeymapLayer, TABLE},
-    tests::{pictures::lesson, stage::favourite_colour},
+use crate::{
+    presets::{find, lesson_names},
+    tui::{
+        keys::{KeyChord, KeymapLayer, TABLE},
+        linear::Repl,
+        tests::{pictures::lesson, stage::favourite_colour},
+    },
 };
 
 /// Returns the typed lines, each after a `> `, together with their answers.

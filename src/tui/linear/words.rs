@@ -8,10 +8,9 @@ use thiserror::Error;
 
 use super::{output::LineOutput, state::describe_replicas};
 use crate::tui::{
-    registry,
-    registry::{Action, ActionGroup, KeymapLayer, TABLE},
+    keys::{self, Action, ActionGroup, KeymapLayer, TABLE},
     settings::{MissingSetting, SettingId, TurnDirection, ValueError, parse_duration},
-    ui::find_replica,
+    state::find_replica,
 };
 
 #[derive(Debug, PartialEq, Eq)]
@@ -142,8 +141,7 @@ impl<'a> ReplCommand<'a> {
             _ => {
                 // A key takes precedence over the name of a replica: `c` crashes, even if a replica
                 // is called c.
-                let action =
-                    registry::named(first).or_else(|| registry::action_of_key(layer, first));
+                let action = keys::named(first).or_else(|| keys::action_of_key(layer, first));
                 match (action, find_replica(snapshot, line)) {
                     (Some(action), _) => Self::Act(action, rest),
                     (None, Some(node)) => Self::Pick(node),
@@ -247,7 +245,7 @@ pub(super) fn describe_name_conflicts(snapshot: &Snapshot) -> Option<String> {
 
 /// Returns the reason why an action cannot run: it needs a screen or a clock, or a question is open.
 pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<LineError> {
-    let entry = registry::entry(action)?;
+    let entry = keys::entry(action)?;
     let needs_screen = LineError::NeedsScreen { action: entry.name };
     if is_question(layer) {
         if action == Action::ShowVotes {
@@ -298,11 +296,11 @@ pub(super) fn print_help(say: LineOutput<'_>) {
             KeymapLayer::Main
         };
         for entry in
-            registry::group(group).filter(|entry| why_unavailable(entry.action, layer).is_none())
+            keys::group(group).filter(|entry| why_unavailable(entry.action, layer).is_none())
         {
             say(&format!(
                 "{} or {}: {}",
-                registry::keys_of(entry.action),
+                keys::keys_of(entry.action),
                 entry.name,
                 entry.doc
             ));

@@ -20,8 +20,8 @@ use ratatui::{
 };
 
 use crate::tui::{
-    replica_fields::{Field, replica_fields},
-    ui::{LastFrame, Ui},
+    panels::replica_fields::{Field, replica_fields},
+    state::{LastFrame, Ui},
 };
 
 /// The width of a field's name, without the space after it.

@@ -18,7 +18,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::fix_list::FixList;
-use crate::tui::ui::Ui;
+use crate::tui::state::Ui;
 
 /// Below this width the margins of the steps are narrower.
 const MIN_ROOMY_WIDTH: u16 = 58;

@@ -26,7 +26,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::tui::ui::{FilterList, LastFrame, ListChoice, ListEntry};
+use crate::tui::state::{FilterList, LastFrame, ListChoice, ListEntry};
 
 /// When room is short, names are first shortened to this width, and only then do the figures lose
 /// detail. Names shrink to half this width before columns are dropped.

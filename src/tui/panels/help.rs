@@ -19,7 +19,7 @@ use ratatui::{
 };
 
 use super::parts::{titled_rule, wrapped};
-use crate::tui::registry::{Action, main_key};
+use crate::tui::keys::{Action, main_key};
 
 /// The entry of the glossary that the page defines.
 const TERM: &str = "eventual consistency";

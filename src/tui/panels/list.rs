@@ -20,7 +20,7 @@ use ratatui::{
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::parts::{MARK, titled_rule, wrapped};
-use crate::tui::ui::{FilterList, LastFrame, ListChoice, ListEntry, ListKind, Ui};
+use crate::tui::state::{FilterList, LastFrame, ListChoice, ListEntry, ListKind, Ui};
 
 /// Labels are cut to this width, unless two of them would then look the same.
 const MIN_LABEL_WIDTH: usize = 19;

@@ -15,7 +15,7 @@ use ratatui::{
 };
 
 use super::parts::wrapped;
-use crate::tui::ui::{LastFrame, Prompt, StatusLine, Ui};
+use crate::tui::state::{LastFrame, Prompt, StatusLine, Ui};
 
 /// The open prompt.
 pub(crate) struct PromptPanel<'a> {

@@ -23,8 +23,8 @@ use ratatui::{
 
 use super::parts::MARK;
 use crate::tui::{
-    caption::Caption,
-    ui::{Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
+    frame::caption::Caption,
+    state::{Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
 };
 
 const CORRECT: &str = " (correct)";

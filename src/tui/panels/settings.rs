@@ -33,7 +33,7 @@ use crate::tui::{
         CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, SettingState, TurnDirection,
         conflict_rule, conflict_rule_name,
     },
-    ui::{SettingRow, SettingsState, Ui},
+    state::{SettingRow, SettingsState, Ui},
 };
 
 /// The number of settings that are shown at once.

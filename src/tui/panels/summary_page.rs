@@ -21,8 +21,8 @@ use ratatui::{
 
 use super::parts::{spaced, titled_rule, wrapped};
 use crate::{
-    classroom::parts::{CLOSING, CLOSING_TITLE},
-    tui::ui::{Assignment, Exercise, SummaryPage, Ui},
+    course::parts::{CLOSING, CLOSING_TITLE},
+    tui::state::{Assignment, Exercise, SummaryPage, Ui},
 };
 
 /// Lesson names up to this width are aligned in one column, however narrow the screen is.

@@ -13,7 +13,7 @@ use ratatui::{
     widgets::{Block, Borders, Paragraph, Widget},
 };
 
-use crate::tui::ui::WatchNotice;
+use crate::tui::state::WatchNotice;
 
 /// The panel is never taller than this, so that the cluster keeps most of a tall terminal.
 const MAX_HEIGHT: u16 = 14;

@@ -7,12 +7,12 @@ use laggard_sim::{
 
 use super::{SettingId, TurnDirection};
 use crate::tui::{
+    state::SettingRow,
     tests::{
         pictures::monitored,
         regions::stage as of_preset,
         stage::{Stage, favourite_colour},
     },
-    ui::SettingRow,
 };
 
 /// Returns the settings that a command changes. The match is exhaustive, so a new command must be

@@ -7,7 +7,7 @@ use laggard_sim::{
 use unicode_width::UnicodeWidthStr;
 
 use super::stage::{Stage, favourite_colour};
-use crate::tui::coach;
+use crate::tui::frame::coach;
 
 /// The width of a caption on a screen of 80 columns.
 const MAX_WIDTH: usize = 78;
@@ -147,7 +147,7 @@ fn what_a_key_did_is_said_only_once_the_actor_has_done_it() {
     let snapshot = stage.snapshot();
     let effects = stage
         .ui
-        .on_action(crate::tui::registry::Action::Isolate, &snapshot);
+        .on_action(crate::tui::keys::Action::Isolate, &snapshot);
     assert_eq!(stage.status(), "", "nothing is said yet");
     stage.obey(effects);
     assert!(stage.status().contains("isolated"), "{}", stage.status());

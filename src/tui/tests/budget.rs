@@ -6,13 +6,12 @@ use laggard_testkit::sample;
 use ratatui::layout::Size;
 use strum::VariantArray;
 
-use crate::tui::{registry::Action, ui::View};
-
 use super::{
     pictures::{TIERS, states},
     play_sample,
     stage::Stage,
 };
+use crate::tui::{keys::Action, state::View};
 
 #[test]
 fn the_same_snapshot_drawn_again_writes_nothing() {

@@ -7,10 +7,12 @@ use super::{
     course::go_on,
     stage::{Stage, rows},
 };
-use crate::tui::{
-    plate::describe_cluster,
-    settings::SettingId,
-    ui::{SettingRow, SummaryPage},
+use crate::{
+    print::plate::describe_cluster,
+    tui::{
+        settings::SettingId,
+        state::{SettingRow, SummaryPage},
+    },
 };
 
 const ONE_DATABASE: &str = "cluster: {replicas: [db]}";

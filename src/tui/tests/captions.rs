@@ -20,7 +20,7 @@ use unicode_width::UnicodeWidthStr;
 use super::stage::{Stage, favourite_colour};
 use crate::{
     presets::builtin_presets,
-    tui::{
+    tui::frame::{
         caption::Caption,
         key_line::{KeyLine, MAX_KEYS},
     },
@@ -177,7 +177,7 @@ fn a_click_on_a_key_of_the_key_line_presses_it() {
     let at = ratatui::layout::Position::new(u16::try_from(column).expect("a column"), 23);
     assert_eq!(
         stage.ui.frame.action_at(at),
-        Some(crate::tui::registry::Action::Write)
+        Some(crate::tui::keys::Action::Write)
     );
 }
 

@@ -24,7 +24,7 @@ use strum::VariantArray;
 use super::{State, pictures::TIERS, stage::Stage, state};
 use crate::{
     presets::{builtin_presets, builtin_text},
-    tui::ui::Overlay,
+    tui::state::Overlay,
 };
 
 /// A preset with a question that no step answers.

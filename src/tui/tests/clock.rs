@@ -16,7 +16,7 @@ use proptest::prelude::*;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
 
 use super::stage::{Stage, favourite_colour, rows};
-use crate::tui::{header::Header, registry::KeymapLayer, ui::LastFrame};
+use crate::tui::{frame::header::Header, keys::KeymapLayer, state::LastFrame};
 
 fn played(keys: &str) -> Stage {
     let mut stage = Stage::launched("favorite-color");

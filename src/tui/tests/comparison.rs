@@ -5,8 +5,8 @@ use laggard_sim::{SimDuration, SimTime, scenario::PresetChange};
 
 use super::stage::Stage;
 use crate::tui::{
-    registry::{Action, KeymapLayer},
-    ui::{ListKind, Overlay, View},
+    keys::{Action, KeymapLayer},
+    state::{ListKind, Overlay, View},
 };
 
 /// Compares a run of three replicas at read level ONE with the same run at read level ALL, and

@@ -13,9 +13,9 @@ use laggard_testkit::{keys::GOAL_KEYS, sample};
 
 use super::stage::Stage;
 use crate::{
-    classroom::parts::{CLOSING, Part},
+    course::parts::{CLOSING, Part},
     presets::lesson_names,
-    tui::{registry::KeymapLayer, ui::SummaryPage},
+    tui::{keys::KeymapLayer, state::SummaryPage},
 };
 
 /// The maximum number of key presses in a lesson. A lesson with more would not fit into a class.

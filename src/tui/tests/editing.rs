@@ -10,7 +10,7 @@ use proptest::prelude::*;
 use ratatui::layout::{Position, Rect};
 
 use super::stage::{Stage, values};
-use crate::{link::RunLink, tui::caption::Caption};
+use crate::{link::RunLink, tui::frame::caption::Caption};
 
 /// The keys that give the first preset five replicas.
 const FIVE: &str = "K►►⎋";

@@ -8,8 +8,8 @@ use super::{
     stage::{Stage, favourite_colour},
 };
 use crate::tui::{
-    registry::{Action, KeymapLayer},
-    ui::{SidePanel, View},
+    keys::{Action, KeymapLayer},
+    state::{SidePanel, View},
 };
 
 /// Returns the rows of the table, without its heading.

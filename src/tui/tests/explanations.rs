@@ -12,7 +12,7 @@ use laggard_sim::{
 use super::{course::go_on, stage::Stage};
 use crate::{
     presets::lesson_names,
-    tui::{registry::KeymapLayer, ui::SummaryPage},
+    tui::{keys::KeymapLayer, state::SummaryPage},
 };
 
 /// Plays a script with a stale read at db2 to its last sentence.

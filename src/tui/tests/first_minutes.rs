@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 
 use super::stage::Stage;
-use crate::{presets::lesson_names, tui::coach};
+use crate::{presets::lesson_names, tui::frame::coach};
 
 const SEEDS: std::ops::Range<u64> = 0..20;
 

@@ -7,8 +7,8 @@ use laggard_sim::{
 
 use super::stage::{Stage, favourite_colour};
 use crate::tui::{
-    registry::{Action, KeymapLayer},
-    ui::{Overlay, PromptKind},
+    keys::{Action, KeymapLayer},
+    state::{Overlay, PromptKind},
 };
 
 #[test]

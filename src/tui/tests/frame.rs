@@ -7,7 +7,7 @@ use super::{
     pictures::{TIERS, lesson},
     stage::{Stage, rows},
 };
-use crate::{presets::builtin_presets, tui::ui::View};
+use crate::{presets::builtin_presets, tui::state::View};
 
 /// Returns a row of the screen with single blanks between its words.
 fn row(stage: &mut Stage, width: u16, height: u16, index: usize) -> String {

@@ -15,7 +15,7 @@ use ratatui::{
 };
 
 use super::stage::Stage;
-use crate::{presets::builtin_text, tui::still::render_for_export};
+use crate::{presets::builtin_text, tui::frame::still::render_for_export};
 
 /// One screen in the book.
 struct Plate {

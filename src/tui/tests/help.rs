@@ -1,8 +1,7 @@
 //! Help: one page first, and the searchable list behind it.
 
-use crate::tui::registry::KeymapLayer;
-
 use super::stage::Stage;
+use crate::tui::keys::KeymapLayer;
 
 /// Returns the words of a screen in one line.
 fn words(text: &str) -> String {

@@ -7,7 +7,7 @@ use laggard_sim::{
 };
 
 use super::stage::Stage;
-use crate::tui::registry::{Action, KeymapLayer, View};
+use crate::tui::keys::{Action, KeymapLayer, View};
 
 /// Returns true if the Replicas tab shows Ann above a card.
 fn shows_ann(stage: &mut Stage) -> bool {

@@ -19,9 +19,9 @@ use super::{
     stage::{Stage, favourite_colour},
 };
 use crate::tui::{
-    draw::present,
-    registry::{self, Action, KeyChord, KeymapLayer, TABLE, lookup},
-    ui::{Effect as UiEffect, ListKind, Overlay, Toggle},
+    frame::draw::present,
+    keys::{self, Action, KeyChord, KeymapLayer, TABLE, lookup},
+    state::{Effect as UiEffect, ListKind, Overlay, Toggle},
 };
 
 test_each_scene!(play);
@@ -70,13 +70,13 @@ fn open(opens: Opens) -> Stage {
 
 /// Returns the name of the action that `chord` runs in the current layer.
 fn action_name(stage: &Stage, chord: &str) -> Option<&'static str> {
-    let action = if let Some(action) = chord.strip_prefix(':').and_then(registry::named) {
+    let action = if let Some(action) = chord.strip_prefix(':').and_then(keys::named) {
         action
     } else {
         let key = keys_of(chord).chars().next()?;
         lookup(stage.ui.layer(), key_event(key))?
     };
-    Some(registry::entry(action)?.name)
+    Some(keys::entry(action)?.name)
 }
 
 /// Returns the event for one character of a string of keys in the table.

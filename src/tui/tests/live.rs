@@ -16,11 +16,11 @@ use laggard_term::{
 };
 
 use crate::{
-    classroom::bookmark::BookmarkWriter,
+    course::bookmark::BookmarkWriter,
     tui::{
         app::App,
+        state::{Motion, Ui},
         tests::emulator::Emulator,
-        ui::{Motion, Ui},
     },
 };
 

@@ -5,7 +5,7 @@ use laggard_sim::{NodeId, action::Membership};
 use strum::VariantArray;
 
 use super::stage::Stage;
-use crate::tui::ui::View;
+use crate::tui::state::View;
 
 /// Three replicas with two copies of three keys. A new replica takes `price` from ams.
 const RING: &str = "

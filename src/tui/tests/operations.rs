@@ -8,7 +8,7 @@ use laggard_sim::action::KeyOperation;
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use super::stage::rows;
-use crate::tui::plate::Plates;
+use crate::print::plate::Plates;
 
 const NAMES: [&str; 4] = ["Ann", "Ben", "Cleo", "Dan"];
 

@@ -19,7 +19,7 @@ use super::{
     cache,
     stage::{Stage, rows},
 };
-use crate::{presets::builtin_presets, tui::ui::Ui};
+use crate::{presets::builtin_presets, tui::state::Ui};
 
 /// The size of the cluster's picture on screens of 80x24, 40x28, 60x18, 120x36 and 200x55, and
 /// above another tab.

@@ -6,11 +6,11 @@ use laggard_testkit::{runs, sample};
 
 use super::{course::in_one_line, stage::Stage};
 use crate::{
-    classroom::parts::Part,
+    course::parts::Part,
     presets::{find, lesson_names, problems_of},
     tui::{
-        registry::KeymapLayer,
-        ui::{Assignment, Exercise, SummaryPage},
+        keys::KeymapLayer,
+        state::{Assignment, Exercise, SummaryPage},
     },
 };
 

@@ -8,8 +8,8 @@ use super::{pictures::lesson, stage::Stage};
 use crate::{
     presets::lesson_names,
     tui::{
-        registry::{self, Action, KeymapLayer},
-        ui::{Effect, Motion, Toggle},
+        keys::{self, Action, KeymapLayer},
+        state::{Effect, Motion, Toggle},
     },
 };
 
@@ -146,30 +146,26 @@ fn its_dot_and_b_pause_and_all_other_keys_are_as_ever() {
 
 #[test]
 fn no_hint_names_a_key_that_the_remote_has_taken() {
+    assert_eq!(keys::key_in(KeymapLayer::Remote, Action::StepForward), None);
     assert_eq!(
-        registry::key_in(KeymapLayer::Remote, Action::StepForward),
-        None
-    );
-    assert_eq!(
-        registry::key_in(KeymapLayer::Remote, Action::Write).as_deref(),
+        keys::key_in(KeymapLayer::Remote, Action::Write).as_deref(),
         Some("w")
     );
     for &layer in KeymapLayer::VARIANTS {
-        for entry in &*registry::TABLE {
-            let Some(key) = registry::key_in(layer, entry.action) else {
+        for entry in &*keys::TABLE {
+            let Some(key) = keys::key_in(layer, entry.action) else {
                 continue;
             };
             if !entry.is_bound_in(layer) {
                 continue;
             }
             let event = super::stage::key_event(layer, entry.action);
-            if registry::lookup(layer, event).is_none_or(|action| !action.is_kind_of(entry.action))
-            {
+            if keys::lookup(layer, event).is_none_or(|action| !action.is_kind_of(entry.action)) {
                 // The action's first key runs another action here, so the hint must name a
                 // different key.
                 assert_ne!(
                     Some(key),
-                    registry::keys_of(entry.action)
+                    keys::keys_of(entry.action)
                         .split(' ')
                         .next()
                         .map(str::to_owned)

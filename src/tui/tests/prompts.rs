@@ -8,8 +8,8 @@ use super::{
     stage::{Stage, favourite_colour},
 };
 use crate::tui::{
-    registry::{Action, KeymapLayer},
-    ui::{ListKind, Overlay, View},
+    keys::{Action, KeymapLayer},
+    state::{ListKind, Overlay, View},
 };
 
 /// Returns the text of the open prompt and the position of its cursor, as `text|position`.
@@ -165,7 +165,7 @@ fn help_is_searched_by_typing_and_runs_what_is_chosen() {
 
 #[test]
 fn the_palette_finds_every_action_by_its_exact_name() {
-    for entry in crate::tui::registry::TABLE
+    for entry in crate::tui::keys::TABLE
         .iter()
         .filter(|entry| entry.is_in_palette())
     {
@@ -179,7 +179,7 @@ fn the_palette_finds_every_action_by_its_exact_name() {
             .expect("the palette is open");
         assert_eq!(
             list.selected_choice(),
-            crate::tui::ui::ListChoice::Action(entry.action)
+            crate::tui::state::ListChoice::Action(entry.action)
         );
     }
 }
@@ -330,8 +330,8 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
 fn the_palette_has_no_presets() {
     let mut stage = Stage::after(3, ":");
     let list = stage.ui.overlay.list_of(ListKind::Palette).expect("open");
-    let is_preset = |entry: &crate::tui::ui::ListEntry| {
-        matches!(entry.choice, crate::tui::ui::ListChoice::Name(_))
+    let is_preset = |entry: &crate::tui::state::ListEntry| {
+        matches!(entry.choice, crate::tui::state::ListChoice::Name(_))
     };
     assert!(!list.entries.iter().any(is_preset));
 }

@@ -15,7 +15,7 @@ use super::{
     play_sample,
     stage::{Stage, rows},
 };
-use crate::tui::ui::View;
+use crate::tui::state::View;
 
 /// The wide characters that the states type as values. They stay as they are in the ASCII set.
 const TYPED: &str = "千代田区の値";

@@ -12,7 +12,7 @@ use super::{
     regions::stage as of_preset,
     stage::{Stage, favourite_colour, key_event},
 };
-use crate::tui::registry::{Action, KeymapLayer, TABLE};
+use crate::tui::keys::{Action, KeymapLayer, TABLE};
 
 /// The actions that change the number of replicas. They are drawn more often than the others.
 const MEMBER_ACTIONS: [&str; 4] = ["add-replica", "add-empty-replica", "remove-replica", "undo"];

@@ -6,7 +6,7 @@ use laggard_run::CommandSource;
 use laggard_sim::{NodeId, action::Command, net::PartitionShape};
 
 use super::stage::Stage;
-use crate::{presets::builtin_text, tui::coach};
+use crate::{presets::builtin_text, tui::frame::coach};
 
 /// Opens a built-in preset without its script.
 pub(crate) fn stage(preset: &str) -> Stage {

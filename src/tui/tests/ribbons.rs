@@ -19,7 +19,7 @@ use ratatui::{
 };
 
 use super::stage::{Stage, rows};
-use crate::tui::ui::{Ui, View};
+use crate::tui::state::{Ui, View};
 
 fn layout(stage: &Stage) -> RibbonsLayout {
     stage.ui.frame.ribbons.clone().expect("ribbons")

@@ -7,7 +7,7 @@ use laggard_lab::Snapshot;
 use laggard_run::script::LessonPrompt;
 
 use super::{stage::Stage, truth::text_of};
-use crate::tui::registry::Action;
+use crate::tui::keys::Action;
 
 /// Plays the next step of the script to its end.
 fn play_step(stage: &mut Stage) {

@@ -8,9 +8,9 @@ use super::stage::Stage;
 use crate::{
     presets::builtin_presets,
     tui::{
-        registry::KeymapLayer,
+        keys::KeymapLayer,
         settings::{Restart, SettingId},
-        ui::SettingRow,
+        state::SettingRow,
     },
 };
 

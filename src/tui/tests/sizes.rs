@@ -7,13 +7,7 @@ use ratatui::{
     style::Style,
 };
 use strum::VariantArray;
-
 use unicode_width::UnicodeWidthStr;
-
-use crate::tui::{
-    draw::present,
-    ui::{LastFrame, View},
-};
 
 use super::{
     State, cache,
@@ -22,6 +16,10 @@ use super::{
     play_sample,
     stage::{Stage, favourite_colour},
     state,
+};
+use crate::tui::{
+    frame::draw::present,
+    state::{LastFrame, View},
 };
 
 /// Returns the sizes worth drawing: all small ones, some large ones, those at which the layout

@@ -6,7 +6,7 @@ use laggard_lab::sentences::Refusal;
 use super::{regions::stage, stage::Stage, truth::text_of};
 use crate::{
     presets::builtin_presets,
-    tui::{coach, linear::Repl, settings::SettingId},
+    tui::{frame::coach, linear::Repl, settings::SettingId},
 };
 
 /// Returns the card of a server, by its number, with the log below it.

@@ -27,9 +27,9 @@ use ratatui::{
 
 use crate::tui::{
     app::on_key,
-    draw::present,
-    registry::{self, Action, KeymapLayer},
-    ui::{Effect, StatusLine, Ui, Votes},
+    frame::draw::present,
+    keys::{self, Action, KeymapLayer},
+    state::{Effect, StatusLine, Ui, Votes},
 };
 
 /// A screen and its actor, on a paused Tokio clock.
@@ -240,10 +240,7 @@ impl Stage {
 
     /// Runs an action from the palette, as a user does: `:`, its name, Enter.
     pub(crate) fn run(&mut self, name: &str) {
-        assert!(
-            registry::named(name).is_some(),
-            "no action is called {name}"
-        );
+        assert!(keys::named(name).is_some(), "no action is called {name}");
         self.keys(&format!(":{name}⏎"));
     }
 
@@ -254,7 +251,7 @@ impl Stage {
             layer,
             "the layer that {action:?} is pressed in"
         );
-        let entry = registry::entry(action).expect("in the table");
+        let entry = keys::entry(action).expect("in the table");
         if entry.is_bound_in(layer) {
             self.press(key_event(layer, action));
         } else {
@@ -344,8 +341,8 @@ pub(crate) fn values(snapshot: &Snapshot) -> Vec<String> {
 
 /// Returns the event for the first key of an action in a layer.
 pub(crate) fn key_event(layer: KeymapLayer, action: Action) -> KeyEvent {
-    use crate::tui::registry::KeyChord;
-    let entry = registry::entry(action).expect("in the table");
+    use crate::tui::keys::KeyChord;
+    let entry = keys::entry(action).expect("in the table");
     let chord = *entry.keys_in(layer).first().expect("a key in this layer");
     match chord {
         KeyChord::Key(code) => KeyEvent::new(code, KeyModifiers::NONE),

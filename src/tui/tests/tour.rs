@@ -3,7 +3,7 @@
 use super::stage::Stage;
 use crate::{
     presets::{builtin_presets, builtin_text},
-    tui::{caption::Caption, registry::KeymapLayer},
+    tui::{frame::caption::Caption, keys::KeymapLayer},
 };
 
 const SIZES: [(u16, u16); 5] = [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)];

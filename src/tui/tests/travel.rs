@@ -7,7 +7,7 @@ use laggard_run::script::AwaitedEvent;
 use laggard_sim::{KeyId, Probability, SimDuration, SimTime, scenario::WorkloadSpec};
 
 use super::stage::{Stage, favourite_colour};
-use crate::tui::registry::{Action, KeymapLayer};
+use crate::tui::keys::{Action, KeymapLayer};
 
 #[test]
 fn a_mark_on_another_branch_is_found_by_its_time_but_never_beyond_the_end() {

@@ -8,7 +8,7 @@ use std::{fs, path::Path};
 use laggard_lab::Snapshot;
 
 use super::stage::{Stage, values};
-use crate::tui::ui::Effect;
+use crate::tui::state::Effect;
 
 /// The seconds that a reader takes for each key.
 const PACES: [u64; 3] = [0, 1, 5];

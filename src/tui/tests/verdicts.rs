@@ -7,8 +7,8 @@ use laggard_term::theme::ASCII;
 
 use super::stage::Stage;
 use crate::tui::{
-    registry::{Action, KeymapLayer},
-    ui::{ListKind, Overlay},
+    keys::{Action, KeymapLayer},
+    state::{ListKind, Overlay},
 };
 
 /// Writes green at ams and reads blue at lon, which is stale and breaks read-your-writes.
@@ -60,7 +60,7 @@ fn a_read_that_breaks_a_promise_says_so_in_words() {
         "{}",
         read.text
     );
-    stage.ui.view = crate::tui::ui::View::Events;
+    stage.ui.view = crate::tui::state::View::Events;
     assert!(stage.text(200, 55).contains("breaks read your writes"));
 }
 

@@ -17,7 +17,7 @@ pub(crate) use picture::ComparisonPicture;
 
 use crate::tui::{
     settings::SettingId,
-    ui::{
+    state::{
         Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui, View, branch_entries,
         with_heading,
     },

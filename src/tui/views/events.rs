@@ -5,10 +5,9 @@ use laggard_support::text::join;
 use laggard_widgets::events::RunRows;
 use ratatui::layout::Position;
 
-use super::states::EventsViewState;
 use crate::tui::{
-    registry::Action,
-    ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
+    keys::Action,
+    state::{Effect, EventsViewState, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
 };
 
 /// Returns the effect that copies the description of the chosen row.

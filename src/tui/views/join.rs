@@ -27,8 +27,8 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use crate::tui::{
-    registry::{Action, main_key},
-    ui::{Effect, Ui, request_from_key},
+    keys::{Action, main_key},
+    state::{Effect, Ui, request_from_key},
 };
 
 /// Returns the effect that copies the address that the page shows.

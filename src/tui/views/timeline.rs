@@ -5,8 +5,8 @@ use laggard_sim::{RunPosition, SimTime};
 use ratatui::layout::Position;
 
 use crate::tui::{
-    registry::Action,
-    ui::{Effect, Ui},
+    keys::Action,
+    state::{Effect, Ui},
 };
 
 impl Ui {

@@ -77,48 +77,48 @@ impl PairHeights {
 /// One server of the pair.
 pub struct RealServer<'a> {
     /// The value on its card, or `None` if it has none.
-    pub(crate) value: Option<&'a str>,
+    pub value: Option<&'a str>,
     /// The version of that value, from 1.
-    pub(crate) version: u64,
+    pub version: u64,
     /// The number of commits that it has applied.
-    pub(crate) applied: u64,
-    pub(crate) port: u16,
-    pub(crate) is_selected: bool,
+    pub applied: u64,
+    pub port: u16,
+    pub is_selected: bool,
     /// The forms of the line about its last client, the longest first.
-    pub(crate) client: Vec<Line<'static>>,
+    pub client: Vec<Line<'static>>,
 }
 
 /// One commit in the primary's log.
 pub struct RealCommit<'a> {
     /// Its position in the log, from 1.
-    pub(crate) number: u64,
+    pub number: u64,
     /// The value that it wrote, if it changed the value on the cards.
-    pub(crate) value: Option<&'a str>,
+    pub value: Option<&'a str>,
     /// The table that it changed, if that is known.
-    pub(crate) table: Option<&'a str>,
+    pub table: Option<&'a str>,
 }
 
 /// The stream of commits from the primary to the replica.
 pub struct RealStream<'a> {
     /// The latest commits, the oldest first.
-    pub(crate) commits: Vec<RealCommit<'a>>,
+    pub commits: Vec<RealCommit<'a>>,
     /// How long each commit is held back, or `None` if time does not release commits.
-    pub(crate) lag: Option<Duration>,
+    pub lag: Option<Duration>,
     /// True while the user has stopped the stream.
-    pub(crate) is_paused: bool,
+    pub is_paused: bool,
     /// The age of the oldest commit that the replica lacks.
-    pub(crate) oldest_held_age: Option<Duration>,
+    pub oldest_held_age: Option<Duration>,
 }
 
 /// The picture of a real primary and its replica.
 pub struct RealPair<'a> {
-    pub(crate) stream: RealStream<'a>,
-    pub(crate) primary: RealServer<'a>,
-    pub(crate) replica: RealServer<'a>,
+    pub stream: RealStream<'a>,
+    pub primary: RealServer<'a>,
+    pub replica: RealServer<'a>,
     /// Values that the cards may show later, so that their letters keep one size.
-    pub(crate) words: &'a [&'a str],
-    pub(crate) heights: PairHeights,
-    pub(crate) styles: Styles<'a>,
+    pub words: &'a [&'a str],
+    pub heights: PairHeights,
+    pub styles: Styles<'a>,
 }
 
 impl Widget for RealPair<'_> {

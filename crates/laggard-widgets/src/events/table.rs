@@ -60,11 +60,11 @@ impl VisibleRow {
 }
 
 pub struct EventTable<'a> {
-    pub(crate) snapshot: &'a Snapshot,
-    pub(crate) styles: Styles<'a>,
-    pub(crate) state: &'a TableState,
-    pub(crate) is_explaining: bool,
-    pub(crate) previous: &'a ListWindow,
+    pub snapshot: &'a Snapshot,
+    pub styles: Styles<'a>,
+    pub state: &'a TableState,
+    pub is_explaining: bool,
+    pub previous: &'a ListWindow,
 }
 
 impl StatefulWidget for EventTable<'_> {

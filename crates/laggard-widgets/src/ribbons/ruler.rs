@@ -15,8 +15,8 @@ pub(super) const HEIGHT: u16 = 2;
 /// A moment that the user has marked.
 #[derive(Debug, Clone, Copy)]
 pub struct Bookmark {
-    pub(crate) number: u8,
-    pub(crate) at: SimTime,
+    pub number: u8,
+    pub at: SimTime,
 }
 
 pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer) {

@@ -1,7 +1,7 @@
 //! The small generated parts: keys, settings, the first level and the columns of a sweep.
 
 use anyhow::Result;
-use laggard::{cli::settings_table, tui::registry};
+use laggard::{cli::settings_table, tui::keys};
 
 use super::markdown::{Part, Table, code};
 use crate::repository::read;
@@ -9,7 +9,7 @@ use crate::repository::read;
 pub(super) fn parts() -> Result<Vec<Part>> {
     let first_level = format!("```yaml\n{}```", read("presets/levels/old-color.yaml")?);
     Ok(vec![
-        Part::new("docs/keys.md", "keys", registry::markdown_table()),
+        Part::new("docs/keys.md", "keys", keys::markdown_table()),
         Part::new("docs/configuration.md", "settings", settings_table()),
         Part::new("docs/writing-levels.md", "level", first_level),
         Part::new("docs/sweeps.md", "columns", sweep_columns()),

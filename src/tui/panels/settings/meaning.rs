@@ -11,7 +11,7 @@ use laggard_widgets::{latency_range::LatencyRange, scale::format_per_mille};
 
 use crate::tui::{
     settings::{Restart, SettingId, conflict_rule},
-    ui::SettingRow,
+    state::SettingRow,
 };
 
 /// Returns the sentences about a row, the most important first.

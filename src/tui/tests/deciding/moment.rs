@@ -8,7 +8,7 @@ use laggard_sim::{SimDuration, SimTime};
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use ratatui::{buffer::Buffer, layout::Rect, widgets::Widget};
 
-use crate::tui::{tests::stage::rows, ui::Ui};
+use crate::tui::{state::Ui, tests::stage::rows};
 
 pub(super) struct Moment {
     pub(super) snapshot: Snapshot,

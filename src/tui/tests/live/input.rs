@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{SLOW_INPUT, open, open_paused};
-use crate::tui::{tests::emulator::Emulator, ui::Motion};
+use crate::tui::{state::Motion, tests::emulator::Emulator};
 
 /// Returns the column and the row at which `words` begin, counted from 1 as in a mouse report.
 #[track_caller]

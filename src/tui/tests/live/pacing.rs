@@ -5,7 +5,7 @@ use std::time::Duration;
 use laggard_term::backdrop::BackgroundQuery;
 
 use super::{open, open_default, open_paused};
-use crate::tui::ui::Motion;
+use crate::tui::state::Motion;
 
 const SECOND: Duration = Duration::from_secs(1);
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use laggard_lab::{AccessCodes, ClockMode, ServerInfo};
 
-use crate::tui::{tests::stage::Stage, ui::Effect};
+use crate::tui::{state::Effect, tests::stage::Stage};
 
 /// The seconds for which the reader waits for a quoted text.
 const PATIENCE: u64 = 12;

@@ -25,7 +25,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::tui::{settings::SettingId, ui::Ui};
+use crate::tui::{settings::SettingId, state::Ui};
 
 /// The runs are stacked if, side by side, their cards would be narrower than this.
 const MIN_CARD_WIDTH: usize = 11;

@@ -1,0 +1,6 @@
+//! Output for paper and for web pages, which is drawn without a terminal: a [`handout`] of a lesson,
+//! the plates that illustrate it, and single pictures or animations of a run.
+
+pub mod handout;
+pub(crate) mod picture;
+pub(crate) mod plate;

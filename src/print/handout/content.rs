@@ -1,0 +1,350 @@
+//! The content of a handout: the preset's sentences and questions, the run's answers, and a replay
+//! of the run for the pictures.
+
+use std::{iter::Zip, slice::Iter, sync::Arc};
+
+use laggard_explain::{EventLine, Narrator};
+use laggard_lab::{Snapshot, SnapshotSeries, StepFocus, class::participants::AnswerState, outcome};
+use laggard_run::{RunReport, script::LessonPrompt};
+use laggard_sim::{
+    KeyId, RunPosition, Seed,
+    scenario::{Drawing, Lesson, PredictionChoice, Scenario, ScriptStep, StepAction},
+};
+use laggard_term::shell::shell_quote;
+
+use crate::{course::lessons::lesson_name, link::RunLink};
+
+/// How to open the preset from the command line and in the web page.
+#[derive(Debug, Clone, Default)]
+pub struct PresetReference {
+    /// The preset's name or path, or `None` if it came from standard input.
+    pub preset: Option<String>,
+    /// The number of a lesson of the course, from 1.
+    pub lesson: Option<usize>,
+    /// The address of the web page.
+    pub page: String,
+    /// The link that opens the run in the web page.
+    pub link: RunLink,
+}
+
+/// A finished run and its narration.
+#[derive(Debug)]
+pub struct HandoutContent {
+    pub reference: PresetReference,
+    pub seed: Seed,
+    pub items: Vec<HandoutItem>,
+    /// Every event of the run.
+    pub events: Vec<EventLine>,
+    report: RunReport,
+    /// The key that the picture shows at each step of the script.
+    focus_by_step: Vec<KeyId>,
+}
+
+/// A sentence, or a question.
+#[derive(Debug)]
+pub struct HandoutItem {
+    pub line: NarrationLine,
+    pub question: Option<AnsweredQuestion>,
+}
+
+#[derive(Debug, Clone)]
+pub struct NarrationLine {
+    pub text: Arc<str>,
+    pub position: RunPosition,
+}
+
+#[derive(Debug)]
+pub struct AnsweredQuestion {
+    pub choices: Vec<PredictionChoice>,
+    /// The answer that the run gave. If the answer matches a choice, this is the text of that
+    /// choice.
+    pub answer: Option<Arc<str>>,
+    /// The step of the script that gave the answer.
+    answer_step: usize,
+    /// The event of the read that gave the answer.
+    pub event: Option<EventLine>,
+    /// The next sentence of the script. It explains the answer, and so gives it away.
+    pub reason: Option<NarrationLine>,
+}
+
+impl AnsweredQuestion {
+    pub fn correct_choice(&self) -> Option<&PredictionChoice> {
+        self.choices
+            .iter()
+            .find(|choice| Some(&choice.text) == self.answer.as_ref())
+    }
+
+    /// Returns the answer with the letter of its choice, such as `b: green`.
+    pub(super) fn lettered_answer(&self) -> Option<String> {
+        let letter = self
+            .correct_choice()
+            .map_or_else(String::new, |choice| format!("{}: ", choice.letter));
+        self.answer.as_ref().map(|answer| letter + answer)
+    }
+}
+
+impl HandoutContent {
+    /// Plays the preset and collects its narration.
+    pub fn of(scenario: &Arc<Scenario>, seed: Seed, reference: PresetReference) -> Self {
+        let mut events = Vec::new();
+        let report = laggard_explain::run(scenario, seed, |timeline, fact| {
+            events.extend((Narrator { timeline }).line(fact));
+        });
+        let focus_by_step = focus_by_step(scenario);
+        let mut content = Self {
+            reference,
+            seed,
+            items: Vec::new(),
+            events,
+            focus_by_step,
+            report,
+        };
+
+        content.items = content.build_items();
+        if content.items.is_empty() {
+            let text = "The preset has no narration, so this is the end of its run.".into();
+            let at = content.report.timeline.end();
+            content.items.push(HandoutItem {
+                line: NarrationLine { text, position: at },
+                question: None,
+            });
+        }
+        content
+    }
+
+    pub fn scenario(&self) -> &Arc<Scenario> {
+        self.report.timeline.simulation().scenario()
+    }
+
+    pub fn lesson(&self) -> Option<&Lesson> {
+        self.scenario().lesson.as_deref()
+    }
+
+    pub fn has_questions(&self) -> bool {
+        self.items.iter().any(|item| item.question.is_some())
+    }
+
+    /// Returns true if the class may read this item before answering. That holds for a question,
+    /// for the sentences before the first question, and for the sentence that leads into a later
+    /// question. All other sentences explain answers.
+    pub(super) fn is_before_answers(&self, item: usize) -> bool {
+        let is_question = |item: &HandoutItem| item.question.is_some();
+        let (before, from_here) = self.items.split_at(item);
+        !before.iter().any(is_question) || from_here.iter().take(2).any(is_question)
+    }
+
+    /// Returns every sentence and question, in order.
+    pub fn narration(&self) -> impl Iterator<Item = &NarrationLine> {
+        self.items.iter().flat_map(|item| {
+            let reason = item
+                .question
+                .as_ref()
+                .and_then(|question| question.reason.as_ref());
+            std::iter::once(&item.line).chain(reason)
+        })
+    }
+
+    /// Returns true if there is a sentence or a question at this position.
+    pub(super) fn is_narrated(&self, at: RunPosition) -> bool {
+        self.narration().any(|line| line.position == at)
+    }
+
+    /// Returns the shell commands that repeat the run, each with a comment.
+    pub fn commands(&self) -> Vec<(String, &'static str)> {
+        let Some(preset) = self.reference.preset.as_deref().map(shell_quote) else {
+            return Vec::new();
+        };
+        let seed = self.seed.0;
+        let has_own_seed = self.seed == self.scenario().seed;
+        let open = if !has_own_seed {
+            format!("laggard {preset} --seed {seed}")
+        } else if self.reference.lesson.is_some() {
+            format!("laggard lesson {}", lesson_name(&preset))
+        } else {
+            format!("laggard {preset}")
+        };
+        vec![
+            (open, "step by step"),
+            (
+                format!("laggard run {preset} --seed {seed}"),
+                "every event as a line",
+            ),
+        ]
+    }
+
+    /// Plays the run again and calls `visit` at each of `moments`, which must be in order.
+    pub fn replay(&self, moments: &[RunPosition], mut visit: impl FnMut(RunPosition, &Snapshot)) {
+        let mut run = self.report.timeline.restarted();
+        let mut snapshots = SnapshotSeries::default();
+        for moment in moments {
+            run.replay_to(&self.report.timeline, *moment);
+            let position = run.position();
+            let question = self.question_at(position);
+            let step = self
+                .report
+                .step_positions
+                .partition_point(|done| *done < position);
+            let focus = self
+                .focus_by_step
+                .get(question.unwrap_or(step))
+                .or(self.focus_by_step.last());
+            let key = focus.copied().unwrap_or(self.scenario().focus);
+
+            let mut snapshot = snapshots.take(&run, key);
+            let shown = question
+                .or_else(|| self.prompt_at(position))
+                .unwrap_or(step);
+            snapshot.script.focus = Some(StepFocus::of(self.scenario(), shown));
+            if let Some(step) = question {
+                // The picture of a question must not give away any answer.
+                snapshot.script.said = LessonPrompt::of(&self.scenario().script[step]);
+                snapshot.script.next = step + 1;
+                if snapshot.drawing() != Drawing::Operations {
+                    snapshot.operations = Arc::default();
+                }
+            }
+            visit(*moment, &snapshot);
+        }
+    }
+
+    /// Returns a snapshot of two runs side by side, if the script compares them during `line`.
+    pub(super) fn comparison(&self, line: &NarrationLine) -> Option<Snapshot> {
+        let step = self
+            .steps()
+            .position(|(step, at)| step.prompt() == Some(&*line.text) && *at == line.position)?;
+        let change = StepFocus::of(self.scenario(), step).comparison?;
+        let key = self.focus_by_step[step];
+
+        let mut run = self.report.timeline.restarted();
+        run.replay_to(&self.report.timeline, line.position);
+        let mut snapshot = laggard_lab::paused_snapshot(&run, key, None);
+        snapshot.comparison = Some(Arc::new(laggard_lab::paused_comparison(&run, change, key)?));
+        Some(snapshot)
+    }
+
+    /// Returns each step of the script that was played, with its position in the run.
+    fn steps(&self) -> Zip<Iter<'_, ScriptStep>, Iter<'_, RunPosition>> {
+        self.scenario()
+            .script
+            .iter()
+            .zip(&self.report.step_positions)
+    }
+
+    /// Returns true if the script asks for a drawing other than the replicas during `line`.
+    pub(super) fn has_drawing(&self, line: &NarrationLine) -> bool {
+        self.prompt_at(line.position)
+            .is_some_and(|step| StepFocus::of(self.scenario(), step).drawing != Drawing::Replicas)
+    }
+
+    /// Returns the index of the first sentence or question at `position`.
+    fn prompt_at(&self, position: RunPosition) -> Option<usize> {
+        self.steps()
+            .position(|(step, at)| *at == position && step.prompt().is_some())
+    }
+
+    /// Returns the index of the step that asks a question at `position`.
+    fn question_at(&self, position: RunPosition) -> Option<usize> {
+        self.steps().rposition(|(step, at)| {
+            *at == position && matches!(step.action, StepAction::Predict { .. })
+        })
+    }
+
+    fn build_items(&self) -> Vec<HandoutItem> {
+        let mut items: Vec<HandoutItem> = Vec::new();
+        for (step, at) in self.report.step_positions.iter().enumerate() {
+            let line = |text: &Arc<str>| NarrationLine {
+                text: Arc::clone(text),
+                position: *at,
+            };
+            match &self.scenario().script[step].action {
+                StepAction::Say(text) => {
+                    let last_question = items
+                        .iter_mut()
+                        .rev()
+                        .find_map(|item| item.question.as_mut());
+                    match last_question {
+                        Some(question)
+                            if question.reason.is_none() && question.answer_step < step =>
+                        {
+                            question.reason = Some(line(text));
+                        }
+                        _ => items.push(HandoutItem {
+                            line: line(text),
+                            question: None,
+                        }),
+                    }
+                }
+                StepAction::Predict { question, choices } => {
+                    let answered = self.answer_question(step, choices.clone());
+                    items.push(HandoutItem {
+                        line: line(question),
+                        question: Some(answered),
+                    });
+                }
+                _ => {}
+            }
+        }
+        items
+    }
+
+    /// Finds the step that answers a question, which is the first step after it that gives an
+    /// answer.
+    fn answer_question(
+        &self,
+        question_step: usize,
+        choices: Vec<PredictionChoice>,
+    ) -> AnsweredQuestion {
+        let mut question = AnsweredQuestion {
+            choices,
+            answer: None,
+            answer_step: question_step,
+            event: None,
+            reason: None,
+        };
+        let first_step = question_step + 1;
+        let mut run = self.report.timeline.restarted();
+        let mut snapshots = SnapshotSeries::default();
+
+        for (index, (step, at)) in self.steps().enumerate().skip(first_step) {
+            if matches!(step.action, StepAction::Predict { .. }) {
+                break;
+            }
+            run.replay_to(&self.report.timeline, *at);
+            let mut snapshot = snapshots.take(&run, self.scenario().focus);
+            snapshot.script.next = index + 1;
+            let judged = self.report.judged.iter().find(|(judge, _)| *judge == index);
+            snapshot.script.judged = judged.cloned();
+
+            let Some(state) = outcome(&snapshot, first_step) else {
+                continue;
+            };
+            if let AnswerState::Known(answer) = state {
+                question.answer = Some(answer);
+                question.answer_step = index;
+                // Only a request has a single event that shows its answer. A `judge` step has no
+                // such event.
+                if matches!(step.action, StepAction::Request { .. }) {
+                    question.event = self
+                        .events
+                        .iter()
+                        .rfind(|event| event.position <= *at)
+                        .cloned();
+                }
+            }
+            break;
+        }
+        question
+    }
+}
+
+/// Returns the key in focus at each step. A step that names no key keeps the key of the previous
+/// step.
+fn focus_by_step(scenario: &Scenario) -> Vec<KeyId> {
+    let mut current = scenario.focus;
+    let mut keys = Vec::new();
+    for step in 0..scenario.script.len() {
+        current = StepFocus::of(scenario, step).key.unwrap_or(current);
+        keys.push(current);
+    }
+    keys
+}

@@ -1,0 +1,388 @@
+//! The handout as one self-contained HTML file, with a slider that moves through the run. Without
+//! JavaScript, each sentence has its own picture. With JavaScript, one moving picture replaces
+//! those pictures.
+
+use std::{collections::BTreeMap, fmt::Write as _};
+
+use laggard_lab::Snapshot;
+use laggard_sim::{RunPosition, SimDuration};
+use laggard_support::text::escape_xml;
+use laggard_term::{
+    svg::{FrameSequence, ThemedFrame},
+    theme::ThemeKind,
+};
+
+use super::{
+    content::{AnsweredQuestion, HandoutContent, NarrationLine},
+    frames::{moment_names, select_moments},
+    markup::{Markup, describe_runs, fill_template, plates},
+    sheet::terms,
+};
+use crate::print::plate::{Plates, describe_cluster};
+
+/// The template. `{{name}}` marks the place of a part.
+const PAGE: &str = include_str!("page.html");
+/// The limits of a page. A run that would exceed them gets fewer frames between its events.
+const MAX_FRAMES: usize = 1_000;
+const MAX_BYTES: usize = 1_000_000;
+/// The shortest time between two frames. It doubles until the page is within its limits.
+const MIN_FRAME_INTERVAL: SimDuration = SimDuration::millis(20);
+const MAX_DOUBLINGS: u32 = 16;
+/// The greatest number of rows in the table of events.
+const MAX_EVENTS: usize = 500;
+
+/// Returns the handout as an HTML page.
+pub fn page(content: &HandoutContent) -> String {
+    let mut text = String::new();
+    for doublings in 0..MAX_DOUBLINGS {
+        let moments = select_moments(content, SimDuration(MIN_FRAME_INTERVAL.0 << doublings));
+        if moments.len() > MAX_FRAMES {
+            continue;
+        }
+        text = HandoutPage::of(content, moments).render();
+        if text.len() <= MAX_BYTES {
+            break;
+        }
+    }
+    text
+}
+
+struct HandoutPage<'a> {
+    content: &'a HandoutContent,
+    moments: Vec<RunPosition>,
+    /// The name of each moment in URLs.
+    names: Vec<String>,
+    frames: FrameSequence,
+    /// The picture below each sentence, as HTML.
+    stills: BTreeMap<RunPosition, String>,
+    /// The picture of two runs below a sentence that compares them, as HTML.
+    comparisons: Vec<(&'a NarrationLine, String)>,
+}
+
+impl<'a> HandoutPage<'a> {
+    fn of(content: &'a HandoutContent, moments: Vec<RunPosition>) -> Self {
+        let mut frames = FrameSequence::default();
+        let mut stills = BTreeMap::new();
+        let mut light = plates(ThemeKind::Light);
+        let mut dark = plates(ThemeKind::Dark);
+        content.replay(&moments, |moment, snapshot| {
+            let frame = ThemedFrame {
+                light: light.cluster(snapshot),
+                dark: dark.cluster(snapshot),
+            };
+            frames.add(&frame);
+            if content.is_narrated(moment) {
+                let description = hidden_description(snapshot);
+                let still = frames.still(&frame, "");
+                let figure =
+                    format!("<figure class=\"still\" aria-hidden=\"true\">{still}</figure>");
+                stills.insert(moment, description + &figure);
+            }
+        });
+
+        let mut comparisons = Vec::new();
+        for line in content.narration() {
+            if let Some(snapshot) = content.comparison(line) {
+                comparisons.push((line, comparison_figure(&snapshot, &mut frames)));
+            }
+        }
+
+        Self {
+            content,
+            names: moment_names(&moments),
+            moments,
+            frames,
+            stills,
+            comparisons,
+        }
+    }
+
+    /// Returns the comparison that belongs to `line`, or `still` if it has none.
+    fn figure<'s>(&'s self, line: &NarrationLine, still: &'s str) -> &'s str {
+        let comparison = self
+            .comparisons
+            .iter()
+            .find(|(other, _)| std::ptr::eq(*other, line));
+        comparison.map_or(still, |(_, figure)| figure)
+    }
+
+    fn render(mut self) -> String {
+        let title = &self.content.scenario().title;
+        let items = self.items();
+        let run = self.frames.render(&format!(
+            "The replicas at the time that is chosen below: {title}"
+        ));
+        // Times are formatted as everywhere else in the program.
+        let times: Vec<String> = self
+            .moments
+            .iter()
+            .map(|moment| moment.time.to_string())
+            .collect();
+        let parts = [
+            ("title", escape_xml(title)),
+            ("dark", self.frames.dark_style_sheet()),
+            ("lesson", self.lesson()),
+            ("about", self.about()),
+            ("run", run),
+            ("names", self.names.join(" ")),
+            ("clocks", times.join(" ")),
+            ("marks", self.marks()),
+            ("story", items),
+            ("rule", self.rule()),
+            ("events", self.events()),
+            ("footer", self.footer()),
+        ];
+        fill_template(PAGE, &parts)
+    }
+
+    /// Returns the index of the first frame that shows this position.
+    fn frame_index(&self, at: RunPosition) -> usize {
+        let first = self
+            .moments
+            .partition_point(|moment| moment.by_time() < at.by_time());
+        first.min(self.moments.len().saturating_sub(1))
+    }
+
+    fn lesson(&self) -> String {
+        let Some(lesson) = self.content.lesson() else {
+            return String::new();
+        };
+        let number = self
+            .content
+            .reference
+            .lesson
+            .map(|number| format!("Lesson {number} · "));
+        format!(
+            "<p class=\"soft\">{}{} minutes</p>\n  ",
+            number.unwrap_or_default(),
+            lesson.minutes
+        )
+    }
+
+    fn about(&self) -> String {
+        let mut text = String::new();
+        let about = self.content.scenario().about.trim();
+        // Writing to a String cannot fail.
+        if !about.is_empty() {
+            let _ = write!(text, "<p class=\"about\">{}</p>", escape_xml(about));
+        }
+        if let Some(lesson) = self.content.lesson() {
+            let _ = write!(
+                text,
+                "<p>After it you can predict {}.</p>",
+                escape_xml(&lesson.predict)
+            );
+        }
+        text
+    }
+
+    fn items(&self) -> String {
+        let mut text = String::new();
+        let mut number = 0;
+        let mut last = None;
+        for (index, item) in self.content.items.iter().enumerate() {
+            let at = item.line.position;
+            let frame = self.frame_index(at);
+
+            // If nothing has happened since the last picture, a new picture would look the same.
+            let mut anchor = String::new();
+            let mut still = "";
+            if last.replace(at) != Some(at) {
+                // The link points to its own anchor, so it works without JavaScript.
+                let name = &self.names[frame];
+                anchor = format!(
+                    "<a class=\"when\" id=\"t={name}\" href=\"#t={name}\">{}</a>",
+                    at.time
+                );
+                still = &self.stills[&at];
+            }
+
+            let still = self.figure(&item.line, still);
+            let words = escape_xml(&item.line.text);
+            let (class, body) = match &item.question {
+                None if self.content.is_before_answers(index) => {
+                    ("", format!("<p>{words}</p>{still}"))
+                }
+                None => ("", covered(&format!("<p>{words}</p>{still}"))),
+                Some(question) => {
+                    number += 1;
+                    (
+                        " class=\"asks\"",
+                        self.question(number, &words, question, still),
+                    )
+                }
+            };
+            let _ = write!(text, "\n<li{class} data-at=\"{frame}\">{anchor}{body}</li>");
+        }
+        text
+    }
+
+    fn question(
+        &self,
+        number: u32,
+        legend: &str,
+        question: &AnsweredQuestion,
+        still: &str,
+    ) -> String {
+        let mut text = format!("<fieldset><legend>{legend}</legend>");
+        let correct = question.correct_choice().map(|choice| choice.letter);
+        for choice in &question.choices {
+            let class = if correct == Some(choice.letter) {
+                " class=\"right\""
+            } else {
+                ""
+            };
+            let words = format!(
+                "<span>{}: {}</span>",
+                choice.letter,
+                escape_xml(&choice.text)
+            );
+            let _ = write!(
+                text,
+                "<label{class}><input type=\"radio\" name=\"q{number}\">{words}</label>"
+            );
+        }
+        text.extend(["</fieldset>", still]);
+
+        let reason_at = question.reason.as_ref().map(|reason| reason.position);
+        let Some(at) = reason_at.or(question.event.as_ref().map(|event| event.position)) else {
+            return text;
+        };
+        let frame = self.frame_index(at);
+        let _ = write!(
+            text,
+            "<details data-at=\"{frame}\"><summary>Let the run answer</summary>"
+        );
+        if let Some(answer) = question.lettered_answer() {
+            let _ = write!(text, "<p class=\"answer\">{}</p>", escape_xml(&answer));
+        }
+        if let Some(reason) = &question.reason {
+            let still = self.figure(reason, &self.stills[&reason.position]);
+            let _ = write!(text, "<p>{}</p>{still}", escape_xml(&reason.text));
+        }
+        text + "</details>"
+    }
+
+    /// Returns the marks on the slider. If a sentence and the question after it share a frame, only
+    /// the question is marked.
+    fn marks(&self) -> String {
+        let last = self.moments.len().saturating_sub(1).max(1);
+        let mut marks = BTreeMap::new();
+        for item in &self.content.items {
+            let (class, sign) = if item.question.is_some() {
+                (" class=\"q\"", "?")
+            } else {
+                ("", "")
+            };
+            let thousandths = self.frame_index(item.line.position) * 1_000 / last;
+            let mark = format!(
+                "<i{class} aria-hidden=\"true\" style=\"--at:{thousandths}e-3\">{sign}</i>"
+            );
+            marks.insert(thousandths, mark);
+        }
+        marks.into_values().collect()
+    }
+
+    fn rule(&self) -> String {
+        let Some(lesson) = self.content.lesson() else {
+            return String::new();
+        };
+        let beyond = lesson
+            .beyond
+            .as_ref()
+            .map(|beyond| format!("<p>{}</p>", escape_xml(beyond)));
+        let rule = format!(
+            "<blockquote>{}</blockquote>{}{}",
+            escape_xml(&lesson.rule),
+            beyond.unwrap_or_default(),
+            terms(self.content, Markup::Html)
+        );
+        let rule = if self.content.has_questions() {
+            covered(&rule)
+        } else {
+            rule
+        };
+        format!("<section class=\"rule\"><h2>To remember</h2>{rule}</section>")
+    }
+
+    fn events(&self) -> String {
+        let mut text = String::from(
+            "<details id=\"events\"><summary>Everything that happened</summary><table>",
+        );
+        for event in self.content.events.iter().take(MAX_EVENTS) {
+            let frame = self.frame_index(event.position);
+            let link = format!(
+                "<a class=\"when\" href=\"#t={}\">{}</a>",
+                self.names[frame], event.position.time
+            );
+            let words = escape_xml(&event.text);
+            let _ = write!(
+                text,
+                "\n<tr data-at=\"{frame}\"><td>{link}</td><td>{words}</td></tr>"
+            );
+        }
+        text += "</table>";
+        let hidden = self.content.events.len().saturating_sub(MAX_EVENTS);
+        if hidden > 0 {
+            let _ = write!(
+                text,
+                "<p>And {hidden} more: <code>laggard run</code> has them all.</p>"
+            );
+        }
+        text + "</details>"
+    }
+
+    fn footer(&self) -> String {
+        let seed = self.content.seed.0;
+        let link = escape_xml(&format!(
+            "{}{}",
+            self.content.reference.page, self.content.reference.link
+        ));
+        let mut text = format!(
+            "<h2>Do it yourself</h2><p><a href=\"{link}\">Play it in your browser</a>. The same seed, {seed}, gives the same run.</p>"
+        );
+        let commands = self.content.commands().into_iter();
+        // Each command is escaped by itself, because `escape_xml` removes line breaks.
+        let commands: Vec<String> = commands
+            .map(|(command, comment)| format!("# {comment}\n{}", escape_xml(&command)))
+            .collect();
+        if !commands.is_empty() {
+            let _ = write!(text, "<pre>{}</pre>", commands.join("\n\n"));
+        }
+        text
+    }
+}
+
+/// Returns a description of the cluster that is hidden visually and read only by screen readers.
+fn hidden_description(snapshot: &Snapshot) -> String {
+    let lines = describe_cluster(snapshot);
+    let sentences: Vec<&str> = lines
+        .iter()
+        .map(|line| line.trim_end_matches('.'))
+        .collect();
+    format!(
+        "<p class=\"heard\">{}.</p>",
+        escape_xml(&sentences.join(". "))
+    )
+}
+
+/// Draws two runs side by side. This figure stays visible with JavaScript, because the moving
+/// picture shows only one run.
+fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String {
+    let draw = |kind| plates(kind).comparison(snapshot);
+    let frame = ThemedFrame {
+        light: draw(ThemeKind::Light),
+        dark: draw(ThemeKind::Dark),
+    };
+    format!(
+        "<figure class=\"compared\">{}</figure>",
+        frames.still(&frame, &describe_runs(snapshot))
+    )
+}
+
+/// Hides text that gives away an answer until the reader opens it.
+fn covered(html: &str) -> String {
+    format!(
+        "<details class=\"later\"><summary>Read this after you have answered</summary>{html}</details>"
+    )
+}

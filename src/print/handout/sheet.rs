@@ -1,0 +1,233 @@
+//! The handout for paper. The answers, and everything that would give them away, are on a separate
+//! sheet.
+
+use std::collections::BTreeMap;
+
+use laggard_preset::terms::TERMS;
+use laggard_sim::RunPosition;
+use unicode_width::UnicodeWidthStr as _;
+
+use super::{
+    content::{HandoutContent, NarrationLine, PresetReference},
+    markup::Markup,
+};
+use crate::course::parts::{CLOSING, CLOSING_TITLE};
+
+/// Returns the sheets for the class. The terms of all lessons come last, on a sheet of their own,
+/// because a definition beside a question could answer it.
+pub fn handout(title: &str, lessons: &[HandoutContent], markup: Markup) -> String {
+    let mut sheets: Vec<String> = lessons
+        .iter()
+        .map(|content| Sheet { content, markup }.questions())
+        .collect();
+    let definitions: String = lessons
+        .iter()
+        .map(|content| terms(content, markup))
+        .collect();
+    if !definitions.is_empty() {
+        let mut sheet = markup.heading("Terms");
+        if lessons.iter().any(HandoutContent::has_questions) {
+            sheet += &markup.paragraph("Read these after you have answered the questions.");
+        }
+        sheets.push(sheet + &definitions);
+    }
+    markup.document(title, &sheets)
+}
+
+/// Returns the sheets for the teacher. If `ends_course`, the course's closing words follow them.
+pub fn answers(
+    title: &str,
+    lessons: &[HandoutContent],
+    ends_course: bool,
+    markup: Markup,
+) -> String {
+    let mut sheets: Vec<String> = lessons
+        .iter()
+        .map(|content| Sheet { content, markup }.answers())
+        .collect();
+    if ends_course {
+        let mut sheet = markup.title(CLOSING_TITLE);
+        for (heading, paragraph) in CLOSING {
+            sheet += &markup.labelled(&format!("{heading}:"), paragraph);
+        }
+        sheets.push(sheet);
+    }
+    markup.document(&format!("{title}: the answers"), &sheets)
+}
+
+/// Returns a paragraph from the glossary for each term that the lesson introduces.
+pub(super) fn terms(content: &HandoutContent, markup: Markup) -> String {
+    let names = content
+        .lesson()
+        .into_iter()
+        .flat_map(|lesson| &lesson.terms);
+    names
+        .filter_map(|name| TERMS.iter().find(|term| term.name == name))
+        .map(|term| markup.labelled(&format!("{}:", term.name), term.meaning))
+        .collect()
+}
+
+/// Writes the sheets of one lesson.
+struct Sheet<'a> {
+    content: &'a HandoutContent,
+    markup: Markup,
+}
+
+impl Sheet<'_> {
+    /// Returns each question with its picture and the sentences that lead to it. If the script has
+    /// no questions, the sheet has all its sentences and pictures.
+    fn questions(&self) -> String {
+        let Self { content, markup } = *self;
+        let pictures = self.pictures(content.items.iter().map(|item| &item.line));
+        let has_questions = content.has_questions();
+        let mut text = self.heading("");
+        if let Some(lesson) = content.lesson() {
+            text += &markup.paragraph(&format!("After it you can predict {}.", lesson.predict));
+        }
+
+        let mut number = 0;
+        let mut last = None;
+        for (index, item) in content.items.iter().enumerate() {
+            if !content.is_before_answers(index) {
+                continue;
+            }
+            let at = item.line.position;
+            if let Some(question) = &item.question {
+                number += 1;
+                let asked = self.question(number, &item.line) + &markup.choices(&question.choices);
+                text += &markup.together(asked + &pictures[&at]);
+            } else {
+                text += &if has_questions {
+                    markup.paragraph(&item.line.text)
+                } else {
+                    markup.sentence(&item.line)
+                };
+                // If nothing has happened since the last picture, a new picture would look the same.
+                let is_new = !has_questions && last.replace(at) != Some(at);
+                if let Some(comparison) = self.comparison(&item.line) {
+                    text += &comparison;
+                } else if is_new {
+                    text += &pictures[&at];
+                }
+            }
+        }
+
+        if !has_questions {
+            text += &self.rule();
+        }
+        text + &self.rerun()
+    }
+
+    /// Returns each answer with the event, the sentences and the pictures that explain it, and then
+    /// the lesson's rule.
+    fn answers(&self) -> String {
+        let Self { content, markup } = *self;
+        let pictures = self.pictures(content.narration());
+        let mut text = self.heading(": the answers");
+        let mut number = 0;
+        let mut drawn = None;
+        for (index, item) in content.items.iter().enumerate() {
+            let Some(question) = &item.question else {
+                if !content.is_before_answers(index) {
+                    text += &markup.paragraph(&item.line.text);
+                    text.extend(self.comparison(&item.line));
+                    if content.has_drawing(&item.line) && drawn != Some(item.line.position) {
+                        drawn = Some(item.line.position);
+                        text += &pictures[&item.line.position];
+                    }
+                }
+                continue;
+            };
+
+            number += 1;
+            let mut answered = self.question(number, &item.line);
+            if let Some(answer) = question.lettered_answer() {
+                answered += &markup.labelled(&answer, "");
+            }
+            if let Some(reason) = &question.reason {
+                answered += &markup.paragraph(&reason.text);
+            }
+            if let Some(event) = &question.event {
+                answered += &markup.event(event);
+            }
+            if let Some(reason) = &question.reason {
+                let comparison = self.comparison(reason);
+                answered += comparison.as_ref().unwrap_or(&pictures[&reason.position]);
+                drawn = Some(reason.position);
+            }
+            text += &markup.together(answered);
+        }
+
+        if number == 0 {
+            text += &markup.paragraph("This lesson has no questions.");
+        }
+        text + &self.rule() + &self.rerun()
+    }
+
+    fn rule(&self) -> String {
+        let Some(lesson) = self.content.lesson() else {
+            return String::new();
+        };
+        let mut text = self.markup.heading("To remember") + &self.markup.quotation(&lesson.rule);
+        if let Some(beyond) = &lesson.beyond {
+            text += &self.markup.paragraph(beyond);
+        }
+        self.markup.together(text)
+    }
+
+    fn heading(&self, suffix: &str) -> String {
+        let scenario = self.content.scenario();
+        let mut text = self.markup.title(&format!("{}{suffix}", scenario.title));
+        if !scenario.about.is_empty() {
+            text += &self.markup.paragraph(scenario.about.trim());
+        }
+        text
+    }
+
+    fn question(&self, number: u32, line: &NarrationLine) -> String {
+        self.markup
+            .labelled(&format!("Question {number}."), &line.text)
+    }
+
+    fn rerun(&self) -> String {
+        let Self { content, markup } = *self;
+        let PresetReference { page, link, .. } = &content.reference;
+        let mut text = markup.heading("Do it yourself");
+        text += &markup.link(
+            "Play it in your browser",
+            &format!("{page}{link}"),
+            &format!("The same seed, {}, gives the same run.", content.seed.0),
+        );
+        let commands = content.commands();
+        if let Some(width) = commands.iter().map(|(command, _)| command.width()).max() {
+            let lines: Vec<String> = commands
+                .iter()
+                .map(|(command, comment)| format!("{command:<width$}  # {comment}"))
+                .collect();
+            text += &markup.commands(&lines);
+        }
+        markup.together(text)
+    }
+
+    /// Draws the cluster at the position of each line.
+    fn pictures<'a>(
+        &self,
+        lines: impl Iterator<Item = &'a NarrationLine>,
+    ) -> BTreeMap<RunPosition, String> {
+        let moments: Vec<RunPosition> = lines.map(|line| line.position).collect();
+        let mut pictures = BTreeMap::new();
+        let mut plates = self.markup.plates();
+        self.content.replay(&moments, |moment, snapshot| {
+            let cells = plates.cluster(snapshot);
+            pictures.insert(moment, self.markup.picture(&cells, snapshot));
+        });
+        pictures
+    }
+
+    /// Draws two runs side by side, if the script compares them during `line`.
+    fn comparison(&self, line: &NarrationLine) -> Option<String> {
+        let snapshot = self.content.comparison(line)?;
+        let cells = self.markup.plates().comparison(&snapshot);
+        Some(self.markup.picture(&cells, &snapshot))
+    }
+}

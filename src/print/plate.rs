@@ -1,0 +1,126 @@
+//! Draws the figures ("plates") of a handout, and describes them in sentences. A plate has no
+//! header, because the page around it shows the title and the time.
+
+use laggard_lab::Snapshot;
+use laggard_sim::scenario::Drawing;
+use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
+use laggard_widgets::{cluster::ClusterPicture, drawings::ScriptDrawing, ribbons::Ribbons};
+use ratatui::{
+    buffer::{Buffer, Cell},
+    layout::{Position, Rect, Size},
+    style::Modifier,
+    widgets::StatefulWidget,
+};
+
+use crate::tui::{linear, state::Ui, views::ComparisonPicture};
+
+const COMPARISON_SIZE: Size = Size::new(78, 20);
+
+/// Draws the plates of one handout. Each value has the same colour in all of them.
+#[derive(Debug)]
+pub(crate) struct Plates {
+    ui: Ui,
+    /// True if only the characters of the pictures are kept, without their styles.
+    is_plain: bool,
+}
+
+impl Plates {
+    pub(crate) fn new(theme: Theme) -> Self {
+        let mut ui = Ui::new(theme, &UNICODE);
+        ui.is_export = true;
+        Self {
+            ui,
+            is_plain: false,
+        }
+    }
+
+    /// Returns plates for plain text, in which cards have outlines instead of colours.
+    pub(crate) fn plain() -> Self {
+        Self {
+            is_plain: true,
+            ..Self::new(Theme::new(ThemeKind::Mono, ColourDepth::None))
+        }
+    }
+
+    pub(crate) fn cluster(&mut self, snapshot: &Snapshot) -> Buffer {
+        self.assign_colours(snapshot);
+        let mut buffer = empty_buffer(size(snapshot));
+        let styles = self.ui.styles();
+        let mut area = buffer.area;
+        if snapshot.drawing().has_clocks() {
+            Ribbons::new(snapshot, styles).render(area, &mut buffer, &mut None);
+            return self.finish(buffer);
+        }
+        if let Some(drawing) = ScriptDrawing::of(snapshot, styles, area) {
+            area = drawing.draw(area, &mut buffer);
+        }
+        ClusterPicture::new(snapshot, styles).render(area, &mut buffer, &mut Vec::new());
+        self.finish(buffer)
+    }
+
+    fn assign_colours(&mut self, snapshot: &Snapshot) {
+        // Plain plates assign no colours, because the newest value would be drawn in reverse video.
+        if !self.is_plain {
+            self.ui.assign_colours(snapshot);
+        }
+    }
+
+    /// In a plain plate, replaces the reversed cells of block letters with characters that look the
+    /// same.
+    fn finish(&self, mut buffer: Buffer) -> Buffer {
+        if !self.is_plain {
+            return buffer;
+        }
+        let is_reversed = |cell: &Cell| cell.modifier.contains(Modifier::REVERSED);
+        for run in buffer
+            .content
+            .chunk_by_mut(|one, other| is_reversed(one) == is_reversed(other))
+        {
+            // A reversed run with other characters is a label, whose spaces must stay.
+            if run
+                .iter()
+                .all(|cell| is_reversed(cell) && cell.symbol() == " ")
+            {
+                for cell in run {
+                    cell.set_char('█');
+                }
+            }
+        }
+        buffer
+    }
+
+    /// Draws both runs of a snapshot's comparison, with their figures.
+    pub(crate) fn comparison(&mut self, snapshot: &Snapshot) -> Buffer {
+        self.assign_colours(snapshot);
+        let mut buffer = empty_buffer(COMPARISON_SIZE);
+        if let Some(comparison) = &snapshot.comparison {
+            let picture = ComparisonPicture::new(&self.ui, snapshot, comparison);
+            picture.render(buffer.area, &mut buffer, &mut Vec::new());
+        }
+        self.finish(buffer)
+    }
+}
+
+/// Returns the size of a cluster's plate. It is narrow, because the page may be read on a phone.
+fn size(snapshot: &Snapshot) -> Size {
+    match snapshot.view.replicas.len() {
+        0..=3 if snapshot.drawing() != Drawing::Operations => Size::new(66, 15),
+        0..=6 => Size::new(78, 15),
+        _ => Size::new(78, 20),
+    }
+}
+
+/// Returns the cluster in sentences, for a screen reader.
+pub(crate) fn describe_cluster(snapshot: &Snapshot) -> Vec<String> {
+    let mut lines = Vec::new();
+    let ui = Ui {
+        is_export: true,
+        ..Ui::default()
+    };
+    linear::print_status(snapshot, &ui, &mut |line| lines.push(line.to_owned()));
+    lines
+}
+
+fn empty_buffer(size: Size) -> Buffer {
+    Buffer::empty(Rect::from((Position::ORIGIN, size)))
+}

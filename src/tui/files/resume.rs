@@ -1,0 +1,130 @@
+//! Resumes the last session, and records the screen's own state in the journal: the preset, the
+//! course, the votes by show of hands, and the finished votes.
+
+use std::sync::Arc;
+
+use laggard_lab::{
+    ActorHandle, EndedSession, JournalFolder, SavedRun, Snapshot, StatePart, sentences::Refusal,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::tui::{
+    keys::{self, Action},
+    state::{Overlay, QuestionPanel, Ui, VoteLog},
+};
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+struct ScreenState {
+    preset: Option<String>,
+    course: Arc<[String]>,
+    question: QuestionPanel,
+    #[serde(default)]
+    vote_log: VoteLog,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct SessionResumer {
+    last_session: Option<EndedSession>,
+    /// A warning about the newest journal, if it is not offered because it cannot be read.
+    skip_warning: Option<String>,
+    /// The run that the actor is replaying.
+    resuming: Option<Arc<SavedRun>>,
+    /// The state that was last written to the journal.
+    kept: Option<ScreenState>,
+    /// The journal failure that the user was last warned about.
+    warned: Option<Arc<str>>,
+}
+
+impl SessionResumer {
+    /// Offers the last session on the status line, if there is one.
+    pub(crate) fn new(folder: Option<&JournalFolder>, ui: &mut Ui) -> Self {
+        let last_session = folder.and_then(|folder| folder.last_session(None));
+        if let Some(EndedSession { title, .. }) = &last_session
+            && !ui.exercise.is_active()
+        {
+            let key = keys::main_key(Action::Resume);
+            let offer = format!("{key} brings back the last session");
+            ui.status.show(match &ui.status.line {
+                Some(before) => format!("{offer}; {before}"),
+                None => format!("{offer} ({title})"),
+            });
+        }
+        let warnings = folder.map(|folder| folder.skip_warnings(last_session.as_ref()));
+        Self {
+            skip_warning: warnings.unwrap_or_default().into_iter().next(),
+            last_session,
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn resume(&mut self, actor: &ActorHandle) -> Result<(), Refusal> {
+        let session = self.last_session.as_ref().ok_or(Refusal::NothingToResume)?;
+        let (run, file) = session
+            .open()
+            .map_err(|why| format!("the session cannot be resumed: {why}"))?;
+        let run = Arc::new(run);
+        self.resuming = Some(Arc::clone(&run));
+        actor.resume(run, file);
+        Ok(())
+    }
+
+    /// Passes a snapshot to the UI, and records the UI's state if it has changed.
+    ///
+    /// Does nothing while a session is being replayed, because the actor is still restoring the
+    /// class.
+    pub(crate) fn on_snapshot(&mut self, ui: &mut Ui, snapshot: &Snapshot, actor: &ActorHandle) {
+        if self.resuming.is_some() && snapshot.replay_status.is_some() {
+            return;
+        }
+        if let Some(run) = self.resuming.take()
+            && Arc::ptr_eq(&run.scenario, &snapshot.scenario)
+        {
+            self.last_session = None;
+            self.kept = None;
+            restore(ui, &run);
+            if let Some(warning) = self.skip_warning.take() {
+                ui.status
+                    .warn(format!("this is an older session, because {warning}"));
+            }
+        }
+        ui.on_snapshot(snapshot);
+        if let Some(failure) = &snapshot.journal_failure
+            && self.warned.as_ref() != Some(failure)
+        {
+            ui.status.warn(failure.to_string());
+        }
+        self.warned.clone_from(&snapshot.journal_failure);
+        let state = ScreenState {
+            preset: ui.preset.clone(),
+            course: Arc::clone(&ui.options.course),
+            question: ui.question.clone(),
+            vote_log: ui.vote_log.clone(),
+        };
+        if self.kept.as_ref() != Some(&state) {
+            actor.keep_state(StatePart::Screen, &state);
+            self.kept = Some(state);
+        }
+    }
+}
+
+fn restore(ui: &mut Ui, run: &SavedRun) {
+    ui.reset_screen();
+    if let Some(ScreenState {
+        preset,
+        course,
+        question,
+        vote_log,
+    }) = run.state(StatePart::Screen)
+    {
+        ui.preset = preset;
+        ui.options.course = course;
+        ui.question = question;
+        ui.vote_log = vote_log;
+    }
+    if ui.question.is_open() {
+        ui.overlay = Overlay::Question;
+    }
+    if let Some(warning) = run.damage_warning() {
+        ui.status.warn(warning);
+    }
+}

@@ -1,0 +1,274 @@
+//! Saves sessions, votes, homework, screenshots and recordings in the working directory. It
+//! overwrites no file except that of the open homework.
+
+use std::{
+    fs::{self, File},
+    io::{self, ErrorKind, Write},
+    path::Path,
+};
+
+use laggard_lab::{JOURNAL_ENDING, Snapshot, encode_journal, encode_session};
+use laggard_practice::SheetError;
+use laggard_preset::io::describe_io_error;
+use laggard_support::files::{WriteMode, write_whole_file};
+use laggard_term::{
+    cast::{AsciicastVersion, AsciicastWriter},
+    input::now,
+    svg,
+};
+use ratatui::layout::Size;
+use tokio::time::Instant;
+
+use crate::tui::{
+    frame::still::render_for_export,
+    state::{Assignment, Ui, VoteLog},
+};
+
+/// The reason why a file was not saved, or why a recording ended.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SaveError {
+    #[error("nothing is saved: {reason}")]
+    CommandsUnavailable { reason: String },
+    #[error("there are no votes to save; let the class vote and reveal the answer first")]
+    NoVotes,
+    #[error("not saved: {} ({name})", describe_io_error(.source))]
+    NotWritten { name: String, source: io::Error },
+    #[error("not saved, because {name} has changed: {source}; move it away and type :save")]
+    OtherHomework { name: String, source: SheetError },
+    #[error("there are too many files named {stem} here already")]
+    NoFreeName { stem: String },
+    #[error("nothing was recorded: {}", describe_io_error(.source))]
+    NothingRecorded { source: io::Error },
+    #[error("the recording ended: {} ({name} plays up to here)", describe_io_error(.source))]
+    RecordingCutShort { name: String, source: io::Error },
+    #[error("the recording ended: {} (the last line of {name} is torn)", describe_io_error(.source))]
+    RecordingTorn { name: String, source: io::Error },
+}
+
+/// Saves the screen as SVG. Returns the confirmation for the user.
+pub(crate) fn screenshot(
+    size: Size,
+    ui: &mut Ui,
+    snapshot: &Snapshot,
+) -> Result<String, SaveError> {
+    let at = snapshot.view.position.time;
+    let title = format!("laggard: {} at {at}", snapshot.scenario.title);
+    let buffer = render_for_export(ui, &snapshot.clone().without_future(), size);
+    let picture = svg::svg(&buffer, ui.theme.kind, &title);
+    let stem = format!("laggard-{}-{at}", file_stem(&snapshot.scenario.title));
+    let (name, _) = write_new(&stem, "svg", picture.as_bytes())?;
+    Ok(format!("saved {name}"))
+}
+
+/// Saves the session up to the playhead as a preset, or as a journal if no preset can express it.
+/// Returns the confirmation for the user.
+pub(crate) fn session(snapshot: &Snapshot) -> Result<String, SaveError> {
+    let log = snapshot
+        .commands_so_far()
+        .map_err(|why| SaveError::CommandsUnavailable {
+            reason: why.to_string(),
+        })?;
+    let scenario = &snapshot.scenario;
+    let end = snapshot.view.position;
+    let (ending, text) = match encode_session(scenario, snapshot.seed, log, end) {
+        Ok(preset) => ("yaml", preset),
+        Err(_) => (
+            JOURNAL_ENDING,
+            encode_journal(scenario, snapshot.seed, log, end),
+        ),
+    };
+    let stem = format!("laggard-{}", file_stem(&scenario.title));
+    let (name, _) = write_new(&stem, ending, text.as_bytes())?;
+    Ok(format!("saved {name}; `laggard {name}` does it all again"))
+}
+
+/// Saves the finished votes as CSV. Returns the confirmation for the user.
+pub(crate) fn votes(log: &VoteLog) -> Result<String, SaveError> {
+    if log.is_empty() {
+        return Err(SaveError::NoVotes);
+    }
+    let (name, _) = write_new("laggard-votes", "csv", log.to_csv().as_bytes())?;
+    Ok(format!("saved {name}"))
+}
+
+/// Writes the answers so far to the homework's working file.
+pub(crate) fn answers(assignment: &mut Assignment) -> Result<(), SaveError> {
+    let name = assignment.file.clone();
+    if let Err(source) = assignment.read_file() {
+        return Err(SaveError::OtherHomework { name, source });
+    }
+    let path = assignment.working_file();
+    let text = assignment.homework.to_yaml();
+    let written = if cfg!(feature = "native") {
+        write_whole_file(&path, &text, WriteMode::Replace)
+    } else {
+        // The web page takes a file under the name that it has when it is closed.
+        fs::write(path, text)
+    };
+    written.map_err(|source| SaveError::NotWritten { name, source })?;
+    assignment.saved = Some(assignment.homework.answers.clone());
+    Ok(())
+}
+
+/// Writes the file that the student hands in. Returns the confirmation for the user.
+pub(crate) fn homework(assignment: &mut Assignment) -> Result<String, SaveError> {
+    answers(assignment)?;
+    let name = assignment.file.clone();
+    if assignment.working_file() != Path::new(&name)
+        && let Err(source) = fs::write(&name, assignment.homework.to_yaml())
+    {
+        return Err(SaveError::NotWritten { name, source });
+    }
+    Ok(format!("saved {name}"))
+}
+
+/// An asciicast file that is being recorded. Each frame is written to it immediately.
+#[derive(Debug)]
+pub(crate) struct ScreenRecording {
+    pub(crate) name: String,
+    file: File,
+    /// The number of bytes in the lines that were written completely.
+    complete_length: u64,
+    header_length: u64,
+    cast: AsciicastWriter,
+    began: Instant,
+    /// The sentence of the script that the last marker was written for.
+    last_marker: Option<String>,
+}
+
+impl ScreenRecording {
+    /// Creates the file and writes its header. The first frame must then cover the whole screen.
+    pub(crate) fn start(
+        size: Size,
+        version: AsciicastVersion,
+        snapshot: &Snapshot,
+    ) -> Result<Self, SaveError> {
+        let title = &snapshot.scenario.title;
+        let cast = AsciicastWriter::new(version);
+        let header = cast.header(size, title);
+        let stem = format!("laggard-{}", file_stem(title));
+        let (name, file) = write_new(&stem, "cast", header.as_bytes())?;
+        let header_length = header.len() as u64;
+        Ok(Self {
+            name,
+            file,
+            complete_length: header_length,
+            header_length,
+            cast,
+            began: now(),
+            last_marker: None,
+        })
+    }
+
+    /// Records the bytes that were sent to the terminal, and a marker if the script has a new
+    /// sentence.
+    pub(crate) fn write_frame(
+        &mut self,
+        bytes: &[u8],
+        snapshot: &Snapshot,
+    ) -> Result<(), SaveError> {
+        let at = now() - self.began;
+        let text = snapshot
+            .script
+            .said
+            .as_ref()
+            .map(|said| said.text().to_owned());
+        let mut lines = self.cast.output(at, bytes);
+        if self.last_marker != text
+            && let Some(text) = &text
+        {
+            lines += &self.cast.marker(at, text);
+        }
+        self.last_marker = text;
+        self.write(&lines)
+    }
+
+    pub(crate) fn write_resize(&mut self, size: Size) -> Result<(), SaveError> {
+        let line = self.cast.resized(now() - self.began, size);
+        self.write(&line)
+    }
+
+    /// Ends the recording. Returns the confirmation for the user.
+    pub(crate) fn finish(mut self, size: Size) -> Result<String, SaveError> {
+        let line = self.cast.end(now() - self.began, size);
+        self.write(&line)?;
+        Ok(format!("recorded {}", self.name))
+    }
+
+    /// Appends `lines`. After an error the file is cut back to its last complete line, so that it
+    /// still plays, or removed if it has no frame yet.
+    fn write(&mut self, lines: &str) -> Result<(), SaveError> {
+        let Err(source) = self.file.write_all(lines.as_bytes()) else {
+            self.complete_length += lines.len() as u64;
+            return Ok(());
+        };
+        let name = self.name.clone();
+        if self.complete_length == self.header_length {
+            let _ = fs::remove_file(name);
+            return Err(SaveError::NothingRecorded { source });
+        }
+        Err(match self.file.set_len(self.complete_length) {
+            Ok(()) => SaveError::RecordingCutShort { name, source },
+            Err(_) => SaveError::RecordingTorn { name, source },
+        })
+    }
+}
+
+/// Turns a title into a file name: `Seat 12A is sold twice!` becomes `seat-12a-is-sold-twice`.
+fn file_stem(title: &str) -> String {
+    let words = title
+        .split(|c: char| !c.is_ascii_alphanumeric())
+        .filter(|word| !word.is_empty());
+    let name = words.collect::<Vec<_>>().join("-").to_ascii_lowercase();
+    if name.is_empty() {
+        "run".into()
+    } else {
+        name.chars().take(40).collect()
+    }
+}
+
+/// Writes a new file named `stem.ending`, or `stem-2.ending` and so on if that name is taken.
+/// Returns the name and the open file.
+fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), SaveError> {
+    for number in 1..1_000_u32 {
+        let name = if number == 1 {
+            format!("{stem}.{ending}")
+        } else {
+            format!("{stem}-{number}.{ending}")
+        };
+        match create_with(&name, bytes) {
+            Ok(file) => return Ok((name, file)),
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+            Err(source) => return Err(SaveError::NotWritten { name, source }),
+        }
+    }
+    Err(SaveError::NoFreeName {
+        stem: stem.to_owned(),
+    })
+}
+
+/// Creates a file that holds `bytes`. If writing fails, the file is removed again.
+fn create_with(name: &str, bytes: &[u8]) -> io::Result<File> {
+    let mut file = File::create_new(name)?;
+    if let Err(error) = file.write_all(bytes) {
+        drop(file);
+        let _ = fs::remove_file(name);
+        return Err(error);
+    }
+    Ok(file)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn titles_become_names_of_files() {
+        assert_eq!(
+            file_stem("Seat 12A is sold twice!"),
+            "seat-12a-is-sold-twice"
+        );
+        assert_eq!(file_stem("../../etc/passwd"), "etc-passwd");
+        assert_eq!(file_stem("千代田"), "run");
+    }
+}

@@ -1,0 +1,168 @@
+//! However an editor saves the file, the watcher neither loses the run nor shows a false error.
+
+use std::path::PathBuf;
+
+use laggard_lab::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction};
+use ratatui::{buffer::Buffer, layout::Rect};
+
+use super::*;
+use crate::tui::{frame::draw::present, keys::Action};
+
+const PRESET: &str = "title: T\nscript:\n  - say: One.\n  - say: Two.\n  - predict: Three?\n    choices: {a: OK, b: refused}\n  \
+                     - {write: {key: x, value: 1}, answer: a}\n";
+
+struct WatchedScreen {
+    path: PathBuf,
+    watcher: PresetWatcher,
+    ui: Ui,
+    laboratory: Laboratory,
+    reloads: usize,
+}
+
+impl WatchedScreen {
+    /// Opens [`PRESET`] from a file named after `test`, and plays it to the given sentence.
+    fn at(sentence: usize, test: &str) -> Self {
+        let path =
+            std::env::temp_dir().join(format!("laggard-watch-{test}-{}.yaml", std::process::id()));
+        fs::write(&path, PRESET).expect("a file");
+        let name = path.display().to_string();
+        let start = LaboratoryOptions {
+            seed: Seed(1),
+            first_stale_read: StaleReadAction::Ignore,
+            clock: ClockState::Stopped,
+        };
+        let mut laboratory =
+            Laboratory::new(Arc::new(find_preset(&name).expect("a preset")), start);
+        for _ in 0..sentence {
+            drop(laboratory.handle(LaboratoryRequest::NextSentence));
+        }
+        let ui = Ui::default().with_preset(&name);
+        let mut screen = Self {
+            path,
+            watcher: PresetWatcher::new(vec![name], None),
+            ui,
+            laboratory,
+            reloads: 0,
+        };
+        screen.poll(3);
+        screen
+    }
+
+    fn save(&mut self, text: &str, polls: u32) {
+        fs::write(&self.path, text).expect("a file");
+        self.poll(polls);
+    }
+
+    fn poll(&mut self, polls: u32) {
+        for _ in 0..polls {
+            let snapshot = self.follow();
+            if let Some(WatchEvent::Reload(request)) = self.watcher.poll(&mut self.ui, &snapshot) {
+                self.reloads += 1;
+                drop(self.laboratory.handle(request));
+            }
+        }
+        self.follow();
+    }
+
+    fn follow(&mut self) -> Snapshot {
+        let snapshot = self.laboratory.snapshot();
+        self.watcher.on_snapshot(&mut self.ui, &snapshot);
+        self.ui.on_snapshot(&snapshot);
+        snapshot
+    }
+
+    fn text(&mut self, width: u16, height: u16) -> String {
+        let snapshot = self.follow();
+        let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
+        present(&mut self.ui, &snapshot, &mut buffer);
+        buffer
+            .content
+            .iter()
+            .map(ratatui::buffer::Cell::symbol)
+            .collect()
+    }
+
+    fn has_mistake(&self) -> bool {
+        matches!(self.ui.watch_notice, Some(WatchNotice::Mistake(_)))
+    }
+}
+
+impl Drop for WatchedScreen {
+    fn drop(&mut self) {
+        let _ = fs::remove_file(&self.path);
+    }
+}
+
+#[test]
+fn a_file_that_is_written_slowly_counts_once_it_is_whole() {
+    let mut screen = WatchedScreen::at(2, "slowly");
+    let text = PRESET.replace("Two.", "Second.");
+    fs::remove_file(&screen.path).expect("a file");
+    screen.poll(PATIENT_POLLS);
+    for length in 0..PRESET.len() {
+        screen.save(&text[..length], PATIENT_POLLS);
+        assert_eq!(
+            (screen.reloads, &screen.ui.watch_notice),
+            (0, &None),
+            "after {length} bytes"
+        );
+    }
+    screen.save(&text, 2);
+    assert!(screen.text(80, 24).contains("Second."));
+    screen.save(&text, 2 * PATIENT_POLLS);
+    assert_eq!(screen.reloads, 1);
+}
+
+#[test]
+fn a_file_that_stays_shorter_or_missing_counts_after_all() {
+    let mut screen = WatchedScreen::at(2, "shorter");
+    screen.save("title: T\nscript:\n  - say: One.\n", PATIENT_POLLS + 1);
+    assert_eq!(screen.reloads, 1);
+    fs::remove_file(&screen.path).expect("a file");
+    screen.poll(PATIENT_POLLS + 1);
+    assert!(screen.has_mistake() && screen.text(80, 24).contains("One."));
+}
+
+#[test]
+fn a_mistake_stays_until_the_file_is_good_and_fits_every_screen() {
+    let mut screen = WatchedScreen::at(3, "mistake");
+    screen.save(&PRESET.replace("say:", "sey:"), PATIENT_POLLS + 1);
+    let snapshot = screen.follow();
+    for (width, height) in [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)] {
+        assert!(
+            screen.text(width, height).contains("`sey`"),
+            "{width}x{height}"
+        );
+    }
+    screen.ui.on_action(Action::Close, &snapshot);
+    assert!(screen.has_mistake());
+    screen.save(PRESET, 2);
+    assert_eq!((screen.reloads, &screen.ui.watch_notice), (0, &None));
+}
+
+#[test]
+fn an_open_question_gets_its_new_words_and_problems_can_be_closed() {
+    let mut screen = WatchedScreen::at(3, "question");
+    screen.save(
+        &PRESET
+            .replace("Three?", "Third?")
+            .replace("say: Two.", "restart: a"),
+        2,
+    );
+    assert!(screen.text(80, 24).contains("Third?"));
+    assert!(
+        matches!(&screen.ui.watch_notice, Some(WatchNotice::Problems(problems)) if problems.len() == 1)
+    );
+    let snapshot = screen.follow();
+    screen.ui.on_action(Action::Close, &snapshot);
+    screen.poll(2 * PATIENT_POLLS);
+    assert_eq!(screen.ui.watch_notice, None);
+}
+
+#[test]
+fn another_open_preset_is_left_alone() {
+    let mut screen = WatchedScreen::at(1, "other");
+    screen.ui.preset = Some("quorum".into());
+    screen.save(&PRESET.replace("One.", "First."), 2 * PATIENT_POLLS);
+    assert_eq!(screen.reloads, 0);
+}

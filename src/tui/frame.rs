@@ -1,0 +1,22 @@
+//! One frame of the laboratory. [`draw`] divides it among these parts, from the top down:
+//!
+//! ```text
+//! header     the title, the clock and the rules of the cluster
+//!            the current view, which is a widget of laggard-widgets, or a panel
+//! footer     caption   what has just happened, with a tip from the coach
+//!            notice    the response to the last key
+//!            tab_bar   the names of the views
+//! key_line   the keys that are useful now, which the coach chooses too
+//! ```
+//!
+//! `still` draws the same frame without keys and tips, for a file or the clipboard.
+
+pub(super) mod caption;
+pub(super) mod coach;
+pub mod draw;
+mod footer;
+pub(super) mod header;
+pub(super) mod key_line;
+mod notice;
+pub(crate) mod still;
+mod tab_bar;

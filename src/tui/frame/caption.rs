@@ -1,0 +1,269 @@
+//! The caption: a bold lead that says what has just happened, then what follows or what to try
+//! next.
+//!
+//! The caption shows the sentence or the goal of a lesson, or else the latest event of the run. The
+//! response to a key is not a caption, but a notice below it.
+
+use std::slice::from_ref;
+
+use laggard_lab::{
+    GoalAttempt, GoalProgress, PauseKind, Snapshot,
+    caption::CaptionKind,
+    sentences::{self, Headline, split_first_sentence},
+};
+use laggard_run::script::LessonPrompt;
+use laggard_term::theme::{ColourRole, Styles};
+use laggard_widgets::flow::flow;
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    text::Line,
+    widgets::{Paragraph, Widget},
+};
+
+use super::{coach, notice};
+use crate::tui::state::Ui;
+
+/// The rows that are kept for a caption, even if it needs fewer.
+const MIN_HEIGHT: u16 = 2;
+/// The minimum height on a screen narrower than [`NARROW_WIDTH`], where most captions wrap.
+const MIN_NARROW_HEIGHT: u16 = 4;
+const NARROW_WIDTH: u16 = 58;
+
+#[derive(Debug, Clone)]
+pub(crate) struct Caption<'a> {
+    styles: Styles<'a>,
+    pub(crate) headline: Headline,
+    /// True if the lead reports a fault.
+    is_trouble: bool,
+    /// What to try next. It is left out if it would need an extra row.
+    pub(crate) advice: Option<String>,
+}
+
+impl<'a> Caption<'a> {
+    /// Returns the caption of the interactive screen. An exported frame uses [`Self::of_snapshot`]
+    /// instead.
+    pub(crate) fn new(ui: &'a Ui, snapshot: &Snapshot) -> Self {
+        let styles = ui.styles();
+        if ui.is_export {
+            return Self::of_snapshot(snapshot, styles);
+        }
+        if let Some(replay) = &snapshot.replay_status {
+            return Self::plain(styles, replay, "Any key stops it.");
+        }
+        if let Some(caption) = Self::of_picked_link(ui, snapshot) {
+            return caption;
+        }
+        if let Some(headline) = lesson_headline(ui, snapshot) {
+            return Self::of_headline(styles, headline);
+        }
+        if let Some(finding) = notice::finding(ui, snapshot) {
+            return Self::of_headline(styles, finding);
+        }
+
+        let latest = snapshot.caption();
+        let advice = advice(ui, snapshot, latest.kind);
+        let mut headline = Headline::from(latest);
+        if snapshot.comparison.is_some() {
+            headline.lead = format!("This run: {}", headline.lead);
+        }
+
+        Self {
+            advice,
+            ..Self::of_headline(styles, headline)
+        }
+    }
+
+    /// Returns the state of the picked link, unless an anomaly has happened since the last key.
+    fn of_picked_link(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
+        let link = ui.selection.link?;
+        if ui.status.has_newer_event(snapshot) && snapshot.caption().kind.is_trouble() {
+            return None;
+        }
+        let headline = snapshot.caption_of_link(link.from, link.to).into();
+        let has_choice = ui.awaits_link_end() && snapshot.view.replicas.len() > 2;
+        Some(Self {
+            advice: has_choice.then(|| "Press a replica's number to choose the other end.".into()),
+            ..Self::of_headline(ui.styles(), headline)
+        })
+    }
+
+    /// Returns the script's explanation of the answer to a question, once the script has reached
+    /// it.
+    pub(crate) fn of_answer(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
+        if !matches!(snapshot.script.said, Some(LessonPrompt::Text(_))) {
+            return None;
+        }
+        let headline = lesson_headline(ui, snapshot)?;
+        Some(Self::of_headline(ui.styles(), headline))
+    }
+
+    /// Returns the sentence of the script, or else the latest event of the run. It mentions no
+    /// keys.
+    pub(crate) fn of_snapshot(snapshot: &Snapshot, styles: Styles<'a>) -> Self {
+        let headline = match &snapshot.script.said {
+            Some(said) => split_first_sentence(said.text()),
+            None => snapshot.caption().into(),
+        };
+        Self::of_headline(styles, headline)
+    }
+
+    pub(crate) fn of_headline(styles: Styles<'a>, headline: Headline) -> Self {
+        Self {
+            styles,
+            headline,
+            is_trouble: false,
+            advice: None,
+        }
+    }
+
+    pub(crate) fn plain(
+        styles: Styles<'a>,
+        lead: impl Into<String>,
+        rest: impl Into<String>,
+    ) -> Self {
+        Self::of_headline(
+            styles,
+            Headline {
+                lead: lead.into(),
+                rest: rest.into(),
+            },
+        )
+    }
+
+    /// Returns the caption with its lead marked as a fault.
+    #[cfg(all(feature = "native", unix))]
+    pub(crate) fn into_trouble(mut self) -> Self {
+        self.is_trouble = true;
+        self
+    }
+
+    pub(crate) fn lines(&self, width: u16) -> Vec<Line<'static>> {
+        let styles = self.styles;
+        let lead = if self.is_trouble {
+            styles.span(format!("× {}", self.headline.lead), ColourRole::Trouble)
+        } else {
+            styles.span(&self.headline.lead, ColourRole::Title)
+        };
+        let rest = styles.span(&self.headline.rest, ColourRole::Text);
+        // A lead without a full stop needs one if a sentence follows in its row.
+        let mut closed_lead = lead.clone();
+        if !self.headline.rest.is_empty() && !lead.content.ends_with(['.', '?', '!', ':', '…']) {
+            closed_lead.content.to_mut().push('.');
+        }
+        let rows = usize::from(min_height(width));
+        let paragraphs = |paragraphs: &[&[_]]| -> Vec<Line<'static>> {
+            paragraphs
+                .iter()
+                .flat_map(|spans| flow(spans, width))
+                .collect()
+        };
+
+        // The layouts in the order of preference. The first that fits is taken, or else the last.
+        let mut layouts = Vec::new();
+        if let Some(advice) = &self.advice {
+            let advice = styles.span(advice, ColourRole::Text);
+            layouts.push(paragraphs(&[
+                from_ref(&lead),
+                &[rest.clone(), advice.clone()],
+            ]));
+            layouts.push(paragraphs(&[
+                &[closed_lead.clone(), rest.clone()],
+                &[advice],
+            ]));
+        }
+        layouts.push(paragraphs(&[from_ref(&lead), from_ref(&rest)]));
+        let fitting = layouts.into_iter().find(|lines| lines.len() <= rows);
+        fitting.unwrap_or_else(|| paragraphs(&[&[closed_lead, rest]]))
+    }
+}
+
+impl Widget for &Caption<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let mut lines = self.lines(area.width);
+        if lines.len() > usize::from(area.height) {
+            lines.truncate(usize::from(area.height));
+            if let Some(last) = lines.last_mut() {
+                last.push_span("…");
+            }
+        }
+        Paragraph::new(lines).render(area, buffer);
+    }
+}
+
+pub(crate) fn min_height(width: u16) -> u16 {
+    if width < NARROW_WIDTH {
+        MIN_NARROW_HEIGHT
+    } else {
+        MIN_HEIGHT
+    }
+}
+
+/// Returns the sentence that suggests what to try next.
+fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
+    if let Some(server) = &ui.options.server {
+        return Some(format!("Serving {}", server.join_url(0)));
+    }
+    if let Some(condition) = &snapshot.run_until
+        && snapshot.is_running()
+    {
+        return Some(format!("Running until {condition}."));
+    }
+    // After an anomaly the caption needs its rows for the cause, and the key line offers the
+    // explanation.
+    if latest.is_anomaly() || matches!(latest, CaptionKind::Busy { .. }) {
+        return None;
+    }
+    let advice = coach::advice(ui, snapshot)?;
+    if let Some(PauseKind::Hold { left }) = snapshot.pause() {
+        return Some(format!("The clock waits {} s. {advice}", left.as_secs()));
+    }
+    Some(advice)
+}
+
+/// Returns the goal of a lesson, or what the script said last.
+fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
+    if let Some(attempt) = &snapshot.goal_attempt {
+        return Some(goal_headline(attempt, ui));
+    }
+    let script = &snapshot.script;
+    let quoted = |lead: &str, text: &str| Headline {
+        lead: lead.into(),
+        rest: format!("The script says: {text}"),
+    };
+    Some(match (script.said.as_ref()?, &script.claim_result) {
+        (LessonPrompt::Text(text), _) if script.changed_by_user => {
+            quoted("You changed this run.", text)
+        }
+        (LessonPrompt::Text(text), Some(claim)) if !claim.holds => {
+            quoted("This run differs from the script.", text)
+        }
+        (said, _) => split_first_sentence(said.text()),
+    })
+}
+
+fn goal_headline(attempt: &GoalAttempt, ui: &Ui) -> Headline {
+    let goal = &attempt.goal;
+    let left = match attempt.progress() {
+        GoalProgress::Reached(needed) => {
+            return sentences::goal_reached(needed, goal.actions);
+        }
+        GoalProgress::ActionsLeft(left) => left,
+        GoalProgress::NeedsTime | GoalProgress::Missed => 0,
+    };
+
+    let hint = ui.hint.checked_sub(1).and_then(|hint| goal.hints.get(hint));
+    let mut headline = match (hint, attempt.progress()) {
+        (Some(hint), _) => {
+            let Headline { lead, rest } = split_first_sentence(hint);
+            Headline::new(format!("A hint: {lead}"), rest)
+        }
+        (None, GoalProgress::NeedsTime) => sentences::goal_needs_time(),
+        (None, GoalProgress::Missed) => Headline::new(sentences::GOAL_MISSED, ""),
+        (None, _) => split_first_sentence(&goal.text),
+    };
+    if left > 0 {
+        headline.rest = format!("{} {}", headline.rest, sentences::actions_left_text(left));
+    }
+    headline
+}

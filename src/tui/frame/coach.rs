@@ -1,0 +1,269 @@
+//! Chooses what the user could try next, for the caption and the key line.
+//!
+//! A user who follows the advice in a new cluster presses these keys:
+//!
+//! ```text
+//! w ─► read elsewhere ─► a stale read stops the clock ─► e ─► g ─► p ─► w on both sides
+//!   ─► P ─► g ─► a write is lost ─► , ─► a command in the past ─► B
+//! ```
+
+mod advice;
+mod partition;
+mod replication;
+mod sql;
+
+use laggard_explain::{EventCategory, diagnosis::RepairPlan};
+use laggard_lab::Snapshot;
+use laggard_run::check::Loss;
+use laggard_sim::{NodeId, action::KeyOperation, data::CrdtUpdate};
+use laggard_support::text::{clip, pluralize};
+use laggard_widgets::{
+    members::{present_replicas, waits_for_copy},
+    sql_status::SqlStatus,
+};
+
+use self::advice::{Advice, NAME_WIDTH, clip_name, name, repair, run_until_converged};
+use crate::tui::{
+    keys::Action,
+    state::{SidePanel, Ui, next_write},
+};
+/// Returns advice about one topic, or `None` if the topic does not apply at this moment.
+type Topic = fn(&Ui, &Snapshot) -> Option<Advice>;
+
+/// The topics, the most urgent first.
+const TOPICS: [Topic; 11] = [
+    about_stale_read,
+    about_script,
+    about_outage,
+    about_route,
+    sql::about_sql,
+    replication::about_primary,
+    replication::about_regions,
+    partition::about_partitions,
+    about_failure,
+    about_beliefs,
+    about_divergence,
+];
+
+/// Returns the advice as a sentence, or `None` if the user should only wait.
+pub(crate) fn advice(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    Some(choose_advice(ui, snapshot)?.text(snapshot))
+}
+
+fn is_applying(snapshot: &Snapshot) -> bool {
+    SqlStatus::all(snapshot).any(SqlStatus::is_applying)
+}
+
+/// Returns the action that the advice names, or `None` if another replica must be selected first.
+pub(crate) fn advised_action(ui: &Ui, snapshot: &Snapshot) -> Option<Action> {
+    let advice = choose_advice(ui, snapshot)?;
+    advice.select.is_none().then_some(advice.action)
+}
+
+fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    if ui.exercise.is_active() {
+        return None;
+    }
+    if let Some(lesson) = &snapshot.scenario.lesson
+        && is_before_script(snapshot)
+    {
+        let length = pluralize(u64::from(lesson.minutes), "minute");
+        let purpose = format!("begin the lesson, which takes {length}");
+        return Some(Advice::new(Action::TellOn, purpose));
+    }
+    if snapshot.is_in_past() {
+        return Some(Advice::new(
+            Action::Write,
+            "write in the past, which begins a branch",
+        ));
+    }
+    let mut advice = TOPICS
+        .iter()
+        .find_map(|topic| topic(ui, snapshot))
+        .unwrap_or_else(|| about_agreement(ui, snapshot));
+    // Do not ask the user to select a replica that is already selected.
+    advice.select.take_if(|node| *node == ui.selection.replica);
+    (!is_under_way(&advice, ui, snapshot)).then_some(advice)
+}
+
+/// Returns true if the advice asks the selected client for an operation, while that client still
+/// waits for its last one.
+fn is_under_way(advice: &Advice, ui: &Ui, snapshot: &Snapshot) -> bool {
+    let stays_on_side = advice
+        .select
+        .is_none_or(|node| snapshot.share_side(node, ui.selection.replica));
+    matches!(advice.action, Action::Write | Action::Read)
+        && stays_on_side
+        && snapshot.run.simulation().is_waiting(ui.selection.client)
+}
+
+/// Suggests the explanation while a stale read is the newest event.
+fn about_stale_read(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    let is_newest = snapshot
+        .events
+        .first()
+        .is_some_and(|event| event.category == EventCategory::StaleRead);
+    let is_stale = snapshot.is_stale(ui.selection.replica);
+    let is_open = ui.side_panel == SidePanel::Explanation;
+    let applies = !snapshot.is_running() && is_newest && is_stale && !is_open;
+    applies.then(|| Advice::new(Action::Explain, "see why that read was stale"))
+}
+
+/// Suggests the next step of a script that has begun.
+fn about_script(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    is_within_script(snapshot).then(|| Advice::new(Action::TellOn, "continue the script"))
+}
+
+/// Returns true if the preset has a script, and nothing has happened yet.
+pub(crate) fn is_before_script(snapshot: &Snapshot) -> bool {
+    snapshot.script.next == 0 && snapshot.script.steps > 0 && snapshot.events.is_empty()
+}
+
+/// Returns true if the script has begun and has steps left.
+pub(crate) fn is_within_script(snapshot: &Snapshot) -> bool {
+    snapshot.script.next > 0 && snapshot.script.upcoming.is_some()
+}
+
+/// Suggests bringing the selected replica back up.
+fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    let recovery = snapshot.run.simulation().recovery(ui.selection.replica)?;
+    Some(repair(&recovery, snapshot))
+}
+
+/// Suggests a read while the client's route, rather than the selection, chooses the replica.
+fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    let client = snapshot.view.clients.get(ui.selection.client.index())?;
+    ui.selection.is_routed.then(|| {
+        let client = clip_name(&client.name);
+        Advice::new(
+            Action::Read,
+            format!("read at the next replica on the route of {client}"),
+        )
+    })
+}
+
+/// Suggests bringing a replica back up if the last operation has failed, because the next one would
+/// fail too.
+fn about_failure(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    let answer = snapshot.operations.operations.last()?.answer.as_ref()?;
+    if answer.is_ok() {
+        return None;
+    }
+    let simulation = snapshot.run.simulation();
+    let mut replicas = present_replicas(snapshot).into_iter();
+    let recovery = replicas.find_map(|node| simulation.recovery(node))?;
+    Some(repair(&recovery, snapshot))
+}
+
+/// Suggests inspecting a replica that wrongly believes another to be down, although there is no
+/// partition.
+fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    if !snapshot.view.partitions.is_empty() || ui.side_panel == SidePanel::Inspector {
+        return None;
+    }
+    let is_up = |node: &NodeId| snapshot.is_up(*node) && !waits_for_copy(snapshot, *node);
+    snapshot.node_ids().filter(is_up).find_map(|observer| {
+        let believed_down = &snapshot.replica(observer).believes_down;
+        let suspect = believed_down.iter().copied().find(is_up)?;
+        let purpose = format!(
+            "see that {} wrongly believes {} is down",
+            name(snapshot, observer),
+            name(snapshot, suspect)
+        );
+        Some(Advice::new(Action::Inspect, purpose).at(observer))
+    })
+}
+
+/// Returns the advice for replicas that differ although there is no partition.
+fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    if snapshot.convergence.converged() {
+        return None;
+    }
+    if let Some(RepairPlan::Commands(commands, _)) = &snapshot.convergence_plan {
+        return commands.first().map(|command| repair(command, snapshot));
+    }
+
+    let is_stale = |node: &NodeId| snapshot.is_stale(*node) && !waits_for_copy(snapshot, *node);
+    let is_moving = snapshot
+        .view
+        .messages
+        .iter()
+        .any(|message| message.held_since().is_none())
+        || is_applying(snapshot);
+    let stale = std::iter::once(ui.selection.replica)
+        .chain(snapshot.node_ids())
+        .find(is_stale);
+    if is_moving
+        && snapshot.tally.reads == 0
+        && let Some(node) = stale
+    {
+        let purpose = format!("read at {} before it catches up", name(snapshot, node));
+        return Some(Advice::new(Action::Read, purpose).at(node));
+    }
+
+    if matches!(snapshot.convergence_plan, Some(RepairPlan::Nothing)) {
+        let purpose = "write again; nothing else that was tried makes them agree";
+        return Some(Advice::new(Action::Write, purpose));
+    }
+    Some(run_until_converged())
+}
+
+/// Returns the advice for a cluster in which all replicas agree and there is no partition.
+fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Advice {
+    let selected = name(snapshot, ui.selection.replica);
+    let tally = &snapshot.tally;
+    let is_alone = snapshot.view.replicas.len() == 1;
+    let is_worth_reading = tally.reads == 0 || tally.writes > 0;
+    if !snapshot.run.branches().is_empty() {
+        Advice::new(Action::Branches, "return to the branch that you left")
+    } else if let Some(loss) = snapshot.losses.last() {
+        let value = lost_value(snapshot, loss);
+        Advice::new(
+            Action::StepBack,
+            format!("step back and see how {value} was lost"),
+        )
+    } else if snapshot.has_cache() && is_alone && is_worth_reading {
+        Advice::new(Action::Read, "read through the cache")
+    } else if tally.writes == 0 {
+        let write = next_write_text(snapshot);
+        Advice::new(Action::Write, format!("{write} at {selected}"))
+    } else if is_alone {
+        Advice::new(
+            Action::Write,
+            "write again; one replica alone never disagrees",
+        )
+    } else if tally.partition == 0 && snapshot.view.settings.sql().is_some() {
+        let purpose = format!("cut {selected} off, then write and watch its lag");
+        Advice::new(Action::Isolate, purpose)
+    } else if tally.partition == 0 {
+        let purpose = format!("cut {selected} off, then write on both sides");
+        Advice::new(Action::Isolate, purpose)
+    } else if snapshot.is_running() {
+        Advice::new(
+            Action::Crash,
+            format!("crash {selected}, then write elsewhere"),
+        )
+    } else {
+        Advice::new(Action::PauseOrRun, "let time run")
+    }
+}
+
+/// Returns words such as `write green` or `add 1`.
+fn next_write_text(snapshot: &Snapshot) -> String {
+    match next_write(snapshot) {
+        KeyOperation::Write { value, .. } => format!("write {}", clip_name(&value.to_string())),
+        KeyOperation::Update(CrdtUpdate::Increment(amount)) => format!("add {amount}"),
+        KeyOperation::Update(update) => clip_name(&update.to_string()),
+        KeyOperation::Read => "read".to_owned(),
+    }
+}
+
+/// Returns a lost value, with its key unless that is the shown key.
+fn lost_value(snapshot: &Snapshot, loss: &Loss) -> String {
+    let value = clip(&loss.value, NAME_WIDTH, "~");
+    if loss.key == snapshot.focus {
+        return value;
+    }
+    let key = clip(snapshot.key_name(loss.key), NAME_WIDTH, "~");
+    format!("{key}={value}")
+}

@@ -1,0 +1,177 @@
+//! One piece of advice, and the advice that several topics share.
+
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    NodeId, NodeStatus,
+    action::{Command, MemberChange, NodeFault},
+    data::KeyState,
+};
+use laggard_support::text::clip;
+
+use crate::tui::keys::{Action, main_key};
+
+/// The most columns of a name or a value, so that each sentence of advice fits a row of 78.
+pub(super) const NAME_WIDTH: usize = 9;
+/// The number of replicas that a digit key selects.
+const NUMBERED_REPLICAS: usize = 9;
+
+/// The next thing to try.
+#[derive(Debug)]
+pub(super) struct Advice {
+    /// The replica to select first, or `None` to keep the selection.
+    pub(super) select: Option<NodeId>,
+    pub(super) action: Action,
+    /// The words that follow "Press w to".
+    purpose: String,
+}
+
+impl Advice {
+    /// Returns advice that applies to the selected replica.
+    pub(super) fn new(action: Action, purpose: impl Into<String>) -> Self {
+        Self {
+            select: None,
+            action,
+            purpose: purpose.into(),
+        }
+    }
+
+    /// Asks the user to select `node` first.
+    pub(super) fn at(self, node: NodeId) -> Self {
+        Self {
+            select: Some(node),
+            ..self
+        }
+    }
+
+    /// Returns the sentence, which begins with the keys to press.
+    pub(super) fn text(&self, snapshot: &Snapshot) -> String {
+        let key = main_key(self.action);
+        let purpose = &self.purpose;
+        match self.select {
+            Some(node) if node.index() < NUMBERED_REPLICAS => {
+                format!("Press {}, then {key} to {purpose}.", node.index() + 1)
+            }
+            Some(node) => format!("At {}, press {key} to {purpose}.", name(snapshot, node)),
+            None if key.starts_with(':') => format!("Type {key} to {purpose}."),
+            None => format!("Press {key} to {purpose}."),
+        }
+    }
+}
+
+pub(super) fn name(snapshot: &Snapshot, node: NodeId) -> String {
+    clip_name(snapshot.replica_name(node))
+}
+
+pub(super) fn clip_name(text: &str) -> String {
+    clip(text, NAME_WIDTH, "…")
+}
+
+/// Returns true if nothing has been written and there is no partition.
+pub(super) fn is_untouched(snapshot: &Snapshot) -> bool {
+    snapshot.view.partitions.is_empty() && snapshot.tally.writes == 0
+}
+
+pub(super) fn heal(snapshot: &Snapshot) -> Advice {
+    if snapshot.walls().next().is_some() {
+        Advice::new(Action::Heal, "heal the partition")
+    } else {
+        Advice::new(Action::Heal, "restore every cut link")
+    }
+}
+
+pub(super) fn run_until_converged() -> Advice {
+    Advice::new(Action::RunUntilConverged, "run until all replicas agree")
+}
+
+pub(super) fn promote(node: NodeId) -> Advice {
+    Advice::new(Action::Promote, "promote it, because no primary is up").at(node)
+}
+
+/// Suggests promoting `node` while `primary` is cut off.
+pub(super) fn promote_beyond(node: NodeId, primary: NodeId, snapshot: &Snapshot) -> Advice {
+    let primary = name(snapshot, primary);
+    let purpose = format!("promote it; {primary} is cut off, and will not know");
+    Advice::new(Action::Promote, purpose).at(node)
+}
+
+/// Suggests a write at a primary that still reaches a majority, but not the replica `far`.
+pub(super) fn write_with_majority(primary: NodeId, far: NodeId, snapshot: &Snapshot) -> Advice {
+    let purpose = format!(
+        "write at {}; {} will miss it",
+        name(snapshot, primary),
+        name(snapshot, far)
+    );
+    Advice::new(Action::Write, purpose).at(primary)
+}
+
+/// Suggests a write at a primary that is cut off.
+pub(super) fn write_at_isolated(primary: NodeId, snapshot: &Snapshot) -> Advice {
+    let purpose = format!(
+        "write at {}, then wait for a failover",
+        name(snapshot, primary)
+    );
+    Advice::new(Action::Write, purpose).at(primary)
+}
+
+/// Suggests `command`, which is the first of a plan that makes all replicas agree.
+pub(super) fn repair(command: &Command, snapshot: &Snapshot) -> Advice {
+    match *command {
+        Command::Fault(fault, node) => recover(fault, node, snapshot),
+        Command::Repair(Some(node)) | Command::Admin(node, _) => {
+            let replica = name(snapshot, node);
+            let purpose = format!("repair {replica}, which will not catch up by itself");
+            Advice::new(Action::RepairNow, purpose).at(node)
+        }
+        Command::Members(MemberChange::Replace(node)) => {
+            let purpose = format!("put a new machine in the place of {}", name(snapshot, node));
+            Advice::new(Action::ReplaceReplica, purpose).at(node)
+        }
+        Command::Promote(node, _) => promote(node),
+        Command::Message { .. } => {
+            Advice::new(Action::Messages, "deliver the message that you hold")
+        }
+        Command::SetLink { .. } => {
+            Advice::new(Action::LinkFaults, "stop the links from losing messages")
+        }
+        _ => heal(snapshot),
+    }
+}
+
+/// Suggests bringing a replica up again, and says what it will hold then.
+fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Advice {
+    let replica = snapshot.replica(node);
+    let hint_count = |holder| deliverable_hints(holder, node, snapshot);
+    let outlook = if replica.status != NodeStatus::Crashed {
+        String::new()
+    } else if let Some(holder) = snapshot.node_ids().find(|holder| hint_count(*holder) > 0) {
+        let hints = if hint_count(holder) == 1 {
+            "a hint"
+        } else {
+            "hints"
+        };
+        format!("; {} keeps {hints} for it", name(snapshot, holder))
+    } else if replica.held.iter().all(KeyState::is_empty) {
+        "; it comes back empty".to_owned()
+    } else {
+        " from its disk".to_owned()
+    };
+    let action = match fault {
+        NodeFault::Crash => Action::Crash,
+        NodeFault::Stop => Action::Stop,
+        NodeFault::Restart => Action::Restart,
+        NodeFault::Destroy => Action::Destroy,
+        NodeFault::Freeze => Action::Freeze,
+        NodeFault::Thaw => Action::Thaw,
+    };
+    let purpose = format!("{} {}{outlook}", fault.info().name, name(snapshot, node));
+    Advice::new(action, purpose).at(node)
+}
+
+/// Returns the number of hints that `holder` keeps for `target` and can send to it.
+fn deliverable_hints(holder: NodeId, target: NodeId, snapshot: &Snapshot) -> usize {
+    if !snapshot.is_up(holder) || snapshot.blocks(holder, target) {
+        return 0;
+    }
+    let hints = snapshot.replica(holder).hints.iter();
+    hints.filter(|hint| hint.target == target).count()
+}

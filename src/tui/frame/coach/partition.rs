@@ -1,0 +1,90 @@
+//! Advice during a partition: write on each side, then heal. The advice depends only on where
+//! clients have written, so it does not change while messages travel.
+
+use laggard_lab::Snapshot;
+use laggard_run::check::run_history::{FaultKind, RunOperation};
+use laggard_sim::{NodeId, OperationOutcome};
+
+use super::advice::{Advice, heal, name};
+use crate::tui::{keys::Action, state::Ui};
+
+/// The number of recent operations that are searched for writes.
+const SEARCHED_OPERATIONS: usize = 64;
+
+pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    let view = &snapshot.view;
+    if view.partitions.is_empty() {
+        return None;
+    }
+    let writes = writes_in_partition(snapshot);
+    if snapshot.walls().next().is_none() {
+        return Some(if writes.is_empty() {
+            Advice::new(Action::Heal, "heal, or write and see who gets it")
+        } else {
+            heal(snapshot)
+        });
+    }
+
+    let selected = name(snapshot, ui.selection.replica);
+    let has_write = |node| {
+        writes
+            .iter()
+            .any(|write| counts_for_side(write, node, snapshot))
+    };
+    if writes.is_empty() {
+        let purpose = format!("write at {selected} during the partition");
+        return Some(Advice::new(Action::Write, purpose));
+    }
+    if !has_write(ui.selection.replica) {
+        let purpose = format!("write on this side too, at {selected}");
+        return Some(Advice::new(Action::Write, purpose));
+    }
+
+    let clients = view.active_clients();
+    let client_nodes = clients.filter_map(|(client, _)| snapshot.replica_of_client(client));
+    let mut candidates = client_nodes.chain(snapshot.node_ids());
+    if let Some(node) = candidates.find(|node| snapshot.is_up(*node) && !has_write(*node)) {
+        return Some(Advice::new(Action::Write, "write on that side too").at(node));
+    }
+    let all_acknowledged = writes.iter().all(|write| {
+        let answer = write.answer.as_ref();
+        answer.is_some_and(OperationOutcome::is_ok)
+    });
+    let settings = &view.settings;
+    let keeps_both = settings.is_crdt(snapshot.focus)
+        || settings
+            .conflict_resolution(snapshot.focus)
+            .keeps_siblings();
+    Some(if all_acknowledged && !keeps_both {
+        Advice::new(Action::Heal, "heal, and see which write survives")
+    } else {
+        heal(snapshot)
+    })
+}
+
+/// Returns true if `write` was made on the side of `node`. A client that has crossed the wall
+/// replaces its own write, so that write does not count.
+fn counts_for_side(write: &RunOperation, node: NodeId, snapshot: &Snapshot) -> bool {
+    let is_on_side = |other: NodeId| !snapshot.has_wall(other, node);
+    let has_stayed = snapshot.run.simulation().is_keyboard(write.client)
+        || snapshot
+            .replica_of_client(write.client)
+            .is_some_and(is_on_side);
+    has_stayed && write.contacts.last().copied().is_some_and(is_on_side)
+}
+
+/// Returns the writes of the shown key since the newest wall was set, or else the newest link cut.
+fn writes_in_partition(snapshot: &Snapshot) -> Vec<&RunOperation> {
+    let newest = snapshot.walls().last().or(snapshot.view.partitions.last());
+    let newest = newest.map(|partition| partition.id);
+    let mut faults = snapshot.operations.faults.iter().rev();
+    let began = faults
+        .find(|fault| matches!(fault.kind, FaultKind::Partition { id, .. } if Some(id) == newest))
+        .map(|fault| fault.position);
+    let operations = snapshot.operations.operations.iter().rev();
+    operations
+        .take(SEARCHED_OPERATIONS)
+        .take_while(|operation| Some(operation.invoked) > began)
+        .filter(|operation| operation.key == snapshot.focus && !operation.act.is_read())
+        .collect()
+}

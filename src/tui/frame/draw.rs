@@ -1,0 +1,529 @@
+//! Divides one frame among the widgets.
+//!
+//! ```text
+//! header            header            header
+//!
+//! body              cards             a page: help, a list,
+//!                                     the join page or the
+//! footer            panel             end of a lesson
+//! key line          key line          key line
+//! ```
+//!
+//! The body shows the current tab. Its area depends only on the size of the terminal, on the preset
+//! and on the panel that the user has opened. A panel replaces the footer. If it needs more rows it
+//! shrinks the body, so that it never covers a card.
+
+mod hidden_names;
+
+use laggard_lab::{Snapshot, class::participants::NameVisibility};
+use laggard_term::{paint::cells, theme::replace_with_ascii};
+use laggard_widgets::{
+    cluster::ClusterPicture,
+    drawings::ScriptDrawing,
+    events::EventTable,
+    metrics::Metrics,
+    ribbons::{Bookmark, Ribbons},
+    spacing::row_if,
+};
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Margin, Position, Rect, Size,
+    },
+    widgets::{Clear, Paragraph, StatefulWidget, Widget, Wrap},
+};
+
+use super::{footer::Footer, header::Header, key_line::KeyLine, notice::Notice};
+use crate::tui::{
+    keys::{Action, main_key},
+    panels,
+    state::{
+        FooterHeight, LastFrame, ListKind, Overlay, SidePanel, StatusLine, SummaryPage, Ui, View,
+    },
+    views::{self, ComparisonPicture},
+};
+
+/// The terminal must have at least one of these sizes: wide and low, or narrow and tall like a
+/// phone.
+const MIN_SIZES: [Size; 2] = [Size::new(60, 18), Size::new(40, 28)];
+/// From this width on the margins are three columns.
+const WIDE: u16 = 100;
+/// Below this height the frame has no blank rows.
+const MIN_HEIGHT_FOR_BLANKS: u16 = 22;
+/// The minimum height at which the ribbons may be drawn under the cards.
+const MIN_HEIGHT_FOR_RIBBONS: u16 = 36;
+/// A refusal or a warning below a panel or a page takes at most this many rows.
+const MAX_NOTICE_ROWS: u16 = 4;
+/// The rows that cards give up so that the ribbons fit.
+const SPARE_CARD_ROWS: u16 = 2;
+/// The height of the smallest cards: a row of names and a row of values.
+const LOW_CARDS: u16 = 2;
+/// A tab with fewer rows than this has no cards above it.
+const MIN_TAB_HEIGHT: u16 = 6;
+
+/// Draws one frame. Returns the positions of its parts, which are needed to handle the mouse and
+/// the keys.
+pub fn draw(ui: &Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> LastFrame {
+    let frame = LastFrame {
+        size: buffer.area.as_size(),
+        ..LastFrame::default()
+    };
+    let mut canvas = Canvas {
+        ui,
+        snapshot,
+        buffer,
+        frame,
+    };
+    canvas.draw();
+    canvas.frame
+}
+
+/// Draws the frame that the user sees, and keeps its positions. Returns the position of the cursor.
+pub fn present(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Position> {
+    ui.frame = draw(ui, snapshot, buffer);
+    ui.frame.cursor
+}
+
+/// The panels that can replace the footer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Panel {
+    Prompt,
+    List,
+    Settings,
+    Explanation,
+    Details,
+}
+
+/// A frame that is being drawn.
+struct Canvas<'a> {
+    ui: &'a Ui,
+    snapshot: &'a Snapshot,
+    buffer: &'a mut Buffer,
+    /// Collects the positions that the mouse and the keys need.
+    frame: LastFrame,
+}
+
+impl Canvas<'_> {
+    fn draw(&mut self) {
+        let Some(area) = area_within_margins(self.buffer) else {
+            return;
+        };
+        let key_rows = row_if(!self.ui.is_export);
+        let [page, key_line] = Layout::vertical([Fill(1), Length(key_rows)]).areas(area);
+
+        if self.ui.summary_page != SummaryPage::Hidden {
+            self.draw_summary_page(page);
+        } else if self.ui.views.join.is_open {
+            self.draw_join_page(page);
+        } else {
+            self.draw_laboratory(page);
+        }
+        let is_over_page =
+            self.ui.summary_page != SummaryPage::Hidden || self.ui.views.join.is_open;
+        if matches!(self.ui.overlay, Overlay::Choice(kind, _) if kind.is_page() || is_over_page) {
+            // The list covers the hints, so they must not react to clicks.
+            self.frame.hints.clear();
+            self.draw_list_page(page);
+        }
+        if !key_line.is_empty() {
+            self.draw_key_line(key_line);
+        }
+
+        let class = self.ui.class.state();
+        if class.names == NameVisibility::Hidden {
+            hidden_names::hide_names(self.buffer, &class, "·");
+        }
+        if self.ui.glyphs.is_ascii() {
+            replace_with_ascii(self.buffer);
+        }
+    }
+
+    /// Returns the number of blank rows between two parts of the frame.
+    fn blank(&self) -> u16 {
+        row_if(self.buffer.area.height >= MIN_HEIGHT_FOR_BLANKS)
+    }
+
+    /// Draws the header. Returns the area below it.
+    fn draw_header(&mut self, area: Rect) -> Rect {
+        let [header, rest] = Layout::vertical([Length(2), Fill(1)])
+            .spacing(self.blank())
+            .areas(area);
+        Header::new(self.ui, self.snapshot).render(header, self.buffer, &mut self.frame);
+        rest
+    }
+
+    /// Draws the header, the body, and below it either a panel or the footer.
+    fn draw_laboratory(&mut self, area: Rect) {
+        let area = self.draw_header(area);
+        let mut height = FooterHeight::of_preset(self.ui, self.snapshot, area.width, self.blank());
+        if let Some(panel) = self.open_panel() {
+            self.draw_body_and_panel(area, panel, height.rows());
+        } else {
+            let footer = Footer::new(self.ui, self.snapshot, &mut height);
+            let below = self.draw_body_above(area, height.rows(), None);
+            footer.render(below, self.buffer, &mut self.frame);
+        }
+        self.frame.footer = Some(height);
+    }
+
+    /// Draws the body, and below it a panel that takes at least the rows of the footer.
+    fn draw_body_and_panel(&mut self, area: Rect, panel: Panel, footer_rows: u16) {
+        // A prompt shows a refusal itself.
+        let status_rows = match panel {
+            Panel::Prompt => row_if(!self.ui.is_export),
+            _ => self.status_height(area.width),
+        };
+        let panel_rows = self.panel_height(panel, area.width);
+        let wanted = panel_rows.saturating_add(self.blank() + status_rows);
+        let below = self.draw_body_above(area, wanted.max(footer_rows), Some(panel));
+
+        let [_, rest, status] =
+            Layout::vertical([Length(self.blank()), Fill(1), Length(status_rows)]).areas(below);
+        let [place] = Layout::vertical([Length(panel_rows)]).areas(rest);
+        self.draw_panel(panel, place);
+        if panel != Panel::Prompt {
+            self.draw_status(status);
+        }
+    }
+
+    /// Draws the body above the last `rows` rows of `area`. Returns these rows, of which there are
+    /// fewer if the cards would not fit otherwise.
+    fn draw_body_above(&mut self, area: Rect, rows: u16, panel: Option<Panel>) -> Rect {
+        let min_body = LOW_CARDS + 2 * self.blank();
+        let rows = rows.min(area.height.saturating_sub(min_body));
+        let [body, below] = Layout::vertical([Fill(1), Length(rows)]).areas(area);
+        let body = self.draw_watch_notice(body);
+        self.draw_body(body, panel);
+        below
+    }
+
+    /// Draws the current tab. While a panel other than a prompt is open, draws the Replicas tab
+    /// instead.
+    fn draw_body(&mut self, area: Rect, panel: Option<Panel>) {
+        let view = match panel {
+            Some(Panel::Settings | Panel::Explanation | Panel::Details | Panel::List) => {
+                View::Replicas
+            }
+            Some(Panel::Prompt) | None => self.ui.view,
+        };
+        let has_cards_above = !matches!(view, View::Replicas | View::Timeline)
+            && area.height >= LOW_CARDS + self.blank() + MIN_TAB_HEIGHT;
+        let mut area = area;
+        if has_cards_above {
+            let [cards, rest] = Layout::vertical([Length(LOW_CARDS), Fill(1)])
+                .spacing(self.blank())
+                .areas(area);
+            self.draw_cluster(cards);
+            area = rest;
+        }
+        self.frame.views.push((area, view));
+        match view {
+            View::Replicas => self.draw_replicas_tab(area),
+            View::Timeline => self.draw_ribbons(area),
+            View::Events => self.draw_events(area),
+            View::Metrics => self.draw_metrics(area),
+        }
+    }
+
+    fn draw_replicas_tab(&mut self, area: Rect) {
+        if let Some(comparison) = &self.snapshot.comparison {
+            let picture = ComparisonPicture::new(self.ui, self.snapshot, comparison);
+            return picture.render(area, self.buffer, &mut self.frame.cards);
+        }
+
+        if self.ui.side_panel == SidePanel::Closed
+            && let Some(drawing) = ScriptDrawing::of(self.snapshot, self.ui.styles(), area)
+        {
+            let cards = drawing.draw(area, self.buffer);
+            return self.draw_cluster(cards);
+        }
+
+        let reserved = ScriptDrawing::reserved_rows(self.snapshot);
+        if reserved > 0 && self.ui.side_panel == SidePanel::Closed {
+            return self.draw_cluster_above(reserved, area);
+        }
+        if ClusterPicture::is_grid(self.snapshot) {
+            self.draw_cluster(area);
+            if let Some(ribbons) = ClusterPicture::ribbons_beside_grid(self.snapshot, area) {
+                self.draw_ribbons(ribbons);
+            }
+            return;
+        }
+
+        // Each ribbon needs two rows, and so does the axis.
+        let cache_rows = 2 * row_if(self.snapshot.has_cache());
+        let needed = cells(2 * self.snapshot.view.replicas.len() + 2).saturating_add(cache_rows);
+        let preferred = ClusterPicture::preferred_height(area.as_size());
+        let left_over = area.height.saturating_sub(needed.saturating_add(1));
+        let picture_height = left_over.clamp(preferred.saturating_sub(SPARE_CARD_ROWS), preferred);
+        let [picture, ribbons] = Layout::vertical([Length(picture_height), Fill(1)])
+            .spacing(1)
+            .areas(area);
+        let is_tall = self.buffer.area.height >= MIN_HEIGHT_FOR_RIBBONS;
+        if is_tall && ribbons.height >= needed {
+            self.draw_cluster(picture);
+            self.draw_ribbons(ribbons);
+        } else {
+            self.draw_cluster(area);
+        }
+    }
+
+    fn draw_cluster(&mut self, area: Rect) {
+        self.draw_cluster_above(0, area);
+    }
+
+    /// Draws the cluster with cards that keep their size when the last `reserved` rows are taken.
+    fn draw_cluster_above(&mut self, reserved: u16, area: Rect) {
+        let snapshot = self.ui.calm_picture.shown(self.snapshot);
+        let mut picture = ClusterPicture::new(snapshot, self.ui.styles()).reserving(reserved);
+        if !self.ui.is_export {
+            picture = picture.selected(self.ui.selection.replica);
+        }
+        if let Some(link) = self.ui.selection.link.filter(|_| !self.ui.is_export) {
+            picture = picture.picked_link(link.from, link.to);
+        }
+        self.frame.network = picture.draw(area, self.buffer, &mut self.frame.cards);
+    }
+
+    fn draw_events(&mut self, area: Rect) {
+        let view = &self.ui.views.events;
+        let table = EventTable {
+            snapshot: self.snapshot,
+            styles: self.ui.styles(),
+            state: &view.table,
+            is_explaining: view.is_explaining,
+            previous: &self.ui.frame.list,
+        };
+        table.render(area, self.buffer, &mut self.frame.list);
+    }
+
+    fn draw_metrics(&mut self, area: Rect) {
+        let metrics = Metrics {
+            write_key: (!self.ui.is_export).then(|| main_key(Action::Write).to_string()),
+            snapshot: self.snapshot,
+            styles: self.ui.styles(),
+        };
+        metrics.render(area, self.buffer);
+    }
+
+    /// Draws the ribbons. Only the Timeline tab has room for causes and for the curve of stale
+    /// reads.
+    fn draw_ribbons(&mut self, area: Rect) {
+        let mut ribbons = Ribbons::new(self.snapshot, self.ui.styles());
+        if !self.ui.is_export {
+            let bookmarks = self.ui.marks.iter().map(|mark| Bookmark {
+                number: mark.number,
+                at: mark.position.time,
+            });
+            ribbons = ribbons.bookmarks(bookmarks.collect());
+        }
+        if self.ui.view == View::Timeline {
+            if !self.ui.is_export || self.ui.views.timeline.shows_causes {
+                ribbons = ribbons.selected(self.ui.selection.replica);
+            }
+            if self.ui.views.timeline.shows_causes {
+                ribbons = ribbons.with_causes();
+            }
+        }
+        ribbons.render(area, self.buffer, &mut self.frame.ribbons);
+    }
+
+    /// Returns the rows of the notice below a panel or a page. Only trouble gets more than one.
+    fn status_height(&self, width: u16) -> u16 {
+        if self.ui.is_export {
+            return 0;
+        }
+        match Notice::of(self.ui, self.snapshot) {
+            Some(notice @ Notice::Trouble(_)) => {
+                cells(notice.lines(width, MAX_NOTICE_ROWS, self.ui.styles()).len())
+            }
+            Some(Notice::Quiet(_)) | None => 1,
+        }
+    }
+
+    fn draw_status(&mut self, area: Rect) {
+        if let Some(notice) = Notice::of(self.ui, self.snapshot) {
+            let lines = notice.lines(area.width, area.height, self.ui.styles());
+            Paragraph::new(lines).render(area, self.buffer);
+        }
+    }
+
+    fn draw_key_line(&mut self, area: Rect) {
+        KeyLine::new(self.ui, self.snapshot).render(area, self.buffer, &mut self.frame);
+    }
+
+    /// Returns the panel that is shown. A prompt or a list comes first. A question that is being
+    /// asked covers a side panel.
+    fn open_panel(&self) -> Option<Panel> {
+        if matches!(self.ui.overlay, Overlay::Prompt(_)) {
+            return Some(Panel::Prompt);
+        }
+        if matches!(self.ui.overlay, Overlay::Choice(kind, _) if !kind.is_page()) {
+            return Some(Panel::List);
+        }
+        match self.ui.side_panel {
+            _ if matches!(self.ui.overlay, Overlay::Question) => None,
+            SidePanel::Settings => Some(Panel::Settings),
+            SidePanel::Explanation => Some(Panel::Explanation),
+            SidePanel::Inspector => Some(Panel::Details),
+            SidePanel::Closed => None,
+        }
+    }
+
+    /// Returns the number of rows that a panel needs, including its title. It may get fewer, so
+    /// that the cards stay visible.
+    fn panel_height(&self, panel: Panel, width: u16) -> u16 {
+        match panel {
+            Panel::Prompt => self.prompt_height(width),
+            Panel::List => self.list_height(width),
+            Panel::Settings => panels::SettingsPanel::height(width),
+            Panel::Explanation => panels::WhyPanel::new(self.ui, self.snapshot).height(width),
+            Panel::Details => panels::DetailsPanel::new(self.ui, self.snapshot).height(width),
+        }
+    }
+
+    fn draw_panel(&mut self, panel: Panel, area: Rect) {
+        match panel {
+            Panel::Prompt => self.draw_prompt(area),
+            Panel::List => self.draw_list(area),
+            Panel::Settings => self.draw_settings(area),
+            Panel::Explanation => self.draw_explanation(area),
+            Panel::Details => self.draw_details(area),
+        }
+    }
+
+    fn prompt_height(&self, width: u16) -> u16 {
+        match &self.ui.overlay {
+            Overlay::Prompt(prompt) => panels::PromptPanel::new(prompt, self.ui).height(width),
+            _ => 0,
+        }
+    }
+
+    fn draw_prompt(&mut self, area: Rect) {
+        if let Overlay::Prompt(prompt) = &self.ui.overlay {
+            panels::PromptPanel::new(prompt, self.ui).render(area, self.buffer, &mut self.frame);
+        }
+    }
+
+    fn draw_settings(&mut self, area: Rect) {
+        panels::SettingsPanel::new(self.ui, self.snapshot).render(area, self.buffer);
+    }
+
+    fn draw_explanation(&mut self, area: Rect) {
+        panels::WhyPanel::new(self.ui, self.snapshot).render(area, self.buffer);
+    }
+
+    fn draw_details(&mut self, area: Rect) {
+        panels::DetailsPanel::new(self.ui, self.snapshot).render(
+            area,
+            self.buffer,
+            &mut self.frame,
+        );
+    }
+
+    fn list_height(&self, width: u16) -> u16 {
+        let Overlay::Choice(kind, list) = &self.ui.overlay else {
+            return 0;
+        };
+        panels::ListPanel::new(*kind, list, self.ui, self.snapshot)
+            .height(width, self.buffer.area.height)
+    }
+
+    /// Draws the open list, or the first page of help.
+    fn draw_list(&mut self, area: Rect) {
+        let Overlay::Choice(kind, list) = &self.ui.overlay else {
+            return;
+        };
+        if *kind == ListKind::Fixes
+            && let Some(figures) = &self.snapshot.explanation.fixes.figures
+        {
+            let page = panels::FixesPage {
+                list,
+                figures,
+                snapshot: self.snapshot,
+                styles: self.ui.styles(),
+            };
+            page.render(area, self.buffer, &mut self.frame);
+        } else if self.ui.overlay.shows_help_page() {
+            let styles = self.ui.styles();
+            panels::HelpPage { styles }.render(area, self.buffer);
+        } else {
+            let list = panels::ListPanel::new(*kind, list, self.ui, self.snapshot);
+            list.render(area, self.buffer, &mut self.frame);
+        }
+    }
+
+    /// Draws the open list over the whole page, with the reason for a refusal below it.
+    fn draw_list_page(&mut self, area: Rect) {
+        let is_refused = matches!(self.ui.status.line, Some(StatusLine::Refused(_)));
+        let status_rows = if is_refused {
+            self.status_height(area.width)
+        } else {
+            0
+        };
+        let [list, status] = Layout::vertical([Fill(1), Length(status_rows)]).areas(area);
+        Clear.render(status, self.buffer);
+        self.draw_list(list);
+        self.draw_status(status);
+    }
+
+    fn draw_summary_page(&mut self, area: Rect) {
+        let status_rows = self.status_height(area.width);
+        let [area, status] = Layout::vertical([Fill(1), Length(status_rows)]).areas(area);
+        let page = panels::SummaryWidget::new(self.ui, self.snapshot);
+        if let Some(picture) = page.draw(area, self.buffer) {
+            self.draw_replicas_tab(picture);
+        }
+        self.draw_status(status);
+    }
+
+    fn draw_join_page(&mut self, area: Rect) {
+        let status_rows = self.status_height(area.width);
+        let [area, status] = Layout::vertical([Fill(1), Length(status_rows)]).areas(area);
+        let page = views::JoinPage {
+            ui: self.ui,
+            snapshot: self.snapshot,
+        };
+        page.render(area, self.buffer);
+        self.draw_status(status);
+    }
+
+    /// Draws the errors of a watched preset at the bottom of the body. Returns the rest of the
+    /// body.
+    fn draw_watch_notice(&mut self, body: Rect) -> Rect {
+        let Some(notice) = &self.ui.watch_notice else {
+            return body;
+        };
+        if self.ui.is_export {
+            return body;
+        }
+        let room = Size::new(body.width, body.height.saturating_sub(LOW_CARDS));
+        let notice = panels::WatchNoticePanel::new(notice, room, self.ui.styles());
+        let [rest, area] = Layout::vertical([Fill(1), Length(notice.height())]).areas(body);
+        notice.render(area, self.buffer);
+        rest
+    }
+}
+
+/// Returns the screen without its margins. If the screen is too small, draws a notice and returns
+/// `None`.
+pub(crate) fn area_within_margins(buffer: &mut Buffer) -> Option<Rect> {
+    let screen = buffer.area;
+    let fits = |size: &Size| screen.width >= size.width && screen.height >= size.height;
+    if !MIN_SIZES.iter().any(fits) {
+        draw_size_notice(buffer);
+        return None;
+    }
+    let margin = if screen.width >= WIDE { 3 } else { 1 };
+    Some(screen.inner(Margin::new(margin, 0)))
+}
+
+fn draw_size_notice(buffer: &mut Buffer) {
+    let area = buffer.area;
+    let [wide, tall] = MIN_SIZES;
+    let text = format!("laggard needs {wide} or {tall}; this is {}", area.as_size());
+    Paragraph::new(text)
+        .wrap(Wrap { trim: true })
+        .render(area, buffer);
+}

@@ -1,0 +1,235 @@
+//! The rows between the picture and the key line. Their number stays the same throughout a preset,
+//! so that the picture holds still.
+//!
+//! ```text
+//! (blank)        (blank)        (blank)        (blank)
+//! caption        caption        question       explanation
+//! caption        caption        question       explanation
+//! notice         caption        choices        choices
+//! tab bar        notice         votes          votes
+//! ```
+//!
+//! A text grows downwards, over the status row and then over the tab bar. The blank row above is
+//! the last reserve. If a preset has a text that is longer still, the footer is taller at all of
+//! its steps.
+
+use std::sync::Arc;
+
+use laggard_lab::{Snapshot, sentences::split_first_sentence};
+use laggard_run::script::LessonPrompt;
+use laggard_sim::scenario::Scenario;
+use laggard_term::{paint::cells, theme::Styles};
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Offset, Rect,
+    },
+    text::Line,
+    widgets::{Paragraph, StatefulWidget, Widget},
+};
+
+use super::{
+    caption::{self, Caption},
+    header::Header,
+    notice::{self, Notice},
+    tab_bar::TabBar,
+};
+use crate::tui::{
+    keys::Action,
+    panels::{QuestionLines, QuestionWidget},
+    state::{FooterHeight, LastFrame, Room, Ui},
+};
+
+/// The status row and the tab bar. An exported frame has neither.
+const CONTROL_ROWS: u16 = 2;
+const PAUSE_NOTICE: &str = "paused until the next write or fault";
+
+/// The caption or the question, the notice, and the tab bar.
+pub(crate) struct Footer<'a> {
+    ui: &'a Ui,
+    snapshot: &'a Snapshot,
+    room: Room,
+    subject: Subject<'a>,
+}
+
+enum Subject<'a> {
+    Caption(Vec<Line<'static>>),
+    Question(Box<QuestionWidget<'a>>),
+}
+
+impl FooterHeight {
+    /// Returns the rows of the footer, including the blank rows above its text.
+    pub(crate) fn rows(&self) -> u16 {
+        self.rows
+    }
+
+    /// Returns the height that all texts of the preset fit into.
+    pub(crate) fn of_preset(ui: &Ui, snapshot: &Snapshot, width: u16, blank: u16) -> Self {
+        let room = Room {
+            width,
+            blank,
+            is_export: ui.is_export,
+        };
+        if let Some(known) = &ui.frame.footer
+            && known.room == room
+            && Arc::ptr_eq(&known.scenario, &snapshot.scenario)
+        {
+            return known.clone();
+        }
+        let longest = longest_text(&snapshot.scenario, width, ui.styles());
+        let caption_rows = caption::min_height(width);
+        let rows = if ui.is_export {
+            blank + caption_rows.max(longest)
+        } else {
+            (blank + caption_rows + CONTROL_ROWS).max(longest)
+        };
+        Self {
+            scenario: Arc::clone(&snapshot.scenario),
+            room,
+            rows,
+        }
+    }
+}
+
+impl<'a> Footer<'a> {
+    /// Creates the footer. If its text needs more than `height`, as a hint on a narrow screen may,
+    /// `height` grows and stays so.
+    pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot, height: &mut FooterHeight) -> Self {
+        let room = height.room;
+        let subject = match QuestionWidget::of(ui, snapshot) {
+            Some(question) => Subject::Question(Box::new(question)),
+            None => Subject::Caption(Caption::new(ui, snapshot).lines(room.width)),
+        };
+        let needed = match &subject {
+            Subject::Caption(lines) => lines.len(),
+            // A problem's long question keeps a row for the response to a key.
+            Subject::Question(question) => {
+                let has_response = ui.exercise.is_active() && ui.question.is_open();
+                question.lines(room.width, 0).lines.len() + usize::from(has_response)
+            }
+        };
+        height.rows = height.rows.max(cells(needed));
+        Self {
+            ui,
+            snapshot,
+            room,
+            subject,
+        }
+    }
+
+    fn notice(&self) -> Option<Notice> {
+        if self.ui.is_export {
+            return None;
+        }
+        let notice = Notice::of(self.ui, self.snapshot);
+        let is_redundant = match &self.subject {
+            Subject::Caption(_) => {
+                self.snapshot.script.said.is_none()
+                    && notice::finding(self.ui, self.snapshot).is_some()
+            }
+            // The marks and the votes say the same as the response to the end of the vote.
+            Subject::Question(_) => {
+                !self.ui.question.is_open() && self.ui.previous_action != Some(Action::SaveVotes)
+            }
+        };
+        match notice {
+            Some(Notice::Quiet(_)) if is_redundant => None,
+            Some(notice) => Some(notice),
+            None => Header::new(self.ui, self.snapshot)
+                .leaves_pause_unexplained(self.room.width)
+                .then(|| Notice::Quiet(PAUSE_NOTICE.into())),
+        }
+    }
+}
+
+impl StatefulWidget for Footer<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let usual_rows = area.height.saturating_sub(self.room.blank);
+        let notice = self.notice();
+        let is_caption = matches!(self.subject, Subject::Caption(_));
+        let QuestionLines { mut lines, choices } = match self.subject {
+            Subject::Caption(lines) => QuestionLines {
+                lines,
+                choices: Vec::new(),
+            },
+            Subject::Question(question) => question.lines(area.width, usual_rows),
+        };
+
+        let notice_rows = match notice {
+            Some(Notice::Trouble(_)) => area.height,
+            _ => area.height.saturating_sub(cells(lines.len())),
+        };
+        let notice = notice.map_or_else(Vec::new, |notice| {
+            notice.lines(area.width, notice_rows, self.ui.styles())
+        });
+        let text_rows = usize::from(area.height) - notice.len();
+        shorten(&mut lines, text_rows);
+        if !notice.is_empty() {
+            // The notice stands in the status row, unless it needs the rows above that too.
+            let below = CONTROL_ROWS.max(cells(notice.len()));
+            let above = usize::from(usual_rows.saturating_sub(below));
+            lines.resize(lines.len().max(above), Line::default());
+            lines.extend(notice);
+        }
+
+        let used = cells(lines.len());
+        let [_, text] = Layout::vertical([Fill(1), Length(used.max(usual_rows))]).areas(area);
+        Paragraph::new(lines).render(text, buffer);
+        let origin = Offset {
+            x: text.x.into(),
+            y: text.y.into(),
+        };
+        let places = choices.iter().map(|choice| choice.offset(origin));
+        frame.choices = places.map(|place| place.intersection(text)).collect();
+
+        if is_caption && !self.ui.is_export && used < usual_rows {
+            let [_, row] = Layout::vertical([Fill(1), Length(1)]).areas(area);
+            let tabs = TabBar {
+                current: self.ui.view,
+                styles: self.ui.styles(),
+            };
+            tabs.render(row, buffer, frame);
+        }
+    }
+}
+
+/// Keeps at most `rows` lines, and marks the last one with `…` if there were more.
+fn shorten(lines: &mut Vec<Line<'static>>, rows: usize) {
+    if lines.len() <= rows {
+        return;
+    }
+    lines.truncate(rows);
+    if let Some(last) = lines.last_mut() {
+        last.push_span("…");
+    }
+}
+
+/// Returns the rows of the longest sentence, question, answer or hint of a preset.
+fn longest_text(scenario: &Scenario, width: u16, styles: Styles<'_>) -> u16 {
+    let caption = |text: &str| Caption::of_headline(styles, split_first_sentence(text));
+    let mut longest = 0;
+    let mut last_question = None;
+    for prompt in scenario.script.iter().filter_map(LessonPrompt::of) {
+        let rows = match &prompt {
+            LessonPrompt::Text(text) => {
+                let answer = last_question.take().unwrap_or(0);
+                caption(text).lines(width).len() + answer
+            }
+            LessonPrompt::Question { question, choices } => {
+                let widget = QuestionWidget::unanswered(question, choices, styles);
+                last_question = Some(widget.longest_answer(width));
+                widget.lines(width, 0).lines.len()
+            }
+        };
+        longest = longest.max(rows);
+    }
+    if let Some(goal) = &scenario.goal {
+        for text in goal.hints.iter().chain([&goal.text]) {
+            longest = longest.max(caption(text).lines(width).len());
+        }
+    }
+    cells(longest)
+}

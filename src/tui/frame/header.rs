@@ -1,0 +1,313 @@
+//! The two rows at the top: the title and the clock, then the rules of the cluster and its latency.
+//!
+//! ```text
+//! A bad day on the network  milk, key 1 of 3                      running  5.2 s
+//! 5 copies · write waits for 3 · read asks 1 · loss 20%        latency - 0.4 s +
+//! ```
+
+mod rules;
+
+use laggard_explain::sentences::short_duration;
+use laggard_lab::{PauseKind, PlayheadCount, Snapshot, Speed};
+use laggard_sim::SimDuration;
+use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
+use laggard_widgets::latency_range::LatencyRange;
+use ratatui::{
+    buffer::Buffer,
+    layout::{Constraint, Layout, Rect},
+    text::{Line, Span},
+    widgets::{StatefulWidget, Widget},
+};
+use unicode_width::UnicodeWidthStr;
+
+use crate::tui::{
+    keys::{self, Action},
+    state::{LastFrame, Overlay, Toggle, Ui},
+};
+use rules::Rules;
+
+/// The columns between the left and the right part of a row.
+const GAP: u16 = 2;
+/// The step and the key are shown only if they leave this many columns for the title.
+const MIN_TITLE_WIDTH: usize = 14;
+const MAX_KEY_WIDTH: usize = 16;
+/// The minimum width at which the server's address is shown next to the clock.
+const MIN_WIDTH_FOR_ADDRESS: u16 = 70;
+/// Says how an automatic pause ends.
+const AUTOMATIC_PAUSE_NOTE: &str = "until a write or fault  ";
+
+/// The header.
+pub(crate) struct Header<'a> {
+    ui: &'a Ui,
+    snapshot: &'a Snapshot,
+}
+
+impl<'a> Header<'a> {
+    pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot) -> Self {
+        Self { ui, snapshot }
+    }
+
+    fn span(&self, text: impl Into<String>, role: ColourRole) -> Span<'static> {
+        self.ui.styles().span(text.into(), role)
+    }
+
+    /// Returns the title with the step and the key, shortened to `width` columns.
+    fn title(&self, width: u16) -> Line<'static> {
+        let width = usize::from(width);
+        let title = &self.snapshot.scenario.title;
+        let positions = self.positions();
+        let fits = |title_width: usize, position: &str| title_width + 2 + position.width() <= width;
+
+        // Prefer the longest form of the position that fits beside the whole title. If none fits,
+        // take the shortest form and clip the title.
+        let mut position = positions
+            .iter()
+            .find(|position| fits(title.width(), position));
+        if position.is_none() {
+            position = positions
+                .last()
+                .filter(|position| fits(MIN_TITLE_WIDTH, position));
+        }
+        let position = position.map_or_else(String::new, |position| format!("  {position}"));
+        let title = clip(title, width - position.width(), "…");
+        Line::from(vec![
+            self.span(title, ColourRole::Title),
+            self.span(position, ColourRole::Dim),
+        ])
+    }
+
+    /// Returns the step of the script and the shown key, in ever shorter forms.
+    fn positions(&self) -> Vec<String> {
+        let PlayheadCount {
+            so_far: said,
+            total: prompts,
+        } = self.snapshot.script.prompt_counts;
+        let step = (said > 0).then(|| format!("{said}/{prompts}"));
+        let step = self.ui.exercise.position().or(step);
+        let keys = self.snapshot.view.keys.len();
+        if keys < 2 {
+            return step.into_iter().collect();
+        }
+        let name = clip(
+            self.snapshot.key_name(self.snapshot.focus),
+            MAX_KEY_WIDTH,
+            "…",
+        );
+        let number = self.snapshot.focus.index() + 1;
+        let place = format!("{name}, key {number} of {keys}");
+        let mut forms = Vec::new();
+        if let Some(note) = self.other_keys_note() {
+            forms.extend([format!("{place} · {note}"), format!("{name} · {note}")]);
+        }
+        forms.extend([place, name]);
+        match step {
+            Some(step) => forms.iter().map(|key| format!("{step}  {key}")).collect(),
+            None => forms,
+        }
+    }
+
+    /// Says that the replicas differ in keys that are not shown. Under a workload they always do.
+    fn other_keys_note(&self) -> Option<String> {
+        let snapshot = self.snapshot;
+        if snapshot.has_question() || snapshot.scenario.workload.is_some() {
+            return None;
+        }
+        match snapshot.convergence.other_keys_diverged {
+            0 => None,
+            1 => Some("1 other key differs".to_owned()),
+            count => Some(format!("{count} other keys differ")),
+        }
+    }
+
+    /// Returns the right part of the first row. An exported frame has only the time.
+    fn clock(&self, width: u16) -> Line<'static> {
+        let now = clock_text(SimDuration(self.snapshot.view.position.time.as_nanos()));
+        if self.ui.is_export {
+            return self.span(now, ColourRole::Title).into();
+        }
+
+        let mut line = Line::default();
+        if let Some(address) = self.address()
+            && width >= MIN_WIDTH_FOR_ADDRESS
+        {
+            line += self.span(format!("{address}  "), ColourRole::Text);
+        }
+        if self.ui.options.remote == Toggle::On {
+            line += self.span("REMOTE  ", ColourRole::Accent);
+        }
+        line.extend(self.clock_state());
+        // An idle screen is not drawn again, so a time on it would fall behind.
+        if self.snapshot.is_idle {
+            return line;
+        }
+        // The badge of a pause ends with a blank of its own.
+        let gap = if self.snapshot.is_running() {
+            "  "
+        } else {
+            " "
+        };
+        line += self.span(gap, ColourRole::Dim);
+        if self.explains_pause(usize::from(width).saturating_sub(line.width() + now.width())) {
+            line += self.span(AUTOMATIC_PAUSE_NOTE, ColourRole::Dim);
+        }
+        line + self.span(now, ColourRole::Title)
+    }
+
+    /// Returns the state and the speed of the clock. A pause gets a badge.
+    fn clock_state(&self) -> Vec<Span<'static>> {
+        let snapshot = self.snapshot;
+        let mut state = match snapshot.pause() {
+            Some(PauseKind::Hold { left }) => format!("PAUSED for {} s", left.as_secs()),
+            Some(PauseKind::Chosen | PauseKind::Automatic) => "PAUSED".to_owned(),
+            None if snapshot.is_in_past() => "replaying".to_owned(),
+            None if snapshot.is_idle => "clock idle".to_owned(),
+            None => "running".to_owned(),
+        };
+        if snapshot.speed != Speed::NORMAL || snapshot.actual_speed.is_some() {
+            state = format!("{state} {}", snapshot.speed_text());
+        }
+        if snapshot.is_running() {
+            return vec![self.span(state, ColourRole::Dim)];
+        }
+
+        let past = if snapshot.is_in_past() { "past " } else { "" };
+        vec![
+            self.span(past, ColourRole::Dim),
+            self.span(format!(" {state} "), ColourRole::Selected),
+        ]
+    }
+
+    /// Returns true if the user should be told how the pause ends, but a header of this width has
+    /// no room for it.
+    pub(crate) fn leaves_pause_unexplained(&self, width: u16) -> bool {
+        let is_note = |span: &Span<'_>| span.content == AUTOMATIC_PAUSE_NOTE;
+        self.needs_pause_note() && !self.clock(width).iter().any(is_note)
+    }
+
+    /// Returns true during an automatic pause, except at a prompt, where the key line says how to
+    /// go on.
+    fn needs_pause_note(&self) -> bool {
+        self.snapshot.pause() == Some(PauseKind::Automatic) && self.snapshot.script.said.is_none()
+    }
+
+    /// Returns true if the header says how the pause ends. It does so only if the note fits into
+    /// `room` beside the whole title.
+    fn explains_pause(&self, room: usize) -> bool {
+        if !self.needs_pause_note() {
+            return false;
+        }
+        let title = self.title(u16::MAX);
+        title.width() + usize::from(GAP) + AUTOMATIC_PAUSE_NOTE.width() <= room
+    }
+
+    /// Returns the address at which the cluster is served.
+    fn address(&self) -> Option<&str> {
+        let addresses = &self.ui.options.server.as_ref()?.addresses;
+        let index = self.ui.views.join.address.checked_rem(addresses.len())?;
+        Some(&addresses[index])
+    }
+
+    /// Draws the latency at the right end of `area`, between the keys that change it. Returns the
+    /// rest of the row.
+    fn render_latency(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) -> Rect {
+        let Some(latency) = latency_text(self.snapshot) else {
+            return area;
+        };
+        let layer = self.ui.base_layer();
+        let has_keys = !self.ui.is_export && keys::key_in(layer, Action::LessLatency).is_some();
+        let line = dial("latency", latency, has_keys, self.ui.styles());
+        let [rest, place] = split_right(area, &line);
+        line.render(place, buffer);
+        if has_keys && !self.ui.overlay.is_open() {
+            let columns = [
+                Constraint::Length(7),
+                Constraint::Length(3),
+                Constraint::Fill(1),
+                Constraint::Length(2),
+            ];
+            let [_, less, _, more] = Layout::horizontal(columns).areas(place);
+            frame.hints.push((less, Action::LessLatency));
+            frame.hints.push((more, Action::MoreLatency));
+        }
+        rest
+    }
+}
+
+impl StatefulWidget for Header<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let mut rows = area.rows();
+        let Some(first) = rows.next() else { return };
+        let clock = self.clock(area.width);
+        let [left, right] = split_right(first, &clock);
+        self.title(left.width).render(left, buffer);
+        clock.render(right, buffer);
+
+        let Some(second) = rows.next() else { return };
+        let mut rules = Rules::of(self.snapshot, &self.ui.selection);
+        let mut rest = second;
+        match &self.snapshot.comparison {
+            Some(comparison) => {
+                rules.keep_common(self.snapshot, &comparison.other, &self.ui.selection);
+            }
+            None => rest = self.render_latency(second, buffer, frame),
+        }
+        // A problem states its own settings, and may ask for one of them.
+        if self.ui.exercise.is_active() && matches!(self.ui.overlay, Overlay::Question) {
+            return;
+        }
+        self.span(rules.text(rest.width.into()), ColourRole::Dim)
+            .render(rest, buffer);
+    }
+}
+
+/// Returns a setting with its value, which stands between `-` and `+` if these keys change it.
+pub(crate) fn dial(name: &str, value: String, has_keys: bool, styles: Styles<'_>) -> Line<'static> {
+    let mut line = Line::from(styles.span(format!("{name} "), ColourRole::Dim));
+    if has_keys {
+        line += styles.span("- ", ColourRole::Accent);
+    }
+    line += styles.span(value, ColourRole::Text);
+    if has_keys {
+        line += styles.span(" +", ColourRole::Accent);
+    }
+    line
+}
+
+/// Divides a row so that `right` fits at its right end.
+pub(crate) fn split_right(row: Rect, right: &Line<'_>) -> [Rect; 2] {
+    let columns = [
+        Constraint::Fill(1),
+        Constraint::Length(cells(right.width())),
+    ];
+    Layout::horizontal(columns).spacing(GAP).areas(row)
+}
+
+/// Returns the time of the clock. It keeps its tenths of a second, so that the row does not jump
+/// while it runs.
+fn clock_text(now: SimDuration) -> String {
+    if now < SimDuration::secs(1) {
+        return short_duration(now);
+    }
+    let tenths = now.as_nanos().saturating_add(50_000_000) / 100_000_000;
+    let seconds = tenths / 10;
+    match seconds {
+        0..600 => format!("{seconds}.{} s", tenths % 10),
+        600..3600 => format!("{} min {:02} s", seconds / 60, seconds % 60),
+        _ => format!("{} h {:02} min", seconds / 3600, seconds / 60 % 60),
+    }
+}
+
+/// Returns the typical delay of the links, or the range of these delays. A single replica has no
+/// links.
+fn latency_text(snapshot: &Snapshot) -> Option<String> {
+    if snapshot.view.replicas.len() < 2 {
+        return None;
+    }
+    Some(LatencyRange::of(snapshot).to_string())
+}

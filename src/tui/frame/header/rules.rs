@@ -1,0 +1,408 @@
+//! The rules of a cluster in one row: its copies, what a write waits for, and who answers a read.
+
+use laggard_explain::sentences::{mid_sentence, possessive, short_duration};
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    NodeId, ZoneId,
+    action::{
+        ClusterSettings, Command, ConsistencyLevel, CountedReplicas, OperationKind,
+        WritePropagation,
+    },
+    cache::{CachePolicy, FillRule, LoadSource, WriteRule},
+    data::ValueKind,
+    protocol::{
+        leaderless::policy::ReadTargets,
+        primary::policy::{PrimaryPolicy, ReadPreference},
+        sql::policy::{SqlPolicy, SynchronousCommit},
+    },
+    scenario::DatabaseSystem,
+};
+use laggard_support::text::{clip, join, pluralize};
+use laggard_widgets::members::is_future_owner;
+use unicode_width::UnicodeWidthStr;
+
+use crate::tui::state::Selection;
+
+const SEPARATOR: &str = " · ";
+
+/// The statements about a cluster, in the order in which they are shown.
+pub(super) struct Rules(Vec<Rule>);
+
+/// A statement about the cluster, or a part of one, in a long and a short form.
+#[derive(PartialEq, Eq)]
+struct Rule {
+    long: String,
+    /// The form for a narrow row. It is empty if the rule is left out there.
+    short: String,
+}
+
+/// The consistency level of the next read or write.
+struct Level {
+    level: ConsistencyLevel,
+    /// The words for the operation, such as "write" if it uses the cluster's level, and "Ann's
+    /// write" or "this write" if it uses another level.
+    subject: String,
+}
+
+impl Rules {
+    pub(super) fn of(snapshot: &Snapshot, selection: &Selection) -> Self {
+        let settings = &snapshot.view.settings;
+        let mut rules = Self(Vec::new());
+        if let Some(cache) = &settings.cache {
+            rules.add_cache(cache, snapshot);
+            // The rules of a single replica say nothing.
+            if snapshot.view.replicas.len() == 1 {
+                return rules;
+            }
+        }
+        if let Some(system) = snapshot.scenario.system {
+            rules.add(system_name(system), "");
+        }
+        match settings.kind(snapshot.focus) {
+            ValueKind::GrowCounter | ValueKind::Counter => rules.add("a counter", ""),
+            ValueKind::Set => rules.add("a set", ""),
+            ValueKind::Value | ValueKind::Register(_) => {}
+        }
+
+        let write = Level::of(OperationKind::Write, snapshot, selection);
+        let read = Level::of(OperationKind::Read, snapshot, selection);
+        if let Some(sql) = settings.sql() {
+            rules.add_sql(sql, settings);
+        } else if let Some(primary) = settings.primary() {
+            rules.add_primary(primary, &write, &read, snapshot, selection);
+        } else if settings.leaderless().is_some() {
+            rules.add_leaderless(snapshot, &write, &read, snapshot.zone_of(selection.replica));
+        } else {
+            rules.add("a chain", "a chain");
+            rules.add("writes enter at the head", "");
+            rules.add("the tail answers", "");
+        }
+        rules.add_loss(snapshot);
+        rules
+    }
+
+    /// Keeps only the rules that also hold in the other run of a comparison.
+    pub(super) fn keep_common(&mut self, own: &Snapshot, other: &Snapshot, selection: &Selection) {
+        // With other regions, words such as "a majority" mean other replicas.
+        let regions = |run: &Snapshot| {
+            run.view
+                .settings
+                .regions()
+                .map(|regions| regions.names.len())
+        };
+        let theirs = Self::of(other, selection);
+        self.0
+            .retain(|rule| regions(own) == regions(other) && theirs.0.contains(rule));
+        self.0.insert(
+            0,
+            Rule {
+                long: "two runs on one clock".into(),
+                short: "two runs".into(),
+            },
+        );
+    }
+
+    /// Returns the fullest form that fits `width` columns.
+    pub(super) fn text(&self, width: usize) -> String {
+        let mut shown: Vec<&Rule> = self.0.iter().collect();
+        loop {
+            let text = join(shown.iter().map(|rule| &rule.long), SEPARATOR);
+            if text.width() <= width {
+                return text;
+            }
+            match shown.iter().rposition(|rule| rule.short.is_empty()) {
+                Some(optional) => shown.remove(optional),
+                None => break,
+            };
+        }
+
+        let mut parts: Vec<&str> = shown.iter().map(|rule| rule.short.as_str()).collect();
+        while parts.len() > 1 && parts.join(SEPARATOR).width() > width {
+            parts.pop();
+        }
+        clip(&parts.join(SEPARATOR), width, "…")
+    }
+
+    fn add(&mut self, long: impl Into<String>, short: impl Into<String>) {
+        self.0.push(Rule {
+            long: long.into(),
+            short: short.into(),
+        });
+    }
+
+    fn add_cache(&mut self, cache: &CachePolicy, snapshot: &Snapshot) {
+        let (long, short) = match cache.on_write {
+            WriteRule::Delete => ("commit, then delete", "commit, then delete"),
+            WriteRule::DeleteFirst => ("delete, then commit", "delete first"),
+            WriteRule::Set => ("commit, then set", "set on write"),
+            WriteRule::Nothing => ("writes leave the cache alone", "no invalidation"),
+        };
+        self.add(long, short);
+        match cache.fill {
+            FillRule::Always => {}
+            FillRule::IfAbsent => self.add("fill if absent", "NX"),
+            FillRule::Lease => self.add("lease", "lease"),
+            FillRule::IfNewer => self.add("only newer versions", "versioned"),
+        }
+        let ttl = cache.ttl.map_or("no TTL".to_owned(), |ttl| {
+            format!("TTL {}", short_duration(ttl))
+        });
+        self.add(&ttl, &ttl);
+        if let Some(after) = cache.delete_again_after {
+            let after = short_duration(after);
+            self.add(format!("delete again after {after}"), "delete twice");
+        }
+        if cache.single_flight {
+            self.add("single flight", "single flight");
+        }
+        if !cache.keep_not_found {
+            self.add("\"not found\" is not kept", "only values");
+        }
+        if let Some(node) = cache.watch {
+            let name = snapshot.replica_name(node);
+            self.add(format!("a watcher of {name}"), "watcher");
+        }
+        if let Some(window) = cache.primary_after_write {
+            let window = short_duration(window);
+            self.add(format!("the primary for {window} after a write"), "");
+        }
+        let source = match cache.load_from {
+            LoadSource::Route => return,
+            LoadSource::Primary => "the primary",
+            LoadSource::Replica(node) => snapshot.replica_name(node),
+        };
+        self.add(format!("loads from {source}"), format!("from {source}"));
+    }
+
+    fn add_leaderless(
+        &mut self,
+        snapshot: &Snapshot,
+        write: &Level,
+        read: &Level,
+        zone: Option<ZoneId>,
+    ) {
+        let settings = &snapshot.view.settings;
+        let extra = extra_acknowledgements(snapshot, write.level, zone);
+        let copies = match (settings.per_zone.len(), settings.copies) {
+            (2..=4, _) => format!("{} copies", join(&settings.per_zone, " + ")),
+            (_, 1) => "1 copy".to_owned(),
+            (_, copies) => format!("{copies} copies"),
+        };
+        self.add(copies, format!("N {}", settings.copies));
+
+        if settings.propagation == WritePropagation::Gossip
+            && let Some(gossip) = settings.anti_entropy
+        {
+            let every = short_duration(gossip.every);
+            self.add(format!("writes spread by gossip, every {every}"), "gossip");
+            if read.level == ConsistencyLevel::One {
+                return;
+            }
+        } else if extra > 0 {
+            let count = settings.block_for(write.level, zone).count;
+            self.add(
+                format!("{} waits for {count} + {extra}", write.subject),
+                format!("W {count} + {extra}"),
+            );
+        } else if write.level == read.level
+            && write.level.needs_zones()
+            && write.subject == "write"
+            && read.subject == "read"
+        {
+            let Rule { long, short } = count_text(settings, write.level, zone);
+            return self.add(
+                format!("write and read wait for {long}"),
+                format!("W, R {short}"),
+            );
+        } else {
+            let Rule { long, short } = count_text(settings, write.level, zone);
+            self.add(
+                format!("{} waits for {long}", write.subject),
+                format!("W {short}"),
+            );
+        }
+        // With read repair, a read asks more replicas than it waits for, and their answers matter
+        // too.
+        let asks_more = settings.protocol.read_targets() == Some(ReadTargets::All)
+            && settings.protocol.has_read_repair();
+        let verb = if asks_more { "waits for" } else { "asks" };
+        let Rule { long, short } = count_text(settings, read.level, zone);
+        self.add(
+            format!("{} {verb} {long}", read.subject),
+            format!("R {short}"),
+        );
+    }
+
+    fn add_primary(
+        &mut self,
+        policy: &PrimaryPolicy,
+        write: &Level,
+        read: &Level,
+        snapshot: &Snapshot,
+        selection: &Selection,
+    ) {
+        if let Some(freshness) = read.level.freshness() {
+            self.add("write waits for a majority", "W majority");
+            let name = freshness.to_string().replace('_', " ");
+            self.add(format!("{}: {name}", read.subject), format!("R {name}"));
+            return;
+        }
+
+        let settings = &snapshot.view.settings;
+        let by_level = settings
+            .block_for(write.level, snapshot.zone_of(selection.replica))
+            .count;
+        let count = settings
+            .protocol
+            .write_quorum(selection.replica)
+            .unwrap_or(by_level);
+        let awaited = match count {
+            0 | 1 => "the primary only".to_owned(),
+            count => format!("the primary + {}", count - 1),
+        };
+        self.add(
+            format!("{} waits for {awaited}", write.subject),
+            format!("W {count}"),
+        );
+        match policy.reads_from {
+            _ if has_fixed_loads(settings) => {}
+            ReadPreference::Primary => self.add("the primary answers reads", ""),
+            ReadPreference::Any => self.add("any replica answers reads", ""),
+        }
+    }
+
+    fn add_sql(&mut self, policy: &SqlPolicy, settings: &ClusterSettings) {
+        let follower = policy.follower_name();
+        match policy.synchronous_standbys() {
+            0 => self.add("asynchronous", "asynchronous"),
+            count => {
+                let followers = pluralize(count.into(), follower);
+                let until = match policy.synchronous_commit {
+                    SynchronousCommit::RemoteApply => " to apply",
+                    _ => "",
+                };
+                self.add(
+                    format!("commit waits for {followers}{until}"),
+                    "synchronous",
+                );
+            }
+        }
+        match policy.reads_from {
+            _ if has_fixed_loads(settings) => {}
+            ReadPreference::Primary => self.add("the primary answers reads", ""),
+            ReadPreference::Any => self.add(format!("reads may go to a {follower}"), ""),
+        }
+    }
+
+    fn add_loss(&mut self, snapshot: &Snapshot) {
+        match snapshot.view.links.loss {
+            Some(loss) if loss.is_never() => {}
+            Some(loss) => self.add(format!("loss {loss}"), format!("loss {loss}")),
+            None if snapshot.view.replicas.len() > 1 => self.add("lossy links", "loss"),
+            None => {}
+        }
+    }
+}
+
+impl Level {
+    /// Returns the level that the latest command asked for. The fallbacks are the selected client's
+    /// level, then the cluster's.
+    fn of(kind: OperationKind, snapshot: &Snapshot, selection: &Selection) -> Self {
+        let settings = &snapshot.view.settings;
+        let client = snapshot.scenario.client(selection.client);
+        let is_read = kind == OperationKind::Read;
+        let noun = if is_read { "read" } else { "write" };
+        let of_cluster = if is_read {
+            settings.read_level
+        } else {
+            settings.write_level
+        };
+        let of_client = match client {
+            Some(client) if is_read => client.read_level,
+            Some(client) => client.write_level,
+            None => None,
+        };
+
+        let latest = snapshot.run.log()[..snapshot.run.applied_commands()].last();
+        if let Some(Command::Submit(operation)) = latest.map(|logged| &logged.command)
+            && operation.action.kind() == kind
+            && let Some(level) = operation.level
+            && level != of_client.unwrap_or(of_cluster)
+        {
+            return Self {
+                level,
+                subject: format!("this {noun}"),
+            };
+        }
+        match of_client {
+            Some(level) if level != of_cluster => {
+                let name = snapshot.client_name(selection.client);
+                Self {
+                    level,
+                    subject: format!("{} {noun}", mid_sentence(&possessive(&name))),
+                }
+            }
+            _ => Self {
+                level: of_cluster,
+                subject: noun.to_owned(),
+            },
+        }
+    }
+}
+
+/// Returns true if the cache, and not the routing of reads, decides which replica is asked.
+fn has_fixed_loads(settings: &ClusterSettings) -> bool {
+    let cache = settings.cache.as_ref();
+    cache.is_some_and(|cache| cache.load_from != LoadSource::Route)
+}
+
+/// Returns the replicas that a level counts, in a long and a short form.
+fn count_text(settings: &ClusterSettings, level: ConsistencyLevel, zone: Option<ZoneId>) -> Rule {
+    let required = settings.block_for(level, zone);
+    let count = required.count;
+    let (long, short) = match required.counted {
+        CountedReplicas::All => (count.to_string(), count.to_string()),
+        CountedReplicas::Zone(_) => (format!("{count} local"), format!("{count} local")),
+        CountedReplicas::EachZone => ("a quorum in each zone".into(), level.to_string()),
+        CountedReplicas::AllAndHints => ("1 or a hint".into(), level.to_string()),
+    };
+    Rule { long, short }
+}
+
+/// Returns the number of future owners of the shown key that a write at this level also waits for.
+fn extra_acknowledgements(
+    snapshot: &Snapshot,
+    level: ConsistencyLevel,
+    zone: Option<ZoneId>,
+) -> usize {
+    let settings = &snapshot.view.settings;
+    if settings.propagation == WritePropagation::Gossip || settings.has_separate_databases() {
+        return 0;
+    }
+    let counted = settings.block_for(level, zone).counted;
+    let is_counted = |node: &NodeId| match counted {
+        CountedReplicas::All => true,
+        CountedReplicas::Zone(local) => snapshot.zone_of(*node) == Some(local),
+        CountedReplicas::EachZone | CountedReplicas::AllAndHints => false,
+    };
+    let future_owners = snapshot
+        .node_ids()
+        .filter(|node| is_future_owner(snapshot, *node));
+    future_owners.filter(is_counted).count()
+}
+
+fn system_name(system: DatabaseSystem) -> &'static str {
+    match system {
+        DatabaseSystem::Dynamo => "Dynamo",
+        DatabaseSystem::Cassandra => "Cassandra",
+        DatabaseSystem::Riak => "Riak",
+        DatabaseSystem::Redis => "Redis",
+        DatabaseSystem::Mongodb => "MongoDB",
+        DatabaseSystem::Dynamodb | DatabaseSystem::DynamodbGlobal => "DynamoDB",
+        DatabaseSystem::Couchdb => "CouchDB",
+        DatabaseSystem::Cosmos => "Cosmos DB",
+        DatabaseSystem::Postgres => "PostgreSQL",
+        DatabaseSystem::Mariadb => "MariaDB",
+        DatabaseSystem::Mysql => "MySQL",
+    }
+}

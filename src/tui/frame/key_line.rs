@@ -1,0 +1,469 @@
+//! The bottom row of the screen: up to five keys that are useful at this moment, and the key for
+//! help.
+
+use laggard_lab::{GoalAttempt, GoalProgress, LinkCut, Snapshot, caption::CaptionKind};
+use laggard_run::script::LessonPrompt;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::{Line, Span},
+    widgets::{StatefulWidget, Widget},
+};
+
+use super::coach;
+use crate::tui::{
+    keys::{self, Action, KeymapLayer},
+    state::{Exercise, LastFrame, PickedLink, SidePanel, SummaryPage, Ui, View},
+};
+
+pub(crate) const MAX_KEYS: usize = 5;
+/// The columns between two keys.
+const GAP: u16 = 3;
+/// A narrower screen has shorter labels.
+const NARROW_WIDTH: u16 = 58;
+const COMPARE: &str = "compare side by side";
+
+/// A key and what it does now.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct KeyHint {
+    pub(crate) key: String,
+    pub(crate) label: &'static str,
+    /// What a click does. `None` if the hint stands for several keys.
+    pub(crate) action: Option<Action>,
+}
+
+#[derive(Debug)]
+pub(crate) struct KeyLine<'a> {
+    styles: Styles<'a>,
+    pub(crate) hints: Vec<KeyHint>,
+    help: Option<KeyHint>,
+}
+
+/// Collects hints, the most useful first.
+struct Hints {
+    layer: KeymapLayer,
+    hints: Vec<KeyHint>,
+}
+
+impl Hints {
+    /// Adds an action, unless the line has it already, or the layer has no key for it.
+    fn add(&mut self, action: Action, label: &'static str) {
+        if self.hints.iter().all(|hint| hint.action != Some(action)) {
+            self.hints.extend(hint(self.layer, action, label));
+        }
+    }
+
+    fn add_group(&mut self, key: &str, label: &'static str) {
+        self.hints.push(KeyHint {
+            key: key.to_owned(),
+            label,
+            action: None,
+        });
+    }
+
+    /// Adds an action with its default label.
+    fn add_usual(&mut self, action: Action, snapshot: &Snapshot) {
+        let label = match action {
+            Action::PauseOrRun if snapshot.is_running() => "pause",
+            Action::PauseOrRun if snapshot.is_in_past() => "replay",
+            Action::PauseOrRun => "run",
+            Action::Isolate if snapshot.walls().next().is_some() => "change sides",
+            Action::Isolate => "cut off",
+            Action::RunUntilConverged => "until all agree",
+            Action::Inspect => "details",
+            Action::TellBack => "back",
+            Action::Compare if snapshot.comparison.is_some() => "end comparison",
+            _ => keys::entry(action).map_or("", |entry| entry.label),
+        };
+        self.add(action, label);
+    }
+
+    fn add_all(&mut self, actions: &[Action], snapshot: &Snapshot) {
+        for action in actions {
+            self.add_usual(*action, snapshot);
+        }
+    }
+}
+
+pub(crate) fn hint(layer: KeymapLayer, action: Action, label: &'static str) -> Option<KeyHint> {
+    let key = match keys::key_in(layer, action)? {
+        key if key == "space" => "Space".to_owned(),
+        key if key == "Down" => "↓".to_owned(),
+        key => key,
+    };
+    // A palette command such as `:save` explains itself, so it needs no label.
+    let label = if key.len() > 1 && key.starts_with(':') {
+        ""
+    } else {
+        label
+    };
+    Some(KeyHint {
+        key,
+        label,
+        action: Some(action),
+    })
+}
+
+impl<'a> KeyLine<'a> {
+    pub(crate) fn new(ui: &'a Ui, snapshot: &Snapshot) -> Self {
+        let layer = ui.layer();
+        let mut hints = Hints {
+            layer,
+            hints: Vec::new(),
+        };
+        if !ui.status.warnings.is_empty() {
+            hints.add(Action::Close, "close the warning");
+        }
+
+        match layer {
+            KeymapLayer::Main | KeymapLayer::Events => add_main_keys(&mut hints, ui, snapshot),
+            KeymapLayer::Question => add_question_keys(&mut hints, ui, snapshot),
+            KeymapLayer::Help if ui.overlay.shows_help_page() => {
+                hints.add(Action::Down, "all other keys");
+                hints.add(Action::Close, "close");
+                hints.add(Action::OpenPreset, "open a preset");
+            }
+            KeymapLayer::Choice | KeymapLayer::Help => {
+                hints.add_group("↑↓", "choose");
+                hints.add(Action::Accept, "accept");
+                hints.add(Action::Close, "close");
+            }
+            _ => {
+                for entry in keys::hints(layer).filter(|entry| entry.action != Action::Help) {
+                    hints.add_usual(entry.action, snapshot);
+                }
+            }
+        }
+
+        Self::of_hints(hints.hints, layer, ui.styles())
+    }
+
+    /// Returns a line with the first of these hints, and with the key for help in `layer`.
+    pub(crate) fn of_hints(
+        mut hints: Vec<KeyHint>,
+        layer: KeymapLayer,
+        styles: Styles<'a>,
+    ) -> Self {
+        hints.truncate(MAX_KEYS);
+        Self {
+            styles,
+            hints,
+            help: hint(layer, Action::Help, "help"),
+        }
+    }
+
+    fn line(&self, hint: &KeyHint, screen_width: u16) -> Line<'static> {
+        let key = self.styles.span(&hint.key, ColourRole::Accent);
+        if hint.label.is_empty() {
+            return Line::from(key);
+        }
+        let is_shortened = hint.label == COMPARE && screen_width < NARROW_WIDTH;
+        let label = if is_shortened { "compare" } else { hint.label };
+        Line::from(vec![
+            key,
+            Span::raw(" "),
+            self.styles.span(label, ColourRole::Dim),
+        ])
+    }
+
+    fn render_hint(&self, hint: &KeyHint, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        self.line(hint, buffer.area.width).render(area, buffer);
+        if let Some(action) = hint.action {
+            frame.hints.push((area, action));
+        }
+    }
+}
+
+impl StatefulWidget for &KeyLine<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let screen_width = buffer.area.width;
+        let width = |hint: &KeyHint| cells(self.line(hint, screen_width).width());
+        let help_width = self.help.as_ref().map_or(0, width);
+        let [mut rest, help_area] = Layout::horizontal([Fill(1), Length(help_width)])
+            .spacing(2)
+            .areas(area);
+
+        for hint in &self.hints {
+            if width(hint) > rest.width {
+                continue;
+            }
+            let [place, _, others] = Layout::horizontal([
+                Length(width(hint)),
+                Length(GAP.min(rest.width - width(hint))),
+                Fill(1),
+            ])
+            .areas(rest);
+            self.render_hint(hint, place, buffer, frame);
+            rest = others;
+        }
+        if let Some(help) = &self.help {
+            self.render_hint(help, help_area, buffer, frame);
+        }
+    }
+}
+
+fn add_question_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    match &snapshot.script.said {
+        Some(LessonPrompt::Question { choices, .. }) if !choices.is_empty() => {
+            let last = &choices[choices.len() - 1].letter;
+            hints.add_group(&format!("{}-{last}", choices[0].letter), "answer");
+        }
+        _ => hints.add(Action::Answer(0), "answer"),
+    }
+    match ui.exercise {
+        Exercise::None => {
+            hints.add(Action::Reveal, "reveal");
+            hints.add(Action::MoreHands, "one more hand");
+            hints.add(Action::VoteAgain, "vote again");
+            hints.add(Action::ShowVotes, "bars");
+        }
+        Exercise::Practice(_) => {
+            hints.add(Action::Reveal, "check");
+            hints.add(Action::Close, "experiment");
+            hints.add(Action::TellBack, "back to the rule");
+        }
+        Exercise::Homework(_) => {
+            hints.add(Action::Reveal, "next question");
+            hints.add(Action::TellBack, "previous");
+            hints.add(Action::Close, "experiment");
+        }
+    }
+}
+
+fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    if ui.summary_page != SummaryPage::Hidden {
+        if ui.summary_page == SummaryPage::Shown {
+            if let Some(label) = ui.next_lesson_label() {
+                hints.add(Action::TellOn, label);
+            }
+            if ui.practice_record.offers_goal(&snapshot.scenario) {
+                hints.add(Action::Inspect, "try it");
+            } else if ui.practice_record.problems > 0 {
+                hints.add(Action::Inspect, "practice");
+            }
+        }
+        if ui.summary_page == SummaryPage::Homework {
+            hints.add(Action::TellOn, "to the questions");
+        }
+        if matches!(ui.summary_page, SummaryPage::Course(_))
+            && let Some(part) = ui.finished_part()
+        {
+            let label = if part.is_final() {
+                "the conclusion"
+            } else {
+                "the next part"
+            };
+            hints.add(Action::TellOn, label);
+        }
+        hints.add_all(&[Action::TellBack, Action::Close, Action::Quit], snapshot);
+        return;
+    }
+    if ui.views.join.is_open {
+        hints.add(Action::Close, "close");
+        return;
+    }
+    if let Some(link) = ui.selection.link {
+        return add_link_keys(hints, link, snapshot);
+    }
+
+    match ui.side_panel {
+        SidePanel::Explanation => add_explanation_keys(hints, ui, snapshot),
+        SidePanel::Inspector => {
+            hints.add_group("←→", "another replica");
+            hints.add_all(
+                &[Action::Close, Action::Explain, Action::PauseOrRun],
+                snapshot,
+            );
+        }
+        SidePanel::Settings => {
+            hints.add_group("↑↓", "choose");
+            hints.add_group("←→", "change");
+            if ui.settings.chosen.can_be_typed() {
+                hints.add(Action::Inspect, "type");
+            }
+            hints.add_all(&[Action::Undo, Action::Close], snapshot);
+        }
+        SidePanel::Closed => {
+            add_script_keys(hints, ui, snapshot);
+            add_tab_keys(hints, ui, snapshot);
+        }
+    }
+}
+
+fn add_link_keys(hints: &mut Hints, link: PickedLink, snapshot: &Snapshot) {
+    let (cut, one_way) = match snapshot.link_cut(link.from, link.to) {
+        LinkCut::Whole => ("cut it", "one way"),
+        LinkCut::Outgoing => ("cut both", "other way"),
+        LinkCut::Incoming => ("cut both", "restore"),
+        LinkCut::Both => ("restore", "one way"),
+    };
+    hints.add(Action::PickLink, "next link");
+    hints.add_group("-+", "its latency");
+    hints.add(Action::CutLink, cut);
+    hints.add(Action::CutOneWay, one_way);
+    hints.add(Action::Close, "done");
+}
+
+fn add_explanation_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    let explanation = &snapshot.explanation;
+    if snapshot.is_running() {
+        hints.add_usual(Action::PauseOrRun, snapshot);
+    }
+    if explanation.choice_count() > 1 {
+        hints.add_group("↑↓", "choose");
+    }
+    if ui.explanation.chosen < explanation.fixes.named.len() {
+        hints.add(Action::Inspect, COMPARE);
+    } else if explanation.choice_count() > 0 {
+        hints.add(Action::Inspect, "list them");
+    }
+    hints.add(Action::Close, "close");
+    hints.add_group("←→", "a replica");
+}
+
+fn add_script_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    let script = &snapshot.script;
+    match &ui.exercise {
+        Exercise::None => {}
+        Exercise::Practice(practice) if practice.is_answered => {
+            return hints.add_all(&[Action::TellOn, Action::TellBack], snapshot);
+        }
+        _ => return hints.add(Action::TellOn, "back to the question"),
+    }
+    match snapshot.goal_attempt.as_ref().map(GoalAttempt::progress) {
+        Some(GoalProgress::Reached(_)) => hints.add(Action::TellOn, "go on"),
+        Some(GoalProgress::ActionsLeft(1..)) => hints.add(Action::TellOn, "a hint"),
+        Some(_) => {
+            hints.add(Action::Undo, "take one back");
+            hints.add(Action::TellOn, "a hint");
+        }
+        None if coach::is_within_script(snapshot) => {
+            hints.add_all(&[Action::TellOn, Action::TellBack], snapshot);
+        }
+        None if script.said.is_some() && snapshot.scenario.lesson.is_some() => {
+            hints.add(Action::TellOn, "what to remember");
+            hints.add_usual(Action::TellBack, snapshot);
+        }
+        None if coach::is_before_script(snapshot) && ui.view == View::Replicas => {
+            if snapshot.scenario.lesson.is_some() {
+                hints.add(Action::TellOn, "begin");
+            } else {
+                hints.add_all(&[Action::Write, Action::Read], snapshot);
+                hints.add(Action::TellOn, "play the script");
+            }
+        }
+        None => {}
+    }
+}
+
+fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    match ui.view {
+        View::Replicas => add_replica_keys(hints, ui, snapshot),
+        View::Timeline => {
+            hints.add_group("←→", "choose an event");
+            hints.add(Action::Inspect, "its causes");
+            hints.add_all(&[Action::Explain, Action::PauseOrRun], snapshot);
+        }
+        View::Events => {
+            hints.add_group("↑↓", "choose");
+            let label = if ui.views.events.is_explaining {
+                "go there"
+            } else {
+                "explain"
+            };
+            hints.add(Action::Inspect, label);
+            hints.add_all(
+                &[Action::Explain, Action::Filter, Action::PauseOrRun],
+                snapshot,
+            );
+        }
+        View::Metrics => hints.add_all(
+            &[
+                Action::PauseOrRun,
+                Action::Write,
+                Action::Read,
+                Action::Settings,
+            ],
+            snapshot,
+        ),
+    }
+}
+
+fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    let latest = snapshot.caption().kind;
+    let has_several_keys = snapshot.view.keys.len() > 1;
+    if snapshot.is_busy() {
+        hints.add_all(&[Action::PauseOrRun, Action::Explain], snapshot);
+    } else if latest.is_trouble() && !snapshot.has_question() {
+        hints.add_usual(Action::Explain, snapshot);
+    }
+    if snapshot.comparison.is_some() {
+        hints.add_all(&[Action::PauseOrRun, Action::Compare], snapshot);
+    }
+    if snapshot.is_in_past() {
+        hints.add_all(
+            &[
+                Action::PauseOrRun,
+                Action::StepBack,
+                Action::StepForward,
+                Action::ToLatest,
+            ],
+            snapshot,
+        );
+    }
+
+    let is_guided = coach::is_within_script(snapshot) || snapshot.goal_attempt.is_some();
+    if !is_guided && !snapshot.is_busy() {
+        // During a partition the advice alternates between keys that have their places below.
+        let has_place = |action: &Action| {
+            !snapshot.view.partitions.is_empty()
+                && matches!(action, Action::Heal | Action::Write | Action::Read)
+        };
+        if let Some(action) =
+            coach::advised_action(ui, snapshot).filter(|action| !has_place(action))
+        {
+            hints.add_usual(action, snapshot);
+        }
+        if !snapshot.is_running() {
+            hints.add_usual(Action::PauseOrRun, snapshot);
+        }
+        if matches!(latest, CaptionKind::LostWrite(_)) {
+            hints.add_all(&[Action::StepBack, Action::Compare], snapshot);
+        }
+    }
+    if !snapshot.view.partitions.is_empty() {
+        hints.add_usual(Action::Heal, snapshot);
+    }
+
+    if coach::is_within_script(snapshot) {
+        if !snapshot.is_running() && snapshot.script.waits_for.is_some() {
+            hints.add_usual(Action::PauseOrRun, snapshot);
+        }
+        hints.add_usual(Action::Explain, snapshot);
+        let last = if has_several_keys {
+            Action::NextKey
+        } else {
+            Action::Settings
+        };
+        hints.add_usual(last, snapshot);
+        return;
+    }
+
+    hints.add_all(&[Action::Write, Action::Read], snapshot);
+    if has_several_keys {
+        hints.add_usual(Action::NextKey, snapshot);
+    }
+    if snapshot.view.replicas.len() > 1 {
+        hints.add_all(&[Action::Isolate, Action::PickLink], snapshot);
+    }
+    hints.add_all(&[Action::PauseOrRun, Action::Settings], snapshot);
+}

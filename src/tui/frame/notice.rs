@@ -1,0 +1,95 @@
+//! The notice in the status row: the response to the last key, the reason why it was refused, or a
+//! warning. It is never bold, because the caption above it tells what happens in the run.
+
+use laggard_lab::{
+    Snapshot, StatusMessage,
+    caption::CaptionKind,
+    sentences::{Headline, RUNS_DIFFER},
+};
+use laggard_term::{
+    paint::wrap_words,
+    theme::{ColourRole, Styles},
+};
+use ratatui::{style::Modifier, text::Line};
+
+use crate::tui::state::{StatusLine, Ui};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Notice {
+    /// A confirmation. It may be shortened or left out if there is no room.
+    Quiet(String),
+    /// A refusal or a warning, which the user must be able to read.
+    Trouble(String),
+}
+
+impl Notice {
+    /// Returns the reason why the last key did nothing, or else the oldest warning, or else the
+    /// response to the last key.
+    pub(crate) fn of(ui: &Ui, snapshot: &Snapshot) -> Option<Self> {
+        if let Some(StatusLine::Refused(why)) = &ui.status.line {
+            return Some(Self::Trouble(why.to_string()));
+        }
+        if let Some(warning) = ui.status.warnings.first() {
+            return Some(Self::Trouble(warning.clone()));
+        }
+        response(ui, snapshot).map(Self::Quiet)
+    }
+
+    /// Returns at most `rows` lines. The last one ends in `…` if the notice is longer.
+    pub(crate) fn lines(&self, width: u16, rows: u16, styles: Styles<'_>) -> Vec<Line<'static>> {
+        let (text, style) = match self {
+            Self::Quiet(text) => (text.clone(), styles.style(ColourRole::Dim)),
+            Self::Trouble(text) => {
+                let amber = styles.style(ColourRole::Trouble);
+                (format!("× {text}"), amber.remove_modifier(Modifier::BOLD))
+            }
+        };
+        let lines = wrap_words(&text.replace('\n', " "), width, rows.into());
+        lines
+            .into_iter()
+            .map(|line| Line::styled(line, style))
+            .collect()
+    }
+}
+
+/// Returns the message with which the laboratory has stopped at an anomaly or at the difference
+/// between two runs. It is about the run, so it belongs in the caption.
+pub(crate) fn finding(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
+    let text = response(ui, snapshot)?;
+    match shown_message(&text, snapshot)? {
+        StatusMessage::RunsDiffer(difference) => Some(Headline::new(RUNS_DIFFER, difference)),
+        StatusMessage::Anomaly(anomaly) => Some(Headline::new(anomaly, "")),
+        _ => None,
+    }
+}
+
+/// Returns the laboratory's latest message, if `text` is that message.
+fn shown_message<'a>(text: &str, snapshot: &'a Snapshot) -> Option<&'a StatusMessage> {
+    let message = snapshot.notification.message.as_ref();
+    message.filter(|message| message.to_string() == text)
+}
+
+/// Returns the response to the last key press, unless the latest event of the run is newer or says
+/// the same.
+fn response(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    let Some(StatusLine::Done(text)) = &ui.status.line else {
+        return None;
+    };
+    let is_superseded = match shown_message(text, snapshot) {
+        Some(
+            StatusMessage::StaleRead
+            | StatusMessage::StaleReadReached(_)
+            | StatusMessage::LostWrite,
+        ) => true,
+        Some(StatusMessage::Anomaly(_)) => snapshot.caption().kind.is_trouble(),
+        Some(StatusMessage::Reached(_)) => snapshot.caption().kind == CaptionKind::Converged,
+        // These messages arrive in the same step as their command, so that step must not hide them.
+        Some(_) => ui.status.is_outdated(snapshot),
+        None => ui.status.is_outdated(snapshot) || ui.status.has_newer_event(snapshot),
+    };
+    if is_superseded {
+        None
+    } else {
+        Some(text.clone())
+    }
+}

@@ -1,0 +1,366 @@
+//! The table of actions, each with its name, group, keys, hint and description. Help lists the
+//! actions of a group in this order, and the line of key hints shows as many of the first ones as
+//! fit.
+
+use std::sync::LazyLock;
+
+use laggard_term::platform::events::KeyCode::{
+    Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab, Up,
+};
+
+use super::{
+    chord::{
+        ActionGroup, HintVisibility,
+        KeyChord::{self, Control, ControlKey, Key, Range},
+        KeymapLayer, key,
+    },
+    view::View,
+};
+
+/// One row of the table of actions.
+#[derive(Debug, Clone, Copy)]
+pub struct ActionEntry {
+    pub action: Action,
+    /// The command name, in kebab-case.
+    pub name: &'static str,
+    pub group: ActionGroup,
+    /// Pairs of layers and the chords that they bind. Hints show the first chord.
+    pub keys: &'static [(&'static [KeymapLayer], &'static [KeyChord])],
+    /// The short name in the line of key hints.
+    pub label: &'static str,
+    /// Other words for the action, which searches find.
+    pub also: &'static str,
+    pub hint: HintVisibility,
+    /// The description in help and in the palette.
+    pub doc: &'static str,
+}
+
+impl ActionEntry {
+    /// Returns the keys of the action in a layer, or else those in the layer's fallback.
+    pub fn keys_in(&self, layer: KeymapLayer) -> &'static [KeyChord] {
+        let own = |layer: KeymapLayer| self.keys.iter().find(|(bound, _)| bound.contains(&layer));
+        let own = own(layer).or_else(|| own(layer.fallback()?));
+        own.map(|(_, chords)| *chords).unwrap_or_default()
+    }
+
+    /// Returns all keys that `layer` itself binds to the action, without those of its fallback.
+    pub(super) fn own_keys_in(&self, layer: KeymapLayer) -> impl Iterator<Item = KeyChord> {
+        self.keys
+            .iter()
+            .filter(move |(layers, _)| layers.contains(&layer))
+            .flat_map(|(_, chords)| chords.iter().copied())
+    }
+
+    /// Returns true if the palette offers the action. The other actions only work in a prompt, a
+    /// list or a question, need the number of their key, or would only move within the palette.
+    pub fn is_in_palette(&self) -> bool {
+        let needs_layer = matches!(
+            self.group,
+            ActionGroup::Typing | ActionGroup::Question | ActionGroup::Remote
+        );
+        let is_navigation = matches!(
+            self.action,
+            Action::Pick(_)
+                | Action::Left
+                | Action::Right
+                | Action::Up
+                | Action::Down
+                | Action::Close
+                | Action::Palette
+        );
+        !needs_layer && !is_navigation
+    }
+
+    /// Returns what the user types to run an action that has no key on the main screen: `:redo`.
+    pub fn palette_command(&self) -> Option<String> {
+        if !self.is_in_palette() || self.is_bound_in(KeymapLayer::Main) {
+            return None;
+        }
+        Some(format!(":{}", self.name))
+    }
+
+    /// Returns the keys in the action's first binding, or its palette command if it has one.
+    pub fn key_names(&self) -> Vec<String> {
+        if let Some(command) = self.palette_command() {
+            return vec![command];
+        }
+        let chords = self.keys.first().map(|(_, chords)| *chords);
+        chords
+            .unwrap_or_default()
+            .iter()
+            .map(KeyChord::to_string)
+            .collect()
+    }
+
+    pub fn is_bound_in(&self, layer: KeymapLayer) -> bool {
+        !self.keys_in(layer).is_empty()
+    }
+}
+
+/// Defines [`Action`] and its table from rows of this form:
+///
+/// `Variant(type = sample) "name" Group Hint "label" also "search words", Layers: keys; Layers:
+/// keys => "description",`
+///
+/// An action without layers has no key. The palette runs it by its name.
+macro_rules! actions {
+    ($(
+        $action:ident $(($data:ty = $sample:literal))? $name:literal $group:ident $hint:ident $label:literal $(also $also:literal)?
+        $(, $($($layer:ident)+ : $($chord:expr),+);+)? => $doc:literal,
+    )*) => {
+        /// What a key, a click or a command name asks for.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Action {
+            $(#[doc = $doc] $action $(($data))?,)*
+            /// Show a view. Only the tab bar asks for this.
+            Show(View),
+        }
+
+        const ACTIONS: &[ActionEntry] = &[$(ActionEntry {
+            action: Action::$action $(($sample))?,
+            name: $name,
+            group: ActionGroup::$group,
+            keys: &[$($((&[$(KeymapLayer::$layer),+], &[$($chord),+])),+)?],
+            label: $label,
+            also: concat!($($also)?),
+            hint: HintVisibility::$hint,
+            doc: $doc,
+        }),*];
+    };
+}
+
+actions! {
+    Write "write" Data Shown "write", Main: key('w') =>
+        "Write the next value at the selected replica, as the selected client.",
+    Read "read" Data Shown "read", Main: key('r') =>
+        "Read at the selected replica, as the selected client.",
+    Isolate "isolate" Faults Shown "isolate" also "partition cut sides split groups mouse click drag", Main: key('p') =>
+        "Cut the selected replica off, or move it across the partition. Pressed again at once, it gives the replica a side of its own. A replica that is alone rejoins the largest side. With the mouse, click between two cards, or drag a card to another side.",
+    Heal "heal" Faults Shown "heal", Main: key('P') =>
+        "Heal every partition, and restore every cut link.",
+    RunUntilConverged "run-until-converged" Time Shown "converge", Main: key('g') =>
+        "Run until all replicas agree; pressed again, choose what to run until.",
+    Explain "explain" Views Shown "why?", Main: key('e') =>
+        "Explain the latest anomaly, or else the selected replica, and list the changes that would have helped.",
+    PauseOrRun "pause" Time Shown "pause", Main: key(' ') =>
+        "Pause, or run again. Unlike the program's own pauses, this one outlasts writes and faults.",
+    Help "help" Program Shown "help", Main Question: key('?'); Prompt Choice: Key(F(1)) =>
+        "Show one page of help. Behind it, search all actions and words.",
+    Pick(u8 = 1) "pick" Move Shown "pick", Main: Range('1', '9') =>
+        "Pick a replica by its number.",
+    Left "left" Move Hidden "left", Main: Key(Left); Prompt: Key(Left) =>
+        "Pick the replica to the left, move left, lower the chosen setting, or go to the previous event in the Timeline.",
+    Down "down" Move Hidden "down", Main: Key(Down); Prompt Choice Help: Key(Down) =>
+        "Pick the replica below, or move down.",
+    Up "up" Move Hidden "up", Main: Key(Up); Prompt Choice Help: Key(Up) =>
+        "Pick the replica above, or move up.",
+    Right "right" Move Hidden "right", Main: Key(Right); Prompt: Key(Right) =>
+        "Pick the replica to the right, move right, raise the chosen setting, or go to the next event in the Timeline.",
+    Client "client" Move Shown "client", Main: key('i') =>
+        "Pick the next client, even one behind a partition. If the preset names only one, add a second.",
+    Session "session" Move Hidden "session" also "consistency guarantees" =>
+        "Change what the selected client is promised, and how its requests find a replica.",
+    NextKey "next-key" Move Hidden "next key", Main: key('a') =>
+        "Show the next key of the data.",
+    PreviousKey "previous-key" Move Hidden "previous key" =>
+        "Show the previous key of the data.",
+    Inspect "inspect" Move Aside "explain", Main: Key(Enter) =>
+        "Show the details of the selected replica. In a panel, a tab or the join page, act on what is chosen there.",
+    Filter "filter" Views Aside "filter", Main: key('/') =>
+        "Show only the operations and events with these words: client:bob key:cart kind:read outcome:unknown stale.",
+    Close "close" Move Aside "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
+        "Close what is open.",
+    WriteTyped "write-typed" Data Hidden "write …", Main: key('W') =>
+        "Write with a value, key, level and client of your own.",
+    ReadTyped "read-typed" Data Hidden "read …" =>
+        "Read with a key, level and client of your own.",
+    Delete "delete" Data Hidden "delete" =>
+        "Delete the shown key at the selected replica; on the join page, take the chosen participant out of the class.",
+    WriteLevel "write-level" Data Hidden "write level" also "consistency quorum" =>
+        "Raise the write level. After the highest level it returns to one.",
+    ReadLevel "read-level" Data Hidden "read level" also "consistency quorum" =>
+        "Raise the read level. After the highest level it returns to one.",
+    Crash "crash" Faults Shown "crash" also "failure outage", Main: key('c') =>
+        "Crash the selected replica: what it had only in memory is lost.",
+    Stop "stop" Faults Hidden "shut down" also "maintenance upgrade drain" =>
+        "Shut the selected replica down cleanly: it saves what it has and, if the protocol allows it, tells the others.",
+    Restart "restart" Faults Hidden "restart", Main: key('C') =>
+        "Restart the selected replica.",
+    Destroy "destroy" Faults Hidden "destroy" also "failure outage" =>
+        "Destroy the selected replica: its disk is gone too; a restart brings it back empty. A Cassandra node must be replaced instead.",
+    Freeze "freeze" Faults Hidden "freeze" also "pause unresponsive", Main: key('z') =>
+        "Freeze the selected replica: it keeps everything but answers nothing.",
+    Thaw "thaw" Faults Hidden "thaw", Main: key('Z') =>
+        "Thaw the selected replica.",
+    RepairNow "repair-now" Faults Hidden "repair now" also "anti-entropy", Main: key('f') =>
+        "Repair now: the selected replica exchanges its keys with their other replicas, both ways. On a SQL server: follow another primary, cancel a commit, and other tasks.",
+    Promote "promote" Faults Hidden "promote" also "leader" =>
+        "Promote the selected replica to primary: a failover by hand.",
+    AddReplica "add-replica" Faults Hidden "add replica" also "bootstrap grow scale member" =>
+        "Add a replica, in the zone of the selected one. It copies the existing data.",
+    AddEmptyReplica "add-empty-replica" Faults Hidden "empty replica" also "auto_bootstrap member" =>
+        "Add a replica that owns its keys at once, without copying them.",
+    RemoveReplica "remove-replica" Faults Hidden "remove replica" also "decommission removenode shrink member" =>
+        "Remove the selected replica from the cluster, whether it is up or down.",
+    ReplaceReplica "replace-replica" Faults Hidden "replace replica" also "replace_address member" =>
+        "Replace the selected replica, which must be down, by a new machine that copies from the others.",
+    Cleanup "cleanup" Faults Hidden "cleanup" also "member" =>
+        "Let all replicas drop the keys that they no longer own.",
+    SkewClock "skew-clock" Faults Hidden "clock skew" =>
+        "Set the clock of the selected replica wrong by a typed amount.",
+    PickLink "pick-link" Network Shown "pick a link" also "slow latency delay mouse click wheel", Main: key('l') =>
+        "Pick a link of the selected replica, to slow or cut it. A digit directly after it names the other end; the same key and the arrows pick another link. With the mouse, click a link, and turn the wheel for its latency.",
+    CutLink "cut-link" Network Hidden "cut link" also "partition restore", Main: key('x') =>
+        "Cut the picked link in both directions, or restore it.",
+    CutOneWay "one-way" Network Hidden "one way" also "partition asymmetric direction", Main: key('o') =>
+        "Cut the picked link one way: first from the selected replica, then towards it, then not at all.",
+    LessLatency "less-latency" Network Shown "less latency" also "delay", Main: key('-') =>
+        "Less latency on the picked link, or else on every link; acts on what is sent from now on.",
+    MoreLatency "more-latency" Network Shown "more latency" also "delay", Main: key('+'), key('=') =>
+        "More latency on the picked link, or else on every link; acts on what is sent from now on.",
+    Messages "messages" Network Hidden "messages", Main: key('d') =>
+        "Stop the clock and list the messages in flight: deliver one, drop, double, delay or hold it.",
+    LinkFaults "link-faults" Network Hidden "loss" =>
+        "Set loss, duplication and reordering.",
+    StepForward "step" Time Shown "step", Main: key('.') =>
+        "Step to the next event.",
+    StepBack "step-back" Time Hidden "step back" also "rewind", Main: key(',') =>
+        "Step back one event; a command given there starts a branch.",
+    Slower "slower" Time Hidden "slower" =>
+        "Let the simulation run slower.",
+    Faster "faster" Time Hidden "faster" =>
+        "Let the simulation run faster.",
+    ToStart "to-start" Time Hidden "start" =>
+        "Go to the start of the session.",
+    ToLatest "to-latest" Time Hidden "latest", Main: Key(End) =>
+        "Go to the latest moment of the session.",
+    Undo "undo" Time Shown "undo", Main: key('u') =>
+        "Take the last action back, as if it had never happened.",
+    Redo "redo" Time Hidden "redo" =>
+        "Redo the action that was undone last.",
+    Branches "branches" Time Hidden "branches" =>
+        "List the branches and marks of the session; Enter goes there.",
+    MarkMoment "mark" Time Hidden "mark" =>
+        "Mark this moment, on the time axis and in the list of branches; at a mark, take it away.",
+    NextAnomaly "next-anomaly" Time Aside "next violation" =>
+        "Go to the next thing that goes wrong: a stale read, a broken guarantee, a lost write.",
+    PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly" =>
+        "Go back to the last thing that went wrong.",
+    TellOn "tell-on" Time Shown "go on" also "next story", Main: key('n') =>
+        "Play the preset's script up to its next sentence or question. Pressed again on the way, it skips the wait.",
+    TellBack "tell-back" Time Hidden "go back", Main Question: key('N') =>
+        "Go back to the sentence or question before.",
+    Practice "practice" Time Hidden "practice" also "problems exercise" =>
+        "Solve the practice problems of this lesson, with new cases each time.",
+    NextStep "next-step" Time Hidden "next step" =>
+        "Do only the next step of the preset.",
+    Verdicts "verdicts" Views Aside "verdicts" =>
+        "List every verdict with its evidence, and stop the clock at the next anomaly of a kind.",
+    NextView "next-view" Views Shown "view", Main: Key(Tab) =>
+        "Show the next view.",
+    PreviousView "previous-view" Views Hidden "previous view" =>
+        "Show the previous view.",
+    JoinPage "join" Views Hidden "join" =>
+        "How a class joins by phone, and its participants.",
+    Settings "settings" Views Shown "settings" also "knobs replicas copies level conflict", Main: key('K') =>
+        "Show the settings below the cards: Up and Down choose one, Left and Right change it, Enter types a value.",
+    Compare "compare" Views Hidden "compare" also "versus", Main: key('V') =>
+        "Side by side on one clock: the same seed under another setting from the beginning, or an abandoned future; pressed again, end.",
+    NextTheme "next-theme" Views Hidden "theme" also "colours colors" =>
+        "Change the theme: dark, light, high contrast, monochrome.",
+    Names "names" Views Hidden "names" also "privacy participants" =>
+        "Replace the names of participants by numbers everywhere on the screen, or show the names again.",
+    Copy "copy" Program Hidden "copy", Choice Help: Control('y') =>
+        "Copy what is chosen to the terminal's clipboard: the explanation, the replica's line, the event or operation; in a list, Ctrl-Y copies its line.",
+    CopyCommand "copy-command" Program Hidden "share" =>
+        "Copy the link to this moment, or a command line that opens the run again.",
+    Palette "palette" Program Hidden "palette", Main Question: key(':') =>
+        "Run any action by its name, also one without a key, or change a setting of the screen.",
+    OpenPreset "open-preset" Program Hidden "presets" also "load", Main Help: Control('o') =>
+        "List the presets and lessons with a preview, and open one.",
+    Save "save" Program Hidden "save" =>
+        "Save the session up to now as a preset in the working directory: it replays identically.",
+    SaveVotes "save-votes" Program Hidden "save votes" also "export csv" =>
+        "Save the votes of all lessons so far as a CSV table in the working directory.",
+    Resume "resume" Program Hidden "resume" =>
+        "Resume the last session where it ended, also after a kill: its run, its script, its class and their votes.",
+    Screenshot "screenshot" Program Hidden "screenshot" =>
+        "Save the screen as an SVG picture in the working directory.",
+    Record "record" Program Hidden "record" also "video" =>
+        "Record the screen as an asciicast (2, or 3 by --cast v3 or the palette) in the working directory; run it again to stop.",
+    Redraw "redraw" Program Hidden "redraw" =>
+        "Draw the whole screen again.",
+    Suspend "suspend" Program Hidden "suspend", Main Prompt Choice Help Question: Control('z') =>
+        "Return to the shell; `fg` comes back.",
+    Quit "quit" Program Shown "quit" also "exit",
+        Main Question: key('q'), Control('c'); Prompt Choice Help: Control('c') =>
+        "Quit.",
+    Accept "accept" Typing Shown "accept", Prompt Choice Help: Key(Enter) =>
+        "Accept the line, choose the entry, or run the action.",
+    Complete "complete" Typing Shown "complete", Prompt: Key(Tab) =>
+        "Complete the word, or move to the next field.",
+    EraseBack "erase-back" Typing Hidden "erase", Prompt Choice Help: Key(Backspace), Control('h') =>
+        "Erase the character before the cursor.",
+    EraseForward "erase-forward" Typing Hidden "erase forward", Prompt: Key(Delete) =>
+        "Erase the character under the cursor.",
+    EraseWord "erase-word" Typing Hidden "erase word", Prompt: Control('w') =>
+        "Erase the word before the cursor.",
+    WordLeft "word-left" Typing Hidden "word left", Prompt: ControlKey(Left) =>
+        "Move the cursor to the previous word.",
+    WordRight "word-right" Typing Hidden "word right", Prompt: ControlKey(Right) =>
+        "Move the cursor to the next word.",
+    EraseAll "erase-all" Typing Hidden "erase all", Prompt Choice Help: Control('u') =>
+        "Erase the line.",
+    ToFirst "to-first" Typing Hidden "first", Prompt Choice Help Events: Key(Home) =>
+        "Go to the beginning of the line or list.",
+    ToLast "to-last" Typing Hidden "last", Prompt Choice Help Events: Key(End) =>
+        "Go to the end of the line or list.",
+    PageUp "page-up" Typing Hidden "page up", Choice Help Events: Key(PageUp) =>
+        "Move up a page.",
+    PageDown "page-down" Typing Hidden "page down", Choice Help Events: Key(PageDown) =>
+        "Move down a page.",
+    Answer(u8 = 0) "answer" Question Shown "answer", Question: Range('a', 'e') =>
+        "Answer the question.",
+    Hands(u8 = 0) "hands" Question Hidden "type hands", Question: Range('0', '9') =>
+        "Type how many hands are up for the marked answer.",
+    MoreHands "more-hands" Question Shown "one more hand", Question: key('+'), key('=') =>
+        "Count one more hand for the marked answer.",
+    FewerHands "fewer-hands" Question Hidden "one hand less", Question: key('-') =>
+        "Count one hand less for the marked answer.",
+    VoteAgain "vote-again" Question Shown "second vote", Question: key('v') =>
+        "Keep the votes and take a second one, after the class has talked about the question.",
+    ShowVotes "show-votes" Question Shown "bars", Question: key('s'); RemoteQuestion: key('.') =>
+        "Show the votes for each answer as bars while the vote is open, or hide them again.",
+    Reveal "reveal" Question Shown "reveal", Question: Key(Enter), key('n') =>
+        "Reveal the answer.",
+    Forward "forward" Remote Shown "forward", Remote RemoteQuestion: Key(PageDown) =>
+        "Forward: reveal the answer; do the next step of the preset; else what the advice says if that is one key; else go to the next event.",
+    Backward "backward" Remote Shown "back", Remote RemoteQuestion: Key(PageUp) =>
+        "Go back one sentence of the script or, without a script, back one event.",
+    RemotePause "remote-pause" Remote Shown "pause", Remote: key('.'), key('b') =>
+        "Pause, or run again.",
+}
+
+/// Every action.
+pub static TABLE: LazyLock<Vec<ActionEntry>> = LazyLock::new(|| ACTIONS.to_vec());
+
+impl Action {
+    /// Returns this action with the number that belongs to the key at `offset` in a range of keys.
+    /// Replicas count from 1, and answers from 0.
+    pub(crate) fn with_number(self, offset: u8) -> Self {
+        match self {
+            Self::Pick(_) => Self::Pick(offset.saturating_add(1)),
+            Self::Answer(_) => Self::Answer(offset),
+            Self::Hands(_) => Self::Hands(offset),
+            other => other,
+        }
+    }
+
+    /// Returns true if both are the same action, whatever their numbers are.
+    pub fn is_kind_of(self, other: Self) -> bool {
+        match (self, other) {
+            (Self::Show(view), Self::Show(other)) => view == other,
+            _ => std::mem::discriminant(&self) == std::mem::discriminant(&other),
+        }
+    }
+}

@@ -1,0 +1,337 @@
+//! The state of the screen. The simulation does not depend on it, and nothing here judges a run.
+//!
+//! Each part of the state is a type in its own file. [`Ui`] holds them all, and the module `act`
+//! changes them.
+//!
+//! ```text
+//! selection        replica, client and key that keys act on
+//! status_area      answer to the last key, warnings
+//! watch_notice     mistakes of a watched preset
+//! last_frame       positions in the last frame, for the mouse and the arrow keys
+//! question_panel   votes of the class
+//! exercise         practice problems and homework
+//! explanation_panel
+//!                  the read that `e` explains, and how far the answer is scrolled
+//! command_plan     commands of a key, with their confirmation
+//! network_plan     the same for sides and single links; side_clients gives each side a client
+//! overlay          a list, a prompt or help above the view: filter_list, list_entry, prompt, prompt_parser
+//! list_contents    entries of the lists; also message_list, verdict_list, stop_list, session_editor
+//! ```
+
+mod admin_list;
+mod cache_messages;
+mod calm_picture;
+mod command_plan;
+mod effect;
+mod exercise;
+mod explanation_panel;
+mod filter_list;
+mod footer_height;
+mod last_frame;
+mod list_contents;
+mod list_entry;
+mod member_plan;
+mod message_list;
+mod network_plan;
+mod options;
+mod overlay;
+mod prompt;
+mod prompt_parser;
+mod question_panel;
+mod selection;
+mod session_editor;
+mod settings_state;
+mod side_clients;
+mod status_area;
+mod stop_list;
+mod timeline_mark;
+mod value_colours;
+mod verdict_list;
+mod view_states;
+mod vote_log;
+mod watch_notice;
+
+use std::{mem, sync::Arc};
+
+pub use super::keys::View;
+pub(super) use admin_list::admin_entries;
+pub(super) use cache_messages::cache_fault_entries;
+use calm_picture::CalmPicture;
+pub(super) use command_plan::{CommandPlan, next_removal, next_write};
+pub use effect::Effect;
+pub(super) use effect::{ActionResult, key_source, refusal, request_from_key};
+pub(crate) use exercise::Assignment;
+pub(super) use exercise::{Exercise, Practice, PracticeRecord};
+use explanation_panel::ExplanationPanel;
+pub(super) use filter_list::FilterList;
+pub(super) use footer_height::{FooterHeight, Room};
+use laggard_lab::{
+    LaboratoryRequest, Snapshot, StepFocus, class::participants::Classroom, sentences::Refusal,
+};
+use laggard_sim::NodeId;
+use laggard_term::theme::{Glyphs, Styles, Theme};
+pub use last_frame::LastFrame;
+pub(super) use list_contents::{
+    action_entries, branch_entries, glossary_entries, palette_entries, preset_entries, with_heading,
+};
+pub(super) use list_entry::{ListChoice, ListEntry};
+pub(super) use message_list::{message_entries, message_fault_entries};
+pub(super) use network_plan::Sides;
+pub use options::{Motion, Toggle, UiOptions};
+pub(super) use overlay::{ListKind, Overlay};
+pub(super) use prompt::{Prompt, PromptKind};
+pub(super) use prompt_parser::find_replica;
+pub(super) use question_panel::{
+    QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
+};
+pub(super) use selection::{PickedLink, Selection};
+pub(super) use session_editor::{badges, session_entries};
+pub(super) use settings_state::{SettingRow, SettingsState};
+pub(super) use side_clients::newcomer;
+pub(super) use status_area::{StatusArea, StatusLine};
+pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
+pub(super) use timeline_mark::TimelineMark;
+pub(super) use value_colours::ColourAssignment;
+pub(super) use verdict_list::verdict_entries;
+pub(super) use view_states::EventsViewState;
+use view_states::ViewStates;
+pub(super) use vote_log::VoteLog;
+pub(super) use watch_notice::WatchNotice;
+
+use super::keys::{Action, KeymapLayer};
+use crate::link::RunLink;
+
+/// Everything that the screen remembers between two frames.
+#[derive(Debug, Default)]
+pub struct Ui {
+    pub(crate) selection: Selection,
+    pub(crate) status: StatusArea,
+    pub(crate) watch_notice: Option<WatchNotice>,
+    pub(crate) frame: LastFrame,
+    pub(crate) view: View,
+    pub(crate) views: ViewStates,
+    pub(crate) overlay: Overlay,
+    /// The action of the last key, unless the mouse has been used since. Some keys mean something
+    /// else directly after another one.
+    pub(crate) previous_action: Option<Action>,
+    /// The replica on whose card the mouse button went down, until it is released.
+    pub(crate) dragged_card: Option<NodeId>,
+    pub(crate) side_panel: SidePanel,
+    pub(crate) settings: SettingsState,
+    pub(crate) explanation: ExplanationPanel,
+    pub(crate) marks: Vec<TimelineMark>,
+    pub(crate) question: QuestionPanel,
+    /// The votes on all presets since the program started.
+    pub(crate) vote_log: VoteLog,
+    /// The participants with phones. This state is shared with the server.
+    pub(crate) class: Arc<Classroom>,
+    /// The name or path of the open preset, or `None` if it cannot be opened again by a name.
+    pub(crate) preset: Option<String>,
+    /// The focus of the last script step that the screen followed.
+    pub(crate) step_focus: Option<StepFocus>,
+    pub(crate) summary_page: SummaryPage,
+    pub(crate) exercise: Exercise,
+    pub(crate) practice_record: PracticeRecord,
+    /// The number of the hint that is shown in place of the goal, counted from 1. It is 0 while the
+    /// goal is shown.
+    pub(crate) hint: usize,
+    pub(crate) theme: Theme,
+    pub(crate) glyphs: &'static Glyphs,
+    pub(crate) colours: ColourAssignment,
+    pub(crate) calm_picture: CalmPicture,
+    pub(crate) options: UiOptions,
+    /// True while a frame is drawn for a file or a web page. Such a frame has no key hints and no
+    /// advice.
+    pub(crate) is_export: bool,
+}
+
+/// The last page of a lesson, or of the course.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) enum SummaryPage {
+    #[default]
+    Hidden,
+    Shown,
+    /// The name and the rule of each lesson.
+    Course(Vec<(String, String)>),
+    /// The closing words of the built-in course.
+    Closing,
+    /// The page after the last question of a homework.
+    Homework,
+}
+
+/// The panel that the user has opened below the cards.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SidePanel {
+    #[default]
+    Closed,
+    /// The explanation of an anomaly or of the selected replica.
+    Explanation,
+    /// Everything about the selected replica.
+    Inspector,
+    /// The settings that can be changed while the run goes on.
+    Settings,
+}
+
+impl Ui {
+    pub fn new(theme: Theme, glyphs: &'static Glyphs) -> Self {
+        Self {
+            theme,
+            glyphs,
+            ..Self::default()
+        }
+    }
+
+    #[must_use]
+    pub fn with_options(self, options: UiOptions) -> Self {
+        Self { options, ..self }
+    }
+
+    #[must_use]
+    pub fn with_preset(self, name: &str) -> Self {
+        // The preset `-` was read from a pipe and cannot be read again. A link is too long to serve
+        // as a name.
+        let is_name = name != "-" && !RunLink::is_link(name);
+        Self {
+            preset: is_name.then(|| name.to_owned()),
+            ..self
+        }
+    }
+
+    /// Forgets what belonged to the last preset.
+    pub(crate) fn reset(&mut self) {
+        self.class.reset();
+        self.reset_screen();
+    }
+
+    /// As [`Self::reset`], but the class stays as it is.
+    pub(crate) fn reset_screen(&mut self) {
+        let new = Self::new(self.theme, self.glyphs);
+        let old = mem::replace(self, new);
+        self.status = old.status;
+        self.class = old.class;
+        self.vote_log = old.vote_log;
+        self.options = old.options;
+        self.status.clear();
+    }
+
+    /// Forgets everything that refers to steps, messages or replicas of the run before a reload.
+    /// The view and the selection stay.
+    pub(crate) fn forget_old_run(&mut self) {
+        self.class.reset();
+        self.question = QuestionPanel::default();
+        self.exercise = Exercise::None;
+        self.selection.link = None;
+        self.views.events = ViewStates::default().events;
+        if !matches!(self.layer(), KeymapLayer::Help | KeymapLayer::Prompt) {
+            self.overlay = Overlay::None;
+        }
+        // From now on the marks are found only by their times.
+        for mark in &mut self.marks {
+            mark.generation = None;
+        }
+    }
+
+    /// Gives colours to the values that the next frame shows.
+    pub(crate) fn assign_colours(&mut self, snapshot: &Snapshot) {
+        if self.calm_picture.update(snapshot) {
+            self.colours.update(snapshot, &snapshot.shown_keys());
+        }
+    }
+
+    pub(crate) fn styles(&self) -> Styles<'_> {
+        Styles {
+            theme: self.theme,
+            glyphs: self.glyphs,
+            colours: &self.colours.colours,
+        }
+    }
+
+    /// Returns the layer of the key map that receives keys now.
+    pub fn layer(&self) -> KeymapLayer {
+        match self.overlay {
+            Overlay::None => self.base_layer(),
+            Overlay::Choice(ListKind::Help, _) => KeymapLayer::Help,
+            Overlay::Choice(..) => KeymapLayer::Choice,
+            Overlay::Prompt(_) => KeymapLayer::Prompt,
+            Overlay::Question if self.options.remote == Toggle::On => KeymapLayer::RemoteQuestion,
+            Overlay::Question => KeymapLayer::Question,
+        }
+    }
+
+    /// Returns the layer that receives keys when no overlay is open.
+    pub(crate) fn base_layer(&self) -> KeymapLayer {
+        match self.options.remote {
+            Toggle::On => KeymapLayer::Remote,
+            Toggle::Off if self.view == View::Events => KeymapLayer::Events,
+            Toggle::Off => KeymapLayer::Main,
+        }
+    }
+
+    /// Returns a copy of `published` that is focused on the key that the screen shows. Drawing and
+    /// actions need this copy.
+    pub fn shown(&self, published: &Snapshot) -> Snapshot {
+        published.with_focus(self.selection.key(published))
+    }
+
+    /// Returns the request that makes the laboratory's explanation match the panel, or `None` if it
+    /// matches already.
+    pub(crate) fn explanation_request(&self, snapshot: &Snapshot) -> Option<LaboratoryRequest> {
+        if self.side_panel != SidePanel::Explanation {
+            return snapshot.explained.map(|_| LaboratoryRequest::Explain(None));
+        }
+        let replica = self.selection.replica;
+        let key = snapshot.focus;
+        let follows_latest = self.explanation.follows_latest;
+        if snapshot.explained == Some((replica, key)) && snapshot.explains_latest == follows_latest
+        {
+            None
+        } else if follows_latest {
+            Some(LaboratoryRequest::ExplainLatest(replica, key))
+        } else {
+            Some(LaboratoryRequest::Explain(Some((replica, key))))
+        }
+    }
+
+    /// Returns true if an explanation is open and offers fixes to choose from.
+    pub(crate) fn offers_fixes(&self, snapshot: &Snapshot) -> bool {
+        self.side_panel == SidePanel::Explanation && snapshot.explanation.choice_count() > 0
+    }
+
+    /// Selects a replica. An open explanation switches to it.
+    pub(crate) fn select_replica(&mut self, index: usize) -> Vec<Effect> {
+        self.explanation.restart();
+        self.selection.replica = NodeId::at(index);
+        self.selection.link = None;
+        self.previous_action = None;
+        Vec::new()
+    }
+
+    pub(crate) fn toggle_side_panel(&mut self, panel: SidePanel) -> Vec<Effect> {
+        self.side_panel = if self.side_panel == panel {
+            SidePanel::Closed
+        } else {
+            panel
+        };
+        Vec::new()
+    }
+
+    pub(crate) fn open_overlay(&mut self, overlay: Overlay) -> Vec<Effect> {
+        self.overlay = overlay;
+        Vec::new()
+    }
+
+    pub(crate) fn open_prompt(&mut self, kind: PromptKind, text: impl Into<String>) -> Vec<Effect> {
+        self.open_overlay(Overlay::Prompt(Prompt::new(kind, text.into())))
+    }
+
+    /// Shows the confirmation of an action that has no effect outside the screen.
+    pub(crate) fn done(&mut self, text: impl Into<String>) -> Vec<Effect> {
+        self.status.show(text);
+        Vec::new()
+    }
+
+    pub(crate) fn refuse_action(&mut self, why: impl Into<Refusal>) -> Vec<Effect> {
+        self.status.refuse(why);
+        Vec::new()
+    }
+}

@@ -1,0 +1,89 @@
+//! The messages of the cache in the list of messages, and what the user can do to one of them.
+
+use laggard_explain::sentences::{cache_message_noun, values_text};
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    SimDuration,
+    action::{Command, MessageFault},
+    cache::{CacheCommand, CacheFault, CacheMessage, CacheMessageKind},
+};
+
+use super::{CommandPlan, ListChoice, ListEntry, refusal};
+use crate::tui::keys::Action;
+
+/// The shortest delay that the list offers. The cache's own latency would be too short to matter.
+const MIN_DELAY: SimDuration = SimDuration::secs(1);
+
+fn fault_of(message: &CacheMessage, fault: MessageFault) -> CacheFault {
+    CacheFault {
+        message: message.kind,
+        client: message.client,
+        key: Some(message.key),
+        fault,
+    }
+}
+
+/// Returns an entry for each message of the cache, the oldest first.
+pub(super) fn cache_message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
+    let messages = snapshot.cache_messages().iter();
+    messages.map(|message| entry(message, snapshot)).collect()
+}
+
+fn entry(message: &CacheMessage, snapshot: &Snapshot) -> ListEntry {
+    let names = &snapshot.view.names;
+    let sender = message
+        .client
+        .map_or("watcher", |client| names.client(client));
+    let receiver = match message.kind {
+        CacheMessageKind::Load | CacheMessageKind::Commit => "store",
+        _ => "cache",
+    };
+    let noun = cache_message_noun(message.kind, message.value.is_some());
+    let key = snapshot.key_name(message.key);
+    let value = message.value.as_ref();
+    let value = value.map_or_else(String::new, |value| format!("={}", values_text(value)));
+    let due = if message.is_held {
+        "held by hand".to_owned()
+    } else {
+        let now = snapshot.view.position.time;
+        format!("due in {}", message.arrives.since(now))
+    };
+
+    // A command names a message by its kind, its client and its key, so it reaches only the first
+    // of several such messages.
+    let name = fault_of(message, MessageFault::Drop);
+    let twins = snapshot
+        .cache_messages()
+        .iter()
+        .filter(|twin| name.matches(twin));
+    let choice = if twins.min_by_key(|twin| !twin.is_held) == Some(message) {
+        ListChoice::CacheMessage(message.clone())
+    } else {
+        ListChoice::Refused(refusal(format!(
+            "deliver or drop the other {noun} of {sender} first"
+        )))
+    };
+    let link = format!("{sender}→{receiver}");
+    ListEntry::new(choice, link, format!("{noun} {key}{value}, {due}"))
+}
+
+/// Returns the faults that the user can apply to a message of the cache.
+pub(crate) fn cache_fault_entries(message: &CacheMessage, snapshot: &Snapshot) -> Vec<ListEntry> {
+    let delay = snapshot.view.links.delay.unwrap_or_default().max(MIN_DELAY);
+    let entry = |fault, label: &str, text: &str| {
+        let command = Command::Cache(CacheCommand::Fault(fault_of(message, fault)));
+        let plan = CommandPlan::new(command, "done; u undoes it");
+        ListEntry::new(ListChoice::Plan(Action::Messages, plan), label, text)
+    };
+    let later = format!("it comes {delay} later");
+    let mut entries = vec![
+        entry(MessageFault::Deliver, "deliver", "it arrives now"),
+        entry(MessageFault::Drop, "drop", "it is lost"),
+        entry(MessageFault::Delay(delay), "delay", &later),
+    ];
+    if !message.is_held {
+        let text = "it stays where it is until you deliver, delay or drop it";
+        entries.push(entry(MessageFault::Hold, "hold", text));
+    }
+    entries
+}

@@ -1,0 +1,268 @@
+//! Turns actions on the cluster into commands, or refuses them.
+
+use laggard_explain::sentences::ratio;
+use laggard_lab::{
+    Snapshot, next_value,
+    sentences::{Refusal, overlap_text},
+};
+use laggard_sim::{
+    NodeId,
+    action::{
+        Command, HealTarget, KeyOperation, NodeFault, NodeStatus, PromotionMethod, SettingChange,
+    },
+    data::{CrdtUpdate, Value, ValueKind},
+    protocol::{primary::MemberRole, sql::SqlRole},
+    scenario::DatabaseSystem,
+};
+use laggard_widgets::{latency_range::LatencyRange, sql_status::SqlStatus};
+
+use super::{Selection, refusal};
+use crate::tui::{
+    keys::{self, Action},
+    settings::{SettingId, TurnDirection},
+};
+
+/// Commands, and the sentence that confirms them once the actor has executed them.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct CommandPlan {
+    pub(crate) commands: Vec<Command>,
+    pub(crate) confirmation: String,
+}
+
+type PlanResult = Result<CommandPlan, Refusal>;
+
+impl CommandPlan {
+    pub(crate) fn new(command: Command, confirmation: impl Into<String>) -> Self {
+        Self {
+            commands: vec![command],
+            confirmation: confirmation.into(),
+        }
+    }
+
+    pub(crate) fn heal(snapshot: &Snapshot) -> PlanResult {
+        if snapshot.view.partitions.is_empty() {
+            return Err(Refusal::NoPartition);
+        }
+        Ok(Self::new(
+            Command::Heal(HealTarget::All),
+            "healed: every replica reaches every other",
+        ))
+    }
+
+    /// Plans the fault that `action` names, such as a crash or a restart, for the selected replica.
+    pub(crate) fn node_fault(
+        action: Action,
+        selection: &Selection,
+        snapshot: &Snapshot,
+    ) -> PlanResult {
+        let fault = keys::entry(action).and_then(|entry| NodeFault::from_name(entry.name));
+        let fault = fault.ok_or_else(|| refusal("this key does not cause a fault"))?;
+        let info = fault.info();
+        let name = selection.replica_name(snapshot);
+        let status = snapshot.replica(selection.replica).status;
+        if !info.applies_to.contains(&status) {
+            return Err(match info.applies_to[0] {
+                NodeStatus::Up => Refusal::Unavailable {
+                    name: name.into(),
+                    status,
+                },
+                needed => Refusal::NotInStatus {
+                    name: name.into(),
+                    needed,
+                },
+            });
+        }
+        let needs_replacement =
+            fault.destroys_disk() && snapshot.scenario.system == Some(DatabaseSystem::Cassandra);
+        let outcome = if needs_replacement {
+            "is gone, and its disk with it; :replace-replica brings a new one, u undoes"
+        } else {
+            fault_confirmation(fault)
+        };
+        Ok(Self::new(
+            Command::Fault(fault, selection.replica),
+            format!("{name} {outcome}"),
+        ))
+    }
+
+    pub(crate) fn repair(selection: &Selection, snapshot: &Snapshot) -> PlanResult {
+        if let Some(leader) = snapshot.view.settings.protocol.leader_role() {
+            return Err(Refusal::NoRepair(leader));
+        }
+        check_several_replicas(snapshot)?;
+        check_up(selection, snapshot)?;
+        let name = selection.replica_name(snapshot);
+        let text = format!("{name} exchanges its keys with their other replicas, both ways");
+        Ok(Self::new(Command::Repair(Some(selection.replica)), text))
+    }
+
+    /// Checks that the selected replica can become the primary.
+    pub(crate) fn check_promotion(
+        selection: &Selection,
+        snapshot: &Snapshot,
+    ) -> Result<(), Refusal> {
+        let member = &snapshot.replica(selection.replica).member;
+        let is_primary = match (SqlStatus::of(selection.replica, snapshot), member) {
+            (Some(server), _) => server.is_running_as(SqlRole::Primary),
+            (None, None) => return Err(Refusal::NoPrimary),
+            (None, Some(member)) if member.region.is_some() => return Err(Refusal::RegionsElect),
+            (None, Some(member)) => member.role == MemberRole::Primary,
+        };
+        check_up(selection, snapshot)?;
+        if is_primary {
+            return Err(Refusal::AlreadyPrimary(
+                selection.replica_name(snapshot).into(),
+            ));
+        }
+        Ok(())
+    }
+
+    pub(crate) fn promote(
+        method: PromotionMethod,
+        selection: &Selection,
+        snapshot: &Snapshot,
+    ) -> Self {
+        let outcome = match (snapshot.view.settings.sql(), method) {
+            (Some(policy), _) => match policy.patroni {
+                Some(_) => "is to become the primary: Patroni tries a switchover",
+                None => "becomes a primary; the others follow it only if you tell them (f)",
+            },
+            (None, PromotionMethod::Hand | PromotionMethod::Sentinel) => {
+                "acts as the primary from now on"
+            }
+            (None, PromotionMethod::Failover) => "becomes the primary once it has every write",
+        };
+        let text = format!("{} {outcome}", selection.replica_name(snapshot));
+        Self::new(Command::Promote(selection.replica, method), text)
+    }
+
+    pub(crate) fn latency(action: Action, snapshot: &Snapshot) -> PlanResult {
+        let direction = if action == Action::MoreLatency {
+            TurnDirection::Up
+        } else {
+            TurnDirection::Down
+        };
+        let command = setting_command(SettingId::Latency, direction, snapshot);
+        let Some(Command::Set(SettingChange::LatencyPercent(next))) = command else {
+            return Err(Refusal::LatencyLimit(ratio(snapshot.view.latency_percent)));
+        };
+        let range = LatencyRange::at_percent(next, snapshot);
+        let text = format!("latency {range}, for messages sent from now on");
+        Ok(Self::new(
+            Command::Set(SettingChange::LatencyPercent(next)),
+            text,
+        ))
+    }
+
+    /// Plans the step to the next write level or read level. After the highest comes the lowest.
+    pub(crate) fn level(action: Action, selection: &Selection, snapshot: &Snapshot) -> PlanResult {
+        let mut settings = snapshot.view.settings.clone();
+        let has_regions = settings.regions().is_some();
+        match settings.protocol.leader_role() {
+            Some(_) if has_regions && action == Action::WriteLevel => {
+                return Err(Refusal::MajorityWrites);
+            }
+            Some(leader) if !has_regions => return Err(Refusal::NoLevels(leader)),
+            _ => {}
+        }
+
+        let (setting, operation, level) = match action {
+            Action::WriteLevel => (SettingId::WriteLevel, "write", &mut settings.write_level),
+            _ => (SettingId::ReadLevel, "read", &mut settings.read_level),
+        };
+        let command = setting_command(setting, TurnDirection::Cycle, snapshot);
+        let command = command.ok_or(Refusal::SingleLevel(operation))?;
+        if let Command::Set(SettingChange::WriteLevel(next) | SettingChange::ReadLevel(next)) =
+            &command
+        {
+            *level = *next;
+        }
+
+        let mut text = format!("{operation} level {level}");
+        if !has_regions {
+            text += ". ";
+            text += &overlap_text(&settings, snapshot.zone_of(selection.replica));
+        }
+        Ok(Self::new(command, text))
+    }
+}
+
+pub(crate) fn check_several_replicas(snapshot: &Snapshot) -> Result<(), Refusal> {
+    if snapshot.view.replicas.len() < 2 {
+        Err(Refusal::SingleReplica)
+    } else {
+        Ok(())
+    }
+}
+
+fn check_up(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
+    let replica = snapshot.replica(selection.replica);
+    match replica.status {
+        NodeStatus::Up => Ok(()),
+        status => Err(Refusal::Unavailable {
+            name: replica.name.to_string(),
+            status,
+        }),
+    }
+}
+
+/// Returns the command that steps a setting. There is no such command if the setting is at the end
+/// of its scale, or if the cluster lacks the setting.
+fn setting_command(
+    setting: SettingId,
+    direction: TurnDirection,
+    snapshot: &Snapshot,
+) -> Option<Command> {
+    setting
+        .state(snapshot)
+        .ok()?
+        .command_for(direction)
+        .cloned()
+}
+
+/// Returns the operation for `w`: a write of a value that is not on the screen yet, an increment of
+/// a counter, or an addition to a set.
+pub(crate) fn next_write(snapshot: &Snapshot) -> KeyOperation {
+    let value = || next_value(snapshot, snapshot.focus);
+    match snapshot.view.settings.kind(snapshot.focus) {
+        ValueKind::Value | ValueKind::Register(_) => KeyOperation::write(value()),
+        ValueKind::GrowCounter | ValueKind::Counter => {
+            KeyOperation::Update(CrdtUpdate::Increment(1))
+        }
+        ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(value())),
+    }
+}
+
+/// Returns the operation for `:delete`: a delete, a decrement of a counter, or the removal of the
+/// last element of a set that `node` holds.
+pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOperation, Refusal> {
+    let update = match snapshot.view.settings.kind(snapshot.focus) {
+        ValueKind::Value | ValueKind::Register(_) => {
+            return Ok(KeyOperation::write(Value::Tombstone));
+        }
+        ValueKind::GrowCounter => return Err(Refusal::GrowOnlyCounter),
+        ValueKind::Counter => CrdtUpdate::Decrement(1),
+        ValueKind::Set => {
+            let held = &snapshot.replica(node).held[snapshot.focus.index()];
+            let last = held
+                .versions()
+                .iter()
+                .flat_map(|version| version.value.elements())
+                .next_back();
+            CrdtUpdate::Remove(last.ok_or(Refusal::EmptySet)?.clone())
+        }
+    };
+    Ok(KeyOperation::Update(update))
+}
+
+/// Returns the words that confirm a fault. In the sentence, they follow the replica's name.
+fn fault_confirmation(fault: NodeFault) -> &'static str {
+    match fault {
+        NodeFault::Crash => "crashed",
+        NodeFault::Stop => "is shut down, and saved all its data; C starts it again",
+        NodeFault::Restart => "is up again",
+        NodeFault::Destroy => "is gone, and its disk with it; C brings back an empty one, u undoes",
+        NodeFault::Freeze => "is frozen: messages wait",
+        NodeFault::Thaw => "goes on",
+    }
+}

@@ -1,0 +1,162 @@
+//! The positions of cards, key hints and views in the last frame, for the mouse and the arrow keys.
+
+use laggard_sim::NodeId;
+use laggard_widgets::{cluster::NetworkLayout, list_window::ListWindow, ribbons::RibbonsLayout};
+use ratatui::layout::{Position, Rect, Size};
+
+use crate::tui::{
+    keys::{Action, View},
+    state::FooterHeight,
+};
+
+/// A card that is dropped further than this many columns from every other card stays on its side.
+const MAX_DROP_DISTANCE: u16 = 12;
+
+/// The areas of the last frame that the mouse and the arrow keys refer to.
+#[derive(Debug, Default)]
+pub struct LastFrame {
+    pub(crate) size: Size,
+    /// The position of the text cursor while the user types.
+    pub(crate) cursor: Option<Position>,
+    /// The card of each replica. The area is empty if the card was not drawn.
+    pub(crate) cards: Vec<Rect>,
+    pub(crate) network: NetworkLayout,
+    pub(crate) hints: Vec<(Rect, Action)>,
+    /// The choices of an open question.
+    pub(crate) choices: Vec<Rect>,
+    pub(crate) footer: Option<FooterHeight>,
+    pub(crate) views: Vec<(Rect, View)>,
+    /// The rows of the Events tab.
+    pub(crate) list: ListWindow,
+    pub(crate) ribbons: Option<RibbonsLayout>,
+    /// The number of rows of the details panel that did not fit.
+    pub(crate) hidden_detail_rows: usize,
+}
+
+impl LastFrame {
+    /// Returns the action of the key hint at a position. A hint for a range of keys, such as `1-9`,
+    /// cannot be clicked.
+    pub(crate) fn action_at(&self, at: Position) -> Option<Action> {
+        let (_, action) = self.hints.iter().find(|(area, _)| area.contains(at))?;
+        match action {
+            Action::Pick(_) | Action::Answer(_) => None,
+            action => Some(*action),
+        }
+    }
+
+    pub(crate) fn view_at(&self, at: Position) -> Option<View> {
+        self.views
+            .iter()
+            .find(|(area, _)| area.contains(at))
+            .map(|(_, view)| *view)
+    }
+
+    /// Returns the replicas whose cards are nearest to the left and to the right of `at`, if it lies
+    /// in a gap between columns of cards.
+    pub(crate) fn cards_around(&self, at: Position) -> Option<(NodeId, NodeId)> {
+        let all = self
+            .drawn_cards()
+            .map(|(_, card)| card)
+            .reduce(Rect::union)?;
+        let is_in_column = |card: Rect| (card.left()..card.right()).contains(&at.x);
+        if !all.contains(at) || self.drawn_cards().any(|(_, card)| is_in_column(card)) {
+            return None;
+        }
+        let nearest = |is_left: bool| {
+            self.drawn_cards()
+                .filter(|(node, _)| self.is_left_of(*node, at) == is_left)
+                .min_by_key(|(_, card)| distance(*card, at))
+        };
+        let (left, _) = nearest(true)?;
+        let (right, _) = nearest(false)?;
+        Some((left, right))
+    }
+
+    /// Returns the position in the column of `at` that is nearest to the rows of the cards.
+    pub(crate) fn level_with_cards(&self, at: Position) -> Position {
+        let nearest = self
+            .drawn_cards()
+            .min_by_key(|(_, card)| distance(*card, at));
+        let y = nearest.map_or(at.y, |(_, card)| at.y.clamp(card.top(), card.bottom() - 1));
+        Position { y, ..at }
+    }
+
+    pub(crate) fn is_left_of(&self, node: NodeId, at: Position) -> bool {
+        let card = self.cards.get(node.index());
+        card.is_some_and(|card| !card.is_empty() && card.right() <= at.x)
+    }
+
+    /// Returns the replica whose card is nearest to `at`, unless all cards are far from it.
+    pub(crate) fn card_near(&self, at: Position) -> Option<NodeId> {
+        let distances = self
+            .drawn_cards()
+            .map(|(node, card)| (distance(card, at), node));
+        let (nearest, node) = distances.min()?;
+        (nearest <= MAX_DROP_DISTANCE).then_some(node)
+    }
+
+    fn drawn_cards(&self) -> impl Iterator<Item = (NodeId, Rect)> {
+        let cards = self.cards.iter().enumerate();
+        cards
+            .filter(|(_, card)| !card.is_empty())
+            .map(|(index, card)| (NodeId::at(index), *card))
+    }
+
+    /// Returns the replica that an arrow key selects next, starting at replica `from` of `count`
+    /// replicas. This is the replica with the nearest card in the arrow's direction. If no card
+    /// lies in that direction, Left and Right follow the order of the replicas, unless all cards
+    /// are in one row.
+    pub(crate) fn neighbour(&self, from: usize, count: usize, arrow: Action) -> usize {
+        if let Some(nearest) = self.nearest_card(from, arrow) {
+            return nearest;
+        }
+        let is_one_row = self.cards.len() == count
+            && self
+                .cards
+                .iter()
+                .all(|card| !card.is_empty() && card.y == self.cards[0].y);
+        match arrow {
+            Action::Left if !is_one_row => from.saturating_sub(1),
+            Action::Right if !is_one_row => (from + 1).min(count.saturating_sub(1)),
+            _ => from,
+        }
+    }
+
+    /// Returns the card nearest to card `from` in the direction of `arrow`. An offset to the side counts double.
+    fn nearest_card(&self, from: usize, arrow: Action) -> Option<usize> {
+        let start = self.cards.get(from).filter(|card| !card.is_empty())?;
+        let (start_x, start_y) = centre(*start);
+
+        let mut candidates = Vec::new();
+        for (index, card) in self.cards.iter().enumerate() {
+            let (x, y) = centre(*card);
+            let right = x - start_x;
+            let down = y - start_y;
+            let (ahead, aside) = match arrow {
+                Action::Left => (-right, down),
+                Action::Right => (right, down),
+                Action::Up => (-down, right),
+                _ => (down, right),
+            };
+            if ahead > 0 && !card.is_empty() {
+                candidates.push((ahead + 2 * aside.abs(), index));
+            }
+        }
+        let (_, nearest) = candidates.into_iter().min()?;
+        Some(nearest)
+    }
+}
+
+/// Returns how far `at` is from the edge of a card, in column widths.
+fn distance(card: Rect, at: Position) -> u16 {
+    let across = at.x.abs_diff(at.x.clamp(card.left(), card.right() - 1));
+    let down = at.y.abs_diff(at.y.clamp(card.top(), card.bottom() - 1));
+    across.saturating_add(down.saturating_mul(2))
+}
+
+/// Returns the centre of a card, measured in column widths. A row is twice as high as a column is wide.
+fn centre(card: Rect) -> (i32, i32) {
+    let x = i32::from(card.x) + i32::from(card.width) / 2;
+    let y = 2 * i32::from(card.y) + i32::from(card.height);
+    (x, y)
+}

@@ -1,0 +1,82 @@
+//! The list of messages in flight, and what the user can do to one of them.
+
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    BlockedBy, MessageId, MessageView, SharedSort, SimDuration,
+    action::{Command, MessageFault},
+};
+
+use super::{CommandPlan, ListChoice, ListEntry, cache_messages::cache_message_entries};
+use crate::tui::keys::Action;
+
+/// Returns the messages in flight, in the order of their arrival. Those of the cache come first.
+pub(crate) fn message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
+    let mut messages: Vec<&MessageView> = snapshot.view.messages.iter().collect();
+    messages.shared_sort_by_key(|message| (message.arrives, message.id));
+    let mut entries = cache_message_entries(snapshot);
+    entries.extend(
+        messages
+            .into_iter()
+            .map(|message| message_entry(message, snapshot)),
+    );
+    entries
+}
+
+fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {
+    let link = format!(
+        "{}→{}",
+        snapshot.replica_name(message.from),
+        snapshot.replica_name(message.to)
+    );
+    let write = message.carries.map_or_else(String::new, |write| {
+        format!(" {}", snapshot.version_text(write))
+    });
+    let due = match message.held_since() {
+        Some(_) => "held by hand".to_owned(),
+        None => format!(
+            "due in {}",
+            message.arrives.since(snapshot.view.position.time)
+        ),
+    };
+    let obstacle = match message.blocked_by {
+        None | Some(BlockedBy::Held(_)) => "",
+        Some(BlockedBy::Loss) => ": the link will lose it",
+        Some(BlockedBy::AwaitingRetry) => ": then it is tried again",
+        Some(BlockedBy::Partition) => ": a partition will drop it",
+    };
+    let preview = snapshot.delivery_previews.get(&message.id);
+    let preview = preview.map_or_else(String::new, |preview| format!(": {preview}"));
+    let text = format!("{}{write}, {due}{obstacle}{preview}", message.kind.name());
+    ListEntry::new(ListChoice::Message(message.id), link, text)
+}
+
+/// Returns the faults that the user can apply to one message.
+pub(crate) fn message_fault_entries(id: MessageId, snapshot: &Snapshot) -> Vec<ListEntry> {
+    let link_delay = snapshot.view.links.delay.unwrap_or(SimDuration::secs(1));
+    let delay = link_delay.max(SimDuration::millis(1));
+    let later = format!("it comes {delay} later");
+    let entry = |fault, label: &str, text: &str| {
+        let command = Command::Message { id, fault };
+        let plan = CommandPlan::new(command, "done; u undoes it");
+        ListEntry::new(ListChoice::Plan(Action::Messages, plan), label, text)
+    };
+    vec![
+        entry(
+            MessageFault::Deliver,
+            "deliver",
+            "it arrives now, if no partition stands in its way",
+        ),
+        entry(MessageFault::Drop, "drop", "it is lost"),
+        entry(
+            MessageFault::Duplicate,
+            "duplicate",
+            "a copy arrives when it does",
+        ),
+        entry(MessageFault::Delay(delay), "delay", &later),
+        entry(
+            MessageFault::Hold,
+            "hold",
+            "it stays where it is until you deliver, delay or drop it",
+        ),
+    ]
+}

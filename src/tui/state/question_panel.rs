@@ -1,0 +1,258 @@
+//! A question to the class: its votes, and afterwards the answer beside them. The class may vote a second time after it has
+//! talked about the question.
+
+use std::{array, mem, sync::Arc};
+
+use laggard_lab::{
+    Snapshot,
+    class::participants::{AnswerState, ClassQuestion, ClassState},
+    sentences::Refusal,
+};
+use laggard_sim::{SharedSort, scenario::PredictionChoice};
+use laggard_support::text::pluralize;
+use serde::{Deserialize, Serialize};
+
+use crate::tui::keys::{self, Action, ActionGroup};
+
+/// The number of votes for each of up to five answers.
+pub(crate) type Votes = [u32; 5];
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct QuestionPanel {
+    pub(crate) phase: QuestionPhase,
+    /// The script step that follows the question.
+    pub(crate) step: Option<usize>,
+    /// The index of the answer for which hands are being counted.
+    pub(crate) marked: Option<u8>,
+    /// Votes by a show of hands. Votes by phone are in [`ClassState`].
+    pub(crate) hands: Votes,
+    /// True while the user types a number for the marked answer.
+    typing: bool,
+    /// True if the lecturer has asked to show the votes for each answer while the vote is open.
+    #[serde(default)]
+    pub(crate) shows_bars: bool,
+    /// The votes before the class talked about the question.
+    pub(crate) first_votes: Option<Votes>,
+    /// The results of all questions of the script so far, in its order.
+    pub(crate) results: Vec<QuestionResult>,
+}
+
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum QuestionPhase {
+    Open,
+    /// The vote is over, and the run has not reached the answer yet.
+    Locked,
+    /// The screen shows the answer beside the votes.
+    Answered,
+    #[default]
+    Closed,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct QuestionResult {
+    pub(crate) step: usize,
+    pub(crate) answer: Arc<str>,
+    /// For the first vote and for a second one: the number of correct votes, and of all votes.
+    /// Saved sessions store these pairs.
+    votes: Vec<(u32, u32)>,
+}
+
+impl QuestionPanel {
+    /// Starts a new vote. `step` is the step of the script that follows the question.
+    pub(crate) fn open(&mut self, step: usize) {
+        let results = mem::take(&mut self.results);
+        *self = Self {
+            phase: QuestionPhase::Open,
+            step: Some(step),
+            results,
+            ..Self::default()
+        };
+    }
+
+    pub(crate) fn is_open(&self) -> bool {
+        self.phase == QuestionPhase::Open
+    }
+
+    /// Returns the votes by hand and by phone together.
+    pub(crate) fn votes(&self, class: &ClassState) -> Votes {
+        array::from_fn(|choice| self.hands[choice] + class.votes(choice))
+    }
+
+    /// Returns true while the screen must not show how the class has voted, because late voters
+    /// would follow the others.
+    pub(crate) fn hides_votes(&self) -> bool {
+        self.is_open() && !self.shows_bars
+    }
+
+    /// Says how many have voted so far. It includes the hands for the marked answer, which the
+    /// lecturer needs for counting, and which the class sees anyway.
+    pub(crate) fn turnout(&self, class: &ClassState) -> String {
+        let mut parts = Vec::new();
+        if self.hides_votes() && self.first_votes.is_some() {
+            parts.push("second vote".to_owned());
+        }
+        let phones = class.present().count();
+        if phones > 0 {
+            let voted = class.present().filter(|phone| phone.vote.is_some()).count();
+            parts.push(format!("{voted} of {phones} phones have voted"));
+        }
+        let all: u32 = self.hands.iter().sum();
+        if self.hides_votes()
+            && all > 0
+            && let Some(marked) = self.marked
+        {
+            let hands = pluralize(self.hands[usize::from(marked)].into(), "hand");
+            let letter = char::from(b'a' + marked);
+            parts.push(format!("{hands} for {letter}, {all} in all"));
+        }
+        parts.join("; ")
+    }
+
+    /// Marks an answer, or counts hands for the marked one.
+    pub(crate) fn count(&mut self, action: Action, answers: usize) -> Result<(), Refusal> {
+        if let Action::Answer(answer) = action {
+            if usize::from(answer) >= answers {
+                return Err(Refusal::NoSuchAnswer(answers));
+            }
+            self.marked = Some(answer);
+            self.typing = false;
+            return Ok(());
+        }
+        let hands = &mut self.hands[usize::from(self.marked.ok_or(Refusal::NoAnswerMarked)?)];
+        match action {
+            Action::Hands(digit) => {
+                // A digit is appended to the last two digits that were typed.
+                let typed = if self.typing { *hands % 100 } else { 0 };
+                *hands = 10 * typed + u32::from(digit);
+                self.typing = true;
+            }
+            Action::MoreHands => *hands += 1,
+            _ => *hands = hands.saturating_sub(1),
+        }
+        Ok(())
+    }
+
+    pub(crate) fn start_second_vote(&mut self, class: &ClassState) -> Result<(), Refusal> {
+        let votes = self.votes(class);
+        if votes == Votes::default() {
+            return Err(Refusal::NoVotes);
+        }
+        self.first_votes.get_or_insert(votes);
+        self.hands = Votes::default();
+        self.typing = false;
+        self.shows_bars = false;
+        Ok(())
+    }
+
+    /// Returns the result of the vote in words, or `None` if there was no guess.
+    pub(crate) fn describe_votes(
+        &self,
+        choices: &[PredictionChoice],
+        class: &ClassState,
+    ) -> Option<String> {
+        let voted = choices
+            .iter()
+            .zip(self.votes(class))
+            .filter(|(_, votes)| *votes > 0);
+        let voted: Vec<String> = voted
+            .map(|(choice, votes)| format!("{} {votes}", choice.letter))
+            .collect();
+        if !voted.is_empty() {
+            return Some(format!("the class said: {}", voted.join(", ")));
+        }
+        let choice = choices.get(usize::from(self.marked?))?;
+        Some(format!("you said {}: {}", choice.letter, choice.text))
+    }
+
+    /// Compares the votes with the answer that the run has given.
+    pub(crate) fn record_result(&mut self, class: &ClassState) {
+        let (Some(step), Some(question)) = (self.step, &class.question) else {
+            return;
+        };
+        if self.phase == QuestionPhase::Locked {
+            self.phase = QuestionPhase::Answered;
+        }
+        let Some(right) = correct_choice(question) else {
+            return;
+        };
+
+        let mut votes = Vec::new();
+        for round in self.first_votes.into_iter().chain([self.votes(class)]) {
+            let all: u32 = round.iter().sum();
+            if all > 0 {
+                votes.push((round[right], all));
+            }
+        }
+
+        let result = QuestionResult {
+            step,
+            answer: Arc::clone(&question.choices[right].text),
+            votes,
+        };
+        self.results.retain(|earlier| earlier.step != step);
+        self.results.push(result);
+        self.results.shared_sort_by_key(|result| result.step);
+    }
+
+    /// Removes the votes from the screen if `action` moves on from a finished vote. Returns true if
+    /// the action was Esc and must do nothing else.
+    pub(crate) fn dismiss(&mut self, action: Action, snapshot: &Snapshot) -> bool {
+        let script = &snapshot.script;
+        let group = keys::entry(action).map(|entry| entry.group);
+        let has_moved_on =
+            || self.step.is_some_and(|step| script.next > step) && script.waits_for.is_none();
+        let stays = match self.phase {
+            QuestionPhase::Open | QuestionPhase::Closed => true,
+            _ if action == Action::Close => false,
+            QuestionPhase::Locked => {
+                !matches!(action, Action::TellBack | Action::Backward) && !has_moved_on()
+            }
+            QuestionPhase::Answered => {
+                matches!(
+                    group,
+                    Some(ActionGroup::Program | ActionGroup::Move | ActionGroup::Typing)
+                )
+            }
+        };
+        if !stays {
+            self.phase = QuestionPhase::Closed;
+        }
+        !stays && action == Action::Close
+    }
+
+    /// Returns true if the key would have been a vote but the vote is over, in which case the key's
+    /// usual `action` must not run. `vote` is the action that the key has during a question. The
+    /// key `e` is exempt, so it still opens the explanation.
+    pub(crate) fn is_late_vote(&self, vote: Option<Action>, action: Action) -> bool {
+        let is_vote = matches!(
+            vote,
+            Some(Action::Answer(_) | Action::MoreHands | Action::FewerHands | Action::Hands(_))
+        );
+        let is_over = matches!(self.phase, QuestionPhase::Locked | QuestionPhase::Answered);
+        is_vote && is_over && action != Action::Explain
+    }
+}
+
+impl QuestionResult {
+    /// Returns the result in words, such as `4 of 23 were right, then 19 of 22`, or `None` if
+    /// nobody has voted.
+    pub(crate) fn describe(&self) -> Option<String> {
+        let ((right, all), later) = self.votes.split_first()?;
+        let mut parts = vec![format!("{right} of {all} were right")];
+        for (right, all) in later {
+            parts.push(format!("then {right} of {all}"));
+        }
+        Some(parts.join(", "))
+    }
+}
+
+/// Returns the index of the right answer, once the run has given it.
+pub(crate) fn correct_choice(question: &ClassQuestion) -> Option<usize> {
+    let AnswerState::Known(answer) = &question.answer else {
+        return None;
+    };
+    question
+        .choices
+        .iter()
+        .position(|choice| choice.text == *answer)
+}
