@@ -6,8 +6,7 @@
 use std::sync::Arc;
 
 use laggard_explain::{Narrator, node_of, sentences::Detail};
-use laggard_export::{PositionJson, json_line};
-use laggard_lab::export::value_json;
+use laggard_export::{PositionJson, json_line, value_json};
 use laggard_run::{
     ExpectationResult, RunReport, Timeline,
     check::{

@@ -11,8 +11,7 @@ use ratatui::layout::Position;
 
 use super::{
     keys::Action,
-    panels::replica_fields::selected_replica_summary,
-    replica_fields::copy_selected_replica,
+    panels::replica_fields::copy_selected_replica,
     state::{Effect, SidePanel, Ui, View},
 };
 pub(crate) use compare::ComparisonPicture;

@@ -12,7 +12,7 @@ use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::content::NarrationLine;
-use crate::{print::plate::Plates, tui::plate::describe_cluster};
+use crate::print::plate::{Plates, describe_cluster};
 
 /// The language in which a sheet is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -21,8 +21,7 @@ use laggard_widgets::{
     sql_status::SqlStatus,
 };
 
-use super::ui::Effect;
-use crate::tui::state::{SidePanel, Ui, badges};
+use crate::tui::state::{Effect, SidePanel, Ui, badges};
 
 #[derive(Debug)]
 pub(crate) struct Field {
