@@ -21,6 +21,10 @@ pub enum CopyError {
 }
 
 /// Returns the bytes that make the terminal copy `text`.
+///
+/// # Errors
+///
+/// Fails if `text` is empty, or longer than terminals accept.
 pub fn copy_sequence(text: &str) -> Result<Vec<u8>, CopyError> {
     if text.is_empty() {
         return Err(CopyError::Empty);

@@ -45,6 +45,10 @@ pub trait Application {
     fn theme_mut(&mut self) -> &mut Theme;
 
     /// Shows the present state on `screen`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the terminal is gone.
     async fn show(&mut self, screen: &mut Screen) -> Result<(), TerminalGone>;
 
     /// Handles a key, a click or pasted text. `Break` ends the program.
@@ -61,6 +65,10 @@ pub trait Application {
     async fn changed(&mut self);
 
     /// Brings the state up to date after [`Self::changed`]. Returns true if a frame must be drawn.
+    ///
+    /// # Errors
+    ///
+    /// An error ends the loop, and [`run`] returns it.
     async fn advance(&mut self) -> io::Result<bool>;
 
     /// Returns the shortest time between two calls of [`Self::advance`].
@@ -70,6 +78,10 @@ pub trait Application {
 }
 
 /// Calls [`run`] with the input and output of the terminal that `guard` holds.
+///
+/// # Errors
+///
+/// Fails if reading the terminal cannot start, or if [`run`] fails.
 pub async fn run_on_terminal(
     guard: &mut TerminalGuard,
     backdrop: BackgroundQuery,
@@ -80,6 +92,10 @@ pub async fn run_on_terminal(
 }
 
 /// Runs `application` until the user quits or a signal ends it, and returns the exit status.
+///
+/// # Errors
+///
+/// Fails if [`Application::advance`] does.
 pub async fn run(
     input: InputStream,
     screen: Screen,

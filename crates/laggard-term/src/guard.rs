@@ -26,6 +26,11 @@ pub struct TerminalGuard {
 impl TerminalGuard {
     /// Catches signals and panics from here on, then switches to raw mode and the alternate screen, hides the cursor, and
     /// asks for bracketed paste and the mouse.
+    ///
+    /// # Errors
+    ///
+    /// Fails if standard output is not a terminal that can show a screen, or if the signals or the
+    /// modes cannot be set up.
     pub fn enter(mouse: MouseCapture) -> Result<Self, EnterError> {
         if !stdout().is_terminal() {
             return Err(EnterError::NoTerminal);

@@ -96,6 +96,10 @@ impl Screen {
     }
 
     /// Like [`Self::draw`], and also writes the bytes to the terminal.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the terminal is gone.
     pub fn show(
         &mut self,
         paint: impl FnOnce(&mut Buffer) -> Option<Position>,

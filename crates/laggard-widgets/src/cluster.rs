@@ -1,8 +1,8 @@
 //! The picture of the cluster: clients above, a card for each replica, and messages below.
 //!
-//! A [`scene`] collects what there is to show. The first arrangement that fits then draws it: a
-//! [`stack`] on a narrow screen, a [`mesh`], one [`row`] of cards, or a [`grid`] with a [`legend`].
-//! A [`cache`] stands above them. The mesh and the row also draw the [`network`].
+//! A `scene` collects what there is to show. The first arrangement that fits then draws it: a
+//! `stack` on a narrow screen, a `mesh`, one `row` of cards, or a `grid` with a `legend`.
+//! A `cache` stands above them. The mesh and the row also draw the `network`.
 //!
 //! These modules use the following terms:
 //!
@@ -83,6 +83,7 @@ pub struct ClusterPicture<'a> {
 }
 
 impl<'a> ClusterPicture<'a> {
+    /// Creates the picture of `snapshot`, with nothing selected.
     pub fn new(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
         Self {
             snapshot,

@@ -10,10 +10,12 @@ use laggard_sim::{SimDuration, net::LatencyDistribution};
 #[derive(Debug, Clone, Copy)]
 pub struct LatencyRange {
     pub(crate) fastest: SimDuration,
+    /// The usual delay of the slowest link, or its upper bound if its delays are uniform.
     pub slowest: SimDuration,
 }
 
 impl LatencyRange {
+    /// Returns the range that the links have at the present scale of their delays.
     pub fn of(snapshot: &Snapshot) -> Self {
         Self::at_percent(snapshot.view.latency_percent, snapshot)
     }

@@ -6,6 +6,7 @@ use ratatui::layout::{Position, Rect};
 
 use super::spacing::row_if;
 
+/// The items of a list that a frame shows, and where it shows them.
 #[derive(Debug, Clone, Default)]
 pub struct ListWindow {
     /// The index of the first visible item.

@@ -17,6 +17,10 @@ pub fn present_replicas(snapshot: &Snapshot) -> Vec<NodeId> {
 }
 
 /// Returns the replica that the screen shows with this number, which counts from 1.
+///
+/// # Errors
+///
+/// Refuses if no replica has this number, or if the replica has left the cluster.
 pub fn numbered_replica(number: u8, snapshot: &Snapshot) -> Result<NodeId, Refusal> {
     let number = usize::from(number);
     let count = snapshot.view.replicas.len();

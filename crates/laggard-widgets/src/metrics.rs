@@ -41,8 +41,11 @@ const FIGURES_WIDTH: u16 = 25;
 /// The width of a figure's name, including the gap after it.
 const NAME_WIDTH: usize = 17;
 
+/// The figures and the chart of the Metrics tab.
 pub struct Metrics<'a> {
+    /// The run that is measured.
     pub snapshot: &'a Snapshot,
+    /// The colours and glyphs to draw with.
     pub styles: Styles<'a>,
     /// The name of the key that writes. It is `None` in an exported frame, which names no keys.
     pub write_key: Option<String>,

@@ -2,6 +2,7 @@
 
 use laggard_sim::{ReplicaView, action::NodeStatus, protocol::sql::ProcessState};
 
+/// The word that says why a replica does not serve.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct OutageLabel {
     /// The form that is used within a sentence.

@@ -79,6 +79,7 @@ struct Causes {
 }
 
 impl<'a> Ribbons<'a> {
+    /// Creates the ribbons of `snapshot`, with no selection and no bookmarks.
     pub fn new(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
         Self {
             snapshot,
@@ -89,11 +90,13 @@ impl<'a> Ribbons<'a> {
         }
     }
 
+    /// Highlights the name of the replica `node`.
     pub fn selected(mut self, node: NodeId) -> Self {
         self.selected = Some(node);
         self
     }
 
+    /// Shows the number of each bookmark on the time axis.
     pub fn bookmarks(mut self, bookmarks: Vec<Bookmark>) -> Self {
         self.bookmarks = bookmarks;
         self

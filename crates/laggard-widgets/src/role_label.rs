@@ -7,6 +7,7 @@ use laggard_sim::protocol::{ReplicaRole, RoleKind, chain::ChainPosition};
 /// A replica's role as its card shows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RoleLabel {
+    /// The full name, such as `PRIMARY` or `replica`.
     pub name: Cow<'static, str>,
     /// The name for a small card, or `None` if the role can be left out there.
     pub(crate) short: Option<Cow<'static, str>>,

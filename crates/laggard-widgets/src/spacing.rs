@@ -7,6 +7,7 @@ pub fn row_if(is_shown: bool) -> u16 {
 
 /// The rows that have not been given to any part yet.
 pub struct RowBudget {
+    /// The number of free rows.
     pub left: u16,
 }
 

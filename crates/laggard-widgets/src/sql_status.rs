@@ -16,10 +16,14 @@ use laggard_support::text::{join, pluralize};
 /// The details panel names at most this many writes that wait to be applied.
 const MAX_NAMED_WRITES: usize = 4;
 
+/// One SQL server of a snapshot, with what is needed to describe it.
 #[derive(Clone, Copy)]
 pub struct SqlStatus<'a> {
+    /// The replica that runs the server.
     pub node: NodeId,
+    /// The state of the server.
     pub view: &'a SqlServerView,
+    /// The replication settings of the cluster.
     pub policy: &'a SqlPolicy,
     snapshot: &'a Snapshot,
 }
@@ -50,6 +54,7 @@ impl<'a> SqlStatus<'a> {
         self.host() == NodeStatus::Up && self.view.process == ProcessState::Running
     }
 
+    /// Returns true if the host and its database are up, and the server has this role.
     pub fn is_running_as(self, role: SqlRole) -> bool {
         self.is_running() && self.view.role == role
     }

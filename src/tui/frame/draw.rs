@@ -314,7 +314,7 @@ impl Canvas<'_> {
         if !self.ui.is_export {
             let bookmarks = self.ui.marks.iter().map(|mark| Bookmark {
                 number: mark.number,
-                at: mark.position.time,
+                time: mark.position.time,
             });
             ribbons = ribbons.bookmarks(bookmarks.collect());
         }

@@ -81,6 +81,10 @@ pub fn restore() {
 }
 
 /// Switches mouse reporting while the terminal is ours.
+///
+/// # Errors
+///
+/// Fails if the terminal is gone.
 pub fn set_mouse(mouse: MouseCapture) -> Result<(), TerminalGone> {
     let mut ownership = lock();
     if let TerminalOwnership::Ours(_) = *ownership {
@@ -95,6 +99,10 @@ pub fn set_mouse(mouse: MouseCapture) -> Result<(), TerminalGone> {
 ///
 /// Returns at once. The signal watcher then restores the terminal and stops the process. After
 /// `fg`, the input stream reports [`Resumed`](crate::input::InputEvent::Resumed).
+///
+/// # Errors
+///
+/// Fails if there is no job control, or if the stop signal cannot be sent.
 pub fn suspend() -> Result<(), SuspendError> {
     if !can_suspend() {
         return Err(SuspendError::NoJobControl);

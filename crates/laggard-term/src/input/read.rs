@@ -46,6 +46,10 @@ pub struct InputStream {
 
 impl InputStream {
     /// Starts reading the terminal that `guard` holds.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the terminal cannot be opened, or if the thread that reads it cannot start.
     pub fn start(guard: &mut TerminalGuard) -> io::Result<Self> {
         let keyboard = TerminalReader::open()?;
         let (sender, bytes) = channel(READ_AHEAD);

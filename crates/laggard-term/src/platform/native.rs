@@ -31,6 +31,10 @@ pub(crate) fn forward_input(
 }
 
 /// Runs a screen, and returns its exit status.
+///
+/// # Errors
+///
+/// Fails if the async runtime cannot be created.
 pub fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Result<u8> {
     Ok(tokio::runtime::Builder::new_current_thread()
         .enable_all()
@@ -39,6 +43,10 @@ pub fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Result<u8> 
 }
 
 /// Passes each line of standard input to `on_line`, until it returns `Break` or the input ends.
+///
+/// # Errors
+///
+/// Fails if standard input cannot be read.
 pub fn for_each_line(
     mut on_line: impl FnMut(&[u8]) -> ControlFlow<()> + 'static,
 ) -> io::Result<()> {

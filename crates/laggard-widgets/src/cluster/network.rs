@@ -44,6 +44,7 @@ pub struct NetworkLayout {
     pub links: Vec<([NodeId; 2], Vec<Position>)>,
     /// The mark on each link that is cut without a wall.
     pub cuts: Vec<([NodeId; 2], Rect)>,
+    /// The chip of each message in flight that is drawn.
     pub chips: Vec<(MessageId, Rect)>,
     /// The walls, from left to right.
     pub walls: Vec<Rect>,
@@ -64,6 +65,7 @@ impl NetworkLayout {
         Some((one, other))
     }
 
+    /// Returns the message whose chip covers a cell.
     pub fn message_at(&self, at: Position) -> Option<MessageId> {
         let (message, _) = self.chips.iter().find(|(_, area)| area.contains(at))?;
         Some(*message)

@@ -39,6 +39,7 @@ const MAX_CHIP_WIDTH: usize = 12;
 /// The rows of the parts that can grow.
 #[derive(Debug, Default, Clone, Copy)]
 pub struct PairHeights {
+    /// The rows of the stems between the clients and the cards.
     pub stems: u16,
     cards: u16,
     /// The row of the stems of the stream.
@@ -56,14 +57,18 @@ impl PairHeights {
         heights
     }
 
+    /// Grows the cards until they have room for large letters, as far as `budget` allows. Call it
+    /// before the other two methods that grow them.
     pub fn grow_for_letters(&mut self, budget: &mut RowBudget) {
         self.cards += budget.take_up_to(LOW_CARD_HEIGHT - self.cards);
     }
 
+    /// Grows the cards to their usual height, as far as `budget` allows.
     pub fn grow_to_usual(&mut self, budget: &mut RowBudget) {
         self.cards += budget.take_up_to(CARD_HEIGHT - self.cards);
     }
 
+    /// Grows the cards until their letters can be doubled, as far as `budget` allows.
     pub fn grow_to_double(&mut self, budget: &mut RowBudget) {
         self.cards += budget.take_up_to(DOUBLED_CARD_HEIGHT - self.cards);
     }
@@ -82,7 +87,9 @@ pub struct RealServer<'a> {
     pub version: u64,
     /// The number of commits that it has applied.
     pub applied: u64,
+    /// The TCP port to which its clients connect.
     pub port: u16,
+    /// True if its card is highlighted.
     pub is_selected: bool,
     /// The forms of the line about its last client, the longest first.
     pub client: Vec<Line<'static>>,
@@ -112,12 +119,17 @@ pub struct RealStream<'a> {
 
 /// The picture of a real primary and its replica.
 pub struct RealPair<'a> {
+    /// The commits, which are drawn below the cards.
     pub stream: RealStream<'a>,
+    /// The server that takes the writes.
     pub primary: RealServer<'a>,
+    /// The server that follows the primary.
     pub replica: RealServer<'a>,
     /// Values that the cards may show later, so that their letters keep one size.
     pub words: &'a [&'a str],
+    /// The rows that each part has been given.
     pub heights: PairHeights,
+    /// The colours and glyphs to draw with.
     pub styles: Styles<'a>,
 }
 

@@ -4,6 +4,7 @@
 
 use super::row::{RowSource, TableRow};
 
+/// The user's selection and filter in the table of events, which last from frame to frame.
 #[derive(Debug, Clone, Default)]
 pub struct TableState {
     /// The ID of the selected row. With `None`, the selection follows the newest.
@@ -16,14 +17,17 @@ pub struct TableState {
 }
 
 impl TableState {
+    /// Returns the filter as the user typed it.
     pub fn filter_text(&self) -> &str {
         &self.filter_text
     }
 
+    /// Returns true if the filter has more than white space.
     pub fn is_filtered(&self) -> bool {
         !self.filter_text.trim().is_empty()
     }
 
+    /// Replaces the filter. No row matches it until [`Self::refilter`] is called.
     pub fn set_filter(&mut self, typed: &str) {
         typed.clone_into(&mut self.filter_text);
         self.matching.clear();

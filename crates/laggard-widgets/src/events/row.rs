@@ -12,6 +12,7 @@ const MAX_CHARS: usize = 120;
 
 /// A list of operations and events, in the order in which they began.
 pub trait RowSource {
+    /// Returns the number of rows.
     fn count(&self) -> usize;
     /// Returns the row at `index`, which must be below `count`.
     fn row(&self, index: usize) -> TableRow;
@@ -48,6 +49,7 @@ impl TableColumn {
     }
 }
 
+/// One operation or event, with the fields that filters look at.
 #[derive(Debug, Clone, Default)]
 pub struct TableRow {
     /// One cell for each column. An event has only two: its time and its sentence.

@@ -59,11 +59,17 @@ impl VisibleRow {
     }
 }
 
+/// The table of the Events tab. Rendering it fills a [`ListWindow`] with the rows that are visible.
 pub struct EventTable<'a> {
+    /// The run whose operations and events are listed.
     pub snapshot: &'a Snapshot,
+    /// The colours and glyphs to draw with.
     pub styles: Styles<'a>,
+    /// The selection and the filter.
     pub state: &'a TableState,
+    /// True if the selected row is explained below the table.
     pub is_explaining: bool,
+    /// The visible rows of the last frame, from which scrolling continues.
     pub previous: &'a ListWindow,
 }
 

@@ -16,6 +16,7 @@ const LEAD_COLUMNS: u16 = 10;
 /// The minimum number of columns between two ticks.
 const TICK_DISTANCE: u64 = 10;
 
+/// The mapping between simulated time and columns, in which idle stretches are compressed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TimeAxis {
     /// The first instant of each column, in nanoseconds. One extra entry marks the end of the last

@@ -14,6 +14,7 @@ const MAX_THICKNESS: u16 = 3;
 /// One ribbon. It stands for several replicas if there are more replicas than rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Lane {
+    /// The replicas that the ribbon stands for.
     pub nodes: Vec<NodeId>,
     /// The rows of the screen that the ribbon covers.
     pub rows: Range<u16>,
@@ -25,8 +26,10 @@ impl Lane {
     }
 }
 
+/// The vertical layout of the ribbons.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rows {
+    /// The ribbons, from top to bottom.
     pub lanes: Vec<Lane>,
     /// The number of free rows between two ribbons.
     pub(super) gap: u16,

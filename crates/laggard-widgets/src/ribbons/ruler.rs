@@ -15,8 +15,10 @@ pub(super) const HEIGHT: u16 = 2;
 /// A moment that the user has marked.
 #[derive(Debug, Clone, Copy)]
 pub struct Bookmark {
+    /// The number that is drawn on the axis.
     pub number: u8,
-    pub at: SimTime,
+    /// The simulated time of the moment.
+    pub time: SimTime,
 }
 
 pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer) {
@@ -63,10 +65,10 @@ pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer
     }
     for bookmark in bookmarks
         .iter()
-        .filter(|bookmark| bookmark.at <= scene.end.time)
+        .filter(|bookmark| bookmark.time <= scene.end.time)
     {
         let number = bookmark.number.to_string();
-        put(layout.x(bookmark.at), &number, ColourRole::Accent);
+        put(layout.x(bookmark.time), &number, ColourRole::Accent);
     }
 
     let present = draw_playhead(scene, buffer);

@@ -15,7 +15,9 @@ use super::{axis::TimeAxis, rows::Rows};
 pub struct RibbonsLayout {
     /// The columns of the axis, and the rows from the first mark to the labels of the axis.
     pub area: Rect,
+    /// The time of each column.
     pub axis: TimeAxis,
+    /// The rows of each ribbon.
     pub rows: Rows,
 }
 

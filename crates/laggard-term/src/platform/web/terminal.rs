@@ -30,6 +30,7 @@ impl TerminalReader {
     }
 }
 
+/// Returns `None`, because the page's terminal can always show a screen.
 pub fn plain_output_reason() -> Option<String> {
     None
 }
@@ -43,6 +44,10 @@ pub(crate) fn disable_raw_mode() -> io::Result<()> {
 }
 
 /// Returns the columns and rows that the terminal had at the start.
+///
+/// # Errors
+///
+/// Fails if `COLUMNS` or `LINES` is not a number.
 pub fn terminal_size() -> io::Result<(u16, u16)> {
     let number = |name| env::var(name).ok()?.parse().ok();
     number("COLUMNS")

@@ -53,6 +53,10 @@ pub(crate) fn forward_input(
 
 /// Passes each line of standard input to `on_line` in later turns, until it returns `Break`. The
 /// page sends only whole lines.
+///
+/// # Errors
+///
+/// Never fails on the web page.
 #[expect(clippy::unnecessary_wraps, reason = "it can fail on other systems")]
 pub fn for_each_line(
     mut on_line: impl FnMut(&[u8]) -> ControlFlow<()> + 'static,
@@ -69,6 +73,10 @@ pub fn for_each_line(
 }
 
 /// Keeps a screen for later turns and returns 0 at once. Its exit status comes from [`run_turn`].
+///
+/// # Errors
+///
+/// Fails if the async runtime cannot be created.
 pub fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Result<u8> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_time()
