@@ -29,6 +29,7 @@ mod edn;
 mod json;
 mod json_parts;
 mod run;
+pub mod run_lines;
 mod shiviz;
 mod words;
 
