@@ -111,8 +111,8 @@ mod tests {
 
     #[test]
     fn a_full_log_moves_to_one_older_file() {
-        let folder = env::temp_dir().join(format!("laggard-log-{}", process::id()));
-        fs::create_dir_all(&folder).expect("a folder");
+        let temporary = tempfile::tempdir().expect("a folder");
+        let folder = temporary.path();
         let path = folder.join("log");
         fs::write(&path, "0\n").expect("the log of an earlier process");
         let read = |name| fs::read_to_string(folder.join(name)).expect("a file");
@@ -125,8 +125,5 @@ mod tests {
         }
         assert_eq!(read("log.old"), "2\n3\n");
         assert_eq!(read("log"), "4\n");
-
-        drop(log);
-        fs::remove_dir_all(folder).expect("the folder is removed");
     }
 }

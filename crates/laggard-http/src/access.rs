@@ -14,6 +14,11 @@ use laggard_lab::{
     AccessCodes, ServerInfo,
     class::participants::{Classroom, ParticipantStatus},
 };
+use rand::{
+    SeedableRng as _, TryRng as _,
+    rngs::{StdRng, SysError, SysRng},
+    seq::IndexedRandom as _,
+};
 
 use crate::{
     answer::{STALE, STALE_FOR},
@@ -73,7 +78,7 @@ pub(crate) const TOKEN_COOKIE: &str = "laggard";
 const MAX_CODE_LENGTH: usize = 32;
 
 /// Generates the access codes. The join code is `chosen` if the teacher has chosen one.
-pub(crate) fn generate_codes(chosen: Option<&str>) -> Result<AccessCodes, getrandom::Error> {
+pub(crate) fn generate_codes(chosen: Option<&str>) -> Result<AccessCodes, SysError> {
     let join = match chosen {
         Some(chosen) => chosen.to_owned(),
         None => random_code(4)?,
@@ -106,19 +111,16 @@ pub fn parse_join_code(text: &str) -> Result<String, InvalidJoinCode> {
 /// the code from far away, so no character looks or sounds like another.
 const LETTERS: &[u8] = b"CDFGHJKMNPQRTVWXY34679";
 
-fn random_code(length: usize) -> Result<String, getrandom::Error> {
-    let mut code = String::new();
-    for _ in 0..length {
-        let index = getrandom::u32()? as usize % LETTERS.len();
-        code.push(char::from(LETTERS[index]));
-    }
-    Ok(code)
+fn random_code(length: usize) -> Result<String, SysError> {
+    let mut rng = StdRng::try_from_rng(&mut SysRng)?;
+    let letters = (0..length).filter_map(|_| LETTERS.choose(&mut rng));
+    Ok(letters.copied().map(char::from).collect())
 }
 
 /// Returns 128 random bits in hexadecimal.
 pub(crate) fn random_token() -> HttpResult<String> {
     let random = || {
-        getrandom::u64().map_err(|_| {
+        SysRng.try_next_u64().map_err(|_| {
             let detail =
                 "This machine provides no random numbers, so the server cannot identify phones.";
             HttpError::temporary(detail, "Ask again.")

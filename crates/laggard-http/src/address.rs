@@ -45,7 +45,7 @@ pub enum ListenError {
     },
     /// The operating system provided no random numbers for the access codes.
     #[error("no code: {0}")]
-    NoRandomness(getrandom::Error),
+    NoRandomness(rand::rngs::SysError),
 }
 
 /// Parses an IP address, a port, or both.

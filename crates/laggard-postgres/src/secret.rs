@@ -2,6 +2,8 @@
 
 use std::{fmt, hint::black_box, io};
 
+use rand::{TryRng as _, rngs::SysRng};
+
 /// 96 random bits, written as hexadecimal digits. With more, the line that opens `psql` would not fit
 /// into 80 columns.
 #[derive(Clone)]
@@ -10,7 +12,9 @@ pub(crate) struct Secret(String);
 impl Secret {
     pub(crate) fn new() -> io::Result<Self> {
         let mut bytes = [0; 16];
-        getrandom::fill(&mut bytes[4..]).map_err(|error| io::Error::other(error.to_string()))?;
+        SysRng
+            .try_fill_bytes(&mut bytes[4..])
+            .map_err(io::Error::other)?;
         Ok(Self(format!("{:024x}", u128::from_be_bytes(bytes))))
     }
 

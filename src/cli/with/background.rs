@@ -1,12 +1,11 @@
 //! The user's command while the screen has the terminal. Its output goes to a file.
 
 use std::{
-    env,
     fs::{self, File},
     io,
-    os::unix::{fs::OpenOptionsExt as _, process::CommandExt as _},
+    os::unix::process::CommandExt as _,
     path::{Path, PathBuf},
-    process::{self, Child, Command, Stdio},
+    process::{Child, Command, Stdio},
     thread,
     time::Duration,
 };
@@ -116,18 +115,11 @@ impl Drop for BackgroundCommand {
 
 /// Creates a new file that only this user can read. It outlives the servers' folder.
 fn create_output_file() -> io::Result<(PathBuf, File)> {
-    let mut number = u64::from(process::id());
-    loop {
-        let path = env::temp_dir().join(format!("laggard-{number}.log"));
-        let mut options = File::options();
-        match options
-            .append(true)
-            .create_new(true)
-            .mode(0o600)
-            .open(&path)
-        {
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => number += 1,
-            result => return Ok((path, result?)),
-        }
-    }
+    let temporary = tempfile::Builder::new()
+        .prefix("laggard-")
+        .suffix(".log")
+        .append(true)
+        .tempfile()?;
+    let (file, path) = temporary.keep()?;
+    Ok((path, file))
 }
