@@ -6,18 +6,16 @@ mod transcript;
 
 use std::{
     collections::BTreeSet,
-    env, fs,
+    fs,
     path::{Path, PathBuf},
+    process::ExitCode,
 };
 
 use case::Case;
 use laggard_testkit::{preset_names, preset_text, repository};
-use libtest2_mimic::{Harness, RunError, RunResult, Trial};
+use libtest_mimic::{Arguments, Failed, Trial};
 
-/// The harness never captures output, and refuses the options that concern it.
-const CAPTURE_OPTIONS: [&str; 3] = ["--nocapture", "--no-capture", "--show-output"];
-
-fn main() {
+fn main() -> ExitCode {
     let mut cases: Vec<Case> = preset_names()
         .map(|name| Case::preset(name, preset_text(name)))
         .collect();
@@ -27,23 +25,21 @@ fn main() {
     }
 
     let names = cases.iter().map(|case| case.name.clone()).collect();
-    let mut trials = vec![Trial::test("every_stored_output_has_a_case", move |_| {
+    let mut trials = vec![Trial::test("every_stored_output_has_a_case", move || {
         check_no_orphans(&names)
     })];
     for case in cases {
-        trials.push(Trial::test(case.name.clone(), move |_| check(&case)));
+        trials.push(Trial::test(case.name.clone(), move || check(&case)));
     }
 
-    let arguments =
-        env::args_os().filter(|argument| CAPTURE_OPTIONS.iter().all(|option| argument != option));
-    Harness::with_args(arguments).discover(trials).main();
+    libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
 }
 
 /// Checks the case's own rule first, so that accepting new output cannot hide a broken rule.
-fn check(case: &Case) -> RunResult {
-    let scenario = case.parse().map_err(RunError::fail)?;
+fn check(case: &Case) -> Result<(), Failed> {
+    let scenario = case.parse()?;
     let run = laggard::cli::run_text(&scenario, scenario.seed);
-    case.check_rule(&scenario, &run).map_err(RunError::fail)?;
+    case.check_rule(&scenario, &run)?;
 
     let (subject, name) = case.name.split_once('/').expect("a subject and a name");
     let mut settings = insta::Settings::new();
@@ -51,12 +47,12 @@ fn check(case: &Case) -> RunResult {
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
     let output = transcript::of(case, run);
-    case.check_words(&output).map_err(RunError::fail)?;
+    case.check_words(&output)?;
     settings.bind(|| insta::assert_snapshot!(name, output));
     Ok(())
 }
 
-fn check_no_orphans(cases: &BTreeSet<String>) -> RunResult {
+fn check_no_orphans(cases: &BTreeSet<String>) -> Result<(), Failed> {
     let orphans: Vec<PathBuf> = files_ending_in("snap")
         .into_iter()
         .filter(|path| !cases.contains(&name_of(path)))
@@ -64,7 +60,7 @@ fn check_no_orphans(cases: &BTreeSet<String>) -> RunResult {
     if orphans.is_empty() {
         return Ok(());
     }
-    Err(RunError::fail(format!(
+    Err(Failed::from(format!(
         "delete these stored outputs, because they belong to no case: {orphans:#?}"
     )))
 }
