@@ -18,7 +18,7 @@ use super::{
     markup::{Markup, describe_runs, fill_template, plates},
     sheet::terms,
 };
-use crate::print::plate::{Plates, describe_cluster};
+use crate::print::plate::describe_cluster;
 
 /// The template. `{{name}}` marks the place of a part.
 const PAGE: &str = include_str!("page.html");
