@@ -18,48 +18,25 @@ env:
   CARGO_TERM_COLOR: always
 
 jobs:
-  lint:
+  # The lints and all tests, on Debian and as root, because `.ci/run` installs the servers it needs.
+  linux:
     runs-on: ubuntu-24.04
-    env:
+    timeout-minutes: 90
+    container:
       # Each release of Rust adds lints. A fixed version keeps them from failing an unrelated pull request.
-      RUSTUP_TOOLCHAIN: "1.95"
-      RUSTDOCFLAGS: -D warnings
+      image: rust:1.95-bookworm
+      # The network tests create namespaces, and the tests that kill processes need an init to reap them.
+      options: --privileged --init
     steps:
       - uses: actions/checkout@v4
-      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component rustfmt,clippy
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
       - uses: Swatinem/rust-cache@v2
-      - run: cargo fmt --all --check
-      - run: .ci/same-features
-      - run: cargo clippy --locked --workspace --all-targets -- -D warnings
-      - run: cargo doc --locked --workspace --no-deps
-
-  test:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v4
-      - run: rustup update stable
-      - uses: Swatinem/rust-cache@v2
-      # The slow tests also use Chromium and Node.js, which the runner already has.
-      - name: Install the servers, the font and the player that the slow tests use
-        run: |
-          sudo apt-get update
-          sudo apt-get install --yes --no-install-recommends postgresql redis-server fonts-dejavu-core
-          npm install --no-audit --no-fund --prefix "$RUNNER_TEMP/player" asciinema-player@3.18.0
-          echo "ASCIINEMA_PLAYER=$RUNNER_TEMP/player/node_modules/asciinema-player" >>"$GITHUB_ENV"
-      - name: Install the drivers with which the race detector is tested
-        run: |
-          npm install --no-audit --no-fund --prefix "$RUNNER_TEMP/drivers" pg
-          python3 -m pip install --target "$RUNNER_TEMP/drivers/python" pytest 'psycopg[binary]'
-          echo "LAGGARD_TEST_DRIVERS=$RUNNER_TEMP/drivers" >>"$GITHUB_ENV"
-      - name: Allow user namespaces, which the network tests and Chromium's sandbox need
-        run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
-      - run: cargo test --locked --workspace --no-fail-fast -- --include-ignored
+      - run: .ci/run
         env:
-          # Runs every randomised test with its full number of cases.
-          RUNS: all
-          # A test that lacks a server, a browser or a driver fails instead of being skipped.
-          LAGGARD_TEST_STRICT: 1
+          # Debian's pip otherwise refuses to install anything.
+          PIP_BREAK_SYSTEM_PACKAGES: 1
 
   # Runs the commands of the README on the other systems.
   other-systems:
