@@ -17,6 +17,8 @@
 //! | `panels`, `views` | Draw the panels and lists, and handle the keys of each tab. |
 //! | `settings` | Lists the settings that the user can change. |
 //! | `files` | Saves, resumes and watches files. |
+//! | `lesson_menu` | Offers to resume the course, or to begin any lesson. |
+//! | `word_search` | Finds the entries of help and of the lists that have the typed words. |
 //!
 //! `game`, `linear`, `notes` and `postgres` are the other front ends. None of them imports another.
 

@@ -1,4 +1,4 @@
-//! Carries out the actions of the registry: each one changes the state of the screen, or returns
+//! Carries out the actions of the key table: each one changes the state of the screen, or returns
 //! effects for the event loop.
 //!
 //! ```text

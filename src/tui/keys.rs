@@ -1,4 +1,4 @@
-//! Every action with its keys. Dispatch, key hints, help and the README read this registry.
+//! The key table: every action with its keys. Dispatch, key hints, help and the README read it.
 //!
 //! At any time one layer of the key map receives the keys. A key has one action in a layer, and may
 //! have another in a different layer.

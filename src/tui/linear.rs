@@ -8,7 +8,7 @@
 //! > status                     At 3s: CONVERGED on color: 1 value over 3 replicas, 0 in flight.
 //! ```
 //!
-//! A line is either a command from the module `words`, or an action of the registry.
+//! A line is either a command from the module `words`, or an action of the key table.
 //! [`Ui`](super::state::Ui) handles an action as it does on the screen.
 
 mod ask;

@@ -14,8 +14,14 @@
 //!                  the read that `e` explains, and how far the answer is scrolled
 //! command_plan     commands of a key, with their confirmation
 //! network_plan     the same for sides and single links; side_clients gives each side a client
+//! member_plan      the same for the members of the cluster
 //! overlay          a list, a prompt or help above the view: filter_list, list_entry, prompt, prompt_parser
-//! list_contents    entries of the lists; also message_list, verdict_list, stop_list, session_editor
+//! list_contents    entries of the lists; also message_list, verdict_list, stop_list, session_editor,
+//!                  admin_list, cache_messages
+//! settings_state   rows of the settings panel
+//! view_states      state of each view and page
+//! options          options of the screen, which stay when another preset opens
+//! effect           work that an action leaves to the event loop
 //! ```
 
 mod admin_list;

@@ -1,7 +1,7 @@
 //! The table of key tests. It has a row for each chord of each action, in each layer that binds the
 //! chord. The row says what pressing the chord changes on the screen.
 //!
-//! `src/tui/tests/keys.rs` plays the table. It also compares the rows with the registry of actions,
+//! `src/tui/tests/keys.rs` plays the rows. It also compares them with the program's key table,
 //! so a new action, chord or layer needs a new row in a scene that suits it.
 
 mod endings;

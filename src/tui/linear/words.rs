@@ -25,7 +25,7 @@ pub(super) enum ReplCommand<'a> {
     Pick(NodeId),
     /// Explains a replica. `None` stands for the selected one.
     Why(Option<NodeId>),
-    /// An action of the registry, with the words after it.
+    /// An action of the key table, with the words after it.
     Act(Action, &'a str),
     Invalid(LineError),
 }
@@ -72,7 +72,7 @@ pub(super) enum LineError {
     SettingCannotBeTyped { setting: &'static str },
 }
 
-/// The usage and the description of each command that is not an action of the registry.
+/// The usage and the description of each command that is not an action of the key table.
 const COMMANDS: [(&str, &str); 8] = [
     (
         "status",

@@ -1,4 +1,4 @@
-//! A minimal program on top of the `terminal` module. Its keys make it panic or hang.
+//! A minimal program on top of `laggard-term`. Its keys make it panic or hang.
 
 use std::{process, thread};
 

@@ -110,8 +110,8 @@ pub struct RunRows<'a> {
 }
 
 impl<'a> RunRows<'a> {
-    /// Collects the rows of `snapshot`. Repeated events are folded, unless `state` is unfolded or
-    /// filtered.
+    /// Collects the rows of `snapshot`. Long series of routine events are folded, unless `state`
+    /// is unfolded or filtered.
     pub fn of(snapshot: &'a Snapshot, state: &TableState) -> Self {
         let mut rows = subjects(snapshot);
         if !state.is_unfolded && !state.is_filtered() {

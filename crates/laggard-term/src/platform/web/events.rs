@@ -60,6 +60,7 @@ pub enum KeyEventKind {
 pub struct KeyEvent {
     /// The key.
     pub code: KeyCode,
+    /// The modifiers that were held.
     pub modifiers: KeyModifiers,
     /// Whether it was pressed or released.
     pub kind: KeyEventKind,
@@ -106,6 +107,7 @@ pub struct MouseEvent {
     pub column: u16,
     /// The row of the cell, from 0.
     pub row: u16,
+    /// The modifiers that were held.
     pub modifiers: KeyModifiers,
 }
 
