@@ -4,7 +4,7 @@ use std::{
     fs,
     io::Write as _,
     path::Path,
-    process::{Command, Stdio},
+    process::{Command, Output, Stdio},
 };
 
 use laggard::{
@@ -28,12 +28,19 @@ fn solved(lessons: &[String], student: &str) -> Homework {
     homework
 }
 
-fn grade(homework: &str, folder: &Path) -> String {
-    let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .args(["grade", homework, ".", "--seed", "2027", "--format", "csv"])
+/// Runs `laggard grade` in `folder`, with the seed of [`solved`].
+fn run_grade(arguments: &str, folder: &Path) -> Output {
+    Command::new(env!("CARGO_BIN_EXE_laggard"))
+        .args(["grade", "--seed", "2027", "--format", "csv"])
+        .args(arguments.split(' '))
         .current_dir(folder)
         .output()
-        .expect("it runs");
+        .expect("it runs")
+}
+
+/// Returns the table for all files in `folder`.
+fn grade(homework: &str, folder: &Path) -> String {
+    let output = run_grade(&format!("{homework} ."), folder);
     let table = String::from_utf8(output.stdout).expect("UTF-8");
     table.replace("\r\n", "\n").replace(".\\", "./")
 }
@@ -94,6 +101,65 @@ fn every_file_of_a_folder_gets_a_row() {
         fs::write(folder.path().join(file), text).expect("written");
     }
     insta::assert_snapshot!(grade("conflicts", folder.path()));
+}
+
+#[test]
+fn a_folder_can_name_the_student() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let ann = folder.path().join("ann");
+    fs::create_dir(&ann).expect("a folder");
+    let homework = solved(&["lesson-retries".to_owned()], "ann").to_yaml();
+    fs::write(ann.join("answer.yaml"), homework).expect("written");
+
+    for (arguments, directory, status, row) in [
+        ("retries . --names folder", folder.path(), 0, ",ann,pass,"),
+        (
+            "retries answer.yaml --names folder",
+            ann.as_path(),
+            0,
+            ",ann,pass,",
+        ),
+        ("retries .", folder.path(), 1, ",,refused,"),
+    ] {
+        let output = run_grade(arguments, directory);
+        let table = String::from_utf8_lossy(&output.stdout);
+        assert_eq!(output.status.code(), Some(status), "{arguments}: {table}");
+        assert!(table.contains(row), "{arguments}: {table}");
+    }
+}
+
+#[test]
+fn the_table_is_the_same_on_any_number_of_threads() {
+    let folder = tempfile::tempdir().expect("a folder");
+    // An empty file is graded much sooner than a homework, so the threads finish out of order.
+    for student in ["ann", "ben", "cleo"] {
+        let homework = solved(&["lesson-retries".to_owned()], student).to_yaml();
+        fs::write(folder.path().join(format!("{student}.yaml")), homework).expect("written");
+        fs::write(folder.path().join(format!("{student}.yml")), "").expect("written");
+    }
+
+    let [one, four] = [1, 4].map(|threads| {
+        let output = run_grade(&format!("retries . --threads {threads}"), folder.path());
+        String::from_utf8(output.stdout).expect("UTF-8")
+    });
+    assert_eq!(one.matches(",pass,").count(), 3, "{one}");
+    assert_eq!(one, four);
+}
+
+#[test]
+fn a_wrong_argument_grades_nothing_and_exits_with_2() {
+    let folder = tempfile::tempdir().expect("a folder");
+    for (arguments, message) in [
+        ("part9 .", "part1, part2"),
+        ("retries ben.yaml", "there is no file or folder `ben.yaml`"),
+        ("retries .", "there is no submission"),
+    ] {
+        let output = run_grade(arguments, folder.path());
+        let error = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(2), "{arguments}: {error}");
+        assert!(output.stdout.is_empty(), "{arguments}");
+        assert!(error.contains(message), "{arguments}: {error}");
+    }
 }
 
 #[cfg(unix)]
