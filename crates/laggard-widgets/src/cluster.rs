@@ -31,6 +31,7 @@ pub mod logs;
 mod mesh;
 mod network;
 mod other_keys;
+mod placement;
 mod quorum;
 pub mod real_pair;
 mod ring;
@@ -56,8 +57,9 @@ use ratatui::{
     widgets::{StatefulWidget, Widget},
 };
 
+use placement::Placement;
 use row::CardRow;
-use scene::{Placement, Scene, SceneOptions};
+use scene::{Scene, SceneOptions};
 use stack::CardStack;
 use transfer::Transfer;
 

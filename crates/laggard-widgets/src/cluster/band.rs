@@ -11,7 +11,8 @@ use super::{
     fork::Fork,
     logs::ReplicaLogs,
     network::{Wire, arcs::Arcs, links::Link, surface::Surface},
-    scene::{Placement, Scene},
+    placement::Placement,
+    scene::Scene,
 };
 use crate::spacing::row_if;
 

@@ -40,8 +40,9 @@ use super::{
     clients::operation_line,
     draw_scene,
     network::NetworkLayout,
+    placement::Placement,
     row::CARD_HEIGHT,
-    scene::{Placement, Scene},
+    scene::Scene,
 };
 use crate::spacing::{RowBudget, row_if};
 use rails::Rails;

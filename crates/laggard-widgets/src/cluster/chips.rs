@@ -8,13 +8,10 @@ use laggard_sim::{
     protocol::MessageKind,
 };
 use laggard_support::text::clip;
-use laggard_term::theme::{ColourRole, Styles};
-use ratatui::text::{Line, Span};
+use laggard_term::theme::Styles;
+use ratatui::text::Span;
 
-use super::{
-    key_view::{KeyView, colour_of, find_version},
-    scene::Scene,
-};
+use super::key_view::{KeyView, colour_of, find_version};
 
 const MAX_VALUE_WIDTH: usize = 12;
 /// With more chips than this, the picture would be crowded, so only the most relevant are kept.
@@ -202,29 +199,6 @@ pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &Dropped
         };
         matters && !snapshot.has_question()
     })
-}
-
-/// Returns the forms of a chip with its sender, the longest first.
-pub(super) fn arrival_forms(scene: &Scene<'_>, chip: &Chip, arrow: &str) -> Vec<Line<'static>> {
-    let styles = scene.styles;
-    let label = chip.label(&scene.views);
-    let sender = scene.snapshot.replica_name(chip.message.from);
-    let suffix = match &chip.note {
-        Some(note) => styles.span(format!(" {note}"), ColourRole::Trouble),
-        None => styles.span(format!(" from {sender}"), ColourRole::Dim),
-    };
-    let chips = label
-        .forms
-        .iter()
-        .map(|text| label.span(&format!("{arrow}{text}"), styles));
-    let with_suffix = chips.clone().map(|chip| chip + suffix.clone());
-    let mut forms: Vec<Line<'static>> = with_suffix.chain(chips.map(Line::from)).collect();
-    // The value matters more than the sender.
-    if label.forms.len() > 1 && chip.note.is_none() {
-        let without_value = forms.remove(label.forms.len() - 1);
-        forms.insert(forms.len() - 1, without_value);
-    }
-    forms
 }
 
 impl Chip {

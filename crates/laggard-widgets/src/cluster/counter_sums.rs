@@ -14,10 +14,7 @@ use ratatui::{
     widgets::Widget,
 };
 
-use super::{
-    canvas::first_fitting,
-    scene::{Placement, Scene},
-};
+use super::{canvas::first_fitting, placement::Placement, scene::Scene};
 use crate::spacing::row_if;
 
 pub(super) struct CounterSums<'a> {

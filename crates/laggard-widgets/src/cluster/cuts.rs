@@ -1,35 +1,17 @@
 //! The links that are cut although no wall stands between their ends.
 
-use std::collections::BTreeSet;
-
-use laggard_sim::{NodeId, net::PartitionShape};
+use laggard_sim::NodeId;
 use laggard_support::text::pluralize;
 use laggard_term::theme::ColourRole;
 use ratatui::text::Line;
 
 use super::scene::Scene;
 
-/// Returns the ends of each such link, the lower id first. A link counts once, whether it is cut in
-/// one direction or in both.
-pub(super) fn cut_links(scene: &Scene<'_>) -> BTreeSet<[NodeId; 2]> {
-    let mut links = BTreeSet::new();
-    for partition in &scene.snapshot.view.partitions {
-        let (one, other) = match partition.shape {
-            PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => (from, to),
-            PartitionShape::Groups(_) | PartitionShape::Isolate(_) => continue,
-        };
-        if !scene.has_wall_between(one, other) && scene.is_drawn(one) && scene.is_drawn(other) {
-            links.insert([one.min(other), one.max(other)]);
-        }
-    }
-    links
-}
-
 /// Returns the forms of a line that counts the cut links, the longest first. It is for pictures
 /// that do not draw them all. The list is empty if no link is cut.
 pub(super) fn summary(scene: &Scene<'_>) -> Vec<Line<'static>> {
     let snapshot = scene.snapshot;
-    let links = cut_links(scene);
+    let links = scene.cut_links();
     if links.is_empty() {
         return Vec::new();
     }

@@ -24,13 +24,8 @@ use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
-    canvas::Canvas,
-    census::Census,
-    cuts::cut_links,
-    legend::Legend,
-    quorum::Quorums,
-    scene::{Placement, Scene},
-    sides::Sides,
+    canvas::Canvas, census::Census, legend::Legend, placement::Placement, quorum::Quorums,
+    scene::Scene, sides::Sides,
 };
 use crate::spacing::row_if;
 use cell::Cells;
@@ -67,7 +62,7 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
         census: &census,
         quorums: &quorums,
         sides: &sides,
-        cut_links: cut_links(scene),
+        cut_links: scene.cut_links(),
     };
     cells.draw(&square, buffer);
     flights::draw(scene, &census, &square, buffer);

@@ -25,7 +25,7 @@ use ratatui::{
     widgets::Widget,
 };
 
-use super::{canvas::first_fitting, scene::Placement};
+use super::{canvas::first_fitting, placement::Placement};
 use entries::{EntryChips, ShownKeys, recent_branch};
 use log_strip::EntryRow;
 use notes::{Note, Notes, Token};

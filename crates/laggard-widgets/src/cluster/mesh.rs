@@ -34,9 +34,10 @@ use super::{
         surface::Surface,
         walls::Walls,
     },
+    placement::Placement,
     quorum::Quorums,
     row::{draw_client_row, draw_convergence},
-    scene::{Placement, Scene},
+    scene::Scene,
 };
 use crate::spacing::row_if;
 

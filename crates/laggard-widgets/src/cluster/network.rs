@@ -26,10 +26,7 @@ use ratatui::{
     text::Line,
 };
 
-use super::{
-    cuts,
-    scene::{Placement, Scene},
-};
+use super::{cuts, placement::Placement, scene::Scene};
 use crate::latency_range::LatencyRange;
 use links::{Link, LinkState};
 use route::Route;
@@ -101,13 +98,13 @@ impl Network<'_> {
         // Where lines meet, the one that is drawn last decides the colour.
         lines.shared_sort_by_key(|((rank, _), _)| *rank);
         for ((_, style), wire) in &lines {
-            wire.route.draw(surface, *style);
+            surface.draw_route(&wire.route, *style);
         }
         for ((rank, style), wire) in lines {
             if let Some(source) = wire.link.source() {
                 let dim = self.scene.styles.style(ColourRole::Dim);
                 let style = if rank == 0 { dim } else { style };
-                wire.route_from(source).draw_tip(surface, style);
+                surface.draw_tip(&wire.route_from(source), style);
             }
         }
     }
@@ -127,7 +124,7 @@ impl Network<'_> {
                 layout.cuts.push((wire.link.ends, mark));
             }
         }
-        if layout.cuts.len() < cuts::cut_links(scene).len() {
+        if layout.cuts.len() < scene.cut_links().len() {
             surface.put_anywhere(&cuts::summary(scene));
         }
         surface.put_anywhere(&self.unseen_sides());

@@ -1,7 +1,8 @@
 //! Gives each key that is not shown a grey band at the foot of a large card.
 
+use laggard_lab::Snapshot;
 use laggard_support::text::clip;
-use laggard_term::paint::cells;
+use laggard_term::{paint::cells, theme::Styles};
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Rect},
@@ -11,12 +12,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{
-    canvas::first_fitting,
-    card::Card,
-    key_view::KeyView,
-    scene::{Placement, Scene},
-};
+use super::{canvas::first_fitting, card::Card, key_view::KeyView, placement::Placement};
 
 /// On a narrower screen the cards show only the chosen key.
 const MIN_SCREEN_WIDTH: u16 = 120;
@@ -28,11 +24,12 @@ const MAX_KEY_WIDTH: usize = 9;
 
 /// Draws the bands if all other keys have room. Returns the parts of the cards that remain.
 pub(super) fn draw_bands(
-    scene: &Scene<'_>,
+    snapshot: &Snapshot,
+    shown: &[KeyView],
+    styles: Styles<'_>,
     cards: &[Placement],
     buffer: &mut Buffer,
 ) -> Vec<Placement> {
-    let snapshot = scene.snapshot;
     let mut cards = cards.to_vec();
     let count = snapshot.view.keys.len().saturating_sub(1);
     let has_room = |card: &Placement| {
@@ -40,15 +37,15 @@ pub(super) fn draw_bands(
             && card.area.height.saturating_sub(MIN_MAIN_HEIGHT) >= cells(count)
     };
     // Under a workload, the bands would change faster than anybody can read them.
-    let is_wanted = scene.views.len() == 1 && snapshot.scenario.workload.is_none();
+    let is_wanted = shown.len() == 1 && snapshot.scenario.workload.is_none();
     let is_large = buffer.area.width >= MIN_SCREEN_WIDTH && cards.iter().all(has_room);
     if !is_wanted || !is_large || count > MAX_BANDS {
         return cards;
     }
 
     let mut keys: Vec<_> = snapshot.run.simulation().key_ids().collect();
-    keys.retain(|key| *key != scene.focus().key());
-    let style = scene.styles.grey_chip("").style;
+    keys.retain(|key| *key != shown[0].key());
+    let style = styles.grey_chip("").style;
     for key in keys.into_iter().rev() {
         let view = KeyView::new(snapshot, key);
         let name = clip(snapshot.key_name(key), MAX_KEY_WIDTH, "…");
@@ -56,7 +53,7 @@ pub(super) fn draw_bands(
             area.height -= 1;
             let band = Rect::new(area.x, area.bottom(), area.width, 1);
             buffer.set_style(band, style.remove_modifier(Modifier::BOLD));
-            let card = view.card(*node, scene.styles);
+            let card = view.card(*node, styles);
             draw_band(&name, &card, band.inner(Margin::new(1, 0)), buffer);
         }
     }

@@ -15,7 +15,8 @@ use super::{
     canvas::{Canvas, first_fitting},
     clients::{operation_line, recent_operations},
     network::surface::Surface,
-    scene::{Placement, Scene},
+    placement::Placement,
+    scene::Scene,
 };
 
 pub(super) const NO_OVERLAP: &str = "no overlap";

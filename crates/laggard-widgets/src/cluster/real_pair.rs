@@ -277,8 +277,8 @@ impl RealPair<'_> {
             (Some(value), None) => styles.ink(value),
             _ => styles.style(ColourRole::Border),
         };
-        route.draw(surface, style);
-        route.draw_tip(surface, style);
+        surface.draw_route(route, style);
+        surface.draw_tip(route, style);
         if let Some(x) = wall {
             self.draw_wall(x, surface.area(), surface.canvas().buffer);
         }

@@ -19,7 +19,8 @@ use unicode_width::UnicodeWidthStr;
 use super::{
     band::split_top,
     canvas::{Canvas, first_fitting, middle},
-    scene::{Placement, Scene},
+    placement::Placement,
+    scene::Scene,
     strip::replica_cell,
 };
 use crate::spacing::row_if;

@@ -31,9 +31,10 @@ use super::{
     canvas::{Canvas, middle},
     clients::{AnchoredLine, ClientLine, draw_lines, is_balanced},
     network::{Network, NetworkLayout, links::Link, surface::Surface, walls::Walls},
+    placement::Placement,
     quorum::Quorums,
     ring::{KeyRing, MIN_RING_HEIGHT},
-    scene::{Placement, Scene},
+    scene::Scene,
     strip::{STRIP_HEIGHT, Strip, strip_cells},
 };
 use crate::spacing::{RowBudget, row_if};

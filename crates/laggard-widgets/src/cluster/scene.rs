@@ -1,7 +1,9 @@
 //! Collects everything that the picture of the cluster shows, before it is arranged.
 
+use std::collections::BTreeSet;
+
 use laggard_lab::Snapshot;
-use laggard_sim::{KeyId, NodeId, SharedSort, protocol::ReplicaRole};
+use laggard_sim::{KeyId, NodeId, SharedSort, net::PartitionShape, protocol::ReplicaRole};
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -13,11 +15,11 @@ use super::{
     card::{Card, CardName, draw_cards},
     chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded},
     clients::{ClientLine, client_lines},
-    cuts::cut_links,
     fork::Fork,
     key_view::KeyView,
     logs::ReplicaLogs,
     other_keys::draw_bands,
+    placement::Placement,
 };
 use crate::{
     members::{membership_words, present_replicas, waits_for_copy},
@@ -59,13 +61,6 @@ pub(super) struct Scene<'a> {
     pub(super) clients: Vec<ClientLine>,
     pub(super) chips: Vec<Chip>,
     pub(super) fork: Option<Fork<'a>>,
-}
-
-/// The area that a replica takes on the screen.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Placement {
-    pub(super) node: NodeId,
-    pub(super) area: Rect,
 }
 
 impl<'a> Scene<'a> {
@@ -229,8 +224,47 @@ impl<'a> Scene<'a> {
     pub(super) fn stopped_count(&self) -> Option<u64> {
         let partitions = self.snapshot.view.partitions.iter();
         let stopped: u64 = partitions.map(|partition| partition.dropped).sum();
-        let is_only_obstacle = self.wall_sides.len() == 2 && cut_links(self).is_empty();
+        let is_only_obstacle = self.wall_sides.len() == 2 && self.cut_links().is_empty();
         (stopped > 0 && is_only_obstacle && !self.snapshot.has_question()).then_some(stopped)
+    }
+
+    /// Returns the ends of each link that is cut although no wall stands between them, the lower id
+    /// first. A link counts once, whether it is cut in one direction or in both.
+    pub(super) fn cut_links(&self) -> BTreeSet<[NodeId; 2]> {
+        let mut links = BTreeSet::new();
+        for partition in &self.snapshot.view.partitions {
+            let (one, other) = match partition.shape {
+                PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => (from, to),
+                PartitionShape::Groups(_) | PartitionShape::Isolate(_) => continue,
+            };
+            if !self.has_wall_between(one, other) && self.is_drawn(one) && self.is_drawn(other) {
+                links.insert([one.min(other), one.max(other)]);
+            }
+        }
+        links
+    }
+
+    /// Returns the forms of a chip with its sender, the longest first.
+    pub(super) fn arrival_forms(&self, chip: &Chip, arrow: &str) -> Vec<Line<'static>> {
+        let styles = self.styles;
+        let label = chip.label(&self.views);
+        let sender = self.snapshot.replica_name(chip.message.from);
+        let suffix = match &chip.note {
+            Some(note) => styles.span(format!(" {note}"), ColourRole::Trouble),
+            None => styles.span(format!(" from {sender}"), ColourRole::Dim),
+        };
+        let chips = label
+            .forms
+            .iter()
+            .map(|text| label.span(&format!("{arrow}{text}"), styles));
+        let with_suffix = chips.clone().map(|chip| chip + suffix.clone());
+        let mut forms: Vec<Line<'static>> = with_suffix.chain(chips.map(Line::from)).collect();
+        // The value matters more than the sender.
+        if label.forms.len() > 1 && chip.note.is_none() {
+            let without_value = forms.remove(label.forms.len() - 1);
+            forms.insert(forms.len() - 1, without_value);
+        }
+        forms
     }
 
     /// Draws a card in each place. If several keys are shown, each gets a band of the card.
@@ -263,7 +297,7 @@ impl<'a> Scene<'a> {
 
     /// Draws the cards of one key, all with letters of one size.
     pub(super) fn draw_cards(&self, view: &KeyView, placements: &[Placement], buffer: &mut Buffer) {
-        let placements = draw_bands(self, placements, buffer);
+        let placements = draw_bands(self.snapshot, &self.views, self.styles, placements, buffer);
         let cards: Vec<Card> = placements
             .iter()
             .map(|placement| view.card(placement.node, self.styles))

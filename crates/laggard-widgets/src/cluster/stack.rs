@@ -12,13 +12,14 @@ use ratatui::{
 
 use super::{
     canvas::{Canvas, first_fitting},
-    chips::{Chip, arrival_forms},
+    chips::Chip,
     clients::ClientLine,
     fork::Fork,
     ink::without_fills,
     legend::Legend,
+    placement::Placement,
     quorum::Quorums,
-    scene::{Placement, Scene},
+    scene::Scene,
     sides::Sides,
 };
 use crate::spacing::row_if;
@@ -164,7 +165,7 @@ impl<'a> CardStack<'a> {
             let Some(chip) = self.wired_chips().find(|chip| chip.message.to == *node) else {
                 continue;
             };
-            let forms = arrival_forms(self.scene, chip, "◄ ");
+            let forms = self.scene.arrival_forms(chip, "◄ ");
             if let Some(line) = first_fitting(forms, WIRE_COLUMNS - 1) {
                 canvas.put(area.right() + 1, area.y + area.height / 2, line);
             }

@@ -5,11 +5,7 @@ use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect, style::Style, text::Line, widgets::Widget};
 
-use super::{
-    canvas::Canvas,
-    quorum::Bracket,
-    scene::{Placement, Scene},
-};
+use super::{canvas::Canvas, placement::Placement, quorum::Bracket, scene::Scene};
 
 /// The rows of the strip and of the bracket below the owners.
 pub(super) const STRIP_HEIGHT: u16 = 2;

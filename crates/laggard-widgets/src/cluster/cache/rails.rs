@@ -17,7 +17,7 @@ use super::{
 };
 use crate::cluster::{
     canvas::{Canvas, middle},
-    scene::Placement,
+    placement::Placement,
 };
 
 /// The columns of a wire that its label leaves free: the start, the tip, and a space on each side.

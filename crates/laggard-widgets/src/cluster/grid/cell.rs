@@ -18,12 +18,8 @@ use unicode_width::UnicodeWidthStr;
 use super::square::{Cell, Square};
 use crate::{
     cluster::{
-        canvas::middle,
-        card::Face,
-        census::Census,
-        quorum::Quorums,
-        scene::{Placement, Scene},
-        sides::Sides,
+        canvas::middle, card::Face, census::Census, placement::Placement, quorum::Quorums,
+        scene::Scene, sides::Sides,
     },
     members::{membership_words, waits_for_copy},
     outage_label::OutageLabel,

@@ -7,7 +7,7 @@ use ratatui::layout::{Rect, Size};
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    cluster::scene::{Placement, Scene},
+    cluster::{placement::Placement, scene::Scene},
     spacing::row_if,
 };
 

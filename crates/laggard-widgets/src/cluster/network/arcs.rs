@@ -20,7 +20,7 @@ use super::{
     route::Route,
 };
 use crate::{
-    cluster::{canvas::middle, scene::Placement},
+    cluster::{canvas::middle, placement::Placement},
     latency_range::LatencyRange,
 };
 

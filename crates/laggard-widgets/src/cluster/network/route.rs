@@ -1,12 +1,6 @@
 //! The way of a link across the screen.
 
-use ratatui::{
-    layout::{Position, Rect},
-    style::Style,
-    text::Span,
-};
-
-use super::surface::Surface;
+use ratatui::layout::{Position, Rect};
 
 /// A Braille character has this many dots across and down.
 const DOTS: (i32, i32) = (2, 4);
@@ -17,11 +11,11 @@ const DOT_BITS: [[u8; 2]; 4] = [[0x01, 0x08], [0x02, 0x10], [0x04, 0x20], [0x40,
 pub(crate) struct Route {
     /// The cells along which labels stand and messages travel, from the start to the end.
     pub(super) track: Vec<Position>,
-    stroke: Stroke,
+    pub(super) stroke: Stroke,
 }
 
 #[derive(Debug, Clone)]
-enum Stroke {
+pub(super) enum Stroke {
     /// Box-drawing lines through these corners.
     Arc([Position; 4]),
     /// The Braille dots in each cell of the track.
@@ -180,34 +174,6 @@ impl Route {
             }
             Stroke::Dots(_) => Some(spot),
         }
-    }
-
-    pub(crate) fn draw(&self, surface: &mut Surface<'_>, style: Style) {
-        match &self.stroke {
-            Stroke::Arc(corners) => {
-                // An arc in the row directly below the cards has no room for stems, so it begins
-                // inside the cards, where nothing is drawn.
-                let mut corners = *corners;
-                corners[0].y = corners[0].y.saturating_sub(1);
-                corners[3].y = corners[3].y.saturating_sub(1);
-                surface.path(&corners, style);
-            }
-            Stroke::Dots(dots) => {
-                for (cell, bits) in self.track.iter().zip(dots) {
-                    surface.add_dots(*cell, *bits, style);
-                }
-            }
-        }
-    }
-
-    /// Draws an arrowhead at the end.
-    pub(crate) fn draw_tip(&self, surface: &mut Surface<'_>, style: Style) {
-        let (at, heading) = match (&self.stroke, self.track.last()) {
-            (Stroke::Arc([_, _, corner, end]), _) if corner != end => (*end, Heading::Up),
-            (_, Some(last)) => (*last, self.heading()),
-            (_, None) => return,
-        };
-        surface.put_on_line(at, Span::styled(heading.arrow(), style));
     }
 }
 

@@ -9,7 +9,7 @@ use ratatui::{
     text::{Line, Span},
 };
 
-use super::route::Route;
+use super::route::{Heading, Route, Stroke};
 use crate::cluster::canvas::{Canvas, is_junction};
 
 /// The Braille character without dots.
@@ -129,6 +129,34 @@ impl<'a> Surface<'a> {
             }
         }
         None
+    }
+
+    pub(crate) fn draw_route(&mut self, route: &Route, style: Style) {
+        match &route.stroke {
+            Stroke::Arc(corners) => {
+                // An arc in the row directly below the cards has no room for stems, so it begins
+                // inside the cards, where nothing is drawn.
+                let mut corners = *corners;
+                corners[0].y = corners[0].y.saturating_sub(1);
+                corners[3].y = corners[3].y.saturating_sub(1);
+                self.path(&corners, style);
+            }
+            Stroke::Dots(dots) => {
+                for (cell, bits) in route.track.iter().zip(dots) {
+                    self.add_dots(*cell, *bits, style);
+                }
+            }
+        }
+    }
+
+    /// Draws an arrowhead at the end of a route.
+    pub(crate) fn draw_tip(&mut self, route: &Route, style: Style) {
+        let (at, heading) = match (&route.stroke, route.track.last()) {
+            (Stroke::Arc([_, _, corner, end]), _) if corner != end => (*end, Heading::Up),
+            (_, Some(last)) => (*last, route.heading()),
+            (_, None) => return,
+        };
+        self.put_on_line(at, Span::styled(heading.arrow(), style));
     }
 
     /// Draws the first of a chip's `forms` that finds room near its place on a route. The chip has

@@ -22,7 +22,7 @@ use super::{
 };
 use crate::cluster::{
     canvas::middle,
-    chips::{Cargo, Chip, arrival_forms, recent_drops},
+    chips::{Cargo, Chip, recent_drops},
     scene::Scene,
 };
 
@@ -73,7 +73,7 @@ impl Traffic<'_, '_> {
                 self.draw_chip(chip, &wire.route_from(message.from));
             } else if chip.is_arriving(scene.snapshot) && !announced.contains(&message.to) {
                 announced.push(message.to);
-                self.put_at_card(message.to, &arrival_forms(scene, chip, "▲ "));
+                self.put_at_card(message.to, &scene.arrival_forms(chip, "▲ "));
             }
         }
         if !scene.has_logs() {

@@ -8,7 +8,7 @@ use ratatui::{
 };
 
 use super::surface::Surface;
-use crate::cluster::scene::{Placement, Scene};
+use crate::cluster::{placement::Placement, scene::Scene};
 
 /// Vertical walls of one height.
 #[derive(Debug, Clone)]
