@@ -1,6 +1,7 @@
 //! Builds an explanation from the state of a replica and the results of the experiments. Also
 //! explains why a script would wait for ever.
 
+use laggard_preset::as_step;
 use laggard_run::{
     Timeline,
     check::{StalenessExplanation, explain, run_history::RunOperation},
@@ -13,10 +14,14 @@ use laggard_sim::{
 };
 
 use crate::{
-    EndlessWait,
+    cached_read::cached_read,
+    cause::{Cause, CauseStep, StepKind, missing_write_line, read_question, short_name},
     conflicts::{VersionConflict, find_conflicts},
     diagnosis::{DeliveryPreviews, DiagnosisResult, RepairPlan, effect},
     fixes::{FixReport, SearchState},
+    lagging_replica::lagging_replica,
+    narrate::{EventCategory, Narrator},
+    quiescence::EndlessWait,
     sentences::{
         FRESH_EMPTY_READ, FRESH_READ, OutlivedBy, ReplicaFinding, commands_text, delivery_text,
         endless_wait_text, monitoring_text, outlived_text, race_rule_text, read_text,
@@ -24,13 +29,6 @@ use crate::{
     },
     subject::DiagnosisSubject,
 };
-use crate::{
-    cached_read::cached_read,
-    cause::{Cause, CauseStep, StepKind, missing_write_line, read_question, short_name},
-    lagging_replica::lagging_replica,
-    narrate::{EventCategory, Narrator},
-};
-use laggard_preset::as_step;
 
 /// The maximum number of messages that get a delivery preview.
 const MAX_PREVIEWS: usize = 32;
@@ -394,7 +392,7 @@ script:
         let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes())
             .unwrap_or_else(|problems| panic!("{problems:?}"));
         let seed = scenario.seed;
-        let timeline = crate::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
+        let timeline = crate::headless::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         let subject = DiagnosisSubject::Replica(NodeId(node), KeyId(0));
         let findings = Diagnosis::new(&timeline, &subject).finish();
         Narrator {
@@ -426,7 +424,7 @@ script:
                     script:\n  - write: {by: you, key: x, value: 1}\n";
         let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
         let seed = scenario.seed;
-        let timeline = crate::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
+        let timeline = crate::headless::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         let explained = |node| {
             let subject = DiagnosisSubject::Replica(node, KeyId(0));
             let findings = Diagnosis::new(&timeline, &subject).finish();

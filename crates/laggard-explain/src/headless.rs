@@ -15,9 +15,9 @@ use laggard_sim::{
 };
 
 use crate::{
-    EndlessWait, Narrator,
+    narrate::Narrator,
+    quiescence::{EndlessWait, why_never},
     statistics::{LatencyRecorder, RunCount, RunFigures},
-    why_never,
 };
 
 /// Runs a scenario to its end and passes every fact to `on_fact`.

@@ -6,7 +6,7 @@ use laggard_sim::{
     action::{Command, Condition},
 };
 
-use crate::{Narrator, diagnosis::Diagnosis};
+use crate::{diagnosis::Diagnosis, narrate::Narrator};
 
 /// The step limit of the diagnosis. It is low, because the user waits for the result.
 const MAX_DIAGNOSIS_STEPS: u64 = 10_000;

@@ -9,7 +9,9 @@ use laggard_run::{
 use laggard_sim::{KeyId, NodeId, OperationId, action::Command};
 
 use crate::{
-    ReportedRead, cause::is_failure, find_conflicts, reported_read::root_cause,
+    cause::is_failure,
+    conflicts::find_conflicts,
+    reported_read::{ReportedRead, root_cause},
     subject::DiagnosisSubject,
 };
 

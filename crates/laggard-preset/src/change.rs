@@ -283,7 +283,8 @@ fn preset_value(scenario: &Scenario) -> Result<Value, ChangeError> {
 /// Parses a preset that `changes` have edited. Errors name these changes.
 fn parse_changed(preset: &Value, changes: &str) -> Result<Scenario, ChangeError> {
     let text = serde_yaml::to_string(preset).map_err(ChangeError::conversion)?;
-    let mut scenario = crate::parse(&format!("the preset with {changes}"), text.as_bytes())?;
+    let mut scenario =
+        crate::resolve::parse(&format!("the preset with {changes}"), text.as_bytes())?;
     scenario.text = Arc::from(text);
     Ok(scenario)
 }
@@ -634,7 +635,7 @@ script:
   - skew: {replica: a, by: 1s}
   - write: {by: p, key: x, value: 1, level: one}
 ";
-        let scenario = crate::parse("test.yaml", text.as_bytes()).expect("a preset");
+        let scenario = crate::resolve::parse("test.yaml", text.as_bytes()).expect("a preset");
         let changes: Vec<String> = changes.iter().map(ToString::to_string).collect();
         scenario.with_changes(&changes)
     }
@@ -713,7 +714,7 @@ script:
     fn a_mysql_preset_and_its_changes_may_each_use_the_names_of_mariadb() {
         let read = |section: &str| {
             let text = format!("title: T\nsystem: mysql\ncluster: {{replication: {{{section}}}}}");
-            crate::parse("test.yaml", text.as_bytes()).expect("a preset")
+            crate::resolve::parse("test.yaml", text.as_bytes()).expect("a preset")
         };
         let expected = read("mysql: {replica_net_timeout: 7s, source_connect_retry: 5s}");
         for section in [
@@ -734,8 +735,9 @@ script:
     #[test]
     fn no_changes_give_the_same_scenario() {
         for name in laggard_testkit::sample(laggard_testkit::preset_names(), 6) {
-            let scenario = crate::parse(name, laggard_testkit::preset_text(name).as_bytes())
-                .expect("built in");
+            let scenario =
+                crate::resolve::parse(name, laggard_testkit::preset_text(name).as_bytes())
+                    .expect("built in");
             let same = scenario
                 .with_changes(&[])
                 .unwrap_or_else(|why| panic!("{name}: {why}"));

@@ -95,7 +95,7 @@ title: A square
 cluster: {replicas: 9}
 network: {latency: 2s, by_distance: true, links: [{between: [a, g], latency: 1s}]}
 ";
-        let scenario = crate::parse("square", preset.as_bytes()).expect("a valid preset");
+        let scenario = crate::resolve::parse("square", preset.as_bytes()).expect("a valid preset");
         let from_first = |to| scenario.network.typical(NodeId(0), NodeId(to));
         let expected = [2, 4, 2, 3, 4, 1, 4, 6].map(SimDuration::secs);
         assert_eq!([1, 2, 3, 4, 5, 6, 7, 8].map(from_first), expected);

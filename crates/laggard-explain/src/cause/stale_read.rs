@@ -16,7 +16,8 @@ use super::{
     words::found_by,
 };
 use crate::{
-    find_conflicts, lagging_replica,
+    conflicts::find_conflicts,
+    lagging_replica,
     sentences::{mid_sentence, possessive},
 };
 

@@ -275,7 +275,7 @@ script:
         );
         let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
         let seed = scenario.seed;
-        let mut timeline = crate::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
+        let mut timeline = crate::headless::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         timeline.seek_time(SimTime(10_000_000));
         let messages: Vec<MessageId> = timeline
             .simulation()

@@ -1,15 +1,18 @@
 //! Converts the commands about a cache back to steps.
 
-use crate::file::{
-    CacheAction, CacheCapacity, CacheConfig, CacheSettings, CacheStep, DurationOrOff, OffKeyword,
-};
 use laggard_sim::{
     action::MessageFault,
     cache::{CacheChange, CacheCommand, LoadSource},
 };
 
 use super::latency;
-use crate::ScriptEncoder;
+use crate::{
+    file::{
+        CacheAction, CacheCapacity, CacheConfig, CacheSettings, CacheStep, DurationOrOff,
+        OffKeyword,
+    },
+    script_encoder::ScriptEncoder,
+};
 
 impl ScriptEncoder<'_> {
     pub(super) fn cache_step(&self, command: CacheCommand) -> Option<CacheStep> {

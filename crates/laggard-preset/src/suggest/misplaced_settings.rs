@@ -309,7 +309,7 @@ mod tests {
                 "claim" | "when" => format!("{world}script: [{{say: Hello, {example}}}]\n"),
                 _ => format!("{world}script: [{{{example}}}]\n"),
             };
-            let read = crate::parse(setting, format!("title: T\n{text}").as_bytes());
+            let read = crate::resolve::parse(setting, format!("title: T\n{text}").as_bytes());
             assert!(read.is_ok(), "{}", read.unwrap_err());
         }
     }

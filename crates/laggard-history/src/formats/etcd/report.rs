@@ -3,7 +3,7 @@
 
 use serde::Deserialize;
 
-use crate::fnv1a_32;
+use crate::fnv::fnv1a_32;
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
