@@ -61,7 +61,6 @@
 //! # Features
 //!
 //! - `reload` (default): replays the current run with an edited preset.
-//! - `schema`: derives JSON Schemas for the types that the HTTP interface accepts and returns.
 
 #![warn(missing_docs)]
 
