@@ -17,36 +17,45 @@ pub(crate) const LATENCY_STEPS: [u32; 15] = [
 
 pub(super) const LATENCY: SettingParser = SettingParser {
     usage: "the delay of every link in milliseconds, such as 80, or with a unit: 2s",
-    parse: |text, snapshot| {
-        let span = if text.parse::<f64>().is_ok() {
-            parse_duration(&format!("{text}ms"), "80")?
-        } else {
-            parse_duration(text, "80ms")?
-        };
-        // The simulation scales every delay by `latency_percent`. Divide by that here, so that the
-        // delay ends up as typed.
-        let unscaled =
-            u128::from(span.as_nanos()) * 100 / u128::from(snapshot.view.latency_percent.max(1));
-        let unscaled = u64::try_from(unscaled).unwrap_or(u64::MAX / 2);
-        Ok(set_all_links(LinkChange::Delay(
-            LatencyDistribution::Fixed(SimDuration(unscaled)),
-        )))
-    },
+    parse: parse_latency,
 };
 
 pub(super) const LOSS: SettingParser = SettingParser {
     usage: "the share of messages that get lost: 5%",
-    parse: |text, _| Ok(set_all_links(LinkChange::Loss(parse_probability(text)?))),
+    parse: |text, _| probability_command(text, LinkChange::Loss),
 };
 
 pub(super) const DUPLICATION: SettingParser = SettingParser {
     usage: "the share of messages that arrive twice: 5%",
-    parse: |text, _| {
-        Ok(set_all_links(LinkChange::Duplicate(parse_probability(
-            text,
-        )?)))
-    },
+    parse: |text, _| probability_command(text, LinkChange::Duplicate),
 };
+
+fn parse_latency(text: &str, snapshot: &Snapshot) -> Result<Command, ValueError> {
+    /// The delay that replaces one which does not fit into a `u64`.
+    const OVERFLOW_NANOS: u64 = u64::MAX / 2;
+
+    let typed = if text.parse::<f64>().is_ok() {
+        parse_duration(&format!("{text}ms"), "80")?
+    } else {
+        parse_duration(text, "80ms")?
+    };
+    // The simulation scales every delay by `latency_percent`. Divide by that here, so that the
+    // delay ends up as typed.
+    let percent = u128::from(snapshot.view.latency_percent.max(1));
+    let unscaled = u128::from(typed.as_nanos()) * 100 / percent;
+    let nanos = u64::try_from(unscaled).unwrap_or(OVERFLOW_NANOS);
+    let delay = LatencyDistribution::Fixed(SimDuration(nanos));
+    Ok(set_all_links(LinkChange::Delay(delay)))
+}
+
+/// Returns the command that gives all links the typed probability of a fault.
+fn probability_command(
+    text: &str,
+    change: fn(Probability) -> LinkChange,
+) -> Result<Command, ValueError> {
+    let probability = parse_probability(text)?;
+    Ok(set_all_links(change(probability)))
+}
 
 fn set_all_links(change: LinkChange) -> Command {
     Command::SetLink {
@@ -62,43 +71,47 @@ pub(crate) fn parse_probability(text: &str) -> Result<Probability, ValueError> {
 }
 
 pub(super) fn latency(snapshot: &Snapshot) -> SettingState {
-    let now = snapshot.view.latency_percent;
+    let current = snapshot.view.latency_percent;
     SettingState::steps(
-        Setting::Latency(now, snapshot.view.links.delay),
+        Setting::Latency(current, snapshot.view.links.delay),
         &LATENCY_STEPS,
-        now,
+        current,
         |percent| Command::Set(SettingChange::LatencyPercent(percent)),
     )
 }
 
 pub(super) fn loss(snapshot: &Snapshot) -> SettingState {
-    let now = snapshot.view.links.loss;
-    probability_state(Setting::Loss(now), now, LinkChange::Loss)
+    let current = snapshot.view.links.loss;
+    probability_state(Setting::Loss(current), current, LinkChange::Loss)
 }
 
 pub(super) fn duplication(snapshot: &Snapshot) -> SettingState {
-    let now = snapshot.view.links.duplicate;
-    probability_state(Setting::Duplication(now), now, LinkChange::Duplicate)
+    let current = snapshot.view.links.duplicate;
+    probability_state(
+        Setting::Duplication(current),
+        current,
+        LinkChange::Duplicate,
+    )
 }
 
 fn probability_state(
     setting: Setting,
-    now: Option<Probability>,
+    current: Option<Probability>,
     change: fn(Probability) -> LinkChange,
 ) -> SettingState {
     let steps = [0, 1, 2, 5, 10, 20, 30, 50, 80, 100].map(Probability::percent);
     SettingState::steps(
         setting,
         &steps,
-        now.unwrap_or(Probability::NEVER),
+        current.unwrap_or(Probability::NEVER),
         |share| set_all_links(change(share)),
     )
 }
 
 pub(super) fn order(snapshot: &Snapshot) -> SettingState {
-    let now = snapshot.view.links.order;
+    let current = snapshot.view.links.order;
     let choices = [Some(DeliveryOrder::Fifo), Some(DeliveryOrder::Unordered)];
-    SettingState::choices(Setting::Order(now), &choices, now, |order| {
+    SettingState::choices(Setting::Order(current), &choices, current, |order| {
         set_all_links(LinkChange::Order(order.unwrap_or(DeliveryOrder::Unordered)))
     })
 }
