@@ -265,7 +265,7 @@ impl ScriptSearch {
                     on_progress(run);
                 }
                 match self.schedule(round, run).play(&self.cluster, &self.goal) {
-                    PlayResult::Reached(..) => _ = first.fetch_min(run, Relaxed),
+                    PlayResult::Reached { .. } => _ = first.fetch_min(run, Relaxed),
                     PlayResult::CutOff => _ = cut_off.fetch_add(1, Relaxed),
                     PlayResult::Missed => {}
                 }

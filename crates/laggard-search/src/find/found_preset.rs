@@ -17,7 +17,10 @@ impl ScriptSearch {
     /// Writes `schedule` as a preset. The added client and unused keys are left out if the run has
     /// the same result without them.
     pub(super) fn write_preset(&self, schedule: &Schedule) -> Result<FoundPreset, SearchError> {
-        let PlayResult::Reached(_, reached) = schedule.play(&self.cluster, &self.goal) else {
+        let PlayResult::Reached {
+            timeline: reached, ..
+        } = schedule.play(&self.cluster, &self.goal)
+        else {
             return Err(SearchError::NotReproduced);
         };
         let steps: Option<Vec<String>> =

@@ -1,4 +1,5 @@
-//! A schedule is a seed and a list of commands and pauses. It plays exactly as the same steps of a preset do.
+//! A schedule is a seed and a list of commands and pauses. It plays exactly as the same steps of a
+//! preset do.
 
 use std::sync::Arc;
 
@@ -29,11 +30,25 @@ pub(super) struct Schedule {
 
 #[derive(Debug)]
 pub(super) enum PlayResult {
-    /// The goal holds after this many steps of the schedule. The timeline is at that point.
-    Reached(usize, Box<Timeline>),
+    /// The goal holds after `steps` steps of the schedule. The timeline is at that point.
+    Reached {
+        steps: usize,
+        timeline: Box<Timeline>,
+    },
     Missed,
     /// The run needed more than [`MAX_RUN_STEPS`].
     CutOff,
+}
+
+/// The reason why a schedule cannot be played to its end.
+#[derive(Debug, Clone, Copy)]
+enum PlayError {
+    /// A client's answer can no longer arrive.
+    NoAnswer,
+    /// A write would get the timestamp of an earlier one.
+    EqualStamp,
+    /// The run has reached [`MAX_RUN_STEPS`].
+    TooLong,
 }
 
 impl Schedule {
@@ -55,19 +70,24 @@ impl Schedule {
     pub(super) fn play(&self, cluster: &Arc<Scenario>, goal: &SearchGoal) -> PlayResult {
         let mut timeline = Timeline::new(Arc::clone(cluster), self.seed);
         for (index, step) in self.steps.iter().enumerate() {
-            if let Err(end) = perform(step, &mut timeline) {
-                return end;
+            match perform(step, &mut timeline) {
+                Ok(()) => {}
+                Err(PlayError::NoAnswer | PlayError::EqualStamp) => return PlayResult::Missed,
+                Err(PlayError::TooLong) => return PlayResult::CutOff,
             }
             if goal.is_reached(&timeline) {
-                return PlayResult::Reached(index + 1, Box::new(timeline));
+                return PlayResult::Reached {
+                    steps: index + 1,
+                    timeline: Box::new(timeline),
+                };
             }
         }
         PlayResult::Missed
     }
 
-    /// The schedule up to the step after which the goal holds; `None` if it never does.
+    /// Returns the schedule up to the step after which the goal holds, or `None` if it never does.
     pub(super) fn up_to_goal(mut self, cluster: &Arc<Scenario>, goal: &SearchGoal) -> Option<Self> {
-        let PlayResult::Reached(steps, _) = self.play(cluster, goal) else {
+        let PlayResult::Reached { steps, .. } = self.play(cluster, goal) else {
             return None;
         };
         self.steps.truncate(steps);
@@ -77,35 +97,33 @@ impl Schedule {
 
 /// Performs one step. As in a script, an operation first waits for its client's previous answer,
 /// and a read then waits for its own answer.
-fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResult> {
+fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayError> {
     match step {
         ScheduleStep::Pause(span) => {
             reach(&RunTarget::Time(timeline.position().time + *span), timeline)
         }
-        ScheduleStep::Do(command) => {
-            let operation = if let Command::Submit(operation) = command {
-                Some(operation)
-            } else {
-                None
-            };
-            if let Some(operation) = operation {
+        ScheduleStep::Do(command @ Command::Submit(operation)) => {
+            wait_for_answer(operation.client, timeline)?;
+            apply(command, timeline)?;
+            if operation.action == KeyOperation::Read {
                 wait_for_answer(operation.client, timeline)?;
             }
-            if has_equal_stamp(command, timeline) {
-                return Err(PlayResult::Missed);
-            }
-            drop(timeline.apply(command.clone(), CommandSource::Program));
-            match operation {
-                Some(read) if read.action == KeyOperation::Read => {
-                    wait_for_answer(read.client, timeline)
-                }
-                _ => Ok(()),
-            }
+            Ok(())
         }
+        ScheduleStep::Do(command) => apply(command, timeline),
     }
 }
 
-fn wait_for_answer(client: ClientId, timeline: &mut Timeline) -> Result<(), PlayResult> {
+/// Applies a command, or skips it if the simulation refuses it.
+fn apply(command: &Command, timeline: &mut Timeline) -> Result<(), PlayError> {
+    if has_equal_stamp(command, timeline) {
+        return Err(PlayError::EqualStamp);
+    }
+    drop(timeline.apply(command.clone(), CommandSource::Program));
+    Ok(())
+}
+
+fn wait_for_answer(client: ClientId, timeline: &mut Timeline) -> Result<(), PlayError> {
     let since = timeline.position().time;
     reach(&RunTarget::Answer { client, since }, timeline)
 }
@@ -130,21 +148,25 @@ pub(super) fn stamped_key(command: &Command, cluster: &Scenario) -> Option<KeyId
 /// Returns true if `command` would get the same timestamp as an earlier write. Real clients never
 /// write twice in one nanosecond, and such a tie would hide the realistic causes.
 fn has_equal_stamp(command: &Command, timeline: &Timeline) -> bool {
-    let key = |command| stamped_key(command, timeline.simulation().scenario());
-    let mut now = timeline
+    let scenario = timeline.simulation().scenario();
+    let Some(key) = stamped_key(command, scenario) else {
+        return false;
+    };
+    let now = timeline.position().time;
+    timeline
         .log()
         .iter()
-        .filter(|logged| logged.position.time == timeline.position().time);
-    key(command).is_some() && now.any(|logged| key(&logged.command) == key(command))
+        .filter(|logged| logged.position.time == now)
+        .any(|logged| stamped_key(&logged.command, scenario) == Some(key))
 }
 
-fn reach(target: &RunTarget, timeline: &mut Timeline) -> Result<(), PlayResult> {
+fn reach(target: &RunTarget, timeline: &mut Timeline) -> Result<(), PlayError> {
     while timeline.position().step < MAX_RUN_STEPS {
         match target.state(timeline) {
             Some(true) => return Ok(()),
-            Some(false) => return Err(PlayResult::Missed),
+            Some(false) => return Err(PlayError::NoAnswer),
             None => target.advance(timeline, target.limit()),
         };
     }
-    Err(PlayResult::CutOff)
+    Err(PlayError::TooLong)
 }
