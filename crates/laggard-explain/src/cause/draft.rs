@@ -39,7 +39,7 @@ pub(super) struct Entry {
     role: Role,
     step: CauseStep,
     order: OrderInInstant,
-    /// The command that the entry reports, if it is a fault.
+    /// The positions of the commands that brought the event about.
     commands: Vec<RunPosition>,
 }
 
@@ -47,6 +47,17 @@ impl Entry {
     /// Notes that the commands at these positions brought the event about.
     pub(super) fn blame(&mut self, commands: impl IntoIterator<Item = RunPosition>) {
         self.commands.extend(commands);
+    }
+
+    /// Returns the key that sorts entries by time, with those that have no time at the end. Among
+    /// simultaneous entries, the context comes first and the problem itself last.
+    fn chronological_key(&self) -> (SimTime, OrderInInstant, u8) {
+        let rank = match self.role {
+            Role::Context => 0,
+            Role::Decisive | Role::Faults | Role::Detail => 1,
+            Role::Trouble => 2,
+        };
+        (self.step.at.unwrap_or(SimTime::MAX), self.order, rank)
     }
 }
 
@@ -140,26 +151,32 @@ impl Draft {
 
     /// Returns true if a step says which event decided the problem.
     pub(super) fn has_decisive_step(&self) -> bool {
-        let mut roles = self.entries.iter().map(|entry| entry.role);
-        roles.any(|role| role == Role::Decisive)
+        self.entries
+            .iter()
+            .any(|entry| entry.role == Role::Decisive)
     }
 
-    /// Removes the steps that have no room, and the episodes that another step reports.
+    /// Removes the essential steps and the episodes that have no room, and the episodes that
+    /// another step reports.
     pub(super) fn trim(&mut self) {
         self.entries.shared_sort_by_key(|entry| entry.role);
         let essential = self
             .entries
             .partition_point(|entry| entry.role < Role::Faults);
-        self.entries.drain(essential.min(MAX_STEPS)..essential);
+        if essential >= MAX_STEPS {
+            // The essential steps fill the cause, which leaves no step for the episodes.
+            self.entries.drain(MAX_STEPS..essential);
+            self.episodes.clear();
+            return;
+        }
 
         let blamed = self.blamed_commands();
-        let is_told = |episode: &Episode| {
+        let is_reported = |episode: &Episode| {
             episode
                 .command
                 .is_some_and(|command| blamed.contains(&command))
         };
-        self.episodes
-            .retain(|episode| essential < MAX_STEPS && !is_told(episode));
+        self.episodes.retain(|episode| !is_reported(episode));
         self.episodes.shared_sort_by_key(|episode| episode.began);
         self.episodes.dedup_by_key(|episode| episode.began);
     }
@@ -203,15 +220,7 @@ impl Draft {
         let mut faults = self.blamed_commands();
         faults.sort();
         faults.dedup();
-        self.entries.shared_sort_by_key(|entry| {
-            let time = entry.step.at.unwrap_or(SimTime::MAX);
-            (
-                time,
-                entry.order,
-                entry.role == Role::Trouble,
-                entry.role != Role::Context,
-            )
-        });
+        self.entries.shared_sort_by_key(Entry::chronological_key);
         Cause {
             question: self.question,
             summary: self.summary,
