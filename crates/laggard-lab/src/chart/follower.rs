@@ -25,7 +25,7 @@ const MAX_STEPS: u64 = 300_000;
 const MAX_STEPS_WHEN_SAMPLING: u64 = 2_000;
 /// A skipped period is too short to be visible in the chart if the run is at least this many times
 /// as long.
-const COLUMNS: u64 = 256;
+const INVISIBLE_SKIP_RATIO: u64 = 256;
 /// The number of recent versions that the follower keeps, so that it can look up the version in a
 /// message.
 const MAX_VERSIONS: usize = 1_024;
@@ -40,18 +40,29 @@ pub(crate) enum Detail {
 
 /// The most recently requested chart, with the follower that extends it.
 #[derive(Debug, Default)]
-pub(crate) struct ChartCache(Option<(Follower, Arc<KeyChart>)>);
+pub(crate) struct ChartCache {
+    latest: Option<FollowedChart>,
+}
+
+#[derive(Debug)]
+struct FollowedChart {
+    follower: Follower,
+    chart: Arc<KeyChart>,
+}
 
 impl ChartCache {
     /// Returns the chart of `key` up to the end of the timeline's branch.
     pub(crate) fn of(&mut self, timeline: &Timeline, key: KeyId, detail: Detail) -> Arc<KeyChart> {
-        self.0
-            .take_if(|(follower, _)| !follower.is_on(timeline, key));
-        let (follower, chart) = self.0.get_or_insert_with(|| {
+        self.latest
+            .take_if(|latest| !latest.follower.is_on(timeline, key));
+        let FollowedChart { follower, chart } = self.latest.get_or_insert_with(|| {
             let follower = Follower::new(&timeline.restarted(), timeline, key);
             let mut chart = KeyChart::new(follower.simulation.node_ids().count());
             follower.record_everything(&mut chart);
-            (follower, Arc::new(chart))
+            FollowedChart {
+                follower,
+                chart: Arc::new(chart),
+            }
         });
         if follower.simulation.position().step < timeline.end().step {
             follower.catch_up(timeline, detail, Arc::make_mut(chart));
@@ -94,6 +105,18 @@ struct Request {
     client: ClientId,
     node: NodeId,
     kind: OperationKind,
+}
+
+impl Request {
+    fn mark(self, op: OperationId, kind: MarkKind, position: RunPosition) -> OperationMark {
+        OperationMark {
+            position,
+            op,
+            client: self.client,
+            node: self.node,
+            kind,
+        }
+    }
 }
 
 impl Flight {
@@ -143,6 +166,7 @@ impl Follower {
         let end = timeline.end();
         let behind = end.step - self.simulation.position().step;
         if detail == Detail::Samples && behind > MAX_STEPS_WHEN_SAMPLING && !timeline.is_in_past() {
+            // The playhead is at the end, so the follower can copy the state from there.
             self.skip_to(timeline, timeline, chart);
         } else if behind > MAX_STEPS {
             self.skip_to(&shortly_before_end(timeline), timeline, chart);
@@ -184,7 +208,7 @@ impl Follower {
             return;
         }
 
-        if to.time.since(from.time).as_nanos() > to.time.as_nanos() / COLUMNS {
+        if to.time.since(from.time).as_nanos() > to.time.as_nanos() / INVISIBLE_SKIP_RATIO {
             for node in self.simulation.node_ids() {
                 let unknown = Holding {
                     from,
@@ -263,7 +287,9 @@ impl Follower {
             if let EventKind::Cache(event) = &fact.kind {
                 self.record_cache_event(event, fact.position, chart);
             }
-            self.record_operation(fact, chart);
+            if let Some(mark) = self.follow_operation(fact) {
+                chart.add_mark(mark);
+            }
             if chart.wires.is_some() {
                 self.record_message(fact, facts, &changed, chart);
             }
@@ -352,8 +378,9 @@ impl Follower {
         }
     }
 
-    fn record_operation(&mut self, fact: &Fact, chart: &mut KeyChart) {
-        let (op, request, kind) = match &fact.kind {
+    /// Updates the request that `fact` is about, and returns the mark for the fact if it has one.
+    fn follow_operation(&mut self, fact: &Fact) -> Option<OperationMark> {
+        match &fact.kind {
             EventKind::Asked {
                 op,
                 client,
@@ -368,67 +395,52 @@ impl Follower {
                     kind: action.kind(),
                 };
                 self.requests.insert(*op, request);
-                return;
+                None
             }
             EventKind::Redirected { op, to, .. } | EventKind::ReadRepeated { op, to, .. } => {
-                if let Some(request) = self.requests.get_mut(op) {
-                    request.node = *to;
-                }
-                return;
+                self.requests.get_mut(op)?.node = *to;
+                None
             }
             EventKind::AttemptFailed { op, outcome } => {
-                let Some(&request) = self.requests.get(op) else {
-                    return;
-                };
+                let request = self.requests.get(op)?;
                 let kind = if outcome.is_refusal() {
                     MarkKind::Refused(request.kind)
                 } else {
                     MarkKind::Unanswered(request.kind)
                 };
-                (*op, request, kind)
+                Some(request.mark(*op, kind, fact.position))
             }
             EventKind::WriteRepeated {
                 op, to, attempt, ..
             } => {
-                let Some(request) = self.requests.get_mut(op) else {
-                    return;
-                };
+                let request = self.requests.get_mut(op)?;
                 request.node = *to;
-                (*op, *request, MarkKind::Repeated(*attempt))
+                Some(request.mark(*op, MarkKind::Repeated(*attempt), fact.position))
             }
             EventKind::Accepted { op, node, version } if version.key == self.key => {
                 self.versions.insert(version.id, Arc::clone(version));
                 if self.versions.len() > MAX_VERSIONS {
                     self.versions.pop_first();
                 }
-                let Some(&request) = self.requests.get(op) else {
-                    return;
+                let request = Request {
+                    node: *node,
+                    ..*self.requests.get(op)?
                 };
-                let node = *node;
                 let kind = MarkKind::Wrote(version.value.clone());
-                (*op, Request { node, ..request }, kind)
+                Some(request.mark(*op, kind, fact.position))
             }
             EventKind::Answered { op, outcome } => {
-                let Some(request) = self.requests.remove(op) else {
-                    return;
-                };
+                let request = self.requests.remove(op)?;
                 let kind = match outcome {
                     OperationOutcome::Found(_) => MarkKind::Read,
                     _ if outcome.is_refusal() => MarkKind::Refused(request.kind),
                     _ if outcome.is_uncertain() => MarkKind::Unanswered(request.kind),
-                    _ => return,
+                    _ => return None,
                 };
-                (*op, request, kind)
+                Some(request.mark(*op, kind, fact.position))
             }
-            _ => return,
-        };
-        chart.add_mark(OperationMark {
-            position: fact.position,
-            op,
-            client: request.client,
-            node: request.node,
-            kind,
-        });
+            _ => None,
+        }
     }
 
     /// Records a fact about a message. `step` has all facts of the same step, and `changed` has the
@@ -466,20 +478,7 @@ impl Follower {
                 };
                 let was_stored = step.iter().any(|other| other.kind.changes_data());
                 if was_stored && changed.contains(&to) {
-                    let versions = self.simulation.held(to, self.key).all_versions();
-                    let carried = versions
-                        .iter()
-                        .find(|version| Some(*version) == flight.version.as_ref());
-                    if let Some(version) =
-                        carried.or(versions.iter().max_by_key(|version| version.id))
-                    {
-                        let end = WireEnd {
-                            position: fact.position,
-                            dropped: None,
-                            has_effect: true,
-                        };
-                        chart.add_wire(flight.wire(Arc::clone(version)), end);
-                    }
+                    self.record_stored(&flight, to, fact.position, chart);
                 } else if !flight.kind.is_gossip() {
                     self.record_first_attempt(&flight, None, chart);
                 }
@@ -492,6 +491,30 @@ impl Follower {
                 }
             }
             _ => {}
+        }
+    }
+
+    /// Records a message that has changed `receiver`. Its wire shows the carried version if the
+    /// receiver holds it, and otherwise the receiver's newest version.
+    fn record_stored(
+        &self,
+        flight: &Flight,
+        receiver: NodeId,
+        position: RunPosition,
+        chart: &mut KeyChart,
+    ) {
+        let versions = self.simulation.held(receiver, self.key).all_versions();
+        let carried = versions
+            .iter()
+            .find(|version| Some(*version) == flight.version.as_ref());
+        let newest = versions.iter().max_by_key(|version| version.id);
+        if let Some(version) = carried.or(newest) {
+            let end = WireEnd {
+                position,
+                dropped: None,
+                has_effect: true,
+            };
+            chart.add_wire(flight.wire(Arc::clone(version)), end);
         }
     }
 
