@@ -64,6 +64,14 @@ struct TimedReply {
     took: Duration,
 }
 
+/// How a step that could be performed has ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum StepEnd {
+    Done,
+    /// The step waited for a condition that never became true.
+    WaitedInVain,
+}
+
 /// A write that succeeded, or may have.
 struct TrackedWrite {
     key: KeyId,
@@ -103,8 +111,8 @@ pub(crate) fn play(
 impl PresetPlayer<'_> {
     fn play_step(&mut self, index: usize, step: &ScriptStep) {
         match self.perform(index, step) {
-            Ok(true) => {}
-            Ok(false) => {
+            Ok(StepEnd::Done) => {}
+            Ok(StepEnd::WaitedInVain) => {
                 self.record
                     .failures
                     .insert(step.line, "waited in vain".into());
@@ -128,6 +136,7 @@ impl PresetPlayer<'_> {
         }
     }
 
+    /// Returns an error if the servers report that this run cannot be judged.
     fn check_conclusive(&self) -> Result<(), InconclusiveRun> {
         match self.servers.invalid_run_reason() {
             Some(reason) => Err(reason),
@@ -155,8 +164,8 @@ impl PresetPlayer<'_> {
         record
     }
 
-    /// Performs one step. Returns false if it waited for a condition that never became true.
-    fn perform(&mut self, index: usize, step: &ScriptStep) -> Result<bool, StepError> {
+    /// Waits until a step is due, and performs it.
+    fn perform(&mut self, index: usize, step: &ScriptStep) -> Result<StepEnd, StepError> {
         let before = self.record.step_ends.last().copied().unwrap_or_default();
         match &step.timing {
             StepTiming::Next => {}
@@ -169,8 +178,8 @@ impl PresetPlayer<'_> {
                 self.sleep_until(self.record.step_ends[*step] + to_duration(*span));
             }
             StepTiming::When(condition, limit) => {
-                if !self.wait(condition, to_duration(*limit))? {
-                    return Ok(false);
+                if self.wait(condition, to_duration(*limit))? == StepEnd::WaitedInVain {
+                    return Ok(StepEnd::WaitedInVain);
                 }
             }
         }
@@ -198,7 +207,7 @@ impl PresetPlayer<'_> {
                 self.sleep_until(self.started_at.elapsed() + to_duration(*span));
             }
         }
-        Ok(true)
+        Ok(StepEnd::Done)
     }
 
     /// Sleeps until this time after the start.
@@ -206,8 +215,8 @@ impl PresetPlayer<'_> {
         thread::sleep(until.saturating_sub(self.started_at.elapsed()));
     }
 
-    /// Polls `condition` for at most `limit`, and returns whether it became true.
-    fn wait(&mut self, condition: &Condition, limit: Duration) -> Result<bool, StepError> {
+    /// Polls `condition` until it holds, for at most `limit`.
+    fn wait(&mut self, condition: &Condition, limit: Duration) -> Result<StepEnd, StepError> {
         let since = now();
         loop {
             self.collect_replies();
@@ -217,7 +226,8 @@ impl PresetPlayer<'_> {
                 {
                     thread::sleep(POLL_INTERVAL);
                 }
-                Some(holds) => return Ok(holds),
+                Some(false) => return Ok(StepEnd::WaitedInVain),
+                Some(true) => return Ok(StepEnd::Done),
                 None => return Err(StepError::Unsupported(NOT_OBSERVABLE)),
             }
         }
@@ -257,10 +267,7 @@ impl PresetPlayer<'_> {
         }
         // A client has at most one request in flight.
         self.wait_for_reply(operation.client, Duration::MAX);
-        let home = self
-            .scenario
-            .client(operation.client)
-            .map_or(NodeId(0), |client| client.node);
+        let home = client.map_or(NodeId(0), |client| client.node);
         let at = operation.node.unwrap_or(home);
         if operation.action == KeyOperation::Read
             && let Some(standbys) = self.servers.offered_standbys()
@@ -309,9 +316,7 @@ impl PresetPlayer<'_> {
 
         let written = match &request.operation.action {
             KeyOperation::Read => None,
-            KeyOperation::Write { value, .. } if value.is_tombstone() => {
-                Some(PredictionChoice::describe(&[]))
-            }
+            KeyOperation::Write { value, .. } if value.is_tombstone() => Some(absent_value()),
             KeyOperation::Write { value, .. } => Some(value.to_string()),
             KeyOperation::Update(_) => reply.value.clone(),
         };
@@ -459,7 +464,7 @@ impl PresetPlayer<'_> {
             }
 
             let key = &self.scenario.keys[write.key.index()];
-            if write.value == PredictionChoice::describe(&[]) {
+            if write.value == absent_value() {
                 lost.push(format!("{key} = {}", Value::Tombstone));
             } else {
                 lost.push(format!("{key} = {}", write.value));
@@ -514,6 +519,11 @@ impl PresetPlayer<'_> {
         }
         history
     }
+}
+
+/// Returns the text that the clients of all servers report for a missing or deleted key.
+fn absent_value() -> String {
+    PredictionChoice::describe(&[])
 }
 
 /// Combines three-valued results with "and", where `None` means unknown.
