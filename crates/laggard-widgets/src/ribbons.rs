@@ -30,6 +30,10 @@ use laggard_lab::{
 };
 use laggard_sim::{NodeId, RunPosition, SharedSort, SimDuration, SimTime, net::PartitionShape};
 use laggard_support::text::clip;
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -39,23 +43,23 @@ use ratatui::{
     text::Line,
     widgets::{Paragraph, StatefulWidget, Widget, Wrap},
 };
+use unicode_width::UnicodeWidthStr;
 
 use axis::TimeAxis;
 use clocks::ClockLabels;
 use grid::{Content, Grid};
 use lag::LagBars;
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
 use rows::{Lane, Rows};
 pub use ruler::Bookmark;
 pub use scene::RibbonsLayout;
-use unicode_width::UnicodeWidthStr;
-
 use scene::Scene;
 
 const MIN_AXIS_WIDTH: u16 = 12;
+const MIN_NAMES_WIDTH: u16 = 5;
+/// The free columns after the longest name.
+const NAME_GAP: u16 = 2;
+/// The legend gives way until this many replicas have a row.
+const MIN_RIBBON_ROWS: u16 = 3;
 /// While the clock runs, the axis makes room for messages that arrive within this time.
 const LOOKAHEAD: SimDuration = SimDuration::secs(10);
 /// While a workload runs, the axis reaches at least this far.
@@ -137,8 +141,8 @@ impl<'a> Ribbons<'a> {
         // Sort only if each replica has its own row. Otherwise several replicas share a ribbon with
         // a name like `1–4`, which requires their original order.
         if nodes.len() <= usize::from(height) {
-            let cuts = chart.cuts.iter();
-            for cut in cuts.filter(|cut| cut.from.step <= self.end().step) {
+            let end = self.end();
+            for cut in chart.cuts.iter().filter(|cut| cut.from.step <= end.step) {
                 sort_by_side(&mut nodes, &cut.shape);
             }
         }
@@ -192,6 +196,13 @@ impl<'a> Ribbons<'a> {
         }
     }
 
+    /// Returns the width of the column of names, which takes at most a quarter of a wide area.
+    fn names_width(&self, rows: &Rows, area: Rect) -> u16 {
+        let longest = rows.lanes.iter().map(|lane| self.name(lane).width()).max();
+        let wanted = cells(longest.unwrap_or(0)) + NAME_GAP;
+        wanted.min(area.width / 4).max(MIN_NAMES_WIDTH)
+    }
+
     fn draw_names(&self, rows: &Rows, area: Rect, buffer: &mut Buffer) {
         for lane in &rows.lanes {
             let name = clip(&self.name(lane), usize::from(area.width) - 1, "…");
@@ -243,20 +254,16 @@ impl StatefulWidget for Ribbons<'_> {
         let snapshot = self.snapshot;
         let chart = snapshot.chart();
         let Causes { past, legend } = self.causes(&chart);
-        let legend_height = cells(legend.width().div_ceil(usize::from(area.width.max(1))));
-        let min_height = cells(chart.holdings.len()).min(3) + ruler::HEIGHT;
-        let below = legend_height.min(area.height.saturating_sub(min_height));
-        let height = area.height.saturating_sub(below + ruler::HEIGHT);
+        let height = ribbons_height(&chart, &legend, area);
         if height == 0 {
             return;
         }
 
         let rows = self.rows(&chart, area.y..area.y + height);
-        let longest_name = rows.lanes.iter().map(|lane| self.name(lane).width()).max();
-        let names_width = (cells(longest_name.unwrap_or(0)) + 2).min(area.width / 4);
-        let [drawn, below] =
+        let names_width = self.names_width(&rows, area);
+        let [drawn, legend_area] =
             Layout::vertical([Length(rows.all.end - area.y + ruler::HEIGHT), Fill(1)]).areas(area);
-        let [names, plot] = Layout::horizontal([Length(names_width.max(5)), Fill(1)]).areas(drawn);
+        let [names, plot] = Layout::horizontal([Length(names_width), Fill(1)]).areas(drawn);
         if plot.width < MIN_AXIS_WIDTH {
             return;
         }
@@ -292,11 +299,19 @@ impl StatefulWidget for Ribbons<'_> {
         ruler::draw(scene, &self.bookmarks, buffer);
         Paragraph::new(self.styles.span(legend, ColourRole::Dim))
             .wrap(Wrap { trim: true })
-            .render(below, buffer);
+            .render(legend_area, buffer);
         // The mouse and the keys select only replicas.
         layout.rows.lanes.retain(|lane| !lane.is_cache());
         *state = Some(layout);
     }
+}
+
+/// Returns the number of rows that the ruler and the legend leave for the ribbons.
+fn ribbons_height(chart: &KeyChart, legend: &str, area: Rect) -> u16 {
+    let reserved = cells(chart.holdings.len()).min(MIN_RIBBON_ROWS) + ruler::HEIGHT;
+    let legend_lines = cells(legend.width().div_ceil(usize::from(area.width.max(1))));
+    let legend_height = legend_lines.min(area.height.saturating_sub(reserved));
+    area.height.saturating_sub(legend_height + ruler::HEIGHT)
 }
 
 /// Moves the replicas of each side together, and otherwise keeps their order.
@@ -345,13 +360,8 @@ fn note(scene: Scene<'_>) -> Option<String> {
     if scene.snapshot.has_question() {
         return None;
     }
-    if scene
-        .layout
-        .rows
-        .lanes
-        .iter()
-        .any(|lane| lane.nodes.len() > 1)
-    {
+    let lanes = &scene.layout.rows.lanes;
+    if lanes.iter().any(|lane| lane.nodes.len() > 1) {
         return Some("a ribbon shows the oldest value in its group".to_owned());
     }
     if scene.chart.marks.is_none() {
@@ -359,8 +369,11 @@ fn note(scene: Scene<'_>) -> Option<String> {
     }
 
     let now = scene.playhead();
-    let mut periods = scene.chart.disagreements.iter().rev();
-    let last = periods.find(|period| period.from.is_none_or(|from| from.step <= now.step))?;
+    let last = scene
+        .chart
+        .disagreements
+        .iter()
+        .rfind(|period| period.from.is_none_or(|from| from.step <= now.step))?;
     let from = last.from?.time;
     let (verb, to) = match last.to {
         Some(to) if to.step <= now.step => ("last differed", to.time),

@@ -79,13 +79,17 @@ impl ClientLine {
     fn precede_by(&mut self, older: &Self, styles: Styles<'_>) {
         let mut both = older.shortest_named_form().clone();
         both.push_span(styles.span(" · ", ColourRole::Dim));
-        both.extend(self.forms[Detail::Bare as usize].spans.clone());
+        both.extend(self.form(Detail::Bare).spans.clone());
         self.forms[Detail::Full as usize] = both;
+    }
+
+    fn form(&self, detail: Detail) -> &Line<'static> {
+        &self.forms[detail as usize]
     }
 
     /// Returns the shortest form that names the client.
     pub(super) fn shortest_named_form(&self) -> &Line<'static> {
-        &self.forms[Detail::Verdict as usize]
+        self.form(Detail::Verdict)
     }
 
     /// Returns the forms that have the client, the value and the verdict.
@@ -115,31 +119,38 @@ pub(super) fn recent_operations(
 pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientLine> {
     let snapshot = &views[0].snapshot;
     let mut lines: Vec<ClientLine> = Vec::new();
-    let mut seen = Vec::new();
-    let mut active = Vec::new();
-    let mut shared = Vec::new();
+    let mut readers = Vec::new();
+    let mut writers = Vec::new();
+    let mut busy_clients = Vec::new();
+    let mut nodes_with_shared_line = Vec::new();
     for (view, operation) in recent_operations(views) {
-        let kind = (operation.client, operation.act.is_read());
-        if seen.contains(&kind) {
+        let seen = if operation.act.is_read() {
+            &mut readers
+        } else {
+            &mut writers
+        };
+        if seen.contains(&operation.client) {
             continue;
         }
-        seen.push(kind);
-        // A question would seem to be about an old failure. It matters only if it has left a write.
-        let is_over = is_old_failure(snapshot, operation) && operation.accepted.is_none();
-        if is_over && snapshot.has_question() {
+        seen.push(operation.client);
+        // An old failure is hidden during a question, which would otherwise seem to be about it.
+        // It stays if a replica has accepted its write, because that may affect the answer.
+        let is_irrelevant = is_old_failure(snapshot, operation) && operation.accepted.is_none();
+        if is_irrelevant && snapshot.has_question() {
             continue;
         }
-        active.push(operation.client);
+        busy_clients.push(operation.client);
         if is_left_behind(snapshot, operation) {
             continue;
         }
         let Some(line) = operation_line(view, operation, styles) else {
             continue;
         };
+        let can_share = operation.answer.is_none() && !nodes_with_shared_line.contains(&line.node);
         match lines.iter_mut().find(|newer| newer.node == line.node) {
             None => lines.push(line),
-            Some(newer) if operation.answer.is_none() && !shared.contains(&line.node) => {
-                shared.push(line.node);
+            Some(newer) if can_share => {
+                nodes_with_shared_line.push(line.node);
                 newer.precede_by(&line, styles);
             }
             Some(_) => {}
@@ -147,7 +158,7 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
     }
 
     for (client, view) in snapshot.view.active_clients() {
-        if !active.contains(&client)
+        if !busy_clients.contains(&client)
             && !is_balanced(view)
             && let Some(node) = snapshot.replica_of_client(client)
             && lines.iter().all(|line| line.node != node)
@@ -175,8 +186,8 @@ fn is_old_failure(snapshot: &Snapshot, operation: &RunOperation) -> bool {
         && last_change.is_some_and(|change| operation.returned < Some(change.position))
 }
 
-/// Returns true if a wall now stands between an operation and its client. An operation that waits,
-/// or whose write is lost, still matters there.
+/// Returns true if a partition separates a client from the replica of its finished operation. An
+/// operation whose write is lost does not count, because the loss must stay visible.
 fn is_left_behind(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     if snapshot.view.sides.len() < 2 || snapshot.run.simulation().is_keyboard(operation.client) {
         return false;
@@ -236,11 +247,12 @@ fn went_through_balancer(snapshot: &Snapshot, operation: &RunOperation) -> bool 
         return false;
     }
     let invoked = operation.invoked.time();
-    let commands = snapshot.run.log()[..snapshot.run.applied_commands()]
+    let applied = &snapshot.run.log()[..snapshot.run.applied_commands()];
+    let mut since_invoked = applied
         .iter()
-        .rev();
-    let mut recent = commands.take_while(|logged| logged.position.time >= invoked);
-    !recent.any(|logged| match &logged.command {
+        .rev()
+        .take_while(|logged| logged.position.time >= invoked);
+    !since_invoked.any(|logged| match &logged.command {
         Command::Submit(asked) => {
             logged.position.time == invoked
                 && asked.client == operation.client
@@ -248,6 +260,21 @@ fn went_through_balancer(snapshot: &Snapshot, operation: &RunOperation) -> bool 
         }
         _ => false,
     })
+}
+
+/// A piece of text about the outcome of an operation.
+struct OutcomeWord {
+    text: String,
+    role: ColourRole,
+}
+
+impl OutcomeWord {
+    fn new(text: impl Into<String>, role: ColourRole) -> Self {
+        Self {
+            text: text.into(),
+            role,
+        }
+    }
 }
 
 /// Puts one operation into words.
@@ -284,8 +311,8 @@ impl OperationWords<'_> {
         if !is_terse {
             parts.extend(chips);
         }
-        for (word, word_role) in outcome {
-            parts.push(self.styles.span(word, role(word_role)));
+        for word in outcome {
+            parts.push(self.styles.span(word.text, role(word.role)));
         }
         for remark in self.remarks(detail) {
             parts.push(self.styles.span(remark, ColourRole::Dim));
@@ -401,11 +428,10 @@ impl OperationWords<'_> {
     }
 
     /// Returns the words after the value: `OK`, `STALE`, `●●○`.
-    fn outcome(&self, detail: Detail) -> Vec<(String, ColourRole)> {
+    fn outcome(&self, detail: Detail) -> Vec<OutcomeWord> {
         let operation = self.operation;
         let snapshot = &self.view.snapshot;
-        let trouble = |word: &str| (word.to_owned(), ColourRole::Trouble);
-        let count = |some: usize, all: u16| (format!("{some} of {all}"), ColourRole::Dim);
+        let trouble = |word: &str| OutcomeWord::new(word, ColourRole::Trouble);
         let attempts = operation.attempts.as_ref();
         let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
         let shows_staleness =
@@ -414,12 +440,12 @@ impl OperationWords<'_> {
             None => self.progress(detail),
             Some(OperationOutcome::Found(_)) if shows_staleness => vec![trouble("STALE")],
             Some(OperationOutcome::Found(_)) => Vec::new(),
-            Some(OperationOutcome::Written(_)) => vec![("OK".to_owned(), ColourRole::Text)],
+            Some(OperationOutcome::Written(_)) => vec![OutcomeWord::new("OK", ColourRole::Text)],
             Some(OperationOutcome::Waited {
                 replicas, wanted, ..
             }) => vec![
-                ("OK".to_owned(), ColourRole::Text),
-                count(usize::from(*replicas), *wanted),
+                OutcomeWord::new("OK", ColourRole::Text),
+                OutcomeWord::new(format!("{replicas} of {wanted}"), ColourRole::Dim),
             ],
             Some(OperationOutcome::TimedOut { .. }) => vec![trouble("TIMEOUT")],
             Some(outcome) if outcome.is_refusal() => vec![trouble("REFUSED")],
@@ -438,7 +464,7 @@ impl OperationWords<'_> {
     }
 
     /// Returns the answers that a waiting operation has, and the countdown to its timeout.
-    fn progress(&self, detail: Detail) -> Vec<(String, ColourRole)> {
+    fn progress(&self, detail: Detail) -> Vec<OutcomeWord> {
         let wait = self.view.snapshot.wait_of(self.operation);
         let mut words = Vec::new();
         if let Some(AnswerCount {
@@ -452,16 +478,19 @@ impl OperationWords<'_> {
             } else {
                 format!("{received} of {required}")
             };
-            words.push((answers, ColourRole::Text));
+            words.push(OutcomeWord::new(answers, ColourRole::Text));
         }
         match wait.time_left.map(countdown_text) {
             Some(left) if detail == Detail::Full => {
-                words.push((format!("timeout in {left}"), ColourRole::Trouble));
+                words.push(OutcomeWord::new(
+                    format!("timeout in {left}"),
+                    ColourRole::Trouble,
+                ));
             }
             Some(left) if detail != Detail::Least || words.is_empty() => {
-                words.push((left, ColourRole::Trouble));
+                words.push(OutcomeWord::new(left, ColourRole::Trouble));
             }
-            _ if words.is_empty() => words.push(("…".to_owned(), ColourRole::Dim)),
+            _ if words.is_empty() => words.push(OutcomeWord::new("…", ColourRole::Dim)),
             _ => {}
         }
         words
@@ -532,12 +561,16 @@ impl OperationWords<'_> {
         if client.policy.guarantees.is_empty() {
             return None;
         }
-        let operations = snapshot.operations.operations.iter().rev();
-        let mut own = operations.filter(|operation| operation.client == self.operation.client);
-        if own.next()?.op != self.operation.op {
+        let latest = snapshot
+            .operations
+            .operations
+            .iter()
+            .rev()
+            .find(|operation| operation.client == self.operation.client)?;
+        if latest.op != self.operation.op {
             return None;
         }
-        // The session may not have had its token yet.
+        // If a client's policy has just changed, the operation may have been sent without a token.
         let last_command = snapshot.run.log()[..snapshot.run.applied_commands()].last();
         if last_command.is_some_and(|logged| matches!(logged.command, Command::SetClient { .. })) {
             return None;
@@ -636,12 +669,12 @@ pub(super) fn draw_lines(
             1 => Detail::Least,
             _ => Detail::Verdict,
         };
-        for detail in 0..=least as usize {
+        for detail in Detail::ALL.into_iter().filter(|detail| *detail <= least) {
             let Some(columns) = place_lines(canvas, shown, detail) else {
                 continue;
             };
             for (anchored, x) in shown.iter().zip(columns) {
-                canvas.put(x, area.y, anchored.line.forms[detail].clone());
+                canvas.put(x, area.y, anchored.line.form(detail).clone());
                 if area.height > 1 {
                     let stem =
                         [area.y + 1, area.bottom() - 1].map(|y| Position::new(anchored.anchor, y));
@@ -656,10 +689,14 @@ pub(super) fn draw_lines(
 
 /// Returns the first column of each line, so that no two lines touch and each covers its anchor.
 /// Returns `None` if they do not fit.
-fn place_lines(canvas: &Canvas<'_>, lines: &[AnchoredLine<'_>], detail: usize) -> Option<Vec<u16>> {
+fn place_lines(
+    canvas: &Canvas<'_>,
+    lines: &[AnchoredLine<'_>],
+    detail: Detail,
+) -> Option<Vec<u16>> {
     let widths: Vec<u16> = lines
         .iter()
-        .map(|anchored| cells(anchored.line.forms[detail].width()))
+        .map(|anchored| cells(anchored.line.form(detail).width()))
         .collect();
     let mut order: Vec<usize> = (0..lines.len()).collect();
     order.shared_sort_by_key(|index| lines[*index].anchor);

@@ -77,7 +77,7 @@ impl Rail {
 
     /// Draws `parts` one after the other, beginning next to the rail.
     fn put(self, canvas: &mut Canvas<'_>, y: u16, mut parts: Vec<Line<'static>>) {
-        let width = cells(parts.iter().map(Line::width).sum::<usize>());
+        let width = total_width(&parts);
         let mut x = self.inwards(1);
         if self.edge == Edge::Right {
             parts.reverse();
@@ -112,6 +112,7 @@ impl Rails<'_> {
             sides.reverse();
             cards.reverse();
         }
+        // The ports divide a card into thirds, so both wires can end on the same card.
         let left_port = cards[0].map(|card| middle(card) - card.width / 6);
         let right_port = cards[1].map(|card| middle(card) + card.width / 6);
         [
@@ -196,13 +197,16 @@ impl Rails<'_> {
     }
 
     fn draw_cache_steps(&self, rail: Rail, canvas: &mut Canvas<'_>) {
-        let steps = self.steps_of(rail.side);
-        let steps: Vec<_> = steps
+        let steps: Vec<_> = self
+            .steps_of(rail.side)
             .filter(|step| step.target == TraceTarget::Cache)
             .collect();
-        let rows = self.cache.height - 1;
-        let count = cells(steps.len()).min(rows);
-        let top = self.cache.y + 1 + (rows - count).min((rows - 1) / 2);
+        // The latest steps get one row each. They begin in the middle of the card, or higher if
+        // they would not fit.
+        let rows_below_name = self.cache.height - 1;
+        let count = cells(steps.len()).min(rows_below_name);
+        let middle_row = (rows_below_name - 1) / 2;
+        let top = self.cache.y + 1 + middle_row.min(rows_below_name - count);
         let shown = &steps[steps.len() - usize::from(count)..];
         for (y, step) in (top..).zip(shown) {
             self.branch(rail, y, canvas);
@@ -267,18 +271,22 @@ impl Rails<'_> {
     fn draw_store_step(&self, rail: Rail, step: &TraceStep, canvas: &mut Canvas<'_>) {
         let y = canvas.area.bottom() - LINK_HEIGHT;
         self.branch(rail, y, canvas);
-        let half = (canvas.area.width / 2).saturating_sub(2);
-        let to_other = rail.other_port.map_or(half, |port| port.abs_diff(rail.x));
+        // The label ends before the middle of the area, and before the other side's wire.
+        let to_middle = (canvas.area.width / 2).saturating_sub(2);
+        let room = rail
+            .other_port
+            .map_or(to_middle, |port| port.abs_diff(rail.x).min(to_middle));
         let mut label = self.label(step);
         if rail.port.is_none() {
             label = label.with_replica();
         }
-        let label = label.line(half.min(to_other).saturating_sub(WIRE_ENDS));
+        let label = label.line(room.saturating_sub(WIRE_ENDS));
         let mut parts = self.start_and_label(rail, step, 0, label);
-        let length = cells(parts.iter().map(Line::width).sum::<usize>());
+        let length = total_width(&parts);
         let Some(port) = rail.port else {
             parts.push(self.tip(step, "▼", dash(step)));
-            return rail.put(canvas, y, parts);
+            rail.put(canvas, y, parts);
+            return;
         };
 
         canvas.put(port, y + 1, self.tip(step, "▼", "│"));
@@ -293,6 +301,10 @@ impl Rails<'_> {
         }
         rail.put(canvas, y, parts);
     }
+}
+
+fn total_width(parts: &[Line<'_>]) -> u16 {
+    cells(parts.iter().map(Line::width).sum())
 }
 
 /// Returns a piece of a step's wire, which is dashed while the message is in flight.
