@@ -218,8 +218,11 @@ fn lost_write_lines(report: &RunReport) -> Vec<String> {
 
 /// Returns a line for each update that was lost or counted twice.
 fn wrong_update_lines(report: &RunReport) -> Vec<String> {
-    let anomalies = report.timeline.ledger().anomalies().iter();
-    anomalies
+    report
+        .timeline
+        .ledger()
+        .anomalies()
+        .iter()
         .filter(|anomaly| {
             matches!(
                 anomaly.kind,

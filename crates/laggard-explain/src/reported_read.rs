@@ -102,8 +102,11 @@ impl ReportedRead {
             return None;
         };
         let answered = read.returned?.position;
-        let anomalies = timeline.ledger().anomalies().iter().rev();
-        anomalies
+        timeline
+            .ledger()
+            .anomalies()
+            .iter()
+            .rev()
             .filter(|anomaly| anomaly.key == self.key && anomaly.position <= answered)
             .find(|anomaly| shows_anomaly(timeline, found, anomaly))
             .cloned()
@@ -139,8 +142,11 @@ impl ReportedRead {
                 .filter(|attempt| found.reflects(&attempt.version, ConflictResolution::LogOrder));
             counted.count() > 1
         };
-        let anomalies = timeline.ledger().anomalies().iter().rev();
-        anomalies
+        timeline
+            .ledger()
+            .anomalies()
+            .iter()
+            .rev()
             .filter(|anomaly| anomaly.kind == AnomalyKind::CountedTwice && anomaly.key == self.key)
             .find(is_included)
             .cloned()

@@ -91,8 +91,7 @@ fn timeouts_beside_spare_nodes(run: &Timeline) -> impl Iterator<Item = &RunOpera
     let settings = run.simulation().settings();
     let has_spare = settings.protocol.has_sloppy_quorum()
         && run.simulation().member_ids().count() > usize::from(settings.copies);
-    let operations = run.history().operations.iter();
-    operations.filter(move |operation| {
+    run.history().operations.iter().filter(move |operation| {
         has_spare && matches!(operation.answer, Some(OperationOutcome::TimedOut { .. }))
     })
 }

@@ -315,8 +315,9 @@ impl ShivizLog {
         let node = ask.node;
         let text = match outcome {
             OperationOutcome::Found(held) => {
-                let versions = held.versions().iter();
-                let values: Vec<String> = versions
+                let values: Vec<String> = held
+                    .versions()
+                    .iter()
                     .map(|version| format!("{} ({})", version.value, version.id))
                     .collect();
                 if values.is_empty() {

@@ -528,8 +528,10 @@ impl Snapshot {
 
     /// Returns the times at which other branches leave this one, in order.
     pub fn fork_points(&self) -> Vec<SimTime> {
-        let branches = self.run.branches().iter();
-        let mut times: Vec<_> = branches
+        let mut times: Vec<_> = self
+            .run
+            .branches()
+            .iter()
             .map(|branch| self.run.fork_point(&branch.log, branch.end).time)
             .collect();
         times.sort();
@@ -732,8 +734,11 @@ fn write_outcomes(timeline: &Timeline) -> BTreeMap<OperationId, WriteOutcome> {
 
 fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
     let now = timeline.position().time;
-    let facts = timeline.fact_log().facts().rev();
-    let recent = facts.take_while(|fact| now.since(fact.position.time) <= DROP_VISIBLE_TIME);
+    let recent = timeline
+        .fact_log()
+        .facts()
+        .rev()
+        .take_while(|fact| now.since(fact.position.time) <= DROP_VISIBLE_TIME);
     recent
         .filter_map(shown_drop)
         .take(MAX_DROPPED_MESSAGES)

@@ -277,8 +277,7 @@ impl Homework {
 
     /// Returns a number that tells this homework from those with another seed or other questions.
     pub fn fingerprint(&self) -> u64 {
-        let questions = self.questions.iter();
-        let seed = questions.fold(self.seed, |seed, question| {
+        let seed = self.questions.iter().fold(self.seed, |seed, question| {
             mix(seed, &question.scenario.text)
         });
         seed.0

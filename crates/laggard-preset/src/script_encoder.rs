@@ -397,8 +397,10 @@ impl<'a> ScriptEncoder<'a> {
                 step.n = Some(ReplicationFactorConfig::InAll(copies.into()));
             }
             SettingChange::Copies(ReplicationFactor::PerZone(copies)) => {
-                let replicas = self.scenario.replicas.iter();
-                let mut zones: Vec<_> = replicas
+                let mut zones: Vec<_> = self
+                    .scenario
+                    .replicas
+                    .iter()
                     .filter_map(|replica| replica.zone.as_ref())
                     .collect();
                 zones.sort();

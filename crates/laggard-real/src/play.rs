@@ -378,8 +378,11 @@ impl PresetPlayer<'_> {
     /// Returns whether `condition` holds now, or `None` if that cannot be observed on real servers.
     fn holds(&self, condition: &Condition) -> Option<bool> {
         let count = |is_counted: fn(&RecordedOutcome) -> bool| {
-            let answers = self.record.answers.values();
-            answers.filter(|answer| is_counted(&answer.outcome)).count() as u64
+            self.record
+                .answers
+                .values()
+                .filter(|answer| is_counted(&answer.outcome))
+                .count() as u64
         };
         Some(match condition {
             Condition::Settled => self.pending.is_empty() && self.servers.is_settled(),

@@ -347,8 +347,9 @@ fn find_entry(list: &FilterList, words: &str, command: &str, say: LineOutput<'_>
 
 /// Returns the indices of the entries, other than headings, for which `matches` is true.
 fn indices_where(list: &FilterList, matches: impl Fn(&ListEntry) -> bool) -> Vec<usize> {
-    let entries = list.entries.iter().enumerate();
-    entries
+    list.entries
+        .iter()
+        .enumerate()
         .filter(|(_, entry)| !entry.is_heading() && matches(entry))
         .map(|(index, _)| index)
         .collect()

@@ -68,8 +68,12 @@ impl FixList<'_> {
 
     /// The number of lines is that of the longest details, so that choosing moves nothing.
     fn detail_lines(&self, width: u16) -> Vec<Line<'static>> {
-        let named = self.report().named.iter();
-        let mut details: Vec<_> = named.map(|tested| self.details_of(tested, width)).collect();
+        let mut details: Vec<_> = self
+            .report()
+            .named
+            .iter()
+            .map(|tested| self.details_of(tested, width))
+            .collect();
         let height = details.iter().map(Vec::len).max().unwrap_or(0);
         let mut lines = details
             .get_mut(self.chosen)

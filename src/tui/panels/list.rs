@@ -72,8 +72,10 @@ impl<'a> ListPanel<'a> {
     /// entries, so that the list does not move.
     fn preview_height(&self, width: u16) -> u16 {
         let room = self.text_width(width);
-        let entries = self.list.entries.iter();
-        let longest = entries
+        let longest = self
+            .list
+            .entries
+            .iter()
             .map(|entry| self.preview(entry, room, width).len())
             .max();
         match longest {

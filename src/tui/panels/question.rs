@@ -86,8 +86,10 @@ impl<'a> QuestionWidget<'a> {
             }
             QuestionPhase::Open | QuestionPhase::Closed => return None,
             QuestionPhase::Answered if votes != Votes::default() => {
-                let mut results = state.results.iter();
-                let result = results.find(|result| Some(result.step) == state.step);
+                let result = state
+                    .results
+                    .iter()
+                    .find(|result| Some(result.step) == state.step);
                 result.and_then(QuestionResult::describe)
             }
             QuestionPhase::Locked | QuestionPhase::Answered => None,
@@ -197,8 +199,9 @@ impl<'a> QuestionWidget<'a> {
         let column = usize::from(width) / blocks.len().div_ceil(2).max(1);
         let mut best = side_by_side(&blocks, &vec![column; blocks.len()], width);
         for padding in PADDINGS {
-            let choices = self.choices.iter();
-            let slots: Vec<_> = choices
+            let slots: Vec<_> = self
+                .choices
+                .iter()
                 .map(|choice| plain_width(choice) + padding)
                 .collect();
             let candidate = side_by_side(&blocks, &slots, width);

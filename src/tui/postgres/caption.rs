@@ -160,8 +160,11 @@ fn read_caption<'a>(subject: &str, read: &Read, state: &State, styles: Styles<'a
 
 /// Returns the value of a missed commit, or else its number.
 fn missed_name(missed: &MissedCommit, state: &State) -> String {
-    let mut commits = state.status.commits.iter();
-    let commit = commits.find(|commit| commit.number == missed.number);
+    let commit = state
+        .status
+        .commits
+        .iter()
+        .find(|commit| commit.number == missed.number);
     match commit.and_then(|commit| commit.demo_value.as_deref()) {
         Some(value) => word(value),
         None => format!("#{}", missed.number),

@@ -235,8 +235,9 @@ impl Frame<'_> {
             line(long.clone(), format!(" · {}", info.output)),
             line(short, format!(" · {}", info.output)),
         ];
-        let mut forms = forms.into_iter();
-        let fitting = forms.find(|form| form.width() <= usize::from(width));
+        let fitting = forms
+            .into_iter()
+            .find(|form| form.width() <= usize::from(width));
         fitting.unwrap_or_else(|| line(long, " · q shows its log".to_owned()))
     }
 
@@ -290,8 +291,9 @@ impl Frame<'_> {
         keys.push((Action::Quit, "quit"));
 
         let layer = KeymapLayer::Main;
-        let keys = keys.into_iter();
-        let hints = keys.filter_map(|(action, label)| hint(layer, action, label));
+        let hints = keys
+            .into_iter()
+            .filter_map(|(action, label)| hint(layer, action, label));
         let line = KeyLine::of_hints(hints.collect(), layer, self.styles);
         StatefulWidget::render(&line, area, buffer, &mut LastFrame::default());
     }

@@ -167,8 +167,10 @@ fn is_shown(colour: &str, status: &Status) -> bool {
 
 /// Returns the index of the last commit that wrote `colour`.
 fn last_use(colour: &str, status: &Status) -> Option<usize> {
-    let mut commits = status.commits.iter();
-    commits.rposition(|commit| commit.demo_value.as_deref() == Some(colour))
+    status
+        .commits
+        .iter()
+        .rposition(|commit| commit.demo_value.as_deref() == Some(colour))
 }
 
 /// Returns the step below or above `lag`. A replica without a lag is held, which is above all steps.

@@ -99,8 +99,11 @@ impl Assignment {
 
     /// Returns the index of the first question without an answer, or else 0.
     pub(crate) fn first_open(&self) -> usize {
-        let mut answers = self.homework.answers.iter();
-        answers.position(Option::is_none).unwrap_or(0)
+        self.homework
+            .answers
+            .iter()
+            .position(Option::is_none)
+            .unwrap_or(0)
     }
 }
 

@@ -96,8 +96,9 @@ impl LastFrame {
     }
 
     fn drawn_cards(&self) -> impl Iterator<Item = (NodeId, Rect)> {
-        let cards = self.cards.iter().enumerate();
-        cards
+        self.cards
+            .iter()
+            .enumerate()
             .filter(|(_, card)| !card.is_empty())
             .map(|(index, card)| (NodeId::at(index), *card))
     }

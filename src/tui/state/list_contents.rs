@@ -56,8 +56,11 @@ pub(crate) fn with_heading(heading: &str, mut entries: Vec<ListEntry>) -> Vec<Li
 }
 
 pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
-    let branches = snapshot.run.branches().iter().enumerate();
-    branches
+    snapshot
+        .run
+        .branches()
+        .iter()
+        .enumerate()
         .map(|(index, branch)| branch_entry(index, branch))
         .collect()
 }

@@ -23,8 +23,12 @@ impl CommandPlan {
             return Self::new(Command::Members(change), confirmation);
         }
 
-        let replicas = snapshot.view.replicas.iter();
-        let taken: Vec<String> = replicas.map(|replica| replica.name.to_string()).collect();
+        let taken: Vec<String> = snapshot
+            .view
+            .replicas
+            .iter()
+            .map(|replica| replica.name.to_string())
+            .collect();
         let name = new_name(&taken);
         let bootstrap = action != Action::AddEmptyReplica;
         let confirmation = if bootstrap {

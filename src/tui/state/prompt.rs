@@ -201,8 +201,12 @@ fn argument_values(name: &str, snapshot: &Snapshot) -> Vec<String> {
 }
 
 fn replica_names(snapshot: &Snapshot) -> Vec<String> {
-    let replicas = snapshot.view.replicas.iter();
-    replicas.map(|replica| replica.name.to_string()).collect()
+    snapshot
+        .view
+        .replicas
+        .iter()
+        .map(|replica| replica.name.to_string())
+        .collect()
 }
 
 /// Returns the values of the focused key that any replica holds, in alphabetical order.

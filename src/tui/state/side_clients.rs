@@ -104,6 +104,9 @@ fn is_similar(name: &str, client: &str) -> bool {
 }
 
 fn names_replica_or_zone(name: &str, snapshot: &Snapshot) -> bool {
-    let mut replicas = snapshot.view.replicas.iter();
-    replicas.any(|replica| *replica.name == *name || replica.zone.as_deref() == Some(name))
+    snapshot
+        .view
+        .replicas
+        .iter()
+        .any(|replica| *replica.name == *name || replica.zone.as_deref() == Some(name))
 }

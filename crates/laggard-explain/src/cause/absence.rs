@@ -150,8 +150,7 @@ fn missing_hint(missing: MissingWrite<'_>) -> Option<Draft> {
 
     let replica = run.replica(missing.replica);
     let episodes = missing.obstacles();
-    let mut discards = write.record?.discards().iter();
-    let expired = discards.find(|discard| {
+    let expired = write.record?.discards().iter().find(|discard| {
         discard.node == missing.replica && discard.kind == DiscardKind::HintExpired
     });
     let outlasts_window = |episode: &Episode| {

@@ -183,8 +183,11 @@ impl Draft {
 
     /// Returns the commands that the steps report, without those of the episodes.
     pub(super) fn blamed_commands(&self) -> Vec<RunPosition> {
-        let entries = self.entries.iter();
-        entries.flat_map(|entry| &entry.commands).copied().collect()
+        self.entries
+            .iter()
+            .flat_map(|entry| &entry.commands)
+            .copied()
+            .collect()
     }
 
     /// Keeps the steps, but no longer claims that their commands or retries were decisive.

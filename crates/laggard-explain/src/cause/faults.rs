@@ -154,8 +154,11 @@ pub(super) fn last_command(
     at: RunPosition,
     is_wanted: impl Fn(&Command) -> bool,
 ) -> Option<RunPosition> {
-    let mut log = timeline.log().iter().rev();
-    let logged = log.find(|logged| logged.position.step < at.step && is_wanted(&logged.command))?;
+    let logged = timeline
+        .log()
+        .iter()
+        .rev()
+        .find(|logged| logged.position.step < at.step && is_wanted(&logged.command))?;
     Some(logged.position)
 }
 

@@ -173,8 +173,11 @@ impl<'a> RunWords<'a> {
                 operation,
             )
         } else {
-            let mut operations = history.operations.iter().rev();
-            let operation = operations.find(|operation| operation.write() == Some(id))?;
+            let operation = history
+                .operations
+                .iter()
+                .rev()
+                .find(|operation| operation.write() == Some(id))?;
             let accepted = operation.accepted.as_ref()?;
             (
                 &accepted.version,

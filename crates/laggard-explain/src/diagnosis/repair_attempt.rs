@@ -210,8 +210,7 @@ impl MissingWrites {
         let Some(record) = ledger.record(self.key, write) else {
             // The ledger forgets a write once every replica has it, but it also forgets a lost
             // write.
-            let mut anomalies = ledger.anomalies().iter();
-            return !anomalies.any(|anomaly| {
+            return !ledger.anomalies().iter().any(|anomaly| {
                 anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(write)
             });
         };

@@ -144,8 +144,10 @@ fn replay<T>(
 
 /// Returns the anomaly in which a counter has included two attempts of `op`, if there is one.
 fn double_count(timeline: &Timeline, op: OperationId) -> Option<DiagnosisSubject> {
-    let mut anomalies = timeline.ledger().anomalies().iter();
-    let anomaly = anomalies
+    let anomaly = timeline
+        .ledger()
+        .anomalies()
+        .iter()
         .find(|anomaly| anomaly.kind == AnomalyKind::CountedTwice && anomaly.op == Some(op))?;
     Some(DiagnosisSubject::Anomaly(Arc::clone(anomaly)))
 }

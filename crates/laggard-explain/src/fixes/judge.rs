@@ -71,8 +71,9 @@ impl Judge<'_> {
 
     /// Returns the wanted writes that this run has acknowledged.
     fn acknowledged(&self) -> impl Iterator<Item = &RunOperation> {
-        let wanted = self.problem.wanted.iter();
-        wanted
+        self.problem
+            .wanted
+            .iter()
             .filter_map(|number| self.operation(*number))
             .filter(|write| has_succeeded(write))
     }

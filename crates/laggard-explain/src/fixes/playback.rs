@@ -129,8 +129,11 @@ impl Playback {
     /// Returns the run as far as it has been played.
     pub(super) fn finish(mut self) -> PlayedRun {
         self.observe();
-        let repeated = self.replay.repeated.iter();
-        let refused = repeated.filter(|command| command.failure().is_some());
+        let refused = self
+            .replay
+            .repeated
+            .iter()
+            .filter(|command| command.failure().is_some());
         let refused_steps = self.refused_steps + refused.count() as u64;
         let run = self.replay.run;
         let submits = run.log().iter().filter(|logged| is_submit(&logged.command));

@@ -97,8 +97,10 @@ impl Schedule {
 
 /// Returns true if no command of `timeline` was typed.
 pub(super) fn has_only_scripted_commands(timeline: &Timeline) -> bool {
-    let mut log = timeline.log().iter();
-    log.all(|logged| !matches!(logged.cause, CommandSource::Key(_)))
+    timeline
+        .log()
+        .iter()
+        .all(|logged| !matches!(logged.cause, CommandSource::Key(_)))
 }
 
 /// Returns true if `timeline` is, up to its playhead, the run `scripted`.

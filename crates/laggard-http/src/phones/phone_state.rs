@@ -247,8 +247,9 @@ fn version_names(operation: &RunOperation, snapshot: &Snapshot) -> String {
     if !has_succeeded(operation) {
         return String::new();
     }
-    let versions = operation.versions().iter();
-    let names: Vec<String> = versions
+    let names: Vec<String> = operation
+        .versions()
+        .iter()
         .map(|version| snapshot.view.names.version(version.name()))
         .collect();
     names.join(" + ")

@@ -255,8 +255,10 @@ impl Snapshot {
     ) -> Option<[&RunOperation; 2]> {
         let in_conflict =
             |node: &NodeId| matches!(self.freshness(*node), ReplicaFreshness::InConflict);
-        let groups = self.convergence.groups.iter();
-        let states: Vec<&KeyState> = groups
+        let states: Vec<&KeyState> = self
+            .convergence
+            .groups
+            .iter()
             .filter(|(_, nodes)| nodes.iter().any(in_conflict))
             .map(|(held, _)| held)
             .take(MAX_COMPARED_STATES)

@@ -263,7 +263,9 @@ impl Snapshot {
 
     /// Returns true if one partition has blocked the messages from `from` to `to` ever since `time`.
     fn is_blocked_since(&self, from: NodeId, to: NodeId, time: SimTime) -> bool {
-        let mut partitions = self.view.partitions.iter();
-        partitions.any(|partition| partition.shape.blocks(from, to) && partition.since <= time)
+        self.view
+            .partitions
+            .iter()
+            .any(|partition| partition.shape.blocks(from, to) && partition.since <= time)
     }
 }

@@ -240,8 +240,9 @@ impl Classroom {
     /// Marks the participant called `name` as removed, which the participant's phone then shows.
     pub fn take_out(&self, name: &str) {
         self.change_for_phones(|class| {
-            let mut participants = class.participants.iter_mut();
-            let found = participants
+            let found = class
+                .participants
+                .iter_mut()
                 .find(|participant| participant.is_here() && *participant.name == *name);
             let Some(participant) = found else {
                 return false;
@@ -414,8 +415,10 @@ impl Classroom {
                 .as_ref()
                 .filter(|question| question.answer == AnswerState::Open);
             is_valid = open.is_some_and(|question| choice < question.choices.len());
-            let mut participants = class.participants.iter_mut();
-            let voter = participants.find(|participant| *participant.token == *token);
+            let voter = class
+                .participants
+                .iter_mut()
+                .find(|participant| *participant.token == *token);
             let voter = voter.filter(|participant| is_valid && participant.is_here());
             voter.is_some_and(|participant| participant.vote.replace(choice) != Some(choice))
         });

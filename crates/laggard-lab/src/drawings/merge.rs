@@ -29,8 +29,11 @@ impl Merge {
     pub fn latest(snapshot: &Snapshot) -> Option<Self> {
         let chart = snapshot.chart();
         let now = snapshot.run.position();
-        let facts = snapshot.run.fact_log().facts().rev();
-        facts
+        snapshot
+            .run
+            .fact_log()
+            .facts()
+            .rev()
             .filter(|fact| fact.position.step <= now.step)
             .filter(|fact| matches!(fact.kind, EventKind::Delivered { .. }))
             .take(MAX_DELIVERIES)

@@ -90,8 +90,9 @@ impl Snapshot {
 
     /// Returns true if a message from `from` to `to` is in flight, and no partition will stop it.
     pub(crate) fn has_passing_message(&self, from: NodeId, to: NodeId) -> bool {
-        let mut messages = self.view.messages.iter();
-        messages
+        self.view
+            .messages
+            .iter()
             .any(|message| message.from == from && message.to == to && message.blocked_by.is_none())
     }
 }

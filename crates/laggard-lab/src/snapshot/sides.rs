@@ -38,8 +38,10 @@ pub(crate) fn single_link(shape: &PartitionShape) -> Option<(NodeId, NodeId)> {
 impl Snapshot {
     /// Returns the partitions that divide the replicas into sides, without the cuts of single links.
     pub fn walls(&self) -> impl Iterator<Item = &Partition> {
-        let partitions = self.view.partitions.iter();
-        partitions.filter(|partition| single_link(&partition.shape).is_none())
+        self.view
+            .partitions
+            .iter()
+            .filter(|partition| single_link(&partition.shape).is_none())
     }
 
     /// Divides `nodes` into the groups that no [wall](Self::walls) separates, in the order of their
@@ -63,8 +65,10 @@ impl Snapshot {
     /// Returns the partitions that cut only the link between two replicas, in any direction.
     pub fn cuts_of_link(&self, one: NodeId, other: NodeId) -> impl Iterator<Item = &Partition> {
         let link = Some((one.min(other), one.max(other)));
-        let partitions = self.view.partitions.iter();
-        partitions.filter(move |partition| single_link(&partition.shape) == link)
+        self.view
+            .partitions
+            .iter()
+            .filter(move |partition| single_link(&partition.shape) == link)
     }
 
     /// Returns how the link from `from` to `to` is cut. Walls do not count.

@@ -68,8 +68,11 @@ impl Commit {
     }
 
     fn sql_bytes(&self) -> usize {
-        let statements = self.transaction.statements.iter();
-        statements.map(Execution::size).sum()
+        self.transaction
+            .statements
+            .iter()
+            .map(Execution::size)
+            .sum()
     }
 }
 

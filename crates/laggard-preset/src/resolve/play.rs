@@ -114,8 +114,9 @@ impl PresetResolver<'_> {
     }
 
     pub(super) fn hint_texts(&mut self, hints: &[String], at: PathRef) -> Vec<Arc<str>> {
-        let hints = hints.iter().enumerate();
         hints
+            .iter()
+            .enumerate()
             .filter_map(|(index, hint)| self.paragraph(Some(hint), &at.index(index)))
             .collect()
     }

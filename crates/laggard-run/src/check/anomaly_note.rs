@@ -268,8 +268,11 @@ impl AnomalyNote {
         if found.is_empty() {
             return sentence!("nothing of {}", names.key(self.key));
         }
-        let versions = found.versions().iter();
-        let writes: Vec<String> = versions.map(|version| names.write(version)).collect();
+        let writes: Vec<String> = found
+            .versions()
+            .iter()
+            .map(|version| names.write(version))
+            .collect();
         writes.join(" and ")
     }
 

@@ -336,8 +336,7 @@ impl<'a> ConditionJudge<'a> {
         client: Option<ClientId>,
         expected: OperationCondition,
     ) -> Verdict {
-        let operations = self.history.operations.iter();
-        let matching = operations.filter(|operation| {
+        let matching = self.history.operations.iter().filter(|operation| {
             operation.act.kind() == kind && client.is_none_or(|by| by == operation.client)
         });
         let finished = matching.filter_map(|operation| {

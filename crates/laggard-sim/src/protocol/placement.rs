@@ -140,8 +140,11 @@ impl Topology {
         let Some(members) = &self.changed else {
             return self.positions.len();
         };
-        let states = members.states.iter();
-        states.filter(|state| **state != Membership::Left).count()
+        members
+            .states
+            .iter()
+            .filter(|state| **state != Membership::Left)
+            .count()
     }
 
     /// Returns the zone of `node`, or `None` if it has none.

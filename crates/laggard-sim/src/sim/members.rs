@@ -90,8 +90,11 @@ impl Simulation {
     }
 
     fn zone_named(&self, name: &str) -> Option<ZoneId> {
-        let mut zones = self.topology.zones().iter();
-        zones.position(|zone| &**zone == name).map(ZoneId::at)
+        self.topology
+            .zones()
+            .iter()
+            .position(|zone| &**zone == name)
+            .map(ZoneId::at)
     }
 
     /// Returns the replicas of `zone` that have not been removed.

@@ -76,8 +76,8 @@ impl DisplayNames {
 
     /// Returns the replica with this name, even if it has left.
     pub fn node_named(&self, name: &str) -> Option<NodeId> {
-        let mut replicas = self.replicas().iter();
-        replicas
+        self.replicas()
+            .iter()
             .position(|replica| &*replica.name == name)
             .map(NodeId::at)
     }

@@ -102,8 +102,12 @@ impl ClientLine {
 pub(super) fn recent_operations(
     views: &[KeyView],
 ) -> impl Iterator<Item = (&KeyView, &RunOperation)> {
-    let operations = views[0].snapshot.operations.operations.iter().rev();
-    operations
+    views[0]
+        .snapshot
+        .operations
+        .operations
+        .iter()
+        .rev()
         .filter_map(|operation| {
             let view = views.iter().find(|view| view.key() == operation.key)?;
             Some((view, operation))

@@ -285,8 +285,10 @@ impl KeyView {
         }
 
         let unconfirmed = &snapshot.convergence.unconfirmed;
-        let mut versions = held.versions().iter();
-        let is_unconfirmed = versions.any(|version| unconfirmed.contains(&version.id));
+        let is_unconfirmed = held
+            .versions()
+            .iter()
+            .any(|version| unconfirmed.contains(&version.id));
         let unconfirmed_note = vec!["unacknowledged".to_owned(), "no OK".to_owned()];
         if self.has_rival_primaries() && !is_unconfirmed {
             return term_note.unwrap_or_default();

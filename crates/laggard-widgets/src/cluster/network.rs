@@ -168,8 +168,9 @@ impl Network<'_> {
     fn unseen_sides(&self) -> Vec<Line<'static>> {
         let scene = self.scene;
         let is_unseen = |node: &&NodeId| {
-            let mut cards = self.cards.iter();
-            cards.all(|card| scene.has_wall_between(card.node, **node))
+            self.cards
+                .iter()
+                .all(|card| scene.has_wall_between(card.node, **node))
         };
         let unseen = scene.replicas.iter().filter(is_unseen);
         let names: Vec<&str> = unseen

@@ -117,8 +117,11 @@ pub fn operation_sentences(snapshot: &Snapshot) -> Vec<String> {
 
 /// Returns `At first, x = 0.`, or `None` if no key of the operations had a value.
 fn initial_values(snapshot: &Snapshot, operations: &[&RunOperation]) -> Option<String> {
-    let initial = snapshot.scenario.initial.iter();
-    let shown = initial.filter(|(key, _)| operations.iter().any(|operation| operation.key == *key));
+    let shown = snapshot
+        .scenario
+        .initial
+        .iter()
+        .filter(|(key, _)| operations.iter().any(|operation| operation.key == *key));
     let values = shown.map(|(key, value)| format!("{} = {value}", snapshot.key_name(*key)));
     let values = join(values, ", ");
     (!values.is_empty()).then(|| format!("At first, {values}."))

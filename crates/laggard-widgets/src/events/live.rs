@@ -308,8 +308,10 @@ impl RowSource for RunRows<'_> {
 
 /// Returns the operations in the order of their invocation, with the other events between them.
 fn subjects(snapshot: &Snapshot) -> Vec<Row<'_>> {
-    let operations = snapshot.operations.operations.iter();
-    let mut by_step: Vec<_> = operations
+    let mut by_step: Vec<_> = snapshot
+        .operations
+        .operations
+        .iter()
         .map(|operation| {
             (
                 operation.invoked.position.step,

@@ -187,8 +187,10 @@ fn draw_label<'a>(
     area: Rect,
     buffer: &mut Buffer,
 ) -> bool {
-    let mut labels = labels.into_iter();
-    let Some(label) = labels.find(|label| label.width() <= usize::from(area.width)) else {
+    let Some(label) = labels
+        .into_iter()
+        .find(|label| label.width() <= usize::from(area.width))
+    else {
         return false;
     };
     label.render(label_row(area), buffer);

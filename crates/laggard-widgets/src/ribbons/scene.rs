@@ -29,8 +29,11 @@ impl RibbonsLayout {
 
     /// Returns the replica whose ribbon is at a position.
     pub fn replica_at(&self, at: Position) -> Option<NodeId> {
-        let mut lanes = self.rows.lanes.iter();
-        let lane = lanes.find(|lane| lane.rows.contains(&at.y))?;
+        let lane = self
+            .rows
+            .lanes
+            .iter()
+            .find(|lane| lane.rows.contains(&at.y))?;
         lane.nodes.first().copied()
     }
 }

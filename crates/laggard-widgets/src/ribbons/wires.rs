@@ -20,8 +20,11 @@ use crate::junction::{DOWN, LEFT, RIGHT, UP};
 
 /// Returns the partitions that have begun.
 pub(super) fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {
-    let cuts = scene.chart.cuts.iter();
-    cuts.filter(move |cut| scene.has_happened(cut.from))
+    scene
+        .chart
+        .cuts
+        .iter()
+        .filter(move |cut| scene.has_happened(cut.from))
 }
 
 pub(super) fn cut_columns(scene: Scene<'_>, cut: &Cut) -> RangeInclusive<u16> {

@@ -172,6 +172,10 @@ fn deliverable_hints(holder: NodeId, target: NodeId, snapshot: &Snapshot) -> usi
     if !snapshot.is_up(holder) || snapshot.blocks(holder, target) {
         return 0;
     }
-    let hints = snapshot.replica(holder).hints.iter();
-    hints.filter(|hint| hint.target == target).count()
+    snapshot
+        .replica(holder)
+        .hints
+        .iter()
+        .filter(|hint| hint.target == target)
+        .count()
 }

@@ -77,12 +77,18 @@ fn counts_for_side(write: &RunOperation, node: NodeId, snapshot: &Snapshot) -> b
 fn writes_in_partition(snapshot: &Snapshot) -> Vec<&RunOperation> {
     let newest = snapshot.walls().last().or(snapshot.view.partitions.last());
     let newest = newest.map(|partition| partition.id);
-    let mut faults = snapshot.operations.faults.iter().rev();
-    let began = faults
+    let began = snapshot
+        .operations
+        .faults
+        .iter()
+        .rev()
         .find(|fault| matches!(fault.kind, FaultKind::Partition { id, .. } if Some(id) == newest))
         .map(|fault| fault.position);
-    let operations = snapshot.operations.operations.iter().rev();
-    operations
+    snapshot
+        .operations
+        .operations
+        .iter()
+        .rev()
         .take(SEARCHED_OPERATIONS)
         .take_while(|operation| Some(operation.invoked) > began)
         .filter(|operation| operation.key == snapshot.focus && !operation.act.is_read())

@@ -77,8 +77,10 @@ impl ClientChange {
 
 /// Returns true if a client has a policy that `is_wanted` accepts, at any time of the run.
 fn has_client(run: &Circumstances, is_wanted: impl Fn(&ClientPolicy) -> bool) -> bool {
-    let mut clients = run.scenario.clients.iter();
-    clients.any(|client| is_wanted(&client.policy))
+    run.scenario
+        .clients
+        .iter()
+        .any(|client| is_wanted(&client.policy))
         || run
             .has_command(|command| policy_set_by(command).is_some_and(|policy| is_wanted(&policy)))
 }

@@ -102,8 +102,11 @@ impl LeaderlessChange {
 }
 
 pub(super) fn right_clocks(run: &Circumstances) -> Option<WrittenChange> {
-    let mut replicas = run.scenario.replicas.iter();
-    let is_wrong = replicas.any(|replica| replica.skew != 0 || replica.drift != 0)
+    let is_wrong = run
+        .scenario
+        .replicas
+        .iter()
+        .any(|replica| replica.skew != 0 || replica.drift != 0)
         || run.has_command(|command| matches!(command, Command::Skew { .. }));
     is_wrong.then(|| WrittenChange::of("clocks=right"))
 }

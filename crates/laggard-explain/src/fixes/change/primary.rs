@@ -177,8 +177,11 @@ fn acknowledgements(run: &Circumstances, acks: &str, level: &str) -> WrittenChan
         );
         own.is_some() && !(is_majority && level == "majority")
     };
-    let mut clients = run.scenario.clients.iter();
-    let has_own_level = clients.any(|client| is_weaker(client.write_level))
+    let has_own_level = run
+        .scenario
+        .clients
+        .iter()
+        .any(|client| is_weaker(client.write_level))
         || operations(run)
             .any(|operation| operation.action != KeyOperation::Read && is_weaker(operation.level));
     if !has_own_level {

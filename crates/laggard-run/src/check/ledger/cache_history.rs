@@ -66,8 +66,11 @@ enum Origin {
 
 impl CacheHistory {
     pub(super) fn weight(&self) -> usize {
-        let keys = self.keys.values();
-        let remembered: usize = keys.map(|key| key.loads.len() + key.writes.len()).sum();
+        let remembered: usize = self
+            .keys
+            .values()
+            .map(|key| key.loads.len() + key.writes.len())
+            .sum();
         self.steps.len() + remembered
     }
 

@@ -126,8 +126,9 @@ impl Ledger {
 
     /// Returns when `node` last ceased to be a replica of `key`, if it has kept its copy since.
     pub fn disowned_at(&self, node: NodeId, key: KeyId) -> Option<RunPosition> {
-        let mut former_owners = self.keys[key.index()].former_owners.iter();
-        former_owners
+        self.keys[key.index()]
+            .former_owners
+            .iter()
             .find(|(former, _)| *former == node)
             .map(|(_, at)| *at)
     }
@@ -239,14 +240,15 @@ impl Ledger {
 
     /// The lost writes that are still remembered.
     pub fn losses(&self, simulation: &Simulation) -> Vec<Loss> {
-        let keys = self.keys.iter();
-        keys.flat_map(|key| {
-            let written = key
-                .lost_records(simulation)
-                .map(|record| key.describe_loss(record));
-            key.describe_initial_loss().into_iter().chain(written)
-        })
-        .collect()
+        self.keys
+            .iter()
+            .flat_map(|key| {
+                let written = key
+                    .lost_records(simulation)
+                    .map(|record| key.describe_loss(record));
+                key.describe_initial_loss().into_iter().chain(written)
+            })
+            .collect()
     }
 
     /// Returns the acknowledged writes that the newest SQL primary lacks but other servers still

@@ -365,7 +365,10 @@ fn applies_next_at(server: &SqlServer) -> Option<SimTime> {
         return None;
     }
     let applied = server.replay.applied.writes;
-    let mut backlog = server.replay.backlog.iter();
-    let batch = backlog.find(|batch| batch.end.writes > applied)?;
+    let batch = server
+        .replay
+        .backlog
+        .iter()
+        .find(|batch| batch.end.writes > applied)?;
     Some(batch.applied_at)
 }

@@ -134,8 +134,10 @@ impl Rails<'_> {
     }
 
     fn steps_of(&self, side: TraceSide) -> impl Iterator<Item = &TraceStep> {
-        let steps = self.picture.steps.iter();
-        steps.filter(move |step| step.side == side)
+        self.picture
+            .steps
+            .iter()
+            .filter(move |step| step.side == side)
     }
 
     fn store_step(&self, side: TraceSide) -> Option<&TraceStep> {

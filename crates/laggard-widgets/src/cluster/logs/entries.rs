@@ -145,8 +145,10 @@ impl EntryChips<'_> {
 /// longest first.
 fn branch_notes(node: NodeId, branch: &DiscardedBranch, snapshot: &Snapshot) -> Vec<String> {
     let is_lost = |entry: &&LogEntryView| {
-        let mut losses = snapshot.losses.iter();
-        losses.any(|loss| loss.write == entry.version.id)
+        snapshot
+            .losses
+            .iter()
+            .any(|loss| loss.write == entry.version.id)
     };
     let lost = branch.entries.iter().filter(is_lost).count() as u64;
     let writes = pluralize(branch.count, "write");

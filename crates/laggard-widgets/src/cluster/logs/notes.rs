@@ -173,8 +173,10 @@ impl<'a> Notes<'a> {
 
     /// Returns the next message in flight that would add to this log.
     fn next_message(self) -> Option<&'a MessageView> {
-        let messages = self.snapshot.view.messages.iter();
-        messages
+        self.snapshot
+            .view
+            .messages
+            .iter()
             .filter(|message| message.to == self.node && self.adds_to_log(message))
             .min_by_key(|message| message.arrives)
     }
@@ -200,8 +202,11 @@ impl<'a> Notes<'a> {
     /// Returns true if the replica has neither logged nor applied `write`.
     fn is_new(self, write: WriteId) -> bool {
         let record = self.snapshot.run.ledger().find(write);
-        let mut entries = self.log.entries.iter();
-        let is_logged = entries.any(|entry| entry.version.id == write);
+        let is_logged = self
+            .log
+            .entries
+            .iter()
+            .any(|entry| entry.version.id == write);
         !is_logged && record.is_some_and(|record| record.reflected(self.node).is_none())
     }
 

@@ -117,8 +117,7 @@ impl CacheEntries {
     }
 
     pub(super) fn least_recently_used(&self) -> Option<KeyId> {
-        let entries = self.entries.iter();
-        let (key, _) = entries.min_by_key(|(_, used)| used.last_use)?;
+        let (key, _) = self.entries.iter().min_by_key(|(_, used)| used.last_use)?;
         Some(*key)
     }
 }

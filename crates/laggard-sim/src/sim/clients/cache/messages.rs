@@ -212,8 +212,10 @@ impl Simulation {
     }
 
     pub(super) fn drop_messages_of(&mut self, client: ClientId) {
-        let messages = self.cache_mut().messages.iter();
-        let numbers: Vec<u64> = messages
+        let numbers: Vec<u64> = self
+            .cache_mut()
+            .messages
+            .iter()
             .filter(|(_, sent)| sent.message.client == Some(client))
             .map(|(number, _)| *number)
             .collect();

@@ -75,8 +75,11 @@ impl Simulation {
             return false;
         };
         let conflicts = self.settings.conflict_resolution(caller.key);
-        let mut guarantees = client.policy.guarantees.iter();
-        guarantees.any(|guarantee| token.first_missing(*guarantee, value, conflicts).is_some())
+        client
+            .policy
+            .guarantees
+            .iter()
+            .any(|guarantee| token.first_missing(*guarantee, value, conflicts).is_some())
     }
 
     /// Sends a load where the settings of the cache want it. A write stays as it is.
@@ -246,8 +249,9 @@ impl Simulation {
     }
 
     fn waiting_readers(&mut self, key: KeyId, is_wanted: impl Fn(Wait) -> bool) -> Vec<Caller> {
-        let operations = self.cache_mut().operations.values();
-        operations
+        self.cache_mut()
+            .operations
+            .values()
             .filter(|operation| {
                 operation.caller.key == key && operation.wait().is_some_and(&is_wanted)
             })
