@@ -15,7 +15,7 @@ pub(crate) fn can_suspend() -> bool {
     false
 }
 
-pub fn suspend() -> io::Result<()> {
+pub(crate) fn suspend() -> io::Result<()> {
     Err(io::ErrorKind::Unsupported.into())
 }
 

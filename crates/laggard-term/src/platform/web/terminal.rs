@@ -16,13 +16,13 @@ use crate::platform::{not_unix::write_to_terminal, notice::MouseCapture};
 pub(crate) struct TerminalReader;
 
 impl TerminalReader {
-    pub fn open() -> io::Result<Self> {
+    pub(crate) fn open() -> io::Result<Self> {
         Ok(Self)
     }
 
     /// Returns at most `max_len` bytes without waiting, or `None` if nothing has been typed.
     #[expect(clippy::unused_self, reason = "it is a file on other systems")]
-    pub fn read(&self, max_len: usize) -> Option<Vec<u8>> {
+    pub(crate) fn read(&self, max_len: usize) -> Option<Vec<u8>> {
         let mut chunk = vec![0; max_len];
         let count = stdin().read(&mut chunk).ok().filter(|count| *count > 0)?;
         chunk.truncate(count);
@@ -55,6 +55,6 @@ pub fn terminal_size() -> io::Result<(u16, u16)> {
         .ok_or_else(|| io::ErrorKind::Unsupported.into())
 }
 
-pub fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
+pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
     write_to_terminal(mouse.escape_sequence())
 }

@@ -16,14 +16,14 @@ pub(crate) struct TerminalReader;
 
 impl TerminalReader {
     #[expect(clippy::unnecessary_wraps, reason = "it can fail on Unix")]
-    pub fn open() -> io::Result<Self> {
+    pub(crate) fn open() -> io::Result<Self> {
         Ok(Self)
     }
 
     /// Waits for the next event and returns the bytes that xterm would send for it. Returns `None`
     /// once the console is gone.
     #[expect(clippy::unused_self, reason = "it is a file on Unix")]
-    pub fn read(&self, _: usize) -> Option<Vec<u8>> {
+    pub(crate) fn read(&self, _: usize) -> Option<Vec<u8>> {
         loop {
             let bytes = encode_event(&crossterm::event::read().ok()?);
             if !bytes.is_empty() {
@@ -39,7 +39,7 @@ pub fn plain_output_reason() -> Option<String> {
         .then(|| "this console does not support escape sequences (Windows 10 and later do)".into())
 }
 
-pub fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
+pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
     match mouse {
         MouseCapture::On => execute!(stdout(), EnableMouseCapture),
         MouseCapture::Off => execute!(stdout(), DisableMouseCapture),
