@@ -191,7 +191,7 @@ fn chord_names(chord: KeyChord) -> Vec<String> {
 }
 
 #[test]
-fn every_chord_of_the_registry_has_a_row() {
+fn every_chord_of_the_key_table_has_a_row() {
     let mut bound = BTreeSet::new();
     for entry in &*TABLE {
         if let Some(command) = entry.palette_command() {
@@ -224,7 +224,7 @@ fn every_chord_of_the_registry_has_a_row() {
     let unknown: Vec<_> = pressed.difference(&bound).collect();
     assert!(
         unknown.is_empty(),
-        "the registry does not bind (layer, action, key): {unknown:#?}"
+        "the key table does not bind (layer, action, key): {unknown:#?}"
     );
 }
 

@@ -57,8 +57,8 @@ impl PairHeights {
         heights
     }
 
-    /// Grows the cards until they have a margin around their block letters, as far as `budget` allows. Call it
-    /// before the other two methods that grow them.
+    /// Grows the cards until they have a margin around their block letters, as far as `budget`
+    /// allows. Call it before the other two methods that grow them.
     pub fn grow_for_letters(&mut self, budget: &mut RowBudget) {
         self.cards += budget.take_up_to(LOW_CARD_HEIGHT - self.cards);
     }
