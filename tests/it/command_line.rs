@@ -353,7 +353,7 @@ fn a_configuration_that_is_wrong_is_refused_with_every_place_before_the_screen_o
 fn a_configuration_that_is_right_or_missing_is_no_obstacle() {
     for (name, text) in [
         ("config-none", None),
-        ("config-right", Some(&b"theme: light\nbig: on\n"[..])),
+        ("config-right", Some(&b"theme: light\nmouse: off\n"[..])),
     ] {
         let (status, printed) = configured(name, text, &["quorum"]);
         assert!(

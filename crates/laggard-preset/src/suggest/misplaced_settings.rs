@@ -298,7 +298,8 @@ mod tests {
     fn every_example_can_be_read() {
         let world =
             "cluster: {replicas: [oslo, lima]}\nclients: [{name: ann}]\ndata: {color: blue}\n";
-        for (setting, example) in EXAMPLES {
+        for (setting, value) in EXAMPLES {
+            let example = format!("{setting}: {value}");
             let text = match *setting {
                 "minutes" => format!("{world}lesson: {{{example}, predict: P, rule: R}}\n"),
                 "replicas" | "replication" => format!("cluster: {{{example}}}\n"),
