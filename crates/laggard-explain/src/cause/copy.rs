@@ -56,7 +56,11 @@ pub(crate) fn missing_write_line(
 ) -> Option<String> {
     let key = trace.name.key;
     let write = RunWords::new(timeline, key).write(key, trace.write)?;
-    let copy = copy_state(timeline, write.version, node);
+    // A replica that lost its data, or never copied it, waits for no message.
+    let copy = match trace.absence {
+        Some(cause) => CopyState::Absent(cause),
+        None => copy_state(timeline, write.version, node),
+    };
     let names = timeline.simulation().names();
     Some(missing_write_text(node, trace, &write.words, copy, &names))
 }
