@@ -171,7 +171,7 @@ impl PresetPlayer<'_> {
             StepTiming::Next => {}
             StepTiming::At(at) => self.sleep_until(Duration::from_nanos(at.0)),
             StepTiming::AtPosition(moment) => {
-                self.sleep_until(Duration::from_nanos(moment.time.as_nanos()))
+                self.sleep_until(Duration::from_nanos(moment.time.as_nanos()));
             }
             StepTiming::After(span) => self.sleep_until(before + to_duration(*span)),
             StepTiming::Since { step, span, .. } => {

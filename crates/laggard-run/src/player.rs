@@ -315,8 +315,10 @@ script:
 
     #[test]
     fn playing_in_slices_equals_playing_at_once() {
-        let facts =
-            |timeline: &Timeline| format!("{:?}", Vec::from_iter(timeline.fact_log().facts()));
+        let facts = |timeline: &Timeline| {
+            let facts: Vec<_> = timeline.fact_log().facts().collect();
+            format!("{facts:?}")
+        };
         let (whole, _) = play_in_slices(u64::MAX);
         assert!(whole.simulation().converged());
         for slice in [1, 3] {

@@ -117,6 +117,7 @@ impl<'a> ClusterPicture<'a> {
     }
 
     /// Marks the selected replica, and shows the digit that selects each replica.
+    #[must_use]
     pub fn selected(mut self, node: NodeId) -> Self {
         self.options.selected = Some(node);
         self
@@ -124,24 +125,28 @@ impl<'a> ClusterPicture<'a> {
 
     /// Arranges up to six cards as if the area lacked its last `rows`. The links below a row of cards
     /// may still use them.
+    #[must_use]
     pub fn reserving(mut self, rows: u16) -> Self {
         self.options.reserved_rows = rows;
         self
     }
 
     /// Marks the link between two replicas as the one that the keys change.
+    #[must_use]
     pub fn picked_link(mut self, from: NodeId, to: NodeId) -> Self {
         self.options.picked_link = Some([from, to]);
         self
     }
 
     /// Draws a band of each card for each of these keys.
+    #[must_use]
     pub fn keys(mut self, keys: Vec<KeyId>) -> Self {
         self.options.keys = keys;
         self
     }
 
     /// Writes a note beside the chip of a message.
+    #[must_use]
     pub fn message_note(mut self, message: MessageId, text: String) -> Self {
         self.options.note = Some(MessageNote { message, text });
         self

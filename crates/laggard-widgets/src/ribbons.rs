@@ -95,18 +95,21 @@ impl<'a> Ribbons<'a> {
     }
 
     /// Highlights the name of the replica `node`.
+    #[must_use]
     pub fn selected(mut self, node: NodeId) -> Self {
         self.selected = Some(node);
         self
     }
 
     /// Shows the number of each bookmark on the time axis.
+    #[must_use]
     pub fn bookmarks(mut self, bookmarks: Vec<Bookmark>) -> Self {
         self.bookmarks = bookmarks;
         self
     }
 
     /// Highlights the causal past of the last event at the selected replica.
+    #[must_use]
     pub fn with_causes(mut self) -> Self {
         self.shows_causes = true;
         self

@@ -300,7 +300,7 @@ impl Canvas<'_> {
 
     fn draw_metrics(&mut self, area: Rect) {
         let metrics = Metrics {
-            write_key: (!self.ui.is_export).then(|| main_key(Action::Write).to_string()),
+            write_key: (!self.ui.is_export).then(|| main_key(Action::Write)),
             snapshot: self.snapshot,
             styles: self.ui.styles(),
         };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use laggard_lab::{
     ClockState, CompareWith, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction,
 };
-use laggard_run::check::run_history::RunHistory;
+use laggard_run::check::run_history::{Point, RunHistory};
 use laggard_sim::{
     Seed, SimDuration,
     scenario::{PresetChange, Scenario},
@@ -48,7 +48,7 @@ fn operations(history: &RunHistory) -> Vec<String> {
     let times = history.operations.iter().map(|operation| {
         (
             operation.invoked.time(),
-            operation.returned.map(|end| end.time()),
+            operation.returned.map(Point::time),
             &operation.answer,
         )
     });

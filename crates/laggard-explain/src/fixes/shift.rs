@@ -85,7 +85,7 @@ fn shift_step(script: &mut [ScriptStep], index: usize, shift: FaultShift) -> Opt
 
     // A wait may be the `after` of a step, a `pause` step, or both.
     let pauses = [previous, Some(next)].map(|index| pause_of(&script[index?]));
-    let [pause_before, pause_after] = pauses.map(|pause| pause.map_or(0, |span| span.as_nanos()));
+    let [pause_before, pause_after] = pauses.map(|pause| pause.map_or(0, SimDuration::as_nanos));
     let before = delay_of(&script[index])?
         .as_nanos()
         .saturating_add(pause_before);

@@ -308,7 +308,7 @@ impl TimedCommand {
         for wait in self.waits.iter().rev() {
             match wait {
                 ScriptWait::Pause(span) => {
-                    end = SimTime(end.as_nanos().checked_sub(span.as_nanos())?)
+                    end = SimTime(end.as_nanos().checked_sub(span.as_nanos())?);
                 }
                 ScriptWait::Until(condition, _) => return Some((condition, end)),
                 _ => return None,

@@ -171,10 +171,10 @@ impl Snapshot {
                 "A partition cuts every replica off from the others.".into()
             }
             sides @ [_, _, _] => {
-                let sizes: Vec<_> = sides.iter().map(|side| side.len().to_string()).collect();
+                let counts: Vec<_> = sides.iter().map(|side| side.len().to_string()).collect();
                 format!(
                     "The partition has three sides, of {} replicas.",
-                    name_list(&sizes)
+                    name_list(&counts)
                 )
             }
             sides => format!("The partition has {} sides.", count_word(sides.len())),

@@ -278,7 +278,7 @@ fn joined_pauses<'a>(steps: impl Iterator<Item = &'a ScheduleStep>) -> Vec<Sched
     for step in steps {
         match (joined.last_mut(), step) {
             (Some(Pause(before)), Pause(more)) => {
-                *before = SimDuration(before.as_nanos().saturating_add(more.as_nanos()))
+                *before = *before + *more;
             }
             _ => joined.push(step.clone()),
         }

@@ -2,7 +2,10 @@
 
 use laggard_explain::sentences::short_duration;
 use laggard_lab::{AnswerCount, Snapshot, sentences::countdown_text};
-use laggard_run::check::{Loss, run_history::RunOperation};
+use laggard_run::check::{
+    Loss,
+    run_history::{Point, RunOperation},
+};
 use laggard_sim::{
     ClientView, NodeId, OperationId, OperationOutcome, SharedSort,
     action::{Command, KeyOperation, RoutingPolicy},
@@ -588,7 +591,7 @@ impl OperationWords<'_> {
     fn has_just_read(&self) -> bool {
         let snapshot = &self.view.snapshot;
         let latest = snapshot.operations.operations.iter().next_back();
-        let answered_at = self.operation.returned.map(|returned| returned.time());
+        let answered_at = self.operation.returned.map(Point::time);
         matches!(self.operation.answer, Some(OperationOutcome::Found(_)))
             && latest.is_some_and(|latest| latest.op == self.operation.op)
             && answered_at == Some(snapshot.view.position.time)

@@ -85,6 +85,7 @@ impl<'a> ReplicaLogs<'a> {
     }
 
     /// Puts the log of each of these replicas under its card. The cards go from left to right.
+    #[must_use]
     pub fn under(mut self, cards: impl IntoIterator<Item = (NodeId, Rect)>) -> Self {
         let placement = |(node, area)| Placement { node, area };
         self.cards = cards.into_iter().map(placement).collect();

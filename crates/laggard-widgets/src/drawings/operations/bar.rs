@@ -1,7 +1,10 @@
 //! The texts on and above the bar of one operation.
 
 use laggard_lab::Snapshot;
-use laggard_run::{check::run_history::RunOperation, script::LessonPrompt};
+use laggard_run::{
+    check::run_history::{Point, RunOperation},
+    script::LessonPrompt,
+};
 use laggard_sim::{OperationOutcome, action::KeyOperation, data::CrdtUpdate};
 use laggard_support::text::{clip, join};
 use laggard_term::theme::{ColourRole, Styles};
@@ -196,7 +199,7 @@ fn responders(snapshot: &Snapshot, operation: &RunOperation) -> Option<String> {
 pub(super) fn sentence(snapshot: &Snapshot, operation: &RunOperation) -> String {
     let (verb, value) = verb_and_value(operation);
     let began = operation.invoked.time();
-    let end = match operation.returned.map(|point| point.time()) {
+    let end = match operation.returned.map(Point::time) {
         None => String::new(),
         Some(ended) if ended == began => " at once".to_owned(),
         Some(ended) => format!(" at {ended}"),

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use laggard_run::check::run_history::Point;
 use laggard_sim::{SharedSort, SimTime};
 
 use super::{Lane, bar::Bar};
@@ -76,7 +77,7 @@ fn edges(bars: &[Bar<'_>], now: SimTime) -> Vec<Edge> {
         let answer = Edge {
             order: bar.end,
             is_end: true,
-            time: bar.operation.returned.map_or(now, |point| point.time()),
+            time: bar.operation.returned.map_or(now, Point::time),
             ..request
         };
         edges.extend([request, answer]);
