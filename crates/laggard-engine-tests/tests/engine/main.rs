@@ -9,6 +9,7 @@ mod long_runs;
 // The deliberate bugs exist only in builds with debug assertions.
 #[cfg(debug_assertions)]
 mod mutations;
+mod player;
 mod scenarios;
 mod sql;
 mod support;
