@@ -215,7 +215,8 @@ impl Timeline {
             keyframes,
             ..beginning
         };
-        line.load(line.keyframes.index_at_step(parted), self.position().step);
+        let frame = line.keyframes.index_at_step(parted);
+        line.load_with_facts_until(frame, self.position().step);
         line.log = log[..line.cursor].to_vec();
         line.end = line.position();
         TimelineRewrite {

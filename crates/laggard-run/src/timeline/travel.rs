@@ -50,26 +50,9 @@ impl Timeline {
     /// Fails if the playhead is already at the earliest position that is still kept.
     pub fn step_back(&mut self) -> Result<(), CannotTravel> {
         let here = self.position();
-        let kept = self
-            .fact_log
-            .facts()
-            .rev()
-            .take_while(|fact| fact.position.step > self.beginning().step);
-        let mut last = kept
-            .into_iter()
-            .find(|fact| is_visible(&fact.kind))
-            .map(|fact| fact.position);
-        let mut end = here;
-        let mut frames = (0..=self.keyframes.index_at_step(here.step)).rev();
-        while last.is_none()
-            && let Some(frame) = frames.next()
-        {
-            // The fact log has no visible step: search the earlier keyframes, the latest first.
-            self.load(frame, self.position().step);
-            let start = self.position();
-            last = self.find_last_visible(end);
-            end = start;
-        }
+        let last = self
+            .last_visible_in_fact_log()
+            .or_else(|| self.search_keyframes_for_visible(here));
         if let Some(last) = last {
             self.seek(RunPosition {
                 step: last.step - 1,
@@ -82,6 +65,32 @@ impl Timeline {
         }
         self.seek(self.beginning());
         Ok(())
+    }
+
+    /// Returns the position of the last visible step that the fact log has.
+    fn last_visible_in_fact_log(&self) -> Option<RunPosition> {
+        let beginning = self.beginning().step;
+        self.fact_log
+            .facts()
+            .rev()
+            .take_while(|fact| fact.position.step > beginning)
+            .find(|fact| is_visible(&fact.kind))
+            .map(|fact| fact.position)
+    }
+
+    /// Replays from each keyframe before `end`, the latest first, until it finds a visible step.
+    /// This moves the playhead.
+    fn search_keyframes_for_visible(&mut self, mut end: RunPosition) -> Option<RunPosition> {
+        let latest = self.keyframes.index_at_step(end.step);
+        for frame in (0..=latest).rev() {
+            self.load(frame);
+            let start = self.position();
+            if let Some(last) = self.find_last_visible(end) {
+                return Some(last);
+            }
+            end = start;
+        }
+        None
     }
 
     /// Runs to `end` and returns the position of the last visible step.
@@ -121,7 +130,7 @@ impl Timeline {
     pub fn seek_within(&mut self, to: RunPosition, steps: &mut usize) -> bool {
         let frame = self.keyframes.index_at_step(to.step);
         if to < self.position() || self.is_far(frame) {
-            self.load(frame, self.position().step);
+            self.load(frame);
         }
         let near = Some(to.step.saturating_sub(NEAR_STEPS))
             .filter(|near| *near > self.position().step + NEAR_STEPS);
@@ -155,7 +164,7 @@ impl Timeline {
     pub fn seek_time_within(&mut self, time: SimTime, steps: &mut usize) -> bool {
         let frame = self.keyframes.index_at_time(time);
         if time < self.position().time || self.is_far(frame) {
-            self.load(frame, self.position().step);
+            self.load(frame);
         }
         while *steps > 0 && (self.pass_quiet_time(time) || self.step_within(time)) {
             *steps -= 1;
@@ -181,14 +190,16 @@ impl Timeline {
         let end = to.min(self.end.time);
         let mut replay = self.copy(None);
         // Usually only the steps after the playhead are missing.
-        if !(has_past && self.position().time <= end && replay.repeat_until(end, first + steps)) {
-            replay.load(frame, replay.position().step);
+        let can_run_on = has_past && self.position().time <= end;
+        let mut is_complete = can_run_on && replay.repeat_until(end, first + steps);
+        if !is_complete {
+            replay.load(frame);
             replay.repeat_until(from.min(end), first + MAX_INTERVAL);
-            if !replay.repeat_until(end, replay.position().step + steps) {
-                return Some(replay);
-            }
+            is_complete = replay.repeat_until(end, replay.position().step + steps);
         }
-        replay.rest_until(end);
+        if is_complete {
+            replay.rest_until(end);
+        }
         Some(replay)
     }
 
@@ -204,9 +215,14 @@ impl Timeline {
         self.keyframes.get(frame).step() > self.position().step + INTERVAL
     }
 
+    /// Moves the playhead to a keyframe.
+    fn load(&mut self, index: usize) {
+        self.load_with_facts_until(index, self.position().step);
+    }
+
     /// Moves the playhead to a keyframe. The present fact log, which is complete up to the step
     /// `fact_log_end`, is kept if it covers more than the keyframe's own.
-    pub(super) fn load(&mut self, index: usize, fact_log_end: u64) {
+    pub(super) fn load_with_facts_until(&mut self, index: usize, fact_log_end: u64) {
         if self.position().step == self.end.step {
             self.anomalies_at_end = Some(self.live.ledger.anomalies().clone());
         }
