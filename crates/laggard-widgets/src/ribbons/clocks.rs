@@ -30,6 +30,37 @@ pub(super) struct ClockLabels<'a> {
     events: Vec<ClockedEvent>,
 }
 
+/// The row above or below a ribbon, as a place for a label.
+#[derive(Clone, Copy)]
+struct LabelRow {
+    y: u16,
+    /// The arrow that points from this row at the ribbon.
+    arrow: &'static str,
+    /// True if the label is tried on the left of the arrow first.
+    prefers_left: bool,
+}
+
+impl LabelRow {
+    /// Returns the first column of a label beside the arrow at `x`, if all its cells pass
+    /// `has_room`.
+    fn start_of(
+        self,
+        x: u16,
+        width: u16,
+        grid: &Grid<'_>,
+        has_room: fn(Content) -> bool,
+    ) -> Option<u16> {
+        let mut starts = [Some(x + 1), x.checked_sub(width)];
+        if self.prefers_left {
+            starts.reverse();
+        }
+        starts
+            .into_iter()
+            .flatten()
+            .find(|&start| grid.all(start..start + width, self.y, has_room))
+    }
+}
+
 impl<'a> ClockLabels<'a> {
     /// Returns `None` unless the script shows clocks, and the events are few enough to be labelled.
     pub(super) fn of(scene: Scene<'a>) -> Option<Self> {
@@ -116,60 +147,75 @@ impl<'a> ClockLabels<'a> {
         forms
     }
 
-    /// Draws the longest form that has room beside the event's arrow. It covers wires only if it
-    /// must.
-    fn place(&self, event: &ClockedEvent, grid: &mut Grid<'_>) {
+    /// Returns the rows in which the label of an event in `lane` may stand, the best first.
+    fn label_rows(&self, event: &ClockedEvent, lane: usize) -> Vec<LabelRow> {
         let rows = &self.scene.layout.rows;
-        let Some(lane) = rows.lane_of(event.node) else {
-            return;
-        };
         let ribbon = &rows.lanes[lane].rows;
-        let mut sides = vec![(ribbon.start - 1, "▼")];
+        let is_lowest = lane + 1 == rows.lanes.len();
+        let mut label_rows = vec![LabelRow {
+            y: ribbon.start - 1,
+            arrow: "▼",
+            // The wires of the lowest ribbon leave through the row above it.
+            prefers_left: is_lowest,
+        }];
         // In a narrow gap, a text below a ribbon would seem to belong to the next one.
-        if rows.gap > 1 || lane + 1 == rows.lanes.len() {
-            sides.push((ribbon.end, "▲"));
+        if rows.gap > 1 || is_lowest {
+            label_rows.push(LabelRow {
+                y: ribbon.end,
+                arrow: "▲",
+                prefers_left: false,
+            });
         }
-        let is_write = event.action == EventAction::Write;
         let prefers_below = match event.action {
-            EventAction::Write => lane + 1 == rows.lanes.len(),
+            EventAction::Write => is_lowest,
             EventAction::Receive { from, .. } => rows.lane_of(from) > Some(lane),
         };
         if prefers_below {
-            sides.reverse();
+            label_rows.reverse();
         }
-
-        let x = self.scene.layout.x(event.position.time);
-        let forms = self.forms(event);
-        let is_not_solid: fn(Content) -> bool = |content| content != Content::Solid;
-        for has_room in [Content::is_crossable, is_not_solid] {
-            for (y, arrow) in sides.iter().copied() {
-                if is_write && grid.content(x, y) == Content::Solid {
-                    continue;
-                }
-                for form in &forms {
-                    let mut text = Line::from(" ");
-                    text.extend(form.iter().cloned());
-                    text.push_span(" ");
-                    let width = cells(text.width());
-                    let mut starts = [Some(x + 1), x.checked_sub(width)];
-                    // The wires of the lowest ribbon leave through the row above it.
-                    if lane + 1 == rows.lanes.len() && y < ribbon.start {
-                        starts.reverse();
-                    }
-                    let mut starts = starts.into_iter().flatten();
-                    if let Some(start) = starts.find(|at| grid.all(*at..at + width, y, has_room)) {
-                        // A receipt already has the tip of its wire as an arrow.
-                        if grid.content(x, y) != Content::Solid {
-                            grid.text(
-                                x,
-                                y,
-                                &self.scene.styles.span(arrow, ColourRole::Text).into(),
-                            );
-                        }
-                        return grid.text(start, y, &text);
-                    }
-                }
-            }
-        }
+        label_rows
     }
+
+    /// Draws the longest form that has room beside the event's arrow. It covers wires only if it
+    /// must.
+    fn place(&self, event: &ClockedEvent, grid: &mut Grid<'_>) {
+        let Some(lane) = self.scene.layout.rows.lane_of(event.node) else {
+            return;
+        };
+        let x = self.scene.layout.x(event.position.time);
+        let mut rows = self.label_rows(event, lane);
+        if event.action == EventAction::Write {
+            rows.retain(|row| grid.content(x, row.y) != Content::Solid);
+        }
+        let labels: Vec<_> = self.forms(event).into_iter().map(padded).collect();
+
+        let find_place = |has_room: fn(Content) -> bool| {
+            rows.iter().find_map(|&row| {
+                labels.iter().find_map(|label| {
+                    let start = row.start_of(x, cells(label.width()), grid, has_room)?;
+                    Some((row, start, label))
+                })
+            })
+        };
+        let place = find_place(Content::is_crossable)
+            .or_else(|| find_place(|content| content != Content::Solid));
+        let Some((row, start, label)) = place else {
+            return;
+        };
+
+        // A receipt already has the tip of its wire as an arrow.
+        if grid.content(x, row.y) != Content::Solid {
+            let arrow = self.scene.styles.span(row.arrow, ColourRole::Text);
+            grid.text(x, row.y, &arrow.into());
+        }
+        grid.text(start, row.y, label);
+    }
+}
+
+/// Returns a form of a label with a space at each end.
+fn padded(form: Vec<Span<'static>>) -> Line<'static> {
+    let mut line = Line::from(" ");
+    line.extend(form);
+    line.push_span(" ");
+    line
 }
