@@ -28,6 +28,9 @@ use serde::{Deserialize, Serialize};
 pub use slots::{FEW_SLOTS, HttpSession, SessionSlot, SlotKind, count_by_address};
 use tokio::sync::watch;
 
+/// The length of the list of participants from which a newcomer displaces the oldest removed one.
+const MAX_REMEMBERED: usize = 2 * MAX_CLIENTS;
+
 /// The class, shared between the screen and the server. [`Self::follow`] reports its changes.
 #[derive(Debug, Default)]
 pub struct Classroom(watch::Sender<Arc<ClassState>>);
@@ -208,30 +211,7 @@ impl Classroom {
         let name = normalize_name(name).ok_or(JoinError::NoName)?;
         let mut joined = Err(JoinError::Full);
         self.change(|class| {
-            let names = TakenNames::new(class.present().map(|participant| &*participant.name));
-            if names.contains(&name) {
-                joined = Err(JoinError::Taken(names.free_variant(&name)));
-            } else if class.present().count() < MAX_CLIENTS {
-                if class.participants.len() >= 2 * MAX_CLIENTS
-                    && let Some(oldest) =
-                        class.participants.iter().position(|other| !other.is_here())
-                {
-                    class.participants.remove(oldest);
-                }
-                class.joined += 1;
-                let name: Arc<str> = name.into();
-                joined = Ok(Arc::clone(&name));
-                class.participants.push(Participant {
-                    name,
-                    clients: Arc::default(),
-                    number: class.joined,
-                    status: ParticipantStatus::Here,
-                    vote: None,
-                    own_value: None,
-                    token: token.into(),
-                    address,
-                });
-            }
+            joined = class.admit(address, &name, token);
             joined.is_ok()
         });
         joined
@@ -407,6 +387,9 @@ impl Classroom {
     }
 
     /// Records or changes a participant's vote. Returns false if no open question has this choice.
+    ///
+    /// The result does not depend on the voter. A vote with an unknown token, or by a removed
+    /// participant, is ignored.
     pub fn vote(&self, token: &str, choice: usize) -> bool {
         let mut is_valid = false;
         self.change(|class| {
@@ -475,6 +458,42 @@ impl Participant {
 }
 
 impl ClassState {
+    /// Adds a participant with a normalized name, and returns that name. Changes nothing if it
+    /// fails.
+    fn admit(
+        &mut self,
+        address: Option<IpAddr>,
+        name: &str,
+        token: &str,
+    ) -> Result<Arc<str>, JoinError> {
+        let names = TakenNames::new(self.present().map(|participant| &*participant.name));
+        if names.contains(name) {
+            return Err(JoinError::Taken(names.free_variant(name)));
+        }
+        if self.present().count() >= MAX_CLIENTS {
+            return Err(JoinError::Full);
+        }
+        if self.participants.len() >= MAX_REMEMBERED
+            && let Some(oldest) = self.participants.iter().position(|other| !other.is_here())
+        {
+            self.participants.remove(oldest);
+        }
+
+        self.joined += 1;
+        let name: Arc<str> = name.into();
+        self.participants.push(Participant {
+            name: Arc::clone(&name),
+            clients: Arc::default(),
+            number: self.joined,
+            status: ParticipantStatus::Here,
+            vote: None,
+            own_value: None,
+            token: token.into(),
+            address,
+        });
+        Ok(name)
+    }
+
     /// Returns the participants who have not been removed, in the order of joining.
     pub fn present(&self) -> impl Iterator<Item = &Participant> {
         self.participants
