@@ -82,6 +82,12 @@ impl LockStore {
     pub(super) fn is_member(&self, node: NodeId, now: SimTime) -> bool {
         self.member_keys[node.index()] > now
     }
+
+    /// Visits the values that periodic work increases.
+    pub(crate) fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
+        visitor.instants(self.lock.as_mut().map(|lock| &mut lock.expires));
+        visitor.instants(&mut self.member_keys);
+    }
 }
 
 /// Returns the synchronous standbys with which a run begins, as if Patroni had chosen them earlier.
@@ -98,12 +104,4 @@ pub(super) fn initial_standbys(policy: &SqlPolicy) -> impl Iterator<Item = NodeI
         .copied()
         .filter(|node| *node != policy.servers.initial_primary)
         .take(count)
-}
-
-impl LockStore {
-    /// Visits the values that periodic work increases.
-    pub(crate) fn visit_progress(&mut self, visitor: &mut ProgressVisitor) {
-        visitor.instants(self.lock.as_mut().map(|lock| &mut lock.expires));
-        visitor.instants(&mut self.member_keys);
-    }
 }
