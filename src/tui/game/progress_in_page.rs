@@ -7,6 +7,9 @@ use std::env;
 
 use laggard_game::GameProgress;
 
+/// The number of the escape sequence that `page.js` takes as new progress.
+const PROGRESS_SEQUENCE: u16 = 7000;
+
 /// The page's record of which levels the player has solved.
 #[derive(Debug, Default)]
 pub struct ProgressFile {
@@ -30,6 +33,6 @@ impl ProgressFile {
         }
         self.kept = progress.clone();
         let text = serde_json::to_string(progress)?;
-        Ok(Some(format!("\x1b]7000;{text}\x07")))
+        Ok(Some(format!("\x1b]{PROGRESS_SEQUENCE};{text}\x07")))
     }
 }

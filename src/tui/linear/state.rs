@@ -102,7 +102,7 @@ pub(crate) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput<'_>) {
     print_cache(snapshot, say);
 
     for node in snapshot.node_ids() {
-        let mut line = describe_replica(node.index(), snapshot);
+        let mut line = describe_replica(node, snapshot);
         if ui.selection.replica == node && !ui.is_export {
             line += ", selected";
         }
@@ -165,15 +165,16 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
 }
 
 /// Returns a line such as `2 lon: holds blue (v2), STALE by 1 version for 2s, DOWN`.
-fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
+fn describe_replica(node: NodeId, snapshot: &Snapshot) -> String {
+    let index = node.index();
     let replica = &snapshot.view.replicas[index];
     if is_gone(replica) {
         return format!("{} {}: has left the cluster", index + 1, replica.name);
     }
     let owns = replica.owns[snapshot.focus.index()];
-    let is_future_owner = is_future_owner(snapshot, NodeId::at(index));
+    let is_future_owner = is_future_owner(snapshot, node);
     let held = &replica.held[snapshot.focus.index()];
-    let contents = if snapshot.hidden_replica() == Some(NodeId::at(index)) {
+    let contents = if snapshot.hidden_replica() == Some(node) {
         "covered until the answer".into()
     } else if owns || is_future_owner {
         describe_contents(held, &snapshot.view.names)
@@ -183,7 +184,7 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
         describe_contents(held, &snapshot.view.names) + ", but does not own the key"
     };
     let mut line = format!("{} {}: {contents}", index + 1, replica.name);
-    match snapshot.freshness(NodeId::at(index)) {
+    match snapshot.freshness(node) {
         ReplicaFreshness::Stale(stale) => {
             let versions = pluralize(stale.versions, "version");
             let age = snapshot.view.position.time.since(stale.since);
@@ -199,7 +200,7 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     } else if owns && !replica.will_own[snapshot.focus.index()] {
         line += ", hands the key over";
     }
-    if let Some(word) = membership_words(snapshot, NodeId::at(index)).first() {
+    if let Some(word) = membership_words(snapshot, node).first() {
         line += ", ";
         line += word;
     }

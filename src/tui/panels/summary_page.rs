@@ -33,6 +33,8 @@ const HEADING_WIDTH: usize = 6;
 const MIN_PICTURE_HEIGHT: u16 = 6;
 /// The maximum width of text, because longer lines are hard to read.
 const MAX_TEXT_WIDTH: u16 = 110;
+/// The note beside the title of the last pages of the course.
+const END_OF_COURSE: &str = "the end of the course";
 
 /// The page that [`Ui::summary_page`] asks for.
 pub(crate) struct SummaryWidget<'a> {
@@ -172,29 +174,30 @@ impl<'a> SummaryWidget<'a> {
     /// drawn.
     fn render_course(&self, rules: &[(String, String)], area: Rect, buffer: &mut Buffer) {
         let page = text_area(area);
-        let width_of = |name: &str| name.chars().count() + 2;
         // A name that is wider than a sixth of the page does not widen the column of names. Only
         // its own rule is indented further.
         let limit = usize::from(page.width / 6).max(MIN_NAME_WIDTH);
-        let widths = rules.iter().map(|(name, _)| width_of(name));
+        let widths = rules.iter().map(|(name, _)| heading_width(name));
         let column = widths.filter(|width| *width <= limit).max().unwrap_or(0);
         let lines_of = |shorten: fn(&str) -> &str| -> Vec<Line<'static>> {
             let paragraphs = rules.iter().map(|(name, rule)| {
-                self.paragraph(name, width_of(name).max(column), shorten(rule), page.width)
+                self.paragraph(
+                    name,
+                    heading_width(name).max(column),
+                    shorten(rule),
+                    page.width,
+                )
             });
             paragraphs.flatten().collect()
         };
         let room = usize::from(page.height);
         let mut lines = lines_of(|rule| rule);
         if lines.len() > room {
-            lines = lines_of(|rule| rule.split_inclusive(". ").next().unwrap_or(rule));
+            lines = lines_of(first_sentence);
         }
         let (title, end) = match self.ui.finished_part() {
             Some(part) => (format!("The rules of part {}", part.number), part.title),
-            None => (
-                "The rules of the course".to_owned(),
-                "the end of the course",
-            ),
+            None => ("The rules of the course".to_owned(), END_OF_COURSE),
         };
         let note = if lines.len() > room {
             "a larger window shows more"
@@ -206,10 +209,9 @@ impl<'a> SummaryWidget<'a> {
     }
 
     fn render_closing(&self, area: Rect, buffer: &mut Buffer) {
-        let note = "the end of the course";
-        titled_rule(CLOSING_TITLE, note, area.width, self.styles).render(area, buffer);
+        titled_rule(CLOSING_TITLE, END_OF_COURSE, area.width, self.styles).render(area, buffer);
         let page = text_area(area);
-        let widths = CLOSING.iter().map(|(heading, _)| heading.len() + 2);
+        let widths = CLOSING.iter().map(|(heading, _)| heading_width(heading));
         let indent = widths.max().unwrap_or(0);
         let paragraphs =
             CLOSING.map(|(heading, text)| self.paragraph(heading, indent, text, page.width));
@@ -233,6 +235,16 @@ impl<'a> SummaryWidget<'a> {
         }
         lines
     }
+}
+
+/// Returns the width of a heading together with the gap after it.
+fn heading_width(heading: &str) -> usize {
+    heading.chars().count() + 2
+}
+
+/// Returns the first sentence of a rule. A preset gives its rule as one text, without a short form.
+fn first_sentence(rule: &str) -> &str {
+    rule.split_inclusive(". ").next().unwrap_or(rule)
 }
 
 /// Returns the part of a page below its title.
