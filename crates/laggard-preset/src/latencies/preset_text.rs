@@ -194,9 +194,13 @@ fn full_keys<'a>(root_path: &'a str, path: &'a DocumentPath) -> Vec<&'a str> {
 
 /// Returns true if `keys` lead to a `measured` setting in a place that takes a latency.
 fn is_measured(keys: &[&str]) -> bool {
-    let [.., parent, "measured"] = keys else {
+    let [ancestors @ .., parent, "measured"] = keys else {
         return false;
     };
+    // The keys directly under the setting `apply_at` are the names of replicas.
+    if *parent == "apply_at" && !is_apply_delay(ancestors) {
+        return false;
+    }
     LATENCY_KEYS.contains(parent) || is_apply_delay(keys)
 }
 
