@@ -151,7 +151,7 @@ mod tests {
         let both = help + &lesson_help();
         for option in Args::command()
             .get_arguments()
-            .filter(|it| !it.is_hide_set())
+            .filter(|argument| !argument.is_hide_set())
         {
             if let Some(name) = option.get_long() {
                 assert!(both.contains(&format!("--{name}")), "{name}");

@@ -159,7 +159,7 @@ fn only_the_last_miss_the_last_hit_and_the_last_write_are_traced() {
     assert_eq!(steps(&snapshot), expected);
     let last_write = snapshot
         .last_operation_of(TraceSide::Writer)
-        .map(|it| it.op);
+        .map(|operation| operation.op);
     assert_eq!(snapshot.cache_trace()[0].op, last_write);
 }
 

@@ -50,11 +50,11 @@ fn operations(stage: &Stage) -> Vec<String> {
     let snapshot = stage.snapshot();
     let operations = snapshot.operations.operations.iter();
     operations
-        .map(|it| {
+        .map(|operation| {
             format!(
                 "{} {}",
-                snapshot.client_name(it.client),
-                it.contacts[0].index() + 1
+                snapshot.client_name(operation.client),
+                operation.contacts[0].index() + 1
             )
         })
         .collect()

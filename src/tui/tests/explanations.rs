@@ -258,7 +258,7 @@ fn a_compared_run_keeps_both_writes_inside_their_partition() {
     let quorum = fixes
         .named
         .iter()
-        .position(|it| it.fix.change.set == ["levels=quorum"]);
+        .position(|tried| tried.fix.change.set == ["levels=quorum"]);
     let quorum = quorum.expect("QUORUM is named");
     // Cleo is alone and times out, while Ben has a majority.
     assert_eq!(fixes.named[quorum].price.failures, 1);
@@ -268,7 +268,9 @@ fn a_compared_run_keeps_both_writes_inside_their_partition() {
     let other = &snapshot.comparison.as_ref().expect("a comparison").other;
     let [own, compared] = [&snapshot.operations, &other.operations].map(|history| {
         let operations = history.operations.iter();
-        operations.map(|it| it.invoked.time()).collect::<Vec<_>>()
+        operations
+            .map(|operation| operation.invoked.time())
+            .collect::<Vec<_>>()
     });
     assert_eq!(own, compared);
 }

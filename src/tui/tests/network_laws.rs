@@ -173,7 +173,8 @@ impl<'a> Frame<'a> {
     fn shows_no_message_past_a_cut(&self) -> Verdict {
         for (id, chip) in &self.network.chips {
             let messages = &self.snapshot.view.messages;
-            let Some(&MessageView { from, to, .. }) = messages.iter().find(|it| it.id == *id)
+            let Some(&MessageView { from, to, .. }) =
+                messages.iter().find(|message| message.id == *id)
             else {
                 return Err(format!("the message {id:?} does not exist"));
             };
@@ -258,7 +259,11 @@ fn require(holds: bool, why: impl FnOnce() -> String) -> Verdict {
 
 /// Returns for each replica the lowest id on its side. The cut of a single link makes no sides.
 fn sides(snapshot: &Snapshot) -> Vec<NodeId> {
-    let shapes = snapshot.view.partitions.iter().map(|it| &it.shape);
+    let shapes = snapshot
+        .view
+        .partitions
+        .iter()
+        .map(|partition| &partition.shape);
     let walls: Vec<&PartitionShape> = shapes
         .filter(|shape| {
             matches!(
@@ -284,7 +289,13 @@ fn has_other_owners(before: &Snapshot, after: &Snapshot) -> bool {
 
 /// Checks that the operation of the last key began on the side on which its client was.
 fn no_client_has_crossed(before: &Snapshot, after: &Snapshot) -> Verdict {
-    let latest = |snapshot: &Snapshot| snapshot.operations.operations.last().map(|it| it.op);
+    let latest = |snapshot: &Snapshot| {
+        snapshot
+            .operations
+            .operations
+            .last()
+            .map(|operation| operation.op)
+    };
     let has_new_command = after.commands.so_far > before.commands.so_far;
     let Some(operation) = after.operations.operations.last() else {
         return Ok(());
@@ -296,8 +307,8 @@ fn no_client_has_crossed(before: &Snapshot, after: &Snapshot) -> Verdict {
     let earlier = before.operations.operations.iter().rfind(is_own);
     let home = before.view.clients.get(operation.client.index());
     let place = earlier
-        .and_then(|it| it.contacts.last())
-        .or(home.map(|it| &it.node));
+        .and_then(|operation| operation.contacts.last())
+        .or(home.map(|home| &home.node));
     let sides = sides(after);
     let (Some(from), Some(to)) = (place, operation.contacts.first()) else {
         return Ok(());

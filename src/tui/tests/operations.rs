@@ -102,7 +102,7 @@ fn check_bars(snapshot: &Snapshot) {
     for name in NAMES {
         let all = snapshot.operations.operations.iter();
         let own: Vec<_> = all
-            .filter(|it| snapshot.client_name(it.client) == name)
+            .filter(|operation| snapshot.client_name(operation.client) == name)
             .collect();
         let bars = bars_of(name, &text);
         assert!(
@@ -126,7 +126,7 @@ fn check_bars(snapshot: &Snapshot) {
         for (other, (later, _)) in &drawn {
             let is_left = columns.end() < later.start();
             assert!(
-                precedes(one, other).is_none_or(|it| it == is_left),
+                precedes(one, other).is_none_or(|is_earlier| is_earlier == is_left),
                 "{text}"
             );
         }

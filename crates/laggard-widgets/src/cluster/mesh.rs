@@ -152,7 +152,7 @@ impl<'a> Mesh<'a> {
             let mut others = mesh
                 .seats
                 .iter()
-                .filter(|it| !link.ends.contains(&it.card.node));
+                .filter(|other| !link.ends.contains(&other.card.node));
             link.state != LinkState::Walled && others.any(|seat| route.crosses(seat.card.area))
         };
         (!mesh.links.iter().any(is_hidden)).then_some(mesh)
