@@ -71,10 +71,13 @@ pub(crate) fn of(case: &Case, run: RunText) -> String {
     }
     sections.extend(worst_problem(&timeline).map(|text| section("The worst problem", &text)));
     sections.push(section("Captions", &captions(&mut timeline)));
-    for Question { position: at, what } in questions {
-        timeline.seek(at);
+    for Question { position, what } in questions {
+        timeline.seek(position);
         let answer = text_or_error(why_text(&mut timeline, &what));
-        sections.push(section(&format!("--why {what}, at {}", at.time), &answer));
+        sections.push(section(
+            &format!("--why {what}, at {}", position.time),
+            &answer,
+        ));
     }
 
     for (label, scope, option) in [

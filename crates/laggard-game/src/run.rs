@@ -236,10 +236,10 @@ impl GameRun {
         let Some(commands) = self.commands(game_move, before) else {
             return;
         };
-        let at = self.timeline.position();
+        let position = self.timeline.position();
         let repetition = self.repetition(before.subject);
         self.moves.push(PlayedMove {
-            position: at,
+            position,
             before,
             repetition,
             game_move,
@@ -262,7 +262,7 @@ impl GameRun {
             );
             if is_release {
                 // The released message arrives before the script continues.
-                self.timeline.advance_to(at.time);
+                self.timeline.advance_to(position.time);
             }
         }
         self.forget_overtaken_ending();
@@ -272,7 +272,7 @@ impl GameRun {
             && let Some(ending) = game_move.ending(rule.kind, self.timeline.simulation())
         {
             self.endings.push(MoveEnding {
-                time: at.time + span,
+                time: position.time + span,
                 command: ending,
             });
         }

@@ -103,9 +103,9 @@ impl HandoutContent {
         content.items = content.build_items();
         if content.items.is_empty() {
             let text = "The preset has no narration, so this is the end of its run.".into();
-            let at = content.report.timeline.end();
+            let position = content.report.timeline.end();
             content.items.push(HandoutItem {
-                line: NarrationLine { text, position: at },
+                line: NarrationLine { text, position },
                 question: None,
             });
         }

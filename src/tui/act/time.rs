@@ -92,11 +92,11 @@ impl Ui {
     /// Marks the moment, or removes its mark.
     pub(super) fn toggle_mark(&mut self, snapshot: &Snapshot) -> ActionResult {
         let generation = Some(snapshot.run.generation());
-        let at = snapshot.view.position;
+        let position = snapshot.view.position;
         if let Some(index) = self
             .marks
             .iter()
-            .position(|mark| mark.generation == generation && mark.position == at)
+            .position(|mark| mark.generation == generation && mark.position == position)
         {
             let removed = self.marks.remove(index);
             return Ok(self.done(format!("mark {} is taken away", removed.number)));
@@ -107,12 +107,12 @@ impl Ui {
         self.marks.push(TimelineMark {
             number,
             generation,
-            position: at,
+            position,
         });
         self.marks.shared_sort_by_key(|mark| mark.number);
         Ok(self.done(format!(
             "{} is mark {number}; :branches goes back there",
-            at.time
+            position.time
         )))
     }
 
@@ -137,23 +137,24 @@ impl Ui {
         let mark = self.marks.iter().find(|mark| mark.number == number);
         let TimelineMark {
             generation,
-            position: at,
+            position,
             ..
         } = *mark.ok_or(Refusal::NoMatch)?;
-        if at.time > snapshot.end.time {
+        if position.time > snapshot.end.time {
             return Err(Refusal::MarkBeyondEnd {
                 number,
                 end: snapshot.end.time.to_string(),
             });
         }
-        self.status.show(format!("mark {number}, at {}", at.time));
+        self.status
+            .show(format!("mark {number}, at {}", position.time));
         // On another branch the same step may happen at another time, so seek by time instead of by
         // step.
         let is_same_branch = generation == Some(snapshot.run.generation());
         let request = if is_same_branch {
-            LaboratoryRequest::Seek(at)
+            LaboratoryRequest::Seek(position)
         } else {
-            LaboratoryRequest::SeekTime(at.time)
+            LaboratoryRequest::SeekTime(position.time)
         };
         Ok(vec![Effect::Request(request)])
     }

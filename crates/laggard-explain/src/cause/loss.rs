@@ -106,7 +106,7 @@ impl Loss<'_> {
     /// Returns how replicas lost the write with their memory or their disk, or `None` if none did.
     pub(super) fn storage_faults(self) -> Option<Removal> {
         let discards = self.discards(&[DiscardKind::MemoryLost, DiscardKind::DiskLost]);
-        let mut at = discards.last()?.position;
+        let mut position = discards.last()?.position;
         let outages = episodes(self.run.timeline);
         let mut crashed = Vec::new();
         let mut destroyed = Vec::new();
@@ -118,7 +118,7 @@ impl Loss<'_> {
             let outage = outages.iter().rfind(is_its_outage);
             let began = outage.map_or(discard.position, |outage| outage.began);
             commands.extend(command_at(self.run.timeline, began));
-            at = began;
+            position = began;
             let kind = outage.map(|outage| &outage.kind);
             let group = if matches!(kind, Some(EpisodeKind::Outage(_, NodeFault::Destroy))) {
                 &mut destroyed
@@ -149,7 +149,7 @@ impl Loss<'_> {
             ),
         };
         Some(Removal {
-            position: at,
+            position,
             clause,
             sentence,
             commands,

@@ -19,13 +19,13 @@ use super::{
 use crate::sentences::{WriteKind, mid_sentence, possessive};
 
 /// Explains the loss of a write of the key of `run`. Returns `None` if the run has forgotten it.
-pub(super) fn of(run: RunWords<'_>, write: WriteId, at: RunPosition) -> Option<Draft> {
+pub(super) fn of(run: RunWords<'_>, write: WriteId, position: RunPosition) -> Option<Draft> {
     let key = run.ledger().version_name(write, run.simulation())?.key;
     let write = &run.write(key, write)?;
     let loss = Loss {
         run,
         write,
-        position: at,
+        position,
     };
     let reason = match write.record {
         Some(record) => record.loss_reason(),

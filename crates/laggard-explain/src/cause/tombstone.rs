@@ -31,11 +31,11 @@ pub(super) fn of_loss(loss: Loss<'_>) -> Draft {
 /// Explains a replica that shows a deleted value, after its tombstone has expired elsewhere.
 pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
     let MissingWrite { run, write, .. } = missing;
-    let at = run.now();
+    let position = run.now();
     let loss = Loss {
         run,
         write,
-        position: at,
+        position,
     };
     let is_purged = !loss.discards(&[DiscardKind::Purged]).is_empty();
     if is_purged {

@@ -465,13 +465,13 @@ impl WriteObserver {
         for Removal {
             ending,
             node,
-            position: at,
+            position,
         } in &self.endings
         {
             match groups.iter_mut().find(|(other, _)| other == ending) {
                 Some((_, places)) if places.iter().any(|(other, _)| other == node) => {}
-                Some((_, places)) => places.push((*node, *at)),
-                None => groups.push((ending.clone(), vec![(*node, *at)])),
+                Some((_, places)) => places.push((*node, *position)),
+                None => groups.push((ending.clone(), vec![(*node, *position)])),
             }
         }
         groups

@@ -47,26 +47,31 @@ fn newest(value: &KeyState) -> Option<&Arc<Version>> {
 }
 
 impl CacheRecorder {
-    /// Records an event of the chart's key, which has happened at `at`.
-    pub(super) fn record(&mut self, event: &CacheEvent, at: RunPosition, chart: &mut KeyChart) {
-        chart.add_event(at, None);
+    /// Records an event of the chart's key, which has happened at `position`.
+    pub(super) fn record(
+        &mut self,
+        event: &CacheEvent,
+        position: RunPosition,
+        chart: &mut KeyChart,
+    ) {
+        chart.add_event(position, None);
         let Some(op) = event.op else {
             return;
         };
         let end = |dropped, has_effect| WireEnd {
-            position: at,
+            position,
             dropped,
             has_effect,
         };
         let end = match event.kind {
             CacheEventKind::Loaded { node, ref value }
             | CacheEventKind::Committed { node, ref value } => {
-                return self.add_source(op, node, value, at);
+                return self.add_source(op, node, value, position);
             }
             CacheEventKind::Deleted { .. } => {
                 if let Some(client) = event.client {
                     chart.add_mark(OperationMark {
-                        position: at,
+                        position,
                         op,
                         client,
                         node: KeyChart::CACHE,

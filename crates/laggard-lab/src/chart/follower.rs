@@ -536,11 +536,11 @@ impl Follower {
                 && other.end.is_some_and(|end| end.dropped == dropped)
         };
         if !chart.wires.iter().flatten().any(is_same) {
-            let at = self.simulation.position();
+            let position = self.simulation.position();
             chart.add_wire(
                 wire,
                 WireEnd {
-                    position: at,
+                    position,
                     dropped,
                     has_effect: false,
                 },

@@ -246,12 +246,12 @@ impl KeyChart {
         }
     }
 
-    pub(super) fn add_event(&mut self, at: RunPosition, node: Option<NodeId>) {
+    pub(super) fn add_event(&mut self, position: RunPosition, node: Option<NodeId>) {
         let node = node.filter(|node| *node != Self::CACHE);
-        let event = ChartEvent { position: at, node };
+        let event = ChartEvent { position, node };
         if self.events.back() != Some(&event) {
             push_latest(&mut self.events, event, MAX_EVENTS);
-            self.add_busy_period(at.time..at.time);
+            self.add_busy_period(position.time..position.time);
         }
     }
 

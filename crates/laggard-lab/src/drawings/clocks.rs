@@ -56,8 +56,8 @@ impl ClockedEvent {
 
 /// Returns the events of a chart, oldest first, or `None` if the chart has not kept them all.
 pub fn clocked_events(chart: &KeyChart) -> Option<Vec<ClockedEvent>> {
-    let event = |at, node, action| ClockedEvent {
-        position: at,
+    let event = |position, node, action| ClockedEvent {
+        position,
         node,
         action,
         lamport: 0,

@@ -116,7 +116,7 @@ impl AnomalyChunk {
         let note = self.notes[index].clone();
         let names = Arc::clone(&self.names);
         let AnomalyNote {
-            position: at,
+            position,
             key,
             node,
             client,
@@ -130,7 +130,7 @@ impl AnomalyChunk {
         let evidence = LazyValue::new(move || note.evidence(&names));
         Arc::new(Anomaly {
             number,
-            position: at,
+            position,
             kind,
             key,
             node,
@@ -333,7 +333,7 @@ mod tests {
     }
 
     fn at(step: u64, kind: AnomalyKind) -> AnomalyNote {
-        let at = RunPosition {
+        let position = RunPosition {
             step,
             time: SimTime(step),
         };
@@ -343,7 +343,7 @@ mod tests {
             evidence: Vec::new(),
         };
         AnomalyNote {
-            position: at,
+            position,
             key: KeyId(0),
             node: NodeId(0),
             client: None,

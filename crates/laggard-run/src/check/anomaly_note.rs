@@ -169,8 +169,8 @@ impl AnomalyNote {
                     "written"
                 };
                 let missed = names.write(missed);
-                let before = since.map(|at| Evidence {
-                    position: at,
+                let before = since.map(|position| Evidence {
+                    position,
                     text: sentence!("{} had {verb} {missed}", names.client(client)),
                 });
 
@@ -343,8 +343,8 @@ impl WriteOrigin {
     fn evidence(&self, ending: &str, names: &DisplayNames) -> Evidence {
         let write = names.write(&self.version);
         match self.accepted {
-            Some((at, node)) => Evidence {
-                position: at,
+            Some((position, node)) => Evidence {
+                position,
                 text: sentence!("{write} was written at {}{ending}", names.node(node)),
             },
             None => Evidence {

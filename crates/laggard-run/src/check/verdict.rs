@@ -90,9 +90,9 @@ impl Verdict {
     }
 
     /// Returns a violation with `text` as its only evidence, or `Holds` if `text` is `None`.
-    pub fn from_evidence(text: Option<String>, at: RunPosition) -> Self {
+    pub fn from_evidence(text: Option<String>, position: RunPosition) -> Self {
         text.map_or(Self::Holds, |text| {
-            Self::violated(vec![Evidence { position: at, text }])
+            Self::violated(vec![Evidence { position, text }])
         })
     }
 }

@@ -375,18 +375,18 @@ impl Timeline {
     ///
     /// Fails if the simulation refuses the command.
     pub fn apply(&mut self, command: Command, cause: CommandSource) -> Result<(), CommandError> {
-        let at = self.position();
+        let position = self.position();
         let op = self.live.simulation.next_op();
         let overlaps = matches!(&command, Command::Submit(request) if self.live.simulation.is_waiting(request.client));
         let events_before = self.events_before_command();
         self.live.simulation.apply(&command, &mut self.step_facts)?;
-        if self.cursor < self.log.len() || self.end.step > at.step {
-            self.branch_off(at);
+        if self.cursor < self.log.len() || self.end.step > position.step {
+            self.branch_off(position);
         }
         self.undone.clear();
-        self.quiet.restart(at.time);
+        self.quiet.restart(position.time);
         self.log.push(LoggedCommand {
-            position: at,
+            position,
             op,
             command,
             cause,

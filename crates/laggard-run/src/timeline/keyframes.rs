@@ -59,12 +59,12 @@ const MIN_FRAMES: usize = 3;
 impl Keyframe {
     #[inline(never)]
     pub(super) fn new(state: RunState, fact_log: &FactLog, cursor: usize) -> Self {
-        let at = state.simulation.position();
+        let position = state.simulation.position();
         let weight = state.weight();
-        let fact_log = fact_log.since_step(at.step.saturating_sub(LOOKBACK));
+        let fact_log = fact_log.since_step(position.step.saturating_sub(LOOKBACK));
         Self {
             state: KeptState::Copy(Arc::new(StateCopy { state, fact_log })),
-            position: at,
+            position,
             cursor,
             weight,
         }

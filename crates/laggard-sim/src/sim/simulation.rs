@@ -383,7 +383,7 @@ impl Simulation {
 
     #[inline]
     pub(super) fn record(&mut self, kind: EventKind) {
-        let at = self.position();
-        self.facts.push(Fact { position: at, kind });
+        let position = self.position();
+        self.facts.push(Fact { position, kind });
     }
 }

@@ -47,7 +47,7 @@ pub(crate) fn operations_of(
     block_for: impl Fn(ConsistencyLevel, NodeId) -> RequiredResponses,
 ) -> BTreeMap<OperationId, Operation> {
     let mut operations = BTreeMap::new();
-    for Fact { position: at, kind } in facts {
+    for Fact { position, kind } in facts {
         match kind {
             EventKind::Asked {
                 op,
@@ -57,7 +57,7 @@ pub(crate) fn operations_of(
                 ..
             } => {
                 let block_for = block_for(*level, *node);
-                let asked = at.step;
+                let asked = position.step;
                 let operation = Operation {
                     key: *key,
                     block_for,
@@ -72,20 +72,20 @@ pub(crate) fn operations_of(
             EventKind::Accepted { op, version, .. } => {
                 let operation = operations.get_mut(op).expect("asked before");
                 operation.version = Some(Arc::clone(version));
-                operation.stamped = at.step;
+                operation.stamped = position.step;
             }
             EventKind::Answered {
                 op,
                 outcome: OperationOutcome::Written(_),
             } => {
-                operations.get_mut(op).expect("asked before").answered = Some(at.step);
+                operations.get_mut(op).expect("asked before").answered = Some(position.step);
             }
             EventKind::Answered {
                 op,
                 outcome: OperationOutcome::Found(held),
             } => {
                 let operation = operations.get_mut(op).expect("asked before");
-                operation.answered = Some(at.step);
+                operation.answered = Some(position.step);
                 operation.found = Some(held.clone());
             }
             _ => {}

@@ -82,11 +82,11 @@ impl CacheHistory {
     pub(super) fn follow(
         &mut self,
         event: &Arc<CacheEvent>,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         let step = CacheStep {
-            position: at,
+            position,
             event: Arc::clone(event),
         };
         push_bounded(&mut self.steps, step, MAX_STEPS);
@@ -97,11 +97,11 @@ impl CacheHistory {
         if let Some(op) = event.op {
             let policy = simulation.settings().cache.as_ref();
             let invalidates = policy.is_some_and(|policy| policy.on_write != WriteRule::Nothing);
-            history.follow(op, &event.kind, at.step, invalidates);
+            history.follow(op, &event.kind, position.step, invalidates);
         } else if matches!(event.kind, CacheEventKind::Restored(_)) {
             history.origin = Some(Origin::Failover);
         } else if matches!(event.kind, CacheEventKind::Unreachable { .. }) {
-            history.missed_watcher = Some(at.step);
+            history.missed_watcher = Some(position.step);
         }
     }
 

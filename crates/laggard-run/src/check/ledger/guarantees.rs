@@ -173,7 +173,7 @@ impl Ledger {
         request: &OperationRequest,
         known: Option<&KnownVersions>,
         found: &KeyState,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         let history = &self.keys[request.key.index()];
@@ -219,7 +219,7 @@ impl Ledger {
                     found,
                     &simulation.names(),
                 );
-                Evidence { position: at, text }
+                Evidence { position, text }
             });
             let accepted = || history.record(missed.id).map(|record| record.accepted);
             let since = if kind == PastKind::Read {
@@ -231,7 +231,7 @@ impl Ledger {
             let found = found.clone();
             let missed = Arc::clone(missed);
             self.anomalies.push(request.note(
-                at,
+                position,
                 AnomalyDetail::BrokenRead {
                     guarantee,
                     asked,
@@ -243,7 +243,7 @@ impl Ledger {
             ));
         }
         if let Some((_, index)) = newer {
-            self.judge_reversal(request, found, index, at, simulation);
+            self.judge_reversal(request, found, index, position, simulation);
         }
     }
 
@@ -321,7 +321,7 @@ impl Ledger {
         request: &OperationRequest,
         held: &KeyState,
         newer_index: usize,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         let history = &self.keys[request.key.index()];
@@ -355,7 +355,7 @@ impl Ledger {
             names.client(writer),
             names.write(&later.version)
         );
-        let evidence = Evidence { position: at, text };
+        let evidence = Evidence { position, text };
         self.clients[writer.index()].checks[guarantee as usize].add_violation(|| evidence.clone());
         let detail = AnomalyDetail::Described {
             kind,
@@ -365,7 +365,7 @@ impl Ledger {
         self.anomalies.push(AnomalyNote {
             client: Some(writer),
             op: None,
-            ..request.note(at, detail)
+            ..request.note(position, detail)
         });
     }
 
@@ -476,7 +476,7 @@ impl Ledger {
         shown: &Version,
         write: &WriteRequest,
         kind: PastKind,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         self.complete_pasts();
@@ -497,7 +497,7 @@ impl Ledger {
         let text = format!("{reader} saw {shown} at {node}, which does not show {lacked}");
         self.clients[writer.index()].checks[kind.write_guarantee() as usize]
             .evidence
-            .push(Evidence { position: at, text });
+            .push(Evidence { position, text });
     }
 
     /// Returns the newest write in a client's past that `node` should show but does not.
@@ -624,9 +624,9 @@ impl OperationRequest {
     }
 
     /// Returns a note of an anomaly that this operation revealed.
-    pub(super) fn note(&self, at: RunPosition, detail: AnomalyDetail) -> AnomalyNote {
+    pub(super) fn note(&self, position: RunPosition, detail: AnomalyDetail) -> AnomalyNote {
         AnomalyNote {
-            position: at,
+            position,
             key: self.key,
             node: self.source,
             client: Some(self.client),

@@ -329,14 +329,14 @@ impl KeyHistory {
         attempts.any(|attempt| held.reflects(&attempt.version, self.conflicts))
     }
 
-    pub(super) fn acknowledge(&mut self, write: WriteId, at: SimTime) {
+    pub(super) fn acknowledge(&mut self, write: WriteId, time: SimTime) {
         let rank = self.acks.count + 1;
-        self.acks.last = Some(at);
+        self.acks.last = Some(time);
         if let Some(record) = self
             .record_mut(write)
             .filter(|record| record.acknowledgement.is_none())
         {
-            record.acknowledgement = Some(WriteAcknowledgement { rank, time: at });
+            record.acknowledgement = Some(WriteAcknowledgement { rank, time });
             record.reply = WriteReply::Acknowledged;
             self.acks.count = rank;
         }
@@ -368,7 +368,7 @@ impl KeyHistory {
         index: usize,
         winner: WriteId,
         relation: CausalOrder,
-        at: RunPosition,
+        position: RunPosition,
     ) {
         let reason = || Some(self.record(winner)?.reason_for_beating(&self.writes[index]));
         let reason = match relation {
@@ -380,7 +380,7 @@ impl KeyHistory {
         record.dropped_for = Some(Displacement {
             winner,
             order: relation,
-            position: at,
+            position,
         });
         record.overwrite_reason = reason;
         // The write seemed to have vanished when the winner was made, but a hint or a message still
@@ -488,11 +488,11 @@ impl KeyHistory {
         self.wipe(node);
     }
 
-    pub(super) fn record_gap(&mut self, node: NodeId, at: RunPosition, kind: GapKind) {
+    pub(super) fn record_gap(&mut self, node: NodeId, position: RunPosition, kind: GapKind) {
         self.gaps.retain(|gap| gap.node != node);
         self.gaps.push(DataGap {
             node,
-            position: at,
+            position,
             kind,
         });
     }

@@ -15,33 +15,33 @@ impl Ledger {
         &mut self,
         node: NodeId,
         news: MemberNews,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         match news {
             MemberNews::BeganJoining | MemberNews::BeganRejoining => {
                 self.add_replicas(simulation);
-                self.on_owners_changed(GapKind::Joined, at, simulation);
+                self.on_owners_changed(GapKind::Joined, position, simulation);
                 self.expect_pending_owners(simulation);
             }
             MemberNews::JoinedEmpty => {
                 self.add_replicas(simulation);
-                self.on_owners_changed(GapKind::JoinedEmpty, at, simulation);
+                self.on_owners_changed(GapKind::JoinedEmpty, position, simulation);
             }
             MemberNews::BeganLeaving | MemberNews::BeganRemoval => {
                 self.expect_pending_owners(simulation);
             }
             MemberNews::Joined | MemberNews::HandedOver | MemberNews::Detached => {
-                self.on_owners_changed(GapKind::TookOver, at, simulation);
+                self.on_owners_changed(GapKind::TookOver, position, simulation);
             }
             MemberNews::Left => {
-                self.on_owners_changed(GapKind::TookOver, at, simulation);
+                self.on_owners_changed(GapKind::TookOver, position, simulation);
                 let kind = DiscardKind::Left;
                 for history in &mut self.keys {
                     history.note_discards(
                         Discard {
                             node,
-                            position: at,
+                            position,
                             kind,
                         },
                         &KeyState::Empty,
@@ -56,7 +56,7 @@ impl Ledger {
                     .iter_mut()
                     .filter(|history| history.is_owner(node))
                 {
-                    history.record_gap(node, at, GapKind::Replaced);
+                    history.record_gap(node, position, GapKind::Replaced);
                 }
             }
             MemberNews::BeganReplacing

@@ -86,7 +86,7 @@ impl Ledger {
     /// that produced the fact. Call [`Self::end_step`] after the last fact of each step.
     #[inline]
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation) {
-        let at = fact.position;
+        let position = fact.position;
         match fact.kind {
             EventKind::Sent { .. } => self.tally.sent += 1,
             EventKind::Delivered { .. } => {
@@ -101,7 +101,7 @@ impl Ledger {
                 over,
             } => {
                 let state = ReplicaState::new(node, key, content, simulation);
-                self.on_stored(state, write, over, at, simulation);
+                self.on_stored(state, write, over, position, simulation);
             }
             EventKind::Asked {
                 op,
@@ -114,7 +114,7 @@ impl Ledger {
             } => {
                 self.on_request(
                     &AskedOperation {
-                        position: at,
+                        position,
                         op,
                         client,
                         node,
@@ -130,10 +130,12 @@ impl Ledger {
                 node,
                 ref version,
             } => {
-                self.on_accepted(op, node, at, version, simulation);
+                self.on_accepted(op, node, position, version, simulation);
             }
-            EventKind::Answered { op, ref outcome } => self.on_answer(op, outcome, at, simulation),
-            ref kind => self.observe_rare(kind, at, simulation),
+            EventKind::Answered { op, ref outcome } => {
+                self.on_answer(op, outcome, position, simulation);
+            }
+            ref kind => self.observe_rare(kind, position, simulation),
         }
     }
 
@@ -143,7 +145,7 @@ impl Ledger {
         state: ReplicaState<'_>,
         write: WriteId,
         over: Option<(WriteId, CausalOrder)>,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         let ReplicaState {
@@ -151,14 +153,14 @@ impl Ledger {
         } = state;
         self.suspects.wake(Some(key));
         if let Some((loser, relation)) = over {
-            self.on_drop(key, loser, write, relation, at);
+            self.on_drop(key, loser, write, relation, position);
             let history = &mut self.keys[key.index()];
             if relation != CausalOrder::After && history.conflicts.uses_log_order() {
                 let kind = DiscardKind::RolledBack;
                 history.note_discards(
                     Discard {
                         node,
-                        position: at,
+                        position,
                         kind,
                     },
                     held,
@@ -167,10 +169,10 @@ impl Ledger {
                 history.blame_rollback(loser, held, simulation);
             }
         }
-        self.on_state(state, at);
-        self.judge_order(node, key, held, Some(write), at, simulation);
+        self.on_state(state, position);
+        self.judge_order(node, key, held, Some(write), position, simulation);
         if self.retried.is_some() {
-            self.judge_double_counts(node, key, CounterState::Held, at, simulation);
+            self.judge_double_counts(node, key, CounterState::Held, position, simulation);
         }
     }
 
@@ -293,13 +295,13 @@ impl Ledger {
         key: KeyId,
         write: WriteId,
         node: NodeId,
-        at: RunPosition,
+        position: RunPosition,
         kind: DiscardKind,
     ) {
         if let Some(record) = self.keys[key.index()].record_mut(write) {
             record.add_discard(Discard {
                 node,
-                position: at,
+                position,
                 kind,
             });
         }
@@ -310,7 +312,7 @@ impl Ledger {
         state: ReplicaState<'_>,
         write: WriteId,
         why: DiscardReason,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         let ReplicaState { node, key, .. } = state;
@@ -319,12 +321,12 @@ impl Ledger {
         history.note_discards(
             Discard {
                 node,
-                position: at,
+                position,
                 kind,
             },
             state.held,
         );
-        history.record_gap(node, at, gap_after(why));
+        history.record_gap(node, position, gap_after(why));
         history.note_dropped_data(node, loss_after(why));
         if loss_after(why) == LossReason::RolledBack
             && let Some(record) = history.record_mut(write)
@@ -337,8 +339,8 @@ impl Ledger {
             // the writes that are on the disk.
             history.wipe(node);
         }
-        self.disturbed = at.time;
-        self.on_data_loss(state, at, simulation);
+        self.disturbed = position.time;
+        self.on_data_loss(state, position, simulation);
     }
 
     pub(super) fn on_new_contact(&mut self, op: OperationId, contact: NodeId) {
@@ -377,13 +379,13 @@ impl Ledger {
         node: NodeId,
         fault: NodeFault,
         count: u32,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         if fault.info().status_after == NodeStatus::Up {
-            self.disturbed = at.time;
+            self.disturbed = position.time;
         }
-        self.track_outage(node, fault.info().status_after, at);
+        self.track_outage(node, fault.info().status_after, position);
         if fault.destroys_disk() {
             self.disks_lost.insert(node);
             let kind = DiscardKind::DiskLost;
@@ -391,16 +393,20 @@ impl Ledger {
                 self.keys[key.index()].note_discards(
                     Discard {
                         node,
-                        position: at,
+                        position,
                         kind,
                     },
                     &KeyState::Empty,
                 );
                 self.keys[key.index()].wipe(node);
-                self.keys[key.index()].record_gap(node, at, GapKind::DiskLost);
+                self.keys[key.index()].record_gap(node, position, GapKind::DiskLost);
                 self.keys[key.index()].note_dropped_data(node, LossReason::StorageLost);
                 if simulation.is_owner(node, key) {
-                    self.on_data_loss(ReplicaState::new(node, key, 0, simulation), at, simulation);
+                    self.on_data_loss(
+                        ReplicaState::new(node, key, 0, simulation),
+                        position,
+                        simulation,
+                    );
                 }
             }
         }

@@ -141,7 +141,7 @@ impl Ledger {
         members: &[NodeId],
         node: NodeId,
         version: &Arc<Version>,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         let is_primary = |member: NodeId| simulation.primaries().any(|primary| primary == member);
@@ -158,7 +158,7 @@ impl Ledger {
         let write = RivalWrite {
             node,
             version: version.without_dependencies(),
-            position: at,
+            position,
         };
         let rivals: Vec<&RivalWrite> = self
             .rival_writes
@@ -176,7 +176,7 @@ impl Ledger {
             };
             let client = self.open.get(op).map(|open| open.request.client);
             self.anomalies.push(AnomalyNote {
-                position: at,
+                position,
                 key: version.key,
                 node,
                 client,
@@ -336,7 +336,7 @@ impl Ledger {
         request: &OperationRequest,
         known: Option<&KnownVersions>,
         found: &KeyState,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) -> Option<Arc<Staleness>> {
         let OperationRequest {
@@ -348,11 +348,11 @@ impl Ledger {
             position: asked,
             ..
         } = *request;
-        let is_repeated = known.is_none() && self.count_repeated_read(request, found, at);
+        let is_repeated = known.is_none() && self.count_repeated_read(request, found, position);
         let staleness = if is_repeated {
             None
         } else {
-            self.judge_new_read(request, known, found, at, simulation)
+            self.judge_new_read(request, known, found, position, simulation)
         };
         self.tally.reads += 1;
         let cached = self.cached_read(op, staleness.as_deref());
@@ -365,9 +365,9 @@ impl Ledger {
         self.clients[client.index()].on_success(request.recent(
             PastKind::Read,
             found.single_write(),
-            at,
+            position,
         ));
-        self.judge_order_of_read(request, found, at, simulation);
+        self.judge_order_of_read(request, found, position, simulation);
         let found = found.clone();
         let age = acks.last.map(|acked| asked.time.since(acked));
         self.last_read = Some(ReadRecord {
@@ -377,7 +377,7 @@ impl Ledger {
             found,
             staleness: staleness.clone(),
             cached,
-            position: at,
+            position,
             age,
         });
         staleness

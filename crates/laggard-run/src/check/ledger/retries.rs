@@ -110,7 +110,7 @@ impl Ledger {
         &mut self,
         op: OperationId,
         node: NodeId,
-        at: RunPosition,
+        position: RunPosition,
         version: &Arc<Version>,
     ) -> bool {
         let Some(retried) = self.retried.as_mut().map(Arc::make_mut) else {
@@ -122,7 +122,7 @@ impl Ledger {
         let version = Arc::clone(version);
         write.attempts.push(AppliedAttempt {
             node,
-            position: at,
+            position,
             version,
         });
         if write.count.is_some() && write.attempts.len() == 2 {
@@ -177,7 +177,7 @@ impl Ledger {
         node: NodeId,
         key: KeyId,
         state: CounterState<'_>,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         let Some(retried) = &mut self.retried else {
@@ -191,7 +191,7 @@ impl Ledger {
                 evidence: write.double_count(node, state, simulation)?,
             };
             Some(AnomalyNote {
-                position: at,
+                position,
                 key,
                 node,
                 client: Some(write.client),

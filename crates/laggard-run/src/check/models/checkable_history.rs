@@ -450,7 +450,7 @@ fn evidence(operation: &RunOperation, simulation: &Simulation) -> Evidence {
         },
     };
     let from = operation.invoked.time();
-    let (at, time) = match operation.returned {
+    let (position, time) = match operation.returned {
         Some(returned) if operation.outcome() == HistoryOutcome::Ok => {
             (returned.position, format!("{from} to {}", returned.time()))
         }
@@ -461,7 +461,7 @@ fn evidence(operation: &RunOperation, simulation: &Simulation) -> Evidence {
         ),
     };
     Evidence {
-        position: at,
+        position,
         text: format!("{client} {did} ({time})"),
     }
 }

@@ -260,13 +260,10 @@ impl Recorder {
         self.history
     }
 
-    fn point(&mut self, at: RunPosition) -> Point {
+    fn point(&mut self, position: RunPosition) -> Point {
         let order = self.points;
         self.points += 1;
-        Point {
-            order,
-            position: at,
-        }
+        Point { order, position }
     }
 
     fn find(&mut self, op: OperationId) -> Option<&mut RunOperation> {
@@ -291,7 +288,7 @@ impl Recorder {
         op: OperationId,
         node: NodeId,
         version: &Arc<Version>,
-        at: RunPosition,
+        position: RunPosition,
         simulation: &Simulation,
     ) {
         let owner = simulation.is_owner(node, version.key);
@@ -300,7 +297,7 @@ impl Recorder {
             return;
         };
         let accepted = Accepted {
-            position: at,
+            position,
             version: Arc::clone(version),
         };
         if !operation.add_attempt(&accepted) {
@@ -380,9 +377,9 @@ impl Recorder {
         }
     }
 
-    fn record_fault(&mut self, at: RunPosition, kind: FaultKind) {
-        let at = self.point(at);
-        self.history.faults.push(Fault { position: at, kind });
+    fn record_fault(&mut self, position: RunPosition, kind: FaultKind) {
+        let position = self.point(position);
+        self.history.faults.push(Fault { position, kind });
         self.history.revision += 1;
     }
 }

@@ -143,11 +143,11 @@ impl LookAhead {
         true
     }
 
-    /// Runs until `at`. Returns true if the change comes, or if the copy reaches `last_step`.
-    fn may_change_until(&mut self, at: SimTime, last_step: u64) -> bool {
+    /// Runs until `time`. Returns true if the change comes, or if the copy reaches `last_step`.
+    fn may_change_until(&mut self, time: SimTime, last_step: u64) -> bool {
         self.finds_change_before(RunPosition {
             step: last_step,
-            time: at,
+            time,
         }) || self.copy.step >= last_step
     }
 
