@@ -308,3 +308,18 @@ fn keep_four_digits(number: u64) -> u64 {
     let last_digit = 10_u64.pow(number.max(1).ilog10().saturating_sub(3));
     number - number % last_digit
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_replica_may_be_named_measured() {
+        let postgres = ["cluster", "replication", "postgres"];
+        let is_file = |keys: &[&str]| is_measured(&[&postgres, keys].concat());
+
+        assert!(!is_file(&["apply_at", "measured"]));
+        assert!(is_file(&["apply_at", "measured", "measured"]));
+        assert!(is_file(&["apply_at", "db2", "measured"]));
+    }
+}
