@@ -3,15 +3,19 @@
 
 use std::collections::BTreeSet;
 
-use laggard_explain::sentences::{CopyState, values_text};
+use laggard_explain::{
+    cause::{RunWords, short_name},
+    sentences::{CopyState, name_list, short_duration, values_text},
+};
 use laggard_lab::{
     LinkCut, Snapshot,
     caption::{CaptionKind, LaggingReplica, MissedWrite},
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{
-    EventKind, KeyId, NodeId, OperationId, OperationOutcome,
+    EventKind, KeyId, NodeId, OperationId, OperationOutcome, SimDuration,
     action::NodeStatus,
+    data::KeyState,
     protocol::{MemberNews, ReplicaRole},
 };
 use laggard_testkit::sample;
@@ -185,6 +189,8 @@ fn a_click_on_a_key_of_the_key_line_presses_it() {
 /// records.
 struct Judge<'a> {
     snapshot: &'a Snapshot,
+    /// The first sentence of the caption.
+    lead: &'a str,
     /// The second sentence of the caption.
     rest: &'a str,
 }
@@ -304,7 +310,17 @@ impl Judge<'_> {
         let topology = snapshot.run.simulation().topology();
         let members = snapshot.node_ids().filter(|node| !topology.has_left(*node));
         let sides = snapshot.divide_by_walls(&members.collect::<Vec<_>>());
+        let cut_off = self
+            .lead
+            .strip_prefix("A partition cuts ")
+            .and_then(|words| words.strip_suffix(" off."));
+        let is_alone = |name: &str| {
+            sides
+                .iter()
+                .any(|side| side.len() == 1 && self.names(side) == name)
+        };
         sides.len() > 1
+            && cut_off.is_none_or(is_alone)
             && sides.iter().enumerate().all(|(index, side)| {
                 let mut others = sides[index + 1..].iter().flatten();
                 others.all(|other| side.iter().all(|one| snapshot.blocks(*one, *other)))
@@ -349,6 +365,115 @@ impl Judge<'_> {
         states.iter().all(|state| *state == states[0])
     }
 
+    /// Returns the names of replicas as a caption lists them.
+    fn names(&self, nodes: &[NodeId]) -> String {
+        let names = nodes
+            .iter()
+            .map(|node| short_name(self.snapshot.replica_name(*node)));
+        name_list(&names.collect::<Vec<_>>())
+    }
+
+    /// Returns a state of the focused key as a caption words it.
+    fn value_text(&self, held: &KeyState) -> String {
+        let key = self.snapshot.focus;
+        RunWords::new(&self.snapshot.run, key).held_text(key, held)
+    }
+
+    fn is_true_of_start(&self) -> bool {
+        if !self.snapshot.convergence.converged() {
+            return self.lead == "The replicas hold different values.";
+        }
+        let simulation = self.snapshot.run.simulation();
+        let key = self.snapshot.focus;
+        simulation.owners(key).any(|node| {
+            let value = self.value_text(simulation.held(node, key));
+            self.lead.ends_with(&format!(" {value}."))
+        })
+    }
+
+    /// Checks what the replicas hold, and how long they took. Only the ledger knows the latter.
+    fn is_true_of_convergence(&self) -> bool {
+        let snapshot = self.snapshot;
+        let simulation = snapshot.run.simulation();
+        let key = snapshot.focus;
+        let owner = simulation.owners(key).next().expect("an owner");
+        let held = simulation.held(owner, key);
+        let contents = match held.versions() {
+            _ if snapshot.view.settings.is_crdt(key) => self.value_text(held),
+            [version] if snapshot.version_number(version.id).is_some() => {
+                format!("version {}", version.number)
+            }
+            [] | [_] => self.value_text(held),
+            siblings => format!("the same {} siblings", siblings.len()),
+        };
+        let ledger = snapshot.run.ledger();
+        let converged = ledger.converged_since.expect("a time of convergence");
+        let took = converged.since(ledger.disturbed);
+        self.have_converged()
+            && self.lead.ends_with(&format!(" {contents}."))
+            && took > SimDuration::ZERO
+            && self.rest == format!("That took {}.", short_duration(took))
+    }
+
+    /// Checks the replicas that answered, and those of them that had acknowledged the write.
+    fn is_true_of_quorum(&self, read: &RunOperation) -> bool {
+        let Some(OperationOutcome::Found(found)) = &read.answer else {
+            return false;
+        };
+        let write = found.single_write().and_then(|id| {
+            let mut operations = self.snapshot.operations.operations.iter().rev();
+            operations.find(|operation| operation.write() == Some(id))
+        });
+        let write = write.filter(|write| self.is_acknowledged(write.op));
+        let mut overlap = read.answered.to_vec();
+        overlap.retain(|node| write.is_some_and(|write| write.answered.contains(node)));
+        let rest = if overlap.is_empty() {
+            "That read was fresh.".to_owned()
+        } else {
+            format!("overlap: {} also acknowledged", self.names(&overlap))
+        };
+        let answers = format!("answers from {}.", self.names(&read.answered));
+        read.answered.len() > 1 && self.lead.ends_with(&answers) && self.rest.contains(&rest)
+    }
+
+    fn is_true_of_retry(&self, write: &RunOperation) -> bool {
+        let Some(attempts) = &write.attempts else {
+            return false;
+        };
+        if write.answer.is_none() && attempts.paused_after.is_some() {
+            return self.lead.ends_with("will be sent again.");
+        }
+        let denies_key = self.rest.starts_with("Without an idempotency key");
+        self.lead
+            .ends_with(&format!(" attempt {}.", attempts.count))
+            && denies_key != attempts.has_key
+    }
+
+    /// Returns the number before `noun` in the totals of a busy run, or 0 if they omit the noun.
+    fn total_of(&self, noun: &str) -> u64 {
+        let mut totals = self.rest.split(": ").flat_map(|part| part.split(", "));
+        let total = totals.find_map(|total| {
+            let (number, counted) = total.split_once(' ')?;
+            let number: u64 = number.replace(',', "").parse().ok()?;
+            counted.starts_with(noun).then_some(number)
+        });
+        total.unwrap_or(0)
+    }
+
+    /// The totals stay on the screen for a while, so they may be behind the run, but never ahead.
+    fn is_true_of_totals(&self, has_anomalies: bool) -> bool {
+        let tally = self.snapshot.tally;
+        let failed = tally.refused + tally.timed_out;
+        let stale_reads = self.total_of("stale read");
+        let lost_writes = self.total_of("lost write");
+        self.rest.contains(" operation")
+            && self.total_of("operation") <= tally.reads + tally.writes + failed
+            && self.total_of("failed") <= failed
+            && stale_reads <= tally.stale_reads
+            && (lost_writes == 0 || self.has_anomaly(AnomalyKind::LostWrite))
+            && has_anomalies == (stale_reads + lost_writes > 0)
+    }
+
     fn is_leader(&self, node: NodeId) -> bool {
         let role = self.snapshot.replica(node).role;
         role.is_some_and(ReplicaRole::is_leader)
@@ -361,7 +486,8 @@ impl Judge<'_> {
     fn is_true(&self, kind: CaptionKind) -> bool {
         let snapshot = self.snapshot;
         match kind {
-            CaptionKind::Start | CaptionKind::LostUpdate(None) => true,
+            CaptionKind::Start => self.is_true_of_start(),
+            CaptionKind::LostUpdate(None) => true,
             CaptionKind::Waiting(op) => self.is_true_of_wait(self.operation(op)),
             CaptionKind::Saved { write, lagging } => {
                 self.is_acknowledged(write)
@@ -380,7 +506,7 @@ impl Judge<'_> {
             }
             CaptionKind::Read(read) => !self.is_stale(read),
             CaptionKind::QuorumRead(read) => {
-                !self.is_stale(read) && self.operation(read).answered.len() > 1
+                !self.is_stale(read) && self.is_true_of_quorum(self.operation(read))
             }
             CaptionKind::StaleRead {
                 read,
@@ -397,7 +523,7 @@ impl Judge<'_> {
             CaptionKind::Failed(op) => {
                 self.operation(op).answer.is_some() && !self.is_acknowledged(op)
             }
-            CaptionKind::Retry(op) => self.operation(op).attempts.is_some(),
+            CaptionKind::Retry(op) => self.is_true_of_retry(self.operation(op)),
             CaptionKind::CountedTwice => self.has_anomaly(AnomalyKind::CountedTwice),
             CaptionKind::LostWrite(Some(write)) => self.is_true_of_loss(write),
             CaptionKind::LostWrite(None) => !snapshot.lost_writes().is_empty(),
@@ -417,7 +543,7 @@ impl Judge<'_> {
             CaptionKind::GuaranteeBroken(guarantee) => {
                 self.has_anomaly(AnomalyKind::Broken(guarantee))
             }
-            CaptionKind::Converged => self.have_converged(),
+            CaptionKind::Converged => self.is_true_of_convergence(),
             CaptionKind::Promoted(node) => self.is_leader(node),
             CaptionKind::TwoLeaders(nodes) | CaptionKind::SplitBrain(nodes) => {
                 nodes.iter().all(|node| self.is_leader(*node))
@@ -434,11 +560,7 @@ impl Judge<'_> {
             CaptionKind::Healed => {
                 self.rest.contains("other cut") != snapshot.view.partitions.is_empty()
             }
-            CaptionKind::Busy { has_anomalies } => {
-                !has_anomalies
-                    || snapshot.tally.stale_reads > 0
-                    || self.has_anomaly(AnomalyKind::LostWrite)
-            }
+            CaptionKind::Busy { has_anomalies } => self.is_true_of_totals(has_anomalies),
         }
     }
 }
@@ -449,11 +571,13 @@ fn check(stage: &Stage, context: &str) -> &'static str {
     let caption = snapshot.caption();
     let judge = Judge {
         snapshot: &snapshot,
+        lead: &caption.lead,
         rest: &caption.rest,
     };
     assert!(judge.is_true(caption.kind), "{context}: {caption:?}");
     for row in [&caption.lead, &caption.rest] {
         assert!(row.width() <= usize::from(WIDTH), "{context}: {row}");
+        assert!(!row.to_lowercase().contains("you's"), "{context}: {row}");
     }
     assert!(
         KeyLine::new(&stage.ui, &snapshot).hints.len() <= MAX_KEYS,

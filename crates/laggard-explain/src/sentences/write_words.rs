@@ -254,3 +254,16 @@ pub fn mid_sentence(name: &str) -> &str {
         name => name,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{mid_sentence, possessive};
+
+    #[test]
+    fn the_client_that_is_called_you_has_no_apostrophe() {
+        assert_eq!(possessive("Ann"), "Ann's");
+        assert_eq!(possessive("You"), "Your");
+        assert_eq!(possessive("you"), "your");
+        assert_eq!(mid_sentence(&possessive("You")), "your");
+    }
+}
