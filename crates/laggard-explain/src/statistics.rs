@@ -19,5 +19,5 @@ pub use fits::{LatencyFit, PUBLISHED_FITS};
 pub use plot::BarPlot;
 pub use pooled_figures::{AffectedRuns, FigureEstimates, PooledFigures};
 pub(crate) use run_figures::LatencyRecorder;
-pub use run_figures::{LatencyHistogram, RunCount, RunFigures};
+pub use run_figures::{LatencyBucket, LatencyHistogram, RunCount, RunFigures};
 pub use table::FigureTable;

@@ -113,7 +113,7 @@ pub use snapshot::{
     freshness::ReplicaFreshness,
     question_outcome::outcome,
     sides::LinkCut,
-    step_focus::StepFocus,
+    step_focus::{Endpoints, StepFocus},
     suggested_values::{format_typed, next_value, offers},
     wait::{AnswerCount, Wait},
 };

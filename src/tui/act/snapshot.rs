@@ -1,6 +1,6 @@
 //! Brings the state of the screen up to date with a new snapshot.
 
-use laggard_lab::{Snapshot, StepFocus};
+use laggard_lab::{Endpoints, Snapshot, StepFocus};
 use laggard_sim::scenario::Drawing;
 
 use crate::tui::state::{
@@ -58,7 +58,7 @@ impl Ui {
             self.view = View::Replicas;
         }
         self.step_focus.clone_from(focus);
-        if let Some((client, node)) = focus.as_ref().and_then(|focus| focus.endpoints) {
+        if let Some(Endpoints { client, node }) = focus.as_ref().and_then(|focus| focus.endpoints) {
             self.select_replica(node.index());
             self.selection.keep_client(client);
         }

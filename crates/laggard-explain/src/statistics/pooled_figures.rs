@@ -87,8 +87,8 @@ impl PooledFigures {
             (&mut self.reads, &run.reads),
             (&mut self.writes, &run.writes),
         ] {
-            for (took, count) in latencies.buckets() {
-                add(pooled.entry(*took).or_default(), *count);
+            for bucket in latencies.buckets() {
+                add(pooled.entry(bucket.took).or_default(), bucket.count);
             }
         }
     }

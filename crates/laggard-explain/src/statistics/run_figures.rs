@@ -72,7 +72,18 @@ pub struct RunFigures {
 
 /// Durations with three significant digits, in rising order, each with its number of operations.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct LatencyHistogram(Vec<(SimDuration, u64)>);
+pub struct LatencyHistogram {
+    buckets: Vec<LatencyBucket>,
+}
+
+/// The operations that took the same time, after rounding.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LatencyBucket {
+    /// The time that each of them took.
+    pub took: SimDuration,
+    /// The number of operations.
+    pub count: u64,
+}
 
 /// Follows the facts of a run and times its operations.
 #[derive(Debug, Default)]
@@ -113,29 +124,43 @@ impl LatencyHistogram {
                 .saturating_sub(2),
         );
         let rounded = SimDuration(took.as_nanos().saturating_add(unit / 2) / unit * unit);
-        match self.0.binary_search_by_key(&rounded, |(took, _)| *took) {
-            Ok(index) => self.0[index].1 = self.0[index].1.saturating_add(count),
-            Err(index) => self.0.insert(index, (rounded, count)),
+        match self
+            .buckets
+            .binary_search_by_key(&rounded, |bucket| bucket.took)
+        {
+            Ok(index) => {
+                let bucket = &mut self.buckets[index];
+                bucket.count = bucket.count.saturating_add(count);
+            }
+            Err(index) => self.buckets.insert(
+                index,
+                LatencyBucket {
+                    took: rounded,
+                    count,
+                },
+            ),
         }
     }
 
     /// Returns each duration with its number of operations, the shortest first.
-    pub fn buckets(&self) -> &[(SimDuration, u64)] {
-        &self.0
+    pub fn buckets(&self) -> &[LatencyBucket] {
+        &self.buckets
     }
 
     /// The sum of all durations.
     pub fn total(&self) -> SimDuration {
         let times = self
-            .0
+            .buckets
             .iter()
-            .map(|(took, count)| took.as_nanos().saturating_mul(*count));
+            .map(|bucket| bucket.took.as_nanos().saturating_mul(bucket.count));
         SimDuration(times.fold(0, u64::saturating_add))
     }
 
     /// Returns the longest duration, or zero if the histogram is empty.
     pub fn slowest(&self) -> SimDuration {
-        self.0.last().map_or(SimDuration::ZERO, |(took, _)| *took)
+        self.buckets
+            .last()
+            .map_or(SimDuration::ZERO, |bucket| bucket.took)
     }
 }
 

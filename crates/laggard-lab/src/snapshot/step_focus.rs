@@ -17,12 +17,21 @@ pub struct StepFocus {
     /// The key to show, or `None` to keep the current one.
     pub key: Option<KeyId>,
     /// The client of the step's operation, and the replica that it contacts.
-    pub endpoints: Option<(ClientId, NodeId)>,
+    pub endpoints: Option<Endpoints>,
     /// A change of the preset whose run is shown beside the main run.
     pub comparison: Option<PresetChange>,
     /// The drawing that this step or an earlier one has asked for. A step about a consistency model
     /// shows the operations, unless it asks for another drawing itself.
     pub drawing: Drawing,
+}
+
+/// The two ends of an operation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Endpoints {
+    /// The client that asks.
+    pub client: ClientId,
+    /// The replica that it contacts.
+    pub node: NodeId,
 }
 
 impl StepFocus {
@@ -54,7 +63,10 @@ impl StepFocus {
             key: asked_key(script, step)
                 .or_else(|| named_key(this))
                 .or(request.map(|request| request.key)),
-            endpoints: endpoints.map(|request| (request.client, request.node)),
+            endpoints: endpoints.map(|request| Endpoints {
+                client: request.client,
+                node: request.node,
+            }),
             comparison: comparison_at(script, step),
             drawing: drawing.unwrap_or_default(),
         }

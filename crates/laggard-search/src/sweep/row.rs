@@ -6,7 +6,7 @@
 
 use std::fmt::Write as _;
 
-use laggard_explain::statistics::{LatencyHistogram, RunCount, RunFigures};
+use laggard_explain::statistics::{LatencyBucket, LatencyHistogram, RunCount, RunFigures};
 use laggard_sim::{Seed, SimDuration};
 use laggard_support::text::csv_row;
 use serde_json::Value;
@@ -155,7 +155,7 @@ impl RowFormat {
 
         self.begin_field(text, all);
         text.push('"');
-        for (index, (took, count)) in latencies.buckets().iter().enumerate() {
+        for (index, LatencyBucket { took, count }) in latencies.buckets().iter().enumerate() {
             if index > 0 {
                 text.push(' ');
             }
