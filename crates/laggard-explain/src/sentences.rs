@@ -59,7 +59,8 @@ pub use partitions::{partition_name, partition_text};
 pub use sql::{fault_text, stranded_text};
 pub(crate) use sql::{monitoring_text, standby_lines};
 pub use text::{
-    Detail, guarantee_text, list_text, short_duration, split_version_name, values_text,
+    Detail, guarantee_text, list_text, short_duration, short_duration_range, split_version_name,
+    values_text,
 };
 pub(crate) use write_order::{rollback_source_text, write_order_text};
 pub use write_words::{

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use laggard_explain::sentences::short_duration;
+use laggard_explain::sentences::short_duration_range;
 use laggard_lab::Snapshot;
 use laggard_sim::{SimDuration, net::LatencyDistribution};
 
@@ -41,14 +41,6 @@ impl LatencyRange {
 /// Writes `2–3 s`, `50 ms–2 s`, or one duration if both look the same.
 impl fmt::Display for LatencyRange {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let from = short_duration(self.fastest);
-        let to = short_duration(self.slowest);
-        match (from.split_once(' '), to.split_once(' ')) {
-            _ if from == to => out.write_str(&to),
-            (Some((number, unit)), Some((_, other_unit))) if unit == other_unit => {
-                write!(out, "{number}–{to}")
-            }
-            _ => write!(out, "{from}–{to}"),
-        }
+        out.write_str(&short_duration_range(self.fastest, self.slowest))
     }
 }

@@ -96,8 +96,13 @@ impl RangedFigure {
         if low == high {
             low
         } else {
-            format!("{}..{high}", low.trim_end_matches('%'))
+            format!("{low}..{high}")
         }
+    }
+
+    /// Formats a range of shares, with one percent sign at its end.
+    fn percent_range(self) -> String {
+        format!("{}%", self.range(percent_number))
     }
 }
 
@@ -220,7 +225,7 @@ impl StalenessReport {
             let fresh = RangedFigure::fresh(&self.readings, *wait);
             let mut row = vec![wait.to_string(), percent(fresh.value)];
             if is_ranged {
-                row.push(fresh.range(percent));
+                row.push(fresh.percent_range());
             }
             if let Some(counts) = self.simulated.get(index) {
                 row.push(simulated_share(counts).map_or_else(|| "-".into(), percent));
@@ -278,7 +283,7 @@ impl StalenessReport {
             rows.push(vec![
                 row.sizes.read.to_string(),
                 row.sizes.write.to_string(),
-                RangedFigure::fresh(&row.readings, SimDuration::ZERO).range(percent),
+                RangedFigure::fresh(&row.readings, SimDuration::ZERO).percent_range(),
                 times.fresh_after.range(duration),
                 times.read_median.range(duration),
                 times.read_tail.range(duration),
@@ -347,13 +352,18 @@ fn simulated_share(counts: &ProbeCounts) -> Option<f64> {
 
 /// Formats a share with more digits near 100%, and without ever rounding it to 0% or 100%.
 fn percent(share: f64) -> String {
+    format!("{}%", percent_number(share))
+}
+
+/// Formats a share like [`percent`], without the sign.
+fn percent_number(share: f64) -> String {
     match share {
-        ..=0.0 => "0%".into(),
-        1.0.. => "100%".into(),
-        ..0.001 => "<0.1%".into(),
-        ..0.99 => format!("{:.1}%", share * 100.0),
-        ..0.9999 => format!("{:.2}%", share * 100.0),
-        _ => ">99.99%".into(),
+        ..=0.0 => "0".into(),
+        1.0.. => "100".into(),
+        ..0.001 => "<0.1".into(),
+        ..0.99 => format!("{:.1}", share * 100.0),
+        ..0.9999 => format!("{:.2}", share * 100.0),
+        _ => ">99.99".into(),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Words that several sentences share.
 
-use std::fmt::Display;
+use std::fmt::{self, Display};
 
 use laggard_sim::{
     DisplayNames, KeyId, SimDuration,
@@ -131,23 +131,55 @@ pub(super) fn join_or_nothing(
 
 /// Returns a duration as the screen shows it, rounded to the last figure: `2.2 s`, `350 ms`.
 pub fn short_duration(duration: SimDuration) -> String {
-    const MILLISECOND: u64 = 1_000_000;
-    const SECOND: u64 = 1_000 * MILLISECOND;
-    const MINUTE: u64 = 60 * SECOND;
-    const HOUR: u64 = 60 * MINUTE;
-    let nanos = duration.as_nanos();
-    let (unit, name) = match nanos {
-        0 => return "0 s".to_owned(),
-        _ if nanos < MILLISECOND / 10 => (1_000, "µs"),
-        _ if nanos < SECOND - MILLISECOND / 2 => (MILLISECOND, "ms"),
-        _ if nanos < 10 * MINUTE => (SECOND, "s"),
-        _ if nanos < 2 * HOUR => (MINUTE, "min"),
-        _ => (HOUR, "h"),
-    };
-    let tenths = nanos.saturating_add(unit / 20) / (unit / 10);
-    if tenths >= 1_000 || tenths.is_multiple_of(10) {
-        format!("{} {name}", (tenths + 5) / 10)
+    RoundedDuration::of(duration).to_string()
+}
+
+/// Returns two durations as a range. A unit that they share is written once: `20–80 ms`.
+pub fn short_duration_range(from: SimDuration, to: SimDuration) -> String {
+    let (from, to) = (RoundedDuration::of(from), RoundedDuration::of(to));
+    if from == to {
+        to.to_string()
+    } else if from.unit == to.unit {
+        format!("{}–{to}", from.number)
     } else {
-        format!("{}.{} {name}", tenths / 10, tenths % 10)
+        format!("{from}–{to}")
+    }
+}
+
+/// A duration in the unit that suits it.
+#[derive(PartialEq, Eq)]
+struct RoundedDuration {
+    number: String,
+    unit: &'static str,
+}
+
+impl Display for RoundedDuration {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{} {}", self.number, self.unit)
+    }
+}
+
+impl RoundedDuration {
+    fn of(duration: SimDuration) -> Self {
+        const MILLISECOND: u64 = 1_000_000;
+        const SECOND: u64 = 1_000 * MILLISECOND;
+        const MINUTE: u64 = 60 * SECOND;
+        const HOUR: u64 = 60 * MINUTE;
+        let nanos = duration.as_nanos();
+        let (unit, name) = match nanos {
+            0 => (SECOND, "s"),
+            _ if nanos < MILLISECOND / 10 => (1_000, "µs"),
+            _ if nanos < SECOND - MILLISECOND / 2 => (MILLISECOND, "ms"),
+            _ if nanos < 10 * MINUTE => (SECOND, "s"),
+            _ if nanos < 2 * HOUR => (MINUTE, "min"),
+            _ => (HOUR, "h"),
+        };
+        let tenths = nanos.saturating_add(unit / 20) / (unit / 10);
+        let number = if tenths >= 1_000 || tenths.is_multiple_of(10) {
+            ((tenths + 5) / 10).to_string()
+        } else {
+            format!("{}.{}", tenths / 10, tenths % 10)
+        };
+        Self { number, unit: name }
     }
 }
