@@ -101,7 +101,7 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
 }
 
 fn play_by_lines(mut session: GameSession, mut file: ProgressFile) -> CliResult {
-    print(&game::page_text(&session.page(), 0));
+    print(&game::page_text(&session.page(), Some(0)));
     answer_lines(move |line| {
         game::on_line(&mut session, &mut file, line).map_continue(|text| print(&text))
     })

@@ -102,7 +102,7 @@ impl StatefulWidget for PageWidget<'_> {
 
         self.render_header(header, buffer);
         drawn.hidden_lines = text.len().saturating_sub(areas.text.height.into());
-        let first_line = cells(self.game.scroll.min(drawn.hidden_lines));
+        let first_line = cells(self.game.scroll.first_line(drawn.hidden_lines));
         Paragraph::new(text)
             .scroll((first_line, 0))
             .render(areas.text, buffer);

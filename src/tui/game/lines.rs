@@ -28,14 +28,16 @@ impl Shortcut {
     }
 }
 
-/// Returns the page as text, without the first `known` lines of its log.
-pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
+/// Returns the page as text, with its log from the line `log_from` on, or without its log.
+pub fn page_text(page: &GamePage<'_>, log_from: Option<usize>) -> String {
     let heading = format!("{} {}", with_full_stop(&page.title), page.status);
     let mut lines = vec![heading.trim_end().to_owned()];
     lines.extend(page.text.iter().map(|(_, text)| text.clone()));
     if let Some(timeline) = page.timeline() {
-        let log = page.log().into_iter().skip(known);
-        lines.extend(log.map(|line| format!("{} {}", line.position.time, line.text)));
+        if let Some(first) = log_from {
+            let log = page.log().into_iter().skip(first);
+            lines.extend(log.map(|line| format!("{} {}", line.position.time, line.text)));
+        }
         lines.extend(replica_lines(timeline));
     }
     lines.extend(page.outcome.iter().map(|(_, text)| text.clone()));
@@ -94,14 +96,14 @@ pub fn on_line(
         ));
     };
 
-    // The number of lines of the log that the player has already read.
-    let known = match choice {
-        GameChoice::Pass | GameChoice::Move(_) | GameChoice::FinishStory => page.log().len(),
-        GameChoice::Begin | GameChoice::Fix(_) => 0,
-        _ => usize::MAX,
+    // The first line of the log that the player has not read. Other choices add no lines.
+    let log_from = match choice {
+        GameChoice::Pass | GameChoice::Move(_) | GameChoice::FinishStory => Some(page.log().len()),
+        GameChoice::Begin | GameChoice::Fix(_) => Some(0),
+        _ => None,
     };
     session.choose(choice);
-    let text = page_text(&session.page(), known);
+    let text = page_text(&session.page(), log_from);
     ControlFlow::Continue(match file.save(&session.progress) {
         Ok(_) => text,
         Err(warning) => format!("{warning}\n{text}"),

@@ -18,6 +18,23 @@ use crate::tui::state::{ColourAssignment, Motion};
 /// One step of scrolling moves the text by this many lines.
 const SCROLL_LINES: usize = 3;
 
+/// How far a long text or the log is scrolled.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Scroll {
+    ToLine(usize),
+    ToEnd,
+}
+
+impl Scroll {
+    /// Returns the first visible line of a text of which `hidden_lines` do not fit.
+    pub(super) fn first_line(self, hidden_lines: usize) -> usize {
+        match self {
+            Self::ToLine(line) => line.min(hidden_lines),
+            Self::ToEnd => hidden_lines,
+        }
+    }
+}
+
 #[derive(Debug)]
 pub struct GameScreen {
     pub(super) session: GameSession,
@@ -31,9 +48,7 @@ pub struct GameScreen {
     selected: Option<usize>,
     /// The number that the last key has typed, if it was a digit.
     typed: Option<usize>,
-    /// The first visible line of a long text or of the log. It may be greater than the index of the
-    /// last line.
-    pub(super) scroll: usize,
+    pub(super) scroll: Scroll,
     /// True while the whole log is shown in place of the picture.
     pub(super) shows_log: bool,
     animation: Option<StoryAnimation>,
@@ -81,7 +96,7 @@ impl GameScreen {
             class,
             selected: None,
             typed: None,
-            scroll: 0,
+            scroll: Scroll::ToLine(0),
             shows_log: false,
             animation: None,
             snapshots: SnapshotSeries::default(),
@@ -183,7 +198,7 @@ impl GameScreen {
             self.snapshots = SnapshotSeries::default();
         }
         self.selected = None;
-        self.scroll = 0;
+        self.scroll = Scroll::ToLine(0);
         self.shows_log = false;
         self.take_snapshot();
         if !self.is_animating() {
@@ -280,17 +295,21 @@ impl GameScreen {
     /// Opens the log at its end, or closes it.
     fn toggle_log(&mut self) {
         self.shows_log = !self.shows_log;
-        self.scroll = if self.shows_log { usize::MAX } else { 0 };
+        self.scroll = if self.shows_log {
+            Scroll::ToEnd
+        } else {
+            Scroll::ToLine(0)
+        };
     }
 
     fn scroll_back(&mut self) {
-        let first_line = self.scroll.min(self.drawn.hidden_lines);
-        self.scroll = first_line.saturating_sub(SCROLL_LINES);
+        let first_line = self.scroll.first_line(self.drawn.hidden_lines);
+        self.scroll = Scroll::ToLine(first_line.saturating_sub(SCROLL_LINES));
     }
 
     fn scroll_on(&mut self) {
-        let first_line = self.scroll.saturating_add(SCROLL_LINES);
-        self.scroll = first_line.min(self.drawn.hidden_lines);
+        let first_line = self.scroll.first_line(self.drawn.hidden_lines) + SCROLL_LINES;
+        self.scroll = Scroll::ToLine(first_line.min(self.drawn.hidden_lines));
     }
 
     /// Opens or closes the page on which phones join, or shows the next address on it. Returns true

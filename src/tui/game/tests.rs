@@ -90,7 +90,7 @@ fn assert_fits(screen: &mut GameScreen) {
         assert!(shown.contains(&without_blanks(text)), "{text}\n{frame}");
     }
     for end_marks in ["?.", "!.", ".."] {
-        assert!(!page_text(&page, 0).contains(end_marks), "{frame}");
+        assert!(!page_text(&page, Some(0)).contains(end_marks), "{frame}");
     }
     if let Some(timeline) = page.timeline() {
         let replicas = &timeline.simulation().scenario().replicas;
@@ -236,7 +236,7 @@ fn a_wrong_fix_says_why_it_fails_on_the_screen_and_in_lines() {
     screen.choose(GameChoice::Fix(0));
     let why =
         "had \"paid\" when Ann got the OK, but it was lost: the primary main came back without it";
-    let text = page_text(&screen.session.page(), 0);
+    let text = page_text(&screen.session.page(), Some(0));
     assert!(text.contains(why), "{text}");
     let frame = frame(&mut screen, 80, 24);
     assert!(

@@ -297,7 +297,7 @@ impl RealPair<'_> {
         let forms = [styles.chip(colour, &text), unfilled].map(Line::from);
         let lag = stream.lag.unwrap_or_default().as_millis().max(1);
         let progress = age.as_millis().min(lag) * u128::from(WHOLE_WAY) / lag;
-        let limit = wall.map_or(usize::MAX, |x| route.cells_before(x));
+        let limit = wall.map(|x| route.cells_before(x));
         surface.put_traveller(
             route,
             &forms,

@@ -335,8 +335,10 @@ fn lanes(snapshot: &Snapshot, bars: &[Bar<'_>]) -> Vec<Lane> {
     let mut lanes: Vec<Lane> = Vec::new();
     for (index, bar) in bars.iter().enumerate() {
         let client = bar.operation.client;
-        let precedes =
-            |other: &usize| bars[*other].operation.client == client && bars[*other].end < bar.start;
+        let precedes = |other: &usize| {
+            bars[*other].operation.client == client
+                && bars[*other].end.is_some_and(|end| end < bar.start)
+        };
         match lanes.iter_mut().find(|lane| lane.bars.iter().all(precedes)) {
             Some(lane) => lane.bars.push(index),
             None => lanes.push(Lane {

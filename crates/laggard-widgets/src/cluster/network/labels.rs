@@ -80,7 +80,7 @@ pub(super) fn draw_usual_latency(wire: &Wire<'_>, styles: Styles<'_>, surface: &
     };
     let text = styles.span(format!(" {latency} "), ColourRole::Dim);
     let aim = Aim {
-        reach: 0,
+        reach: Some(0),
         ..Aim::near(wire.route.place_for_label())
     };
     surface.put_along(&wire.route, &text.into(), aim);

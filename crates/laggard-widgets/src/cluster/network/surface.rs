@@ -117,8 +117,10 @@ impl<'a> Surface<'a> {
     ) -> Option<Rect> {
         let width = cells(text.width());
         let fill = fill_of(text);
-        let limit = limit.min(route.track.len());
-        for distance in 0..=reach.min(route.track.len()) {
+        let length = route.track.len();
+        let limit = limit.map_or(length, |limit| limit.min(length));
+        let reach = reach.map_or(length, |reach| reach.min(length));
+        for distance in 0..=reach {
             let indices = [target.checked_sub(distance), Some(target + distance)];
             for index in indices.into_iter().flatten().filter(|index| *index < limit) {
                 if let Some(spot) = route.spot(index, width)
@@ -166,7 +168,7 @@ impl<'a> Surface<'a> {
         route: &Route,
         forms: &[Line<'_>],
         progress: u16,
-        limit: usize,
+        limit: Option<usize>,
     ) -> Option<Rect> {
         for (number, form) in (1..).zip(forms) {
             let Some((first, last)) = self.way_of(route, form) else {
@@ -174,13 +176,10 @@ impl<'a> Surface<'a> {
             };
             let covered = (last - first) * usize::from(progress) / usize::from(WHOLE_WAY);
             let is_last = number == forms.len();
+            let reached = first + covered;
             let aim = Aim {
-                target: (first + covered).min(limit.saturating_sub(1)),
-                reach: if is_last {
-                    usize::MAX
-                } else {
-                    form.width() + PUSH
-                },
+                target: limit.map_or(reached, |limit| reached.min(limit.saturating_sub(1))),
+                reach: (!is_last).then(|| form.width() + PUSH),
                 limit,
             };
             if let Some(spot) = self.put_along(route, form, aim) {
@@ -277,8 +276,10 @@ impl<'a> Surface<'a> {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Aim {
     pub(super) target: usize,
-    pub(super) reach: usize,
-    pub(super) limit: usize,
+    /// The greatest distance from `target`, if there is one.
+    pub(super) reach: Option<usize>,
+    /// The cell before which the text must stay, if there is one.
+    pub(super) limit: Option<usize>,
 }
 
 impl Aim {
@@ -286,8 +287,8 @@ impl Aim {
     pub(super) fn near(target: usize) -> Self {
         Self {
             target,
-            reach: usize::MAX,
-            limit: usize::MAX,
+            reach: None,
+            limit: None,
         }
     }
 }

@@ -119,7 +119,10 @@ impl Traffic<'_, '_> {
 
         let forms = self.forms(chip, route);
         let progress = chip.covered(WHOLE_WAY, now);
-        let Some(spot) = self.surface.put_traveller(route, &forms, progress, limit) else {
+        let Some(spot) = self
+            .surface
+            .put_traveller(route, &forms, progress, Some(limit))
+        else {
             return;
         };
         self.layout.chips.push((message.id, spot));
@@ -230,8 +233,8 @@ impl Traffic<'_, '_> {
             // A short reach lets the drops on one wire share a mark.
             let aim = Aim {
                 target: limit.saturating_sub(1),
-                reach: form.width() / 2 + 2,
-                limit,
+                reach: Some(form.width() / 2 + 2),
+                limit: Some(limit),
             };
             if self.surface.put_along(&route, form, aim).is_some() {
                 return;

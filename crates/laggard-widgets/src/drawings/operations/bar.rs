@@ -40,8 +40,8 @@ pub(super) struct Bar<'a> {
     pub(super) operation: &'a RunOperation,
     /// The bar begins just before the point of the history with this number.
     pub(super) start: u64,
-    /// The number of the point of the answer. An open bar ends after all points.
-    pub(super) end: u64,
+    /// The number of the point of the answer. An open bar has none.
+    pub(super) end: Option<u64>,
     /// The value that decides the colour. It is empty for a grey bar.
     colour: String,
     text: String,
@@ -113,7 +113,7 @@ impl<'a> Bar<'a> {
         Self {
             operation,
             start: operation.start_among(shown),
-            end: operation.returned.map_or(u64::MAX, |point| point.order),
+            end: operation.returned.map(|point| point.order),
             colour: if is_refused { String::new() } else { value },
             text,
             caption,

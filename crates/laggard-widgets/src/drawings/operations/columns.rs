@@ -21,8 +21,8 @@ pub(super) struct Columns {
 
 /// The first or the last column of a bar.
 struct Edge {
-    /// The number of its point in the history.
-    order: u64,
+    /// The number of its point in the history. The end of an open bar has none.
+    order: Option<u64>,
     is_end: bool,
     bar: usize,
     time: SimTime,
@@ -68,7 +68,7 @@ fn edges(bars: &[Bar<'_>], now: SimTime) -> Vec<Edge> {
     let mut edges = Vec::new();
     for (index, bar) in bars.iter().enumerate() {
         let request = Edge {
-            order: bar.start,
+            order: Some(bar.start),
             is_end: false,
             bar: index,
             time: bar.operation.invoked.time(),
@@ -82,7 +82,8 @@ fn edges(bars: &[Bar<'_>], now: SimTime) -> Vec<Edge> {
         };
         edges.extend([request, answer]);
     }
-    edges.shared_sort_by_key(|edge| (edge.order, edge.is_end));
+    // An open bar ends after all points.
+    edges.shared_sort_by_key(|edge| (edge.order.is_none(), edge.order, edge.is_end));
     edges
 }
 
@@ -96,7 +97,10 @@ fn pack(edges: &mut [Edge], bars: &[Bar<'_>], lanes: &[Lane]) -> usize {
         let bar = &bars[edge.bar];
         if edge.is_end {
             edge.column = next.max(starts[edge.bar] + bar.body_width() - 1);
-            if neighbours().any(|pair| pair[0] == edge.bar && bars[pair[1]].start == bar.end + 1) {
+            let next_point = bar.end.map(|end| end + 1);
+            if neighbours()
+                .any(|pair| pair[0] == edge.bar && Some(bars[pair[1]].start) == next_point)
+            {
                 // The next request follows at once, so the room below the caption would stay empty.
                 let caption_end = starts[edge.bar] + bar.caption_width();
                 edge.column = edge.column.max(caption_end.saturating_sub(1));
