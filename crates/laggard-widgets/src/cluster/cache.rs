@@ -36,7 +36,7 @@ use super::{
     MAX_OWNER_CARDS,
     band::split_top,
     canvas::first_fitting,
-    card::{Card, CardName, Face, draw_cards},
+    card::{Card, CardName, CardVersion, Face, draw_cards},
     clients::operation_line,
     draw_scene,
     network::NetworkLayout,
@@ -305,7 +305,7 @@ impl<'a> CacheAndStore<'a> {
         let Some(entry) = snapshot.cache_entry(view.key()) else {
             return Card {
                 face: Face::Absent("empty"),
-                version: vec!["no entry".to_owned()],
+                version: CardVersion::NoEntry,
                 note: self.removal().map(str::to_owned).into_iter().collect(),
                 ..Card::default()
             };

@@ -1,7 +1,5 @@
 //! One replica as a block in the colour of its value, with its version in the footer.
 
-use std::fmt::Display;
-
 use laggard_support::text::clip;
 use laggard_term::{
     paint::{cells, wrap_words},
@@ -39,8 +37,7 @@ pub(super) struct Card {
     /// The full text of the value, which decides the colour. Empty for a grey card.
     pub(super) colour: String,
     pub(super) face: Face,
-    /// The forms of the version, the longest first.
-    pub(super) version: Vec<String>,
+    pub(super) version: CardVersion,
     /// The forms of a note beside the version, the longest first.
     pub(super) note: Vec<String>,
     /// Rows above the footer, such as a waiting hint. Each has its forms, the longest first.
@@ -48,6 +45,49 @@ pub(super) struct Card {
     pub(super) is_crashed: bool,
     /// Why the replica answers no reads of this key although it may hold it.
     pub(super) standing: Option<Standing>,
+}
+
+/// What the footer of a card says about the version.
+#[derive(Debug, Clone, Default)]
+pub(super) enum CardVersion {
+    #[default]
+    Unstated,
+    /// The replica has no version of the key.
+    Missing,
+    /// The cache has no entry for the key.
+    NoEntry,
+    Number(u64),
+    /// How many updates of a counter or a set the replica has.
+    Updates {
+        seen: usize,
+        total: usize,
+    },
+    /// The name of the key and the short form of the version.
+    WithKey(String),
+}
+
+impl CardVersion {
+    /// Returns the forms of the version, the longest first.
+    fn forms(&self) -> Vec<String> {
+        match self {
+            Self::Unstated => Vec::new(),
+            Self::Missing => vec!["no version".to_owned(), "-".to_owned()],
+            Self::NoEntry => vec!["no entry".to_owned()],
+            Self::Number(number) => vec![format!("version {number}"), format!("v{number}")],
+            Self::Updates { seen, total } => {
+                let noun = if *total == 1 { "update" } else { "updates" };
+                vec![
+                    format!("has {seen} of {total} {noun}"),
+                    format!("{seen}/{total}"),
+                ]
+            }
+            Self::WithKey(text) => vec![text.clone()],
+        }
+    }
+
+    pub(super) fn shortest_form(&self) -> Option<String> {
+        self.forms().pop()
+    }
 }
 
 /// The relation to a key of a replica that answers no reads of it. Its card is a grey outline.
@@ -133,8 +173,10 @@ impl Card {
                 sibling.version = format!("{key} {}", sibling.version);
             }
         }
-        let version = self.short_version().trim_start_matches('-');
-        self.version = vec![format!("{key} {version}").trim_end().to_owned()];
+        self.version = CardVersion::WithKey(match self.version {
+            CardVersion::Unstated | CardVersion::Missing => key.trim_end().to_owned(),
+            _ => format!("{key} {}", self.short_version()),
+        });
         self
     }
 
@@ -165,8 +207,8 @@ impl Card {
         }
     }
 
-    fn short_version(&self) -> &str {
-        self.version.last().map_or("", String::as_str)
+    fn short_version(&self) -> String {
+        self.version.shortest_form().unwrap_or_default()
     }
 }
 
@@ -175,11 +217,6 @@ fn joined<'a>(texts: impl Iterator<Item = &'a String>, separator: &str) -> Strin
         .map(String::as_str)
         .collect::<Vec<_>>()
         .join(separator)
-}
-
-/// Returns the forms of a version for a card's footer.
-pub(super) fn version_forms(number: impl Display) -> Vec<String> {
-    vec![format!("version {number}"), format!("v{number}")]
 }
 
 /// Draws each card in its area, all with letters of one size. That size also suits `words`, which
@@ -361,7 +398,7 @@ impl CardWidget<'_> {
         }
         let inner = area.inner(Margin::new(1, 0));
         let room = usize::from(inner.width);
-        let forms = &self.card.version;
+        let forms = self.card.version.forms();
         // A narrow card skips the longest form, unless that is the only one.
         let candidates = match &forms[..] {
             [_, shorter @ ..] if area.width < WIDE_CARD && !shorter.is_empty() => shorter,
@@ -406,7 +443,7 @@ impl CardWidget<'_> {
     fn render_one_row(&self, area: Rect, buffer: &mut Buffer) {
         let row = LabelledRow {
             text: &self.card.summary(),
-            version: self.card.short_version(),
+            version: &self.card.short_version(),
             style: self.fill(),
             is_filled: self.is_filled(),
         };
@@ -506,7 +543,7 @@ impl CardWidget<'_> {
         let version = if has_version {
             self.card.short_version()
         } else {
-            ""
+            String::new()
         };
         let padding = if version.is_empty() { 2 } else { 3 };
         let room = usize::from(width).saturating_sub(version.width() + padding);

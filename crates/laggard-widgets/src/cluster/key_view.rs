@@ -12,7 +12,7 @@ use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
 
 use super::{
-    card::{Card, Face, SetChange, SetElement, Sibling, Standing, version_forms},
+    card::{Card, CardVersion, Face, SetChange, SetElement, Sibling, Standing},
     labels::ValueLabels,
 };
 use crate::{absence::absence_word, members::waits_for_copy};
@@ -154,7 +154,7 @@ impl KeyView {
         match held.versions() {
             [] => Card {
                 face: Face::Absent("nothing"),
-                version: vec!["no version".to_owned(), "-".to_owned()],
+                version: CardVersion::Missing,
                 ..Card::default()
             },
             [version] => Card {
@@ -164,7 +164,7 @@ impl KeyView {
                 } else {
                     self.face(&version.value)
                 },
-                version: version_forms(version.number),
+                version: CardVersion::Number(version.number.into()),
                 ..Card::default()
             },
             versions => {
@@ -203,19 +203,15 @@ impl KeyView {
         let missing = records().filter(|record| !state.seen().covers(record.version.dot));
         let total = self.update_count();
         let seen = total.saturating_sub(missing.count());
-        let noun = if total == 1 { "update" } else { "updates" };
         let value = &state.as_version().value;
         let face = match value {
             Value::Set(elements) => Face::Set(self.set_elements(elements, state)),
             _ => self.face(value),
         };
         let version = if total == 0 {
-            version_forms(1)
+            CardVersion::Number(1)
         } else {
-            vec![
-                format!("has {seen} of {total} {noun}"),
-                format!("{seen}/{total}"),
-            ]
+            CardVersion::Updates { seen, total }
         };
         Card {
             colour: colour_of(value),

@@ -68,7 +68,8 @@ fn draw_band(key: &str, card: &Card, area: Rect, buffer: &mut Buffer) {
     let free = area.width.saturating_sub(cells(line.width() + 1));
     line.render(area, buffer);
 
-    let notes = card.note.iter().chain(card.version.last());
+    let version = card.version.shortest_form();
+    let notes = card.note.iter().chain(&version);
     if let Some(note) = first_fitting(notes.map(|note| Line::raw(note.as_str())), free) {
         note.right_aligned().render(area, buffer);
     }

@@ -19,7 +19,7 @@ use ratatui::{
 
 use super::{
     canvas::{Canvas, first_fitting, middle},
-    card::{Card, CardName, Face, draw_cards, version_forms},
+    card::{Card, CardName, CardVersion, Face, draw_cards},
     logs::log_strip::{Entry, EntryContent, LogStrip},
     network::{
         route::Route,
@@ -326,7 +326,7 @@ fn card(server: &RealServer<'_>) -> Card {
     Card {
         colour: server.value.unwrap_or_default().to_owned(),
         face,
-        version: version_forms(server.version),
+        version: CardVersion::Number(server.version),
         ..Card::default()
     }
 }
