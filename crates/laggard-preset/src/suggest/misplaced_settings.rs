@@ -83,7 +83,7 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["put", "update", "w"], &["write"]),
     (&["get", "r"], &["read"]),
     (
-        &["disconnect", "split", "separate", "netsplit"],
+        &["cut", "disconnect", "split", "separate", "netsplit"],
         &["partition"],
     ),
     (&["reconnect", "join_again", "connect"], &["heal"]),
