@@ -1,6 +1,6 @@
 //! Exports runs for other programs. An export plays the script to its end and writes the whole
 //! history as text, so it holds the whole run in memory. The same preset and seed give the same
-//! bytes.
+//! bytes. Only [`run_lines`] writes a run line by line while it plays.
 //!
 //! ```text
 //! shiviz   every event with a vector clock, for ShiViz
