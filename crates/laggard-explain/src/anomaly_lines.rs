@@ -4,7 +4,7 @@ use laggard_run::{
     Timeline,
     check::{Anomaly, AnomalyKind},
 };
-use laggard_sim::{KeyId, NodeId, WriteId, action::SessionGuarantee};
+use laggard_sim::{KeyId, NodeId, Phrase, WriteId, action::SessionGuarantee, phrase};
 
 use crate::{
     cause::{Cause, version_of},
@@ -31,18 +31,23 @@ fn anomaly_line(timeline: &Timeline, anomaly: &Anomaly, detail: Detail) -> Event
     let evidence = anomaly
         .evidence
         .last()
-        .map_or("", |evidence| &*evidence.text);
-    let text = match detail {
-        Detail::Brief => brief_text(timeline, anomaly).unwrap_or_else(|| evidence.to_owned()),
+        .map_or_else(Phrase::default, |evidence| Phrase {
+            text: evidence.text.clone(),
+            writes: evidence.writes.clone(),
+        });
+    let description = match detail {
+        Detail::Brief => brief_text(timeline, anomaly).map_or(evidence, Phrase::from),
         Detail::Full if anomaly.kind == AnomalyKind::LostWrite => {
-            format!("{evidence} ({})", Cause::summary_of(timeline, anomaly))
+            phrase![evidence, " (", Cause::summary_of(timeline, anomaly), ")"]
         }
-        Detail::Full => evidence.to_owned(),
+        Detail::Full => evidence,
     };
+    let Phrase { text, writes } = phrase![anomaly.kind.name().to_uppercase(), ": ", description];
     EventLine {
         position: anomaly.position,
         category: EventCategory::Anomaly,
-        text: format!("{}: {text}", anomaly.kind.name().to_uppercase()),
+        text,
+        writes,
         cause: None,
         value: None,
         node: Some(anomaly.node),

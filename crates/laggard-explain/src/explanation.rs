@@ -232,7 +232,10 @@ impl Narrator<'_> {
         } else {
             return None;
         };
-        Some(outlived_text(cause, &simulation.names().write(version)))
+        Some(outlived_text(
+            cause,
+            &simulation.names().write(version).text,
+        ))
     }
 
     /// Describes the state of a replica, and then where each write that it misses is now, except

@@ -11,7 +11,8 @@ use laggard_sim::{
         PartitionHealed, PartitionStarted, Purged, Queued, ReadRepeated, Redirected, Rejected,
         Replication, Sent, SessionMoved, Stored,
     },
-    Fact, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition, WriteId,
+    Fact, NodeId, OperationId, OperationOutcome, PartitionId, Phrase, RunPosition, WriteId,
+    WriteMention,
     action::{Command, NodeStatus},
     cache::CacheEventKind,
     data::{CausalOrder, Value},
@@ -35,6 +36,8 @@ pub struct EventLine {
     pub category: EventCategory,
     /// The description of the event.
     pub text: String,
+    /// The writes that `text` names by value and version, from left to right.
+    pub writes: Vec<WriteMention>,
     /// The key press or script line that caused the event.
     pub cause: Option<Arc<str>>,
     /// The value that the event is about, which determines its colour and shape.
@@ -102,8 +105,11 @@ impl Narrator<'_> {
 
     /// Works like [`Self::line`], but says only as much as `detail` asks for.
     pub fn line_with(self, fact: &Fact, detail: Detail) -> Option<EventLine> {
-        self.line_without_text(fact).map(|line| EventLine {
-            text: self.text(fact, detail),
+        let line = self.line_without_text(fact)?;
+        let Phrase { text, writes } = self.sentence(fact, detail);
+        Some(EventLine {
+            text,
+            writes,
             ..line
         })
     }
@@ -116,6 +122,7 @@ impl Narrator<'_> {
             position: fact.position,
             category,
             text: String::new(),
+            writes: Vec::new(),
             cause,
             value,
             node: self.place(&fact.kind),
@@ -125,6 +132,10 @@ impl Narrator<'_> {
 
     /// Describes `fact`, even if the event list does not show it.
     pub fn text(self, fact: &Fact, detail: Detail) -> String {
+        self.sentence(fact, detail).text
+    }
+
+    fn sentence(self, fact: &Fact, detail: Detail) -> Phrase {
         let simulation = self.timeline.simulation();
         let ledger = self.timeline.ledger();
         let op = operation_of(&fact.kind);
@@ -324,7 +335,7 @@ impl Narrator<'_> {
     }
 
     /// Says why a replica kept one of two versions, unless one was simply made on top of the other.
-    fn overwrite_reason(self, event: &EventKind, detail: Detail) -> Option<String> {
+    fn overwrite_reason(self, event: &EventKind, detail: Detail) -> Option<Phrase> {
         let (key, winner, loser) = match *event {
             Stored {
                 key,

@@ -39,6 +39,7 @@ pub mod injected_bug;
 mod members;
 mod names;
 mod network;
+mod phrase;
 mod queries;
 mod queue;
 mod quiet;
@@ -57,6 +58,7 @@ pub use members::{
 };
 pub use names::{DisplayNames, FORGOTTEN_VERSION};
 pub(crate) use network::message::NetworkMessage;
+pub use phrase::{Phrase, WriteMention};
 pub use queue::EventQueue;
 pub use quiet::{IdleMessage, IdleTraffic, IsDispensable};
 pub use simulation::Simulation;

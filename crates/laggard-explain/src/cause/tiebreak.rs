@@ -2,9 +2,10 @@
 
 use laggard_run::{Timeline, check::LossReason};
 use laggard_sim::{
-    ClientId, KeyId, NodeId, RunPosition, SimDuration, WriteId,
+    ClientId, KeyId, NodeId, Phrase, RunPosition, SimDuration, WriteId,
     action::Command,
     data::{CausalOrder, ClockKind, Timestamp},
+    phrase,
 };
 use laggard_support::text::capitalize;
 
@@ -70,13 +71,13 @@ pub(crate) fn overwrite_clause(
     winner: WriteId,
     loser: WriteId,
     detail: Detail,
-) -> String {
+) -> Phrase {
     let run = RunWords::new(timeline, key);
     if run.conflict_rule(key) == ConflictRule::LogOrder {
-        return write_order_text(&run.simulation().settings().protocol).to_owned();
+        return write_order_text(&run.simulation().settings().protocol).into();
     }
     let (Some(winner), Some(loser)) = (&run.write(key, winner), &run.write(key, loser)) else {
-        return "last write wins".to_owned();
+        return "last write wins".into();
     };
     let rivals = Rivals { run, winner, loser };
     match rivals.tiebreak() {
@@ -84,18 +85,19 @@ pub(crate) fn overwrite_clause(
             let name = run
                 .ledger()
                 .version_text(winner.version.id, run.simulation());
-            let later = detail.with_version(&winner.version.value, name);
-            format!("one client wrote both; {later} came later")
+            let value = &winner.version.value;
+            let later = detail.write(value, None, value, name);
+            phrase!["one client wrote both; ", later, " came later"]
         }
-        Tiebreak::EqualStamps if winner.version.value.is_tombstone() => rivals.reason(),
+        Tiebreak::EqualStamps if winner.version.value.is_tombstone() => rivals.reason().into(),
         Tiebreak::EqualStamps if loser.version.descends_from(winner.version) => {
-            "it came later; equal timestamps, so the value decides".to_owned()
+            "it came later; equal timestamps, so the value decides".into()
         }
-        Tiebreak::EqualStamps => "concurrent; equal timestamps, so the value decides".to_owned(),
-        Tiebreak::LaterStamp { .. } => "concurrent, last write wins".to_owned(),
-        Tiebreak::Retry(_) | Tiebreak::Revision(_) => rivals.reason(),
+        Tiebreak::EqualStamps => "concurrent; equal timestamps, so the value decides".into(),
+        Tiebreak::LaterStamp { .. } => "concurrent, last write wins".into(),
+        Tiebreak::Retry(_) | Tiebreak::Revision(_) => rivals.reason().into(),
         Tiebreak::ClientStamp(_) | Tiebreak::WrongClock { .. } | Tiebreak::InheritedStamp(_) => {
-            format!("it came later, but {}", rivals.reason())
+            format!("it came later, but {}", rivals.reason()).into()
         }
     }
 }

@@ -1,10 +1,11 @@
 //! The events and the settings of a cache, as lines of the event list.
 
 use laggard_sim::{
-    DisplayNames, NodeId, SimDuration,
+    DisplayNames, NodeId, Phrase, SimDuration,
     action::MessageFault,
     cache::{CacheChange, CacheEvent, CacheEventKind, CacheMessageKind, FillRule, LoadSource},
     data::KeyState,
+    phrase,
 };
 
 use super::{
@@ -23,12 +24,12 @@ pub(crate) fn cache_message_text(message: CacheMessageKind) -> &'static str {
 
 /// Describes an event of the cache.
 pub fn cache_event_text(event: &CacheEvent, names: &DisplayNames) -> String {
-    cache_line_text(event, Detail::Full, names)
+    cache_line_text(event, Detail::Full, names).text
 }
 
 /// Describes an event of the cache in the given detail.
 #[expect(clippy::too_many_lines, reason = "one arm for each event")]
-pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &DisplayNames) -> String {
+pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &DisplayNames) -> Phrase {
     let client = event
         .client
         .map_or("the watcher", |client| names.client(client));
@@ -48,39 +49,49 @@ pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &Displa
         format!("{} {}", possessive(&subject), cache_message_text(*message))
     };
     match &event.kind {
-        CacheEventKind::Hit(value) => format!("{subject} found {} in the cache", shown(value)),
-        CacheEventKind::Miss { has_lease: false } => format!("{subject} missed {key} in the cache"),
+        CacheEventKind::Hit(value) => phrase![subject, " found ", shown(value), " in the cache"],
+        CacheEventKind::Miss { has_lease: false } => {
+            format!("{subject} missed {key} in the cache").into()
+        }
         CacheEventKind::Miss { has_lease: true } => {
-            format!("{subject} missed {key} in the cache, and got a lease")
+            format!("{subject} missed {key} in the cache, and got a lease").into()
         }
         CacheEventKind::Bypassed => {
             format!("the cached {key} is too old for {owner} session: the read goes to the store")
+                .into()
         }
         CacheEventKind::GaveUp => {
-            format!("{subject} stopped waiting for the cache, and {goes} on to the store")
+            format!("{subject} stopped waiting for the cache, and {goes} on to the store").into()
         }
         CacheEventKind::AwaitsLease => {
             format!("{subject} missed {key} in the cache, and {waits} for another reader's lease")
+                .into()
         }
         CacheEventKind::JoinedLoad => {
             format!("{subject} missed {key} in the cache, and {waits} for another reader's load")
+                .into()
         }
         CacheEventKind::SharedLoad(value) => {
-            format!("{subject} got {} from another reader's load", shown(value))
+            phrase![
+                subject,
+                " got ",
+                shown(value),
+                " from another reader's load"
+            ]
         }
         CacheEventKind::AskedStore { node, is_read } => {
             let verb = if *is_read { "read" } else { "write" };
-            format!("{subject} asked {} to {verb} {key}", names.node(*node))
+            format!("{subject} asked {} to {verb} {key}", names.node(*node)).into()
         }
         CacheEventKind::Loaded { node, value } => {
-            format!("{subject} loaded {} at {}", shown(value), names.node(*node))
+            phrase![subject, " loaded ", shown(value), " at ", names.node(*node)]
         }
         CacheEventKind::Committed { node, .. } => {
-            format!("{subject} committed {key} at {}", names.node(*node))
+            format!("{subject} committed {key} at {}", names.node(*node)).into()
         }
         CacheEventKind::Stored { message, value } => match message {
-            CacheMessageKind::Fill => format!("{subject} filled the cache with {}", shown(value)),
-            _ => format!("{subject} set the cache to {}", shown(value)),
+            CacheMessageKind::Fill => phrase![subject, " filled the cache with ", shown(value)],
+            _ => phrase![subject, " set the cache to ", shown(value)],
         },
         CacheEventKind::Refused { value, rule, .. } => {
             let why = match rule {
@@ -88,7 +99,14 @@ pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &Displa
                 FillRule::IfNewer => "its own version is not older",
                 FillRule::IfAbsent | FillRule::Always => "it has an entry already",
             };
-            format!("the cache refused {} from {client}: {why}", shown(value))
+            phrase![
+                "the cache refused ",
+                shown(value),
+                " from ",
+                client,
+                ": ",
+                why
+            ]
         }
         CacheEventKind::Deleted {
             message,
@@ -101,51 +119,55 @@ pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &Displa
                 ""
             };
             let removed = match value {
-                Some(value) => format!("it held {}", shown(value)),
-                None if *had_lease => "that ended a reader's lease".to_owned(),
-                None => "it had no entry".to_owned(),
+                Some(value) => phrase!["it held ", shown(value)],
+                None if *had_lease => "that ended a reader's lease".into(),
+                None => "it had no entry".into(),
             };
-            format!("{subject} deleted {key} from the cache{again}: {removed}")
+            phrase![
+                format!("{subject} deleted {key} from the cache{again}: "),
+                removed
+            ]
         }
         CacheEventKind::Dropped {
             message,
             client_left: true,
-        } => {
-            format!(
-                "{} of {key} will never arrive: {client} {has} left",
-                whose(message)
-            )
-        }
+        } => format!(
+            "{} of {key} will never arrive: {client} {has} left",
+            whose(message)
+        )
+        .into(),
         CacheEventKind::Dropped { message, .. } => {
-            format!("the user dropped {} of {key}", whose(message))
+            format!("the user dropped {} of {key}", whose(message)).into()
         }
         CacheEventKind::Faulted { message, fault } => {
             let message = format!("{} of {key}", whose(message));
             match fault {
-                MessageFault::Hold => format!("the user holds {message}"),
-                MessageFault::Delay(span) => format!("the user delayed {message} by {span}"),
-                _ => format!("the user delivered {message}"),
+                MessageFault::Hold => format!("the user holds {message}").into(),
+                MessageFault::Delay(span) => format!("the user delayed {message} by {span}").into(),
+                _ => format!("the user delivered {message}").into(),
             }
         }
         CacheEventKind::Expired(value) if value.is_empty() => {
-            format!("the empty entry of {key} expired in the cache")
+            format!("the empty entry of {key} expired in the cache").into()
         }
         CacheEventKind::Evicted(value) if value.is_empty() => {
-            format!("the cache evicted the empty entry of {key}")
+            format!("the cache evicted the empty entry of {key}").into()
         }
-        CacheEventKind::Expired(value) => format!("{} expired in the cache", shown(value)),
-        CacheEventKind::Evicted(value) => format!("the cache evicted {}", shown(value)),
-        CacheEventKind::WentDown => "the cache went down".to_owned(),
-        CacheEventKind::CameBack { is_flushed: true } => "the cache came back empty".to_owned(),
-        CacheEventKind::CameBack { .. } => "the cache came back with its entries".to_owned(),
+        CacheEventKind::Expired(value) => phrase![shown(value), " expired in the cache"],
+        CacheEventKind::Evicted(value) => phrase!["the cache evicted ", shown(value)],
+        CacheEventKind::WentDown => "the cache went down".into(),
+        CacheEventKind::CameBack { is_flushed: true } => "the cache came back empty".into(),
+        CacheEventKind::CameBack { .. } => "the cache came back with its entries".into(),
         CacheEventKind::Unreachable { message } => {
-            format!("{} of {key} failed: the cache is down", opening(message))
+            format!("{} of {key} failed: the cache is down", opening(message)).into()
         }
-        CacheEventKind::FailedOver => "the cache failed over to its replica".to_owned(),
+        CacheEventKind::FailedOver => "the cache failed over to its replica".into(),
         CacheEventKind::Restored(Some(value)) => {
-            format!("the cache's replica still holds {}", shown(value))
+            phrase!["the cache's replica still holds ", shown(value)]
         }
-        CacheEventKind::Restored(None) => format!("the cache's replica has no entry of {key}"),
+        CacheEventKind::Restored(None) => {
+            format!("the cache's replica has no entry of {key}").into()
+        }
     }
 }
 

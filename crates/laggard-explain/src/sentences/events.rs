@@ -11,9 +11,10 @@ use laggard_sim::{
         PartitionHealed, PartitionStarted, Purged, Queued, ReadRepeated, Redirected, Rejected,
         Replication, Sent, SessionMoved, Stored,
     },
-    FORGOTTEN_VERSION, KeyId, NodeId, OperationOutcome, SimDuration, WriteId,
+    FORGOTTEN_VERSION, KeyId, NodeId, OperationOutcome, Phrase, SimDuration, WriteId,
     action::{MessageFault, NodeFault, OperationKind},
     data::{CrdtUpdate, Value, Version, VersionName},
+    phrase,
     protocol::{
         CoordinatorAction::{
             DigestsDiffered, Forwarded, Recognised, Relayed, Repaired, Speculated, StoodIn,
@@ -59,7 +60,7 @@ pub struct EventContext<'a> {
     /// The fact's operation once it has ended.
     pub operation: Option<&'a FinishedOperation>,
     /// Why a replica kept one of two writes, if it dropped one that the other does not build on.
-    pub overwrite: Option<String>,
+    pub overwrite: Option<Phrase>,
     /// True if the fact's key keeps several writes, as a counter, a set or siblings do.
     pub merges_writes: bool,
     /// The fact's partition with its name and its sides.
@@ -73,14 +74,14 @@ pub struct EventContext<'a> {
 impl EventContext<'_> {
     /// Returns the value and name of a write: `jam (v2)`, or `jam (cart:v2)` if the run has several
     /// keys.
-    pub(crate) fn write(&self, write: WriteId) -> String {
+    pub(crate) fn write(&self, write: WriteId) -> Phrase {
         let name = match (self.version)(write) {
             Some(name) => self.names.version(name),
             None => FORGOTTEN_VERSION.to_owned(),
         };
         match (self.value)(write) {
-            Some(value) => self.detail.with_version(value, name),
-            None => name,
+            Some(value) => self.detail.write(&value, None, &value, name),
+            None => name.into(),
         }
     }
 
@@ -93,15 +94,24 @@ impl EventContext<'_> {
     }
 
     /// Returns a write with its key, such as `x=jam (v2)` or `x: +1 (v3)`.
-    fn write_of(&self, key: KeyId, write: WriteId) -> String {
+    fn write_of(&self, key: KeyId, write: WriteId) -> Phrase {
         let key_name = self.names.key(key);
         let number = self.number(write);
-        let text = match (self.value)(write) {
-            Some(update @ Value::Update(_)) => format!("{key_name}: {update}"),
-            Some(value) => self.detail.assignment(key, value, self.names),
-            None => return format!("{number} of {key_name}"),
-        };
-        self.detail.with_version(text, number)
+        match &(self.value)(write) {
+            Some(update @ Value::Update(_)) => phrase![
+                key_name,
+                ": ",
+                self.detail.write(update, None, update, number)
+            ],
+            Some(value) => self.assignment(key, value, number),
+            None => format!("{number} of {key_name}").into(),
+        }
+    }
+
+    /// Returns `x=jam (v2)`.
+    fn assignment(&self, key: KeyId, value: &Value, number: String) -> Phrase {
+        let words = self.detail.assignment(key, value, self.names);
+        self.detail.write(words, Some(key), value, number)
     }
 
     /// Returns the client as the first word of a line.
@@ -128,19 +138,20 @@ impl EventContext<'_> {
 
 /// Describes `event` in one line.
 #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
-pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
+pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> Phrase {
     let names = ctx.names;
     let client = ctx.client();
     let name = |node: &NodeId| names.node(*node);
     let write = |write: &WriteId| ctx.write(*write);
     match event {
         Accepted { node, version, .. } => {
-            format!(
-                "{} {} at {}",
+            phrase![
                 ctx.subject(),
+                " ",
                 write_text(version, ctx),
+                " at ",
                 name(node)
-            )
+            ]
         }
         EventKind::Answered { outcome, .. } => answered_text(outcome, ctx),
         CoordinatorActed {
@@ -150,42 +161,45 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             let key = names.key(*key);
             match effort {
                 Forwarded { to } => {
-                    format!("{node} passed the request for {key} on to {}", name(to))
+                    format!("{node} passed the request for {key} on to {}", name(to)).into()
                 }
-                Relayed { from } => format!("{node} got {key} from {}", name(from)),
-                Recognised { write: earlier } => format!(
-                    "{node} knows the idempotency key of {}, and does not apply it again",
-                    write(earlier)
-                ),
+                Relayed { from } => format!("{node} got {key} from {}", name(from)).into(),
+                Recognised { write: earlier } => phrase![
+                    node,
+                    " knows the idempotency key of ",
+                    write(earlier),
+                    ", and does not apply it again"
+                ],
                 DigestsDiffered => {
-                    format!("{node} got different digests of {key}, and asked for the data")
+                    format!("{node} got different digests of {key}, and asked for the data").into()
                 }
                 Speculated { to } => format!(
                     "{node} waited too long for {key} and asked {} too",
                     name(to)
-                ),
+                )
+                .into(),
                 // The newest write of a merged state need not be the one that the replica lacked.
                 Repaired { to, .. } if ctx.merges_writes => format!(
                     "{node} read {key} and sent the merged writes to {}, which lacked some",
                     name(to)
-                ),
+                )
+                .into(),
                 Repaired { to, write: sent } => {
-                    format!(
-                        "{node} read {key} and sent {} to {}, which lacked it",
+                    phrase![
+                        format!("{node} read {key} and sent "),
                         write(sent),
-                        name(to)
-                    )
+                        format!(" to {}, which lacked it", name(to))
+                    ]
                 }
                 StoodIn {
                     node: by,
                     instead_of,
-                } => {
-                    format!(
-                        "{node} gave {key} to {} instead of {}",
-                        name(by),
-                        name(instead_of)
-                    )
-                }
+                } => format!(
+                    "{node} gave {key} to {} instead of {}",
+                    name(by),
+                    name(instead_of)
+                )
+                .into(),
             }
         }
         Stored {
@@ -194,30 +208,36 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             over: Some((lost, _)),
             ..
         } if ctx.overwrite.is_some() => {
-            let why = ctx.overwrite.as_deref().unwrap_or_default();
-            format!(
-                "{} took {}, dropped {}: {why}",
+            let why = ctx.overwrite.clone().unwrap_or_default();
+            phrase![
                 name(node),
+                " took ",
                 write(kept),
-                write(lost)
-            )
+                ", dropped ",
+                write(lost),
+                ": ",
+                why
+            ]
         }
         Stored {
             node, key, write, ..
-        } => format!("{} has {}", name(node), ctx.write_of(*key, *write)),
+        } => phrase![name(node), " has ", ctx.write_of(*key, *write)],
         Rejected {
             node,
             write: lost,
             winner,
             ..
         } => {
-            let why = ctx.overwrite.as_deref().unwrap_or("the same");
-            format!(
-                "{} kept {}, dropped {}: {why}",
+            let why = ctx.overwrite.clone().unwrap_or_else(|| "the same".into());
+            phrase![
                 name(node),
+                " kept ",
                 write(winner),
-                write(lost)
-            )
+                ", dropped ",
+                write(lost),
+                ": ",
+                why
+            ]
         }
         HeldBack {
             node,
@@ -225,12 +245,13 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             waits_for,
             ..
         } => {
-            format!(
-                "{} waits for {} before it shows {}",
+            phrase![
                 name(node),
+                " waits for ",
                 write(waits_for),
+                " before it shows ",
                 write(held)
-            )
+            ]
         }
         Redirected {
             to,
@@ -239,7 +260,8 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
         } => format!(
             "the driver of {client} sends the request to the primary {}",
             name(to)
-        ),
+        )
+        .into(),
         Redirected {
             from,
             to,
@@ -249,14 +271,14 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             let from = name(from);
             let to = name(to);
             let guarantee = guarantee_text(*guarantee);
-            format!("{from} may not serve {client} ({guarantee}): the request goes to {to}")
+            format!("{from} may not serve {client} ({guarantee}): the request goes to {to}").into()
         }
         Deferred {
             node, guarantee, ..
         } => {
             let node = name(node);
             let guarantee = guarantee_text(*guarantee);
-            format!("{node} may not serve {client} yet ({guarantee}): the request waits")
+            format!("{node} may not serve {client} yet ({guarantee}): the request waits").into()
         }
         ReadRepeated {
             from, to, pause, ..
@@ -269,10 +291,12 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                     "{client} found nothing at {from}: the read goes to the {}",
                     ctx.leader
                 )
+                .into()
             } else {
                 format!(
                     "{client} found nothing at {from} and waited {pause}: the read goes to {to}"
                 )
+                .into()
             }
         }
         EventKind::AttemptFailed { outcome, .. } => {
@@ -281,7 +305,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 _ if outcome.is_refusal() => "was refused",
                 _ => "lost its connection",
             };
-            format!("the write of {client} {error}, and will be sent again")
+            format!("the write of {client} {error}, and will be sent again").into()
         }
         EventKind::WriteRepeated {
             to,
@@ -298,12 +322,13 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 "attempt {attempt} of {client} goes to {}, {key} idempotency key",
                 name(to)
             )
+            .into()
         }
         SessionMoved { client, from, to } => {
             let client = names.client(*client);
             let from = name(from);
             let to = name(to);
-            format!("session of {client}: {from} is down, {to} serves it now")
+            format!("session of {client}: {from} is down, {to} serves it now").into()
         }
         Discarded {
             node,
@@ -315,23 +340,22 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             let node = name(node);
             let gone = write(gone);
             let others = ctx.others;
-            let now = instead.as_ref().map_or_else(|| "nothing".to_owned(), write);
+            let now = instead.as_ref().map_or_else(|| "nothing".into(), write);
+            let reason = format!(": {others} did not have it; now ");
             match why {
                 DiscardReason::Resynced => {
-                    format!("{node} gave up {gone}: {others} did not have it; now {now}")
+                    phrase![node, " gave up ", gone, reason, now]
                 }
                 DiscardReason::RolledBack => {
                     let keeps_file = ctx.names.scenario().system == Some(DatabaseSystem::Mongodb);
                     let whither = if keeps_file { " into a file" } else { "" };
-                    format!(
-                        "{node} rolled back {gone}{whither}: {others} did not have it; now {now}"
-                    )
+                    phrase![node, " rolled back ", gone, whither, reason, now]
                 }
                 DiscardReason::CleanedUp => {
-                    format!("{node} deleted {gone}: it no longer replicates the key")
+                    phrase![node, " deleted ", gone, ": it no longer replicates the key"]
                 }
                 DiscardReason::Crashed => {
-                    format!("{node} lost {gone} from its memory; the disk has {now}")
+                    phrase![node, " lost ", gone, " from its memory; the disk has ", now]
                 }
             }
         }
@@ -343,12 +367,13 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             write,
             ..
         } => {
-            format!(
-                "{} keeps {} for {}",
+            phrase![
                 name(holder),
+                " keeps ",
                 ctx.write_of(*key, *write),
+                " for ",
                 name(target)
-            )
+            ]
         }
         HintDelivered {
             holder,
@@ -356,12 +381,13 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             key,
             write,
         } => {
-            format!(
-                "{} handed {} back to {}",
+            phrase![
                 name(holder),
+                " handed ",
                 ctx.write_of(*key, *write),
+                " back to ",
                 name(target)
-            )
+            ]
         }
         HintExpired {
             holder,
@@ -372,7 +398,12 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             let holder = name(holder);
             let target = name(target);
             let write = ctx.write_of(*key, *write);
-            format!("{holder} threw away {write}, kept for {target}: it was too old to be safe")
+            phrase![
+                holder,
+                " threw away ",
+                write,
+                format!(", kept for {target}: it was too old to be safe")
+            ]
         }
         LivenessChanged { by, about, belief } => {
             let belief = if *belief == Liveness::Up {
@@ -380,7 +411,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             } else {
                 "down"
             };
-            format!("{} believes {} is {belief}", name(by), name(about))
+            format!("{} believes {} is {belief}", name(by), name(about)).into()
         }
         EventKind::JobWaits {
             between: [one, other],
@@ -389,12 +420,13 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             "replication between {} and {} broke off, and resumes in {wait}",
             name(one),
             name(other)
-        ),
+        )
+        .into(),
         Purged { node, key, write } => {
             let node = name(node);
             let key = names.key(*key);
             let key = ctx.detail.with_version(key, ctx.number(*write));
-            format!("{node} forgot the deletion of {key}: the grace period is over")
+            format!("{node} forgot the deletion of {key}: the grace period is over").into()
         }
         Dropped {
             from,
@@ -406,11 +438,11 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
         } => {
             let cargo = match (kind, carries) {
                 (MessageKind::Write | MessageKind::Stream, Some(carried)) => write(carried),
-                (MessageKind::Repair, Some(carried)) => format!("repair with {}", write(carried)),
+                (MessageKind::Repair, Some(carried)) => phrase!["repair with ", write(carried)],
                 (kind, Some(carried)) if kind.is_gossip() || *kind == MessageKind::Hint => {
-                    format!("{} with {}", kind.name(), write(carried))
+                    phrase![kind.name(), " with ", write(carried)]
                 }
-                (kind, _) => kind.name().to_owned(),
+                (kind, _) => kind.name().into(),
             };
             let to = name(to);
             let why = match reason {
@@ -421,33 +453,32 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                 DropReason::NoMember => "one of them has left the cluster".to_owned(),
                 DropReason::Expired => format!("{to} dropped it after too long a wait"),
             };
-            format!("{}→{to} {cargo}: {why}", name(from))
+            phrase![name(from), "→", to, " ", cargo, ": ", why]
         }
-        PartitionStarted { .. } => ctx.partition.clone(),
-        PartitionHealed { id, dropped } => {
-            format!(
-                "{} healed; it had stopped {}",
-                partition_name(*id),
-                pluralize(*dropped, "message")
-            )
-        }
+        PartitionStarted { .. } => ctx.partition.as_str().into(),
+        PartitionHealed { id, dropped } => format!(
+            "{} healed; it had stopped {}",
+            partition_name(*id),
+            pluralize(*dropped, "message")
+        )
+        .into(),
         EventKind::NodeFault { node, fault, count } => {
-            format!("{} {}", name(node), node_fault_text(*fault, *count))
+            format!("{} {}", name(node), node_fault_text(*fault, *count)).into()
         }
         EventKind::MessageFault {
             from, to, fault, ..
         } => {
             let message = format!("the message {}→{}", name(from), name(to));
             match fault {
-                MessageFault::Deliver => format!("the user delivered {message} at once"),
-                MessageFault::Drop => format!("the user dropped {message}"),
-                MessageFault::Duplicate => format!("the user duplicated {message}"),
-                MessageFault::Hold => format!("the user holds {message}"),
-                MessageFault::Delay(span) => format!("the user delayed {message} by {span}"),
+                MessageFault::Deliver => format!("the user delivered {message} at once").into(),
+                MessageFault::Drop => format!("the user dropped {message}").into(),
+                MessageFault::Duplicate => format!("the user duplicated {message}").into(),
+                MessageFault::Hold => format!("the user holds {message}").into(),
+                MessageFault::Delay(span) => format!("the user delayed {message} by {span}").into(),
             }
         }
-        EventKind::Membership { node, news } => member_news_text(name(node), *news),
-        ConfigChanged(command) => config_text(command, names),
+        EventKind::Membership { node, news } => member_news_text(name(node), *news).into(),
+        ConfigChanged(command) => config_text(command, names).into(),
         EventKind::Cache(event) => cache_line_text(event, ctx.detail, names),
         Asked {
             client,
@@ -458,19 +489,22 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
         } => {
             let client = names.client(*client);
             let key = names.key(*key);
-            format!("{client} asked {} to {} {key}", name(node), action.verb())
+            format!("{client} asked {} to {} {key}", name(node), action.verb()).into()
         }
-        Sent { from, to, kind, .. } => format!("{}→{} {}: sent", name(from), name(to), kind.name()),
+        Sent { from, to, kind, .. } => {
+            format!("{}→{} {}: sent", name(from), name(to), kind.name()).into()
+        }
         Delivered { from, to, kind, .. } => {
-            format!("{}→{} {}: delivered", name(from), name(to), kind.name())
+            format!("{}→{} {}: delivered", name(from), name(to), kind.name()).into()
         }
-        Queued { to, .. } => format!("a message waits at {}, which is frozen", name(to)),
+        Queued { to, .. } => format!("a message waits at {}, which is frozen", name(to)).into(),
     }
 }
 
 /// Returns what a client did in a write, such as `wrote x=jam (v2)`.
-fn write_text(version: &Version, ctx: &EventContext<'_>) -> String {
+fn write_text(version: &Version, ctx: &EventContext<'_>) -> Phrase {
     let key = ctx.names.key(version.key);
+    let number = format!("v{}", version.number);
     let text = match &version.value {
         Value::Tombstone => format!("deleted {key}"),
         Value::Update(update) => match &**update {
@@ -479,16 +513,12 @@ fn write_text(version: &Version, ctx: &EventContext<'_>) -> String {
             CrdtUpdate::Add(value) => format!("added {value} to {key}"),
             CrdtUpdate::Remove(value) => format!("removed {value} from {key}"),
         },
-        value => format!(
-            "wrote {}",
-            ctx.detail.assignment(version.key, value, ctx.names)
-        ),
+        value => return phrase!["wrote ", ctx.assignment(version.key, value, number)],
     };
-    ctx.detail
-        .with_version(text, format_args!("v{}", version.number))
+    ctx.detail.with_version(text, number).into()
 }
 
-fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
+fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> Phrase {
     let client = ctx.client();
     let names = ctx.names;
     let place = ctx
@@ -501,7 +531,7 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
     };
     match outcome {
         OperationOutcome::Written(write) => {
-            format!("{place} acknowledged {} to {client}", ctx.write(*write))
+            phrase![place, " acknowledged ", ctx.write(*write), " to ", client]
         }
         OperationOutcome::Found(held) => {
             let key = key.map_or_else(String::new, |key| format!("{key}="));
@@ -527,6 +557,7 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
                 ctx.subject(),
                 values_text(held)
             )
+            .into()
         }
         OperationOutcome::Waited {
             write,
@@ -539,10 +570,12 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
                 ""
             };
             let write = ctx.write(*write);
-            format!(
-                "{} waited for {write}; replicas that have it: {replicas} of {wanted}{enough}",
-                ctx.subject()
-            )
+            phrase![
+                ctx.subject(),
+                " waited for ",
+                write,
+                format!("; replicas that have it: {replicas} of {wanted}{enough}")
+            ]
         }
         _ => {
             let act = ctx
@@ -564,15 +597,15 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
             } else {
                 String::new()
             };
-            format!("{verb}{key} by {client}{place} failed: {reason}{effect}")
+            format!("{verb}{key} by {client}{place} failed: {reason}{effect}").into()
         }
     }
 }
 
 #[expect(clippy::too_many_lines, reason = "one arm for each event")]
-fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>) -> String {
+fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>) -> Phrase {
     let name = |node| ctx.names.node(node);
-    match event {
+    let text = match event {
         BecamePrimary {
             term, offset, how, ..
         } => {
@@ -695,7 +728,7 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
             format_args!(" in term {term}"),
         ),
         ReplicationEvent::Sql(event) => {
-            sql_event_text(node, event, ctx.names, |write| ctx.write(write))
+            return sql_event_text(node, event, ctx.names, |write| ctx.write(write));
         }
         ReplicationEvent::Expired { key } => {
             format!("{node} deleted {}, which has expired", ctx.names.key(key))
@@ -704,7 +737,8 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
             format!("{node} saved a snapshot"),
             format_args!(", offset {offset}"),
         ),
-    }
+    };
+    text.into()
 }
 
 /// Returns what happened to a replica, as words that follow its name in a sentence. `count` is the

@@ -1,7 +1,7 @@
 //! The events and faults of PostgreSQL, Patroni, MariaDB and MySQL.
 
 use laggard_sim::{
-    DisplayNames, MonitoredLag, NodeId, SqlServerView, WriteId,
+    DisplayNames, MonitoredLag, NodeId, Phrase, SqlServerView, WriteId, phrase,
     protocol::sql::{
         ApplyState, DemotionCause, ProcessState, ReceiverState, ReplicationFault, ServerPool,
         SqlEvent, SqlRole,
@@ -22,11 +22,11 @@ pub(super) fn sql_event_text(
     node: &str,
     event: SqlEvent,
     names: &DisplayNames,
-    write: impl Fn(WriteId) -> String,
-) -> String {
+    write: impl Fn(WriteId) -> Phrase,
+) -> Phrase {
     let name = |node: NodeId| names.node(node);
     let is_postgres = sql_dialect(names).is_none_or(|dialect| dialect == SqlDialect::Postgres);
-    match event {
+    let text = match event {
         SqlEvent::Ordered(order) => order_text(node, order, names).report(),
         SqlEvent::Promoted { timeline } if is_postgres => {
             format!("{node} became primary, on timeline {timeline}")
@@ -56,10 +56,12 @@ pub(super) fn sql_event_text(
             format!("{node} gave up its silent connection to {}", name(standby))
         }
         SqlEvent::Received { write: newest } => {
-            format!(
-                "{node} received {}, and has not applied it yet",
-                write(newest)
-            )
+            return phrase![
+                node,
+                " received ",
+                write(newest),
+                ", and has not applied it yet"
+            ];
         }
         SqlEvent::Failed(fault) => format!("{node} {}", fault_text(fault, names)),
         SqlEvent::CommitCancelled { write: commit } => {
@@ -68,10 +70,13 @@ pub(super) fn sql_event_text(
             } else {
                 "a plain OK"
             };
-            format!(
-                "{node} stopped waiting for a confirmation of {}: {warning}",
-                write(commit)
-            )
+            return phrase![
+                node,
+                " stopped waiting for a confirmation of ",
+                write(commit),
+                ": ",
+                warning
+            ];
         }
         SqlEvent::SemiSyncSuspended => {
             format!("{node} got no acknowledgement in time: its commits no longer wait")
@@ -142,7 +147,8 @@ pub(super) fn sql_event_text(
                 pool_text(pool)
             )
         }
-    }
+    };
+    text.into()
 }
 
 fn pool_text(pool: ServerPool) -> &'static str {

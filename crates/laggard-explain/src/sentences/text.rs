@@ -3,9 +3,9 @@
 use std::fmt::{self, Display};
 
 use laggard_sim::{
-    DisplayNames, KeyId, SimDuration,
+    DisplayNames, KeyId, Phrase, SimDuration,
     action::SessionGuarantee,
-    data::{KeyState, Version},
+    data::{KeyState, Value, Version},
 };
 use laggard_support::text::{capitalize, clip, join};
 
@@ -26,6 +26,20 @@ impl Detail {
         match self {
             Self::Full => format!("{text} ({version})"),
             Self::Brief => text.to_string(),
+        }
+    }
+
+    /// Works like [`Self::with_version`] for `words` that show `value`, after `key` if one is given.
+    pub(crate) fn write(
+        self,
+        words: impl Display,
+        key: Option<KeyId>,
+        value: &Value,
+        version: String,
+    ) -> Phrase {
+        match self {
+            Self::Full => Phrase::write(words, key, value, version),
+            Self::Brief => words.to_string().into(),
         }
     }
 
@@ -62,29 +76,27 @@ pub fn values_text(held: &KeyState) -> String {
 
 /// Returns the values of a state with their versions, such as `jam (v2) + fig (v3)`.
 pub(crate) fn versions_text(held: &KeyState, names: &DisplayNames) -> String {
-    state_text(held, Detail::Full, names)
+    state_text(held, Detail::Full, names).text
 }
 
 /// Works like [`versions_text`], but a brief text names only the versions that have expired.
-pub(super) fn state_text(held: &KeyState, detail: Detail, names: &DisplayNames) -> String {
+pub(super) fn state_text(held: &KeyState, detail: Detail, names: &DisplayNames) -> Phrase {
     let versions = held.versions().iter();
-    join_or_nothing(
-        versions.map(|version| detailed_version_text(version, detail, names)),
-        " + ",
-    )
+    let writes = versions.map(|version| detailed_version_text(version, detail, names));
+    Phrase::join(writes, " + ").unwrap_or_else(|| "nothing".into())
 }
 
 /// Returns a value with the name of its version: `jam (v2)`, or `jam (cart:v2)`.
 pub(crate) fn version_text(version: &Version, names: &DisplayNames) -> String {
-    detailed_version_text(version, Detail::Full, names)
+    detailed_version_text(version, Detail::Full, names).text
 }
 
-fn detailed_version_text(version: &Version, detail: Detail, names: &DisplayNames) -> String {
+fn detailed_version_text(version: &Version, detail: Detail, names: &DisplayNames) -> Phrase {
     let name = names.version(version.name());
     if version.is_expired() {
-        return format!("nothing ({name} has expired)");
+        return format!("nothing ({name} has expired)").into();
     }
-    detail.with_version(brief(&version.value), name)
+    detail.write(brief(&version.value), None, &version.value, name)
 }
 
 /// Splits `cart:v2` into its key and number; `v2` has no key. Returns `None` for any other text.

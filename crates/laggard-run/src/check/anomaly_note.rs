@@ -4,10 +4,11 @@
 use std::{borrow::Cow, sync::Arc};
 
 use laggard_sim::{
-    ClientId, DisplayNames, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, SimTime,
-    WriteId,
+    ClientId, DisplayNames, KeyId, NodeId, OperationId, OperationOutcome, Phrase, RunPosition,
+    SimTime, WriteId,
     action::{KeyOperation, SessionGuarantee, SharedOperation},
     data::{KeyState, Version},
+    phrase,
     protocol::{primary::MongoError, sql::SqlError},
 };
 use laggard_support::text::pluralize;
@@ -169,9 +170,11 @@ impl AnomalyNote {
                     "written"
                 };
                 let missed = names.write(missed);
-                let before = since.map(|position| Evidence {
-                    position,
-                    text: sentence!("{} had {verb} {missed}", names.client(client)),
+                let before = since.map(|position| {
+                    Evidence::new(
+                        position,
+                        sentence!("{} had {verb} {missed}", names.client(client)),
+                    )
                 });
 
                 // Two readings of a counter may have the same value and the same newest update.
@@ -182,7 +185,7 @@ impl AnomalyNote {
                 let lacked = if looks_same {
                     "an update that the earlier result included"
                 } else {
-                    &missed
+                    &missed.text
                 };
                 let read = self.read_text(*asked, *contact, found, before.as_ref(), names);
                 self.after(before, sentence!("{read}, which misses {lacked}"))
@@ -221,10 +224,8 @@ impl AnomalyNote {
                 let node = names.node(self.node);
                 let key = names.key(self.key);
                 let verb = verb_of(action);
-                let request = Evidence {
-                    position: *asked,
-                    text: sentence!("{client} asked {node} to {verb} {key}"),
-                };
+                let request =
+                    Evidence::new(*asked, sentence!("{client} asked {node} to {verb} {key}"));
                 let text = if *may_have_happened {
                     sentence!(
                         "{node} could not confirm the write of {key} to {client}, but it may have happened: {why}"
@@ -241,22 +242,22 @@ impl AnomalyNote {
     fn lost_update_evidence(&self, lost: &LostUpdateDetail, names: &DisplayNames) -> Vec<Evidence> {
         let client = names.client(self.client.unwrap_or_default());
         let found = self.found_text(&lost.found, names);
-        let read = Evidence {
-            position: lost.read_at,
-            text: sentence!("{client} read {found}"),
-        };
+        let read = Evidence::new(lost.read_at, sentence!("{client} read {found}"));
         let written = lost
             .overwritten
             .evidence(&acknowledged_text(Some(lost.acked)), names);
-        let update = Evidence {
-            position: self.position,
-            text: sentence!(
-                "{client} had read {found}, and replaced {}, which {} had written, with {}",
+        let update = Evidence::new(
+            self.position,
+            phrase![
+                client,
+                " had read ",
+                found,
+                ", and replaced ",
                 names.write(&lost.overwritten.version),
-                names.client(lost.writer),
+                format!(", which {} had written, with ", names.client(lost.writer)),
                 names.write(&lost.update)
-            ),
-        };
+            ],
+        );
         if written.position < read.position {
             vec![written, read, update]
         } else {
@@ -264,24 +265,14 @@ impl AnomalyNote {
         }
     }
 
-    fn found_text(&self, found: &KeyState, names: &DisplayNames) -> String {
-        if found.is_empty() {
-            return sentence!("nothing of {}", names.key(self.key));
-        }
-        let writes: Vec<String> = found
-            .versions()
-            .iter()
-            .map(|version| names.write(version))
-            .collect();
-        writes.join(" and ")
+    fn found_text(&self, found: &KeyState, names: &DisplayNames) -> Phrase {
+        let writes = found.versions().iter().map(|version| names.write(version));
+        Phrase::join(writes, " and ").unwrap_or_else(|| phrase!["nothing of ", names.key(self.key)])
     }
 
     /// Returns `before`, if any, followed by `text` at the position of the anomaly.
-    fn after(&self, before: Option<Evidence>, text: String) -> Vec<Evidence> {
-        let own = Evidence {
-            position: self.position,
-            text,
-        };
+    fn after(&self, before: Option<Evidence>, text: impl Into<Phrase>) -> Vec<Evidence> {
+        let own = Evidence::new(self.position, text);
         match before {
             Some(before) => vec![before, own],
             None => vec![own],
@@ -324,18 +315,22 @@ fn acknowledged_text(acknowledged: Option<SimTime>) -> String {
 }
 
 impl LossDetail {
-    fn text(&self, names: &DisplayNames) -> String {
+    fn text(&self, names: &DisplayNames) -> Phrase {
         let winner = match &self.winner {
-            Some((winner, first)) => {
-                sentence!(
-                    "; it was replaced by {}, first at {first}",
-                    names.write(winner)
-                )
-            }
-            None => String::new(),
+            Some((winner, first)) => phrase![
+                "; it was replaced by ",
+                names.write(winner),
+                format!(", first at {first}")
+            ],
+            None => Phrase::default(),
         };
         let write = names.write(&self.origin.version);
-        sentence!("no replica holds {write} any more, and none will{winner}")
+        phrase![
+            "no replica holds ",
+            write,
+            " any more, and none will",
+            winner
+        ]
     }
 }
 
@@ -343,14 +338,14 @@ impl WriteOrigin {
     fn evidence(&self, ending: &str, names: &DisplayNames) -> Evidence {
         let write = names.write(&self.version);
         match self.accepted {
-            Some((position, node)) => Evidence {
+            Some((position, node)) => Evidence::new(
                 position,
-                text: sentence!("{write} was written at {}{ending}", names.node(node)),
-            },
-            None => Evidence {
-                position: RunPosition::default(),
-                text: sentence!("{write} was the initial value{ending}"),
-            },
+                sentence!("{write} was written at {}{ending}", names.node(node)),
+            ),
+            None => Evidence::new(
+                RunPosition::default(),
+                sentence!("{write} was the initial value{ending}"),
+            ),
         }
     }
 }
@@ -362,7 +357,7 @@ pub(super) fn broken_order_text(
     shown: &Version,
     lacked: &Version,
     names: &DisplayNames,
-) -> String {
+) -> Phrase {
     let shown = names.write(shown);
     let lacked = names.write(lacked);
     let client = names.client(client);
@@ -371,10 +366,14 @@ pub(super) fn broken_order_text(
     } else {
         "written before it"
     };
-    sentence!(
-        "{} shows {shown} without {lacked}, which {client} had {order}",
-        names.node(node)
-    )
+    phrase![
+        names.node(node),
+        " shows ",
+        shown,
+        " without ",
+        lacked,
+        format!(", which {client} had {order}")
+    ]
 }
 
 pub(super) fn broken_read_text(
@@ -419,20 +418,22 @@ pub(super) fn split_brain_evidence(
     let rival = names.node(first.node);
     let node = names.node(second.node);
     vec![
-        Evidence {
-            position: first.position,
-            text: format!(
+        Evidence::new(
+            first.position,
+            format!(
                 "{rival} accepted {} as the primary",
                 names.write(&first.version)
             ),
-        },
-        Evidence {
-            position: second.position,
-            text: format!(
-                "{node} accepted {} as the primary, and {rival} is primary, too",
-                names.write(&second.version)
-            ),
-        },
+        ),
+        Evidence::new(
+            second.position,
+            phrase![
+                node,
+                " accepted ",
+                names.write(&second.version),
+                format!(" as the primary, and {rival} is primary, too")
+            ],
+        ),
     ]
 }
 

@@ -3,7 +3,7 @@
 
 use std::{fmt, ops::Deref};
 
-use laggard_sim::{LazyValue, RunPosition, SimTime, WriteId};
+use laggard_sim::{LazyValue, Phrase, RunPosition, SimTime, WriteId, WriteMention};
 
 use crate::check::sentence::sentence;
 
@@ -25,6 +25,8 @@ pub struct Evidence {
     pub position: RunPosition,
     /// A sentence that describes it.
     pub text: String,
+    /// The writes that are marked in `text`. The last sentence of an anomaly marks its writes.
+    pub writes: Vec<WriteMention>,
 }
 
 /// The evidence of a violation, oldest first.
@@ -60,12 +62,21 @@ impl fmt::Debug for EvidenceList {
 }
 
 impl Evidence {
+    pub(crate) fn new(position: RunPosition, sentence: impl Into<Phrase>) -> Self {
+        let Phrase { text, writes } = sentence.into();
+        Self {
+            position,
+            text,
+            writes,
+        }
+    }
+
     /// States that a key had this value before the run began.
     pub(super) fn of_initial(value: &str) -> Self {
-        Self {
-            position: RunPosition::default(),
-            text: sentence!("{value} was the initial value"),
-        }
+        Self::new(
+            RunPosition::default(),
+            sentence!("{value} was the initial value"),
+        )
     }
 }
 
@@ -92,7 +103,7 @@ impl Verdict {
     /// Returns a violation with `text` as its only evidence, or `Holds` if `text` is `None`.
     pub fn from_evidence(text: Option<String>, position: RunPosition) -> Self {
         text.map_or(Self::Holds, |text| {
-            Self::violated(vec![Evidence { position, text }])
+            Self::violated(vec![Evidence::new(position, text)])
         })
     }
 }

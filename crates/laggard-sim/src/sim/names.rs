@@ -3,6 +3,7 @@
 use std::{fmt, sync::Arc};
 
 use crate::{
+    Phrase,
     base::{ChunkedList, ClientId, KeyId, NodeId},
     data::{Version, VersionName},
     protocol::{ActorIds, actor_name},
@@ -139,12 +140,21 @@ impl DisplayNames {
     }
 
     /// Returns a write by its key, value and number: `cart=jam (v2)`.
-    pub fn write(&self, version: &Version) -> String {
+    pub fn write(&self, version: &Version) -> Phrase {
         let key = self.key(version.key);
-        if version.value.is_tombstone() && !version.is_expired() {
-            format!("the deletion of {key} (v{})", version.number)
+        let number = format!("v{}", version.number);
+        if version.is_expired() {
+            format!("{key}={} ({number})", version.value_text()).into()
+        } else if version.value.is_tombstone() {
+            format!("the deletion of {key} ({number})").into()
         } else {
-            format!("{key}={} (v{})", version.value_text(), version.number)
+            let value = &version.value;
+            Phrase::write(
+                format_args!("{key}={value}"),
+                Some(version.key),
+                value,
+                number,
+            )
         }
     }
 }

@@ -27,7 +27,7 @@ pub(super) fn event_lines() -> Vec<String> {
     let events = [write_events(), fault_events(), replication_events()].concat();
     events
         .iter()
-        .map(|kind| event_text(kind, &context))
+        .map(|kind| event_text(kind, &context).text)
         .collect()
 }
 

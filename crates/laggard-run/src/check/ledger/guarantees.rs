@@ -16,6 +16,7 @@ use laggard_sim::{
     ClientId, KeyId, NodeId, RunPosition, SharedSort, Simulation, WriteId,
     action::SessionGuarantee,
     data::{KeyState, Version},
+    phrase,
 };
 
 use super::{
@@ -219,7 +220,7 @@ impl Ledger {
                     found,
                     &simulation.names(),
                 );
-                Evidence { position, text }
+                Evidence::new(position, text)
             });
             let accepted = || history.record(missed.id).map(|record| record.accepted);
             let since = if kind == PastKind::Read {
@@ -347,15 +348,18 @@ impl Ledger {
         };
 
         let names = simulation.names();
-        let text = format!(
-            "{} saw {} at {}, which {} had written before {}",
+        let text = phrase![
             names.client(request.client),
+            " saw ",
             names.write(&earlier.version),
-            names.node(node),
-            names.client(writer),
+            format!(
+                " at {}, which {} had written before ",
+                names.node(node),
+                names.client(writer)
+            ),
             names.write(&later.version)
-        );
-        let evidence = Evidence { position, text };
+        ];
+        let evidence = Evidence::new(position, text);
         self.clients[writer.index()].checks[guarantee as usize].add_violation(|| evidence.clone());
         let detail = AnomalyDetail::Described {
             kind,
@@ -427,7 +431,7 @@ impl Ledger {
                     &lacked.version,
                     &simulation.names(),
                 );
-                Evidence { position: at, text }
+                Evidence::new(at, text)
             });
             let detail = AnomalyDetail::BrokenOrder {
                 guarantee,
@@ -497,7 +501,7 @@ impl Ledger {
         let text = format!("{reader} saw {shown} at {node}, which does not show {lacked}");
         self.clients[writer.index()].checks[kind.write_guarantee() as usize]
             .evidence
-            .push(Evidence { position, text });
+            .push(Evidence::new(position, text));
     }
 
     /// Returns the newest write in a client's past that `node` should show but does not.

@@ -73,16 +73,16 @@ impl RetriedWrite {
         let second = counted.next()?;
         let names = simulation.names();
         let mut evidence = self.describe_attempts(first, second, &names)?;
-        evidence.push(Evidence {
-            position: simulation.position(),
-            text: format!(
+        evidence.push(Evidence::new(
+            simulation.position(),
+            format!(
                 "{} {verb} {}={}, which counts one {} twice",
                 names.node(node),
                 names.key(self.key),
                 held.versions().first()?.value,
                 self.count.as_ref()?,
             ),
-        });
+        ));
         Some(evidence)
     }
 
@@ -102,16 +102,14 @@ impl RetriedWrite {
         let first_node = names.node(first.node);
         let second_node = names.node(second.node);
         Some(vec![
-            Evidence {
-                position: first.position,
-                text: format!(
-                    "{first_node} counted {count} for {client}, who sent it more than once"
-                ),
-            },
-            Evidence {
-                position: second.position,
-                text: format!("{second_node} counted another attempt, {why}"),
-            },
+            Evidence::new(
+                first.position,
+                format!("{first_node} counted {count} for {client}, who sent it more than once"),
+            ),
+            Evidence::new(
+                second.position,
+                format!("{second_node} counted another attempt, {why}"),
+            ),
         ])
     }
 }

@@ -437,7 +437,7 @@ fn evidence(operation: &RunOperation, simulation: &Simulation) -> Evidence {
                 versions => {
                     let all: Vec<String> = versions
                         .iter()
-                        .map(|version| names.write(version))
+                        .map(|version| names.write(version).text)
                         .collect();
                     format!("read {}", all.join(" and "))
                 }
@@ -460,8 +460,5 @@ fn evidence(operation: &RunOperation, simulation: &Simulation) -> Evidence {
             format!("{from}, not answered yet"),
         ),
     };
-    Evidence {
-        position,
-        text: format!("{client} {did} ({time})"),
-    }
+    Evidence::new(position, format!("{client} {did} ({time})"))
 }
