@@ -267,3 +267,75 @@ fn lost_value(snapshot: &Snapshot, loss: &Loss) -> String {
     let key = clip(snapshot.key_name(loss.key), NAME_WIDTH, "~");
     format!("{key}={value}")
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{RepairPlan, Snapshot, advice};
+    use crate::tui::tests::{pictures::monitored, regions, stage::Stage};
+
+    fn text(stage: &Stage) -> String {
+        advice(&stage.ui, &stage.snapshot()).unwrap_or_default()
+    }
+
+    #[test]
+    fn the_advice_from_a_stale_read_to_a_branch() {
+        let mut stage = Stage::after(3, "");
+        let steps = ["w2r", "eg||pw", "1", "w |||Pg||||||||||,", "wg|g||||||||||"];
+        let lines = steps.map(|keys| {
+            stage.keys(keys);
+            text(&stage)
+        });
+        insta::assert_snapshot!(lines.join("\n"), @r"
+        Press e to see why that read was stale.
+        Press 1, then w to write on that side too.
+        Press w to write on this side too, at ams.
+        Press w to write in the past, which begins a branch.
+        Type :branches to return to the branch that you left.
+        ");
+    }
+
+    #[test]
+    fn the_advice_while_all_replicas_agree() {
+        let lines = [
+            text(&Stage::built_in("lesson-copies")),
+            text(&Stage::after(1, "w|")),
+            text(&Stage::after(3, "pw|||P||||||||||||||||")),
+            text(&Stage::after(3, "pw|||P|||||||||||||||| ")),
+            text(&Stage::played(monitored(), "2")),
+        ];
+        insta::assert_snapshot!(lines.join("\n"), @r"
+        Press n to begin the lesson, which takes 5 minutes.
+        Press w to write again; one replica alone never disagrees.
+        Press c to crash ams, then write elsewhere.
+        Press Space to let time run.
+        Press 1, then w to write at the primary; a replica refuses.
+        ");
+    }
+
+    #[test]
+    fn the_advice_for_a_sql_database_in_good_health() {
+        let mut stage = regions::stage("postgres-saved-profile");
+        let lines = ["2", "1w|||"].map(|keys| {
+            stage.keys(keys);
+            text(&stage)
+        });
+        insta::assert_snapshot!(lines.join("\n"), @r"
+        Press 1, then w to write at db1, the primary; then read elsewhere.
+        Press p to cut db1 off, then write and watch its lag.
+        ");
+    }
+
+    #[test]
+    fn the_advice_without_a_repair_plan_and_on_a_route() {
+        let mut stage = Stage::after(3, "wr");
+        let mut snapshot = Snapshot::clone(&stage.snapshot());
+        snapshot.convergence_plan = Some(RepairPlan::Nothing);
+        let without_plan = advice(&stage.ui, &snapshot).unwrap_or_default();
+        stage.ui.selection.is_routed = true;
+        let lines = [without_plan, text(&stage)];
+        insta::assert_snapshot!(lines.join("\n"), @r"
+        Press w to write again; nothing else that was tried makes them agree.
+        Press r to read at the next replica on the route of you.
+        ");
+    }
+}

@@ -30,3 +30,26 @@ pub fn actions_left_text(left: usize) -> String {
 
 /// The message for a user who has no action left, if the run will not reach the goal.
 pub const GOAL_MISSED: &str = "No action is left, and a minute of waiting does not reach the goal.";
+
+#[cfg(test)]
+mod tests {
+    use super::{GOAL_MISSED, actions_left_text, goal_needs_time, goal_reached};
+
+    #[test]
+    fn the_messages_about_a_goal() {
+        let lines = [
+            goal_reached(3, 3).to_string(),
+            goal_reached(4, 3).to_string(),
+            actions_left_text(1),
+            goal_needs_time().to_string(),
+            GOAL_MISSED.to_owned(),
+        ];
+        insta::assert_snapshot!(lines.join("\n"), @r"
+        Reached with 3 actions.
+        Reached with 4 actions. It can be done with 3.
+        (1 action left)
+        That works. The run will reach the goal by itself, while its clock runs (Space).
+        No action is left, and a minute of waiting does not reach the goal.
+        ");
+    }
+}

@@ -179,3 +179,46 @@ fn deliverable_hints(holder: NodeId, target: NodeId, snapshot: &Snapshot) -> usi
         .filter(|hint| hint.target == target)
         .count()
 }
+
+#[cfg(test)]
+mod tests {
+    use laggard_sim::net::{DeliveryOrder, LinkChange, LinkSelector};
+
+    use super::*;
+    use crate::tui::tests::stage::{Stage, favourite_colour};
+
+    #[test]
+    fn the_advice_that_several_topics_share() {
+        let mut scenario = favourite_colour(12);
+        scenario.replicas[11].name = "rio".into();
+        let snapshot = Stage::played(scenario, "p").snapshot();
+        let [ams, lon, nyc, rio] = [0, 1, 2, 11].map(NodeId::at);
+        let mend_links = Command::SetLink {
+            scope: LinkSelector::All,
+            change: LinkChange::Order(DeliveryOrder::Fifo),
+        };
+        let advice = [
+            heal(&snapshot),
+            promote(lon),
+            promote_beyond(lon, ams, &snapshot),
+            write_with_majority(ams, nyc, &snapshot),
+            write_at_isolated(lon, &snapshot),
+            repair(&Command::Fault(NodeFault::Thaw, nyc), &snapshot),
+            repair(&Command::Repair(Some(rio)), &snapshot),
+            repair(&Command::Members(MemberChange::Replace(nyc)), &snapshot),
+            repair(&mend_links, &snapshot),
+        ];
+        let lines = advice.map(|advice| advice.text(&snapshot));
+        insta::assert_snapshot!(lines.join("\n"), @r"
+        Press P to heal the partition.
+        Press 2, then :promote to promote it, because no primary is up.
+        Press 2, then :promote to promote it; ams is cut off, and will not know.
+        Press 1, then w to write at ams; nyc will miss it.
+        Press 2, then w to write at lon, then wait for a failover.
+        Press 3, then Z to thaw nyc.
+        At rio, press f to repair rio, which will not catch up by itself.
+        Press 3, then :replace-replica to put a new machine in the place of nyc.
+        Type :link-faults to stop the links from losing messages.
+        ");
+    }
+}

@@ -247,3 +247,84 @@ fn stale_region_text(level: ReadConsistency, log: Option<&SingleWriteRegion>) ->
         (_, ReadConsistency::Eventual) => "is behind, and eventual promises nothing".into(),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use laggard_sim::{
+        SimDuration,
+        action::{Command, StalenessBound},
+        net::PartitionShape,
+    };
+
+    use super::*;
+    use crate::tui::tests::{pictures::monitored, regions, stage::Stage};
+
+    fn one_log(level: ReadConsistency) -> SingleWriteRegion {
+        SingleWriteRegion {
+            write_region: 0,
+            level,
+            bound: StalenessBound {
+                versions: 5,
+                time: SimDuration::secs(1),
+            },
+        }
+    }
+
+    #[test]
+    fn the_advice_while_a_failover_is_due() {
+        let snapshot = Stage::new(monitored()).snapshot();
+        let monitors = snapshot.view.settings.primary().expect("a primary").clone();
+        let mut members = monitors.clone();
+        members.failover = FailoverMode::Members {
+            timeout: SimDuration::secs(10),
+        };
+        let lines = [monitors, members]
+            .map(|policy| about_missing_primary(&policy, &[], &snapshot).text(&snapshot));
+        insta::assert_snapshot!(lines.join("\n"), @r"
+        Press g to keep running; the monitors may promote a new primary.
+        Press g to keep running; the members may elect a new primary.
+        ");
+    }
+
+    #[test]
+    fn the_advice_in_a_write_region_that_is_cut_off() {
+        let mut stage = regions::stage("cosmos-levels");
+        stage.execute(Command::Partition {
+            name: None,
+            shape: PartitionShape::Groups(vec![(0..4).map(NodeId).collect()]),
+        });
+        let snapshot = stage.snapshot();
+        let policy = snapshot.view.settings.primary().expect("a primary");
+        let advisor = RegionAdvisor {
+            policy,
+            regions: policy.regions.as_ref().expect("regions"),
+            snapshot: &snapshot,
+            home: 0,
+        };
+        let lines = [ReadConsistency::Strong, ReadConsistency::Session].map(|level| {
+            let advice = advisor.about_partition(&one_log(level));
+            advice.expect("advice").text(&snapshot)
+        });
+        insta::assert_snapshot!(lines.join("\n"), @r"
+        Press P to heal; no strong write succeeds while eu is cut off.
+        Press w to write; eu gets it after the partition.
+        ");
+    }
+
+    #[test]
+    fn what_each_level_guarantees_in_a_stale_region() {
+        use ReadConsistency::{Bounded, Eventual, Prefix, Session, Strong};
+        let mut lines = vec![stale_region_text(Strong, None)];
+        for level in [Strong, Bounded, Session, Prefix, Eventual] {
+            lines.push(stale_region_text(level, Some(&one_log(level))));
+        }
+        insta::assert_snapshot!(lines.join("\n"), @r"
+        lacks a write, and strong holds per region
+        lacks a write; a strong read must not miss it
+        may be behind by 5 versions or 1s at most
+        lacks a write; its own writer still sees it
+        is behind, but shows the writes in their order
+        is behind, and eventual promises nothing
+        ");
+    }
+}

@@ -138,3 +138,28 @@ fn is_astray(server: SqlStatus<'_>, primary: NodeId) -> bool {
     let is_promoting = matches!(server.view.role, SqlRole::Promoting(_));
     server.node != primary && server.is_running() && !is_promoting && !is_following
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{about_missing_primary, about_sql};
+    use crate::tui::tests::regions::stage;
+
+    #[test]
+    fn the_advice_for_patroni_and_for_a_replica_that_gave_up() {
+        let snapshot = stage("patroni-follows-nobody").snapshot();
+        let policy = snapshot.view.settings.sql().expect("a SQL database");
+        let patroni = about_missing_primary(policy, &snapshot).text(&snapshot);
+
+        let mut mysql = stage("mysql-replica-gives-up");
+        mysql.keys("1c");
+        mysql.wait(12 * 60_000);
+        mysql.keys("C||||||");
+        let snapshot = mysql.snapshot();
+        let gave_up = about_sql(&mysql.ui, &snapshot).expect("advice");
+        let lines = [patroni, gave_up.text(&snapshot)];
+        insta::assert_snapshot!(lines.join("\n"), @r"
+        Type :faster to run faster; Patroni may start or promote a primary.
+        Press 2, then f to tell db2 to connect again.
+        ");
+    }
+}
