@@ -1,8 +1,9 @@
 //! A case, and the check of the rule that it states.
 
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 use laggard::cli::{RunText, run_text};
+use laggard_explain::Narrator;
 use laggard_preset::problem::RenderStyle;
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_testkit::sample;
@@ -71,6 +72,32 @@ impl Case {
             Some(words) => Err(format!("the output must not say `{words}`:\n{output}")),
             None => Ok(()),
         }
+    }
+
+    /// Checks the categories that the case demands of its events.
+    pub(crate) fn check_categories(&self, scenario: &Arc<Scenario>) -> Result<(), String> {
+        if self.notes("category").next().is_none() {
+            return Ok(());
+        }
+        let mut lines = Vec::new();
+        laggard_explain::run(scenario, scenario.seed, |timeline, fact| {
+            lines.extend(Narrator { timeline }.line(fact));
+        });
+
+        for note in self.notes("category") {
+            let (expected, words) = note.split_once(", ").expect("`CATEGORY, TEXT`");
+            let found: BTreeSet<String> = lines
+                .iter()
+                .filter(|line| line.text.contains(words))
+                .map(|line| format!("{:?}", line.category))
+                .collect();
+            if found != BTreeSet::from([expected.to_owned()]) {
+                return Err(format!(
+                    "the events that say `{words}` must be {expected}, but are {found:?}"
+                ));
+            }
+        }
+        Ok(())
     }
 
     /// Checks that the case has claims or expectations, and that they hold in `run`, which has the

@@ -40,6 +40,7 @@ fn check(case: &Case) -> Result<(), Failed> {
     let scenario = case.parse()?;
     let run = laggard::cli::run_text(&scenario, scenario.seed);
     case.check_rule(&scenario, &run)?;
+    case.check_categories(&scenario)?;
 
     let (subject, name) = case.name.split_once('/').expect("a subject and a name");
     let mut settings = insta::Settings::new();

@@ -7,3 +7,4 @@ script:
   - {destroy: a, after: 1s}
   - restart: a
 expect: [{replica: a, key: x, holds: jam}]
+# category: Stored, a has x=jam

@@ -11,3 +11,7 @@ script:
   - write: {key: y, value: fig, at: a}
   - {thaw: c, after: 100ms}
 expect: [converged]
+# category: Stands(Crashed), b crashed
+# category: Stands(Up), b is up again
+# category: Stands(Frozen), c froze
+# category: Stands(Up), c thawed

@@ -8,3 +8,6 @@ script:
   - delete: {key: x}
   - {read: {key: x, at: c}, after: 200ms}
 expect: [{read: last, returns: null}]
+# category: Write, ann deleted x
+# category: Stored, b has x
+# category: Read, ann read (deleted)

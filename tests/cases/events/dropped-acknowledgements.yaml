@@ -8,3 +8,6 @@ script:
   - {isolate: a, after: 100ms}
   - {heal: all, after: 100ms}
 expect: [{timed_out: 1}]
+# category: Partition, a | all others
+# category: MessageDropped, stopped it
+# category: Healed, partition 1 healed

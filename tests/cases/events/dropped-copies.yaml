@@ -8,3 +8,5 @@ script:
   - crash: c
   - pause: 100ms
 expect: [{replica: b, key: x, holds: tea}]
+# category: MessageDropped, the link lost it
+# category: MessageDropped, c is down

@@ -13,3 +13,4 @@ script:
   - {write: {key: x, value: jam}, after: 1s}
   - pause: 1s
 expect: [{replica: c, key: x, holds: tea}]
+# category: MessageDropped, gossip with jam

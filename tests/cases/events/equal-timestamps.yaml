@@ -7,3 +7,4 @@ script:
   - write: {key: x, value: jam, at: a, stamp: 1s}
   - {write: {key: x, value: fig, at: c, stamp: 1s}, after: 10ms}
 expect: [converged, {replica: c, key: x, holds: jam}]
+# category: WriteDiscarded, c took jam

@@ -12,3 +12,5 @@ script:
   - {read: {key: x, at: c}, after: 10ms}
   - {read: {key: x, at: c}, after: 100ms}
 expect: [{stale_reads: 2}]
+# category: StaleRead, STALE
+# category: Read, ann read fig

@@ -10,3 +10,4 @@ script:
   - write: {key: x, value: tea, at: a}
   - read: {key: x, at: b}
 expect: [{refused: 3}]
+# category: Failed, nothing was done

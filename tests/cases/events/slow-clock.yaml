@@ -9,3 +9,4 @@ script:
   - write: {key: x, value: jam, at: a}
   - pause: 100ms
 expect: [{lost_writes: 1}]
+# category: WriteDiscarded, kept fig

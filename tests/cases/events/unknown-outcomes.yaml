@@ -10,3 +10,4 @@ script:
   - write: {key: x, value: fig, at: a}
   - {crash: a, after: 10ms}
 expect: [{refused: 0}, {write: last, outcome: error}]
+# category: Failed, failed:

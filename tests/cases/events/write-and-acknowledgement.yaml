@@ -12,3 +12,6 @@ script:
   - write: {key: x, value: jam, level: quorum}
   - write: {key: x, value: fig, level: one}
 expect: [{replica: c, key: x, holds: fig}]
+# category: Write, ann wrote
+# category: Stored, b has x=jam
+# category: Acknowledged, a acknowledged jam
