@@ -26,7 +26,11 @@ pub(super) enum CliError {
     /// The arguments or the input were refused.
     Refused(Box<dyn Error>),
     /// A YAML document is invalid. The report shows each mistake in its source, under a heading.
-    Document { report: String },
+    Document {
+        report: String,
+        /// The message of the first mistake.
+        headline: String,
+    },
     /// The screen cannot use the terminal.
     Terminal(Box<dyn Error>),
 }
@@ -41,15 +45,25 @@ impl CliError {
     }
 
     pub(super) fn document(errors: &DocumentErrors) -> Self {
-        Self::Document {
-            report: render(errors),
-        }
+        Self::document_with_report(errors, render(errors))
     }
 
     /// Like [`Self::document`], with a last line of advice.
     pub(super) fn document_with_advice(errors: &DocumentErrors, advice: &str) -> Self {
-        Self::Document {
-            report: format!("{}\n{advice}", render(errors).trim_end()),
+        Self::document_with_report(errors, format!("{}\n{advice}", render(errors).trim_end()))
+    }
+
+    /// Like [`Self::document`], with a report that the caller has rendered.
+    pub(super) fn document_with_report(errors: &DocumentErrors, report: String) -> Self {
+        let headline = errors.list()[0].message.clone();
+        Self::Document { report, headline }
+    }
+
+    /// Returns what is wrong, without a prefix and without an excerpt of a document.
+    pub(super) fn message(&self) -> String {
+        match self {
+            Self::Refused(error) | Self::Terminal(error) => error.to_string(),
+            Self::Document { headline, .. } => headline.clone(),
         }
     }
 }
@@ -64,7 +78,7 @@ impl fmt::Display for CliError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Refused(error) => write!(f, "error: {error}"),
-            Self::Document { report } => f.write_str(report),
+            Self::Document { report, .. } => f.write_str(report),
             Self::Terminal(error) => write!(f, "laggard: {error}"),
         }
     }

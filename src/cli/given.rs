@@ -225,14 +225,14 @@ pub(super) fn apply_option(
         return Ok(scenario);
     }
     let expanded = edition::expand_changes(option, changes)?;
-    let mut result = scenario.with_changes(&expanded).map_err(|error| {
-        // The message quotes the changes as the user wrote them, without the contents of files.
-        let problem = error
-            .to_string()
-            .replace(&expanded.join(" "), &changes.join(" "));
-        match error {
-            ChangeError::InvalidPreset(_) => CliError::Document { report: problem },
-            _ => ArgumentError::InvalidChange { option, problem }.into(),
+    let changed = scenario.with_expanded_changes(&expanded, changes);
+    let mut result = changed.map_err(|error| match error {
+        ChangeError::InvalidPreset(errors) => {
+            CliError::document_with_report(&errors, errors.to_string())
+        }
+        ChangeError::Inapplicable { .. } | ChangeError::Conversion { .. } => {
+            let problem = error.to_string();
+            ArgumentError::InvalidChange { option, problem }.into()
         }
     })?;
 

@@ -54,7 +54,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
 
 /// Opens the list of presets, and says below it why the requested screen did not open.
 pub(super) fn run_preset_list(error: &CliError) -> CliResult {
-    let message = error.to_string();
+    let message = error.message();
     // The further lines of an error are advice for a shell.
     let reason = message.lines().next().unwrap_or_default();
     let options = LaunchOptions {
@@ -62,7 +62,7 @@ pub(super) fn run_preset_list(error: &CliError) -> CliResult {
         seed: None,
         course: lesson_names().collect(),
         practice_seed: 0,
-        opening: Some(Opening::Presets(reason.trim_start_matches("error: "))),
+        opening: Some(Opening::Presets(reason)),
     };
     let args = Args::try_parse_from(["laggard"])?;
     open_screen(options, &args.screen.presentation)

@@ -75,7 +75,23 @@ pub trait WithChanges: Sized {
     /// # Errors
     /// Fails if a change is malformed, if its path does not fit the preset, or if the changed
     /// preset is invalid.
-    fn with_changes(&self, changes: &[String]) -> Result<Self, ChangeError>;
+    fn with_changes(&self, changes: &[String]) -> Result<Self, ChangeError> {
+        self.with_expanded_changes(changes, changes)
+    }
+
+    /// Like [`Self::with_changes`], for changes into which the contents of files were inserted.
+    /// `written` has each change as the user wrote it, which is how errors quote it.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::with_changes`].
+    ///
+    /// # Panics
+    /// Panics if the two lists differ in length.
+    fn with_expanded_changes(
+        &self,
+        expanded: &[String],
+        written: &[String],
+    ) -> Result<Self, ChangeError>;
 }
 
 /// The reason why [`WithChanges::with_changes`] failed.
@@ -228,11 +244,16 @@ impl ChangeError {
 }
 
 impl WithChanges for Scenario {
-    fn with_changes(&self, changes: &[String]) -> Result<Self, ChangeError> {
-        let assignments = parse_assignments(changes)?;
+    fn with_expanded_changes(
+        &self,
+        expanded: &[String],
+        written: &[String],
+    ) -> Result<Self, ChangeError> {
+        assert_eq!(expanded.len(), written.len());
+        let assignments = parse_assignments(expanded, written)?;
         let mut preset = preset_value(self)?;
         let mut insertions = Vec::new();
-        for (assignment, change) in assignments.iter().zip(changes) {
+        for (assignment, change) in assignments.iter().zip(written) {
             apply(assignment, &mut preset, self)
                 .map_err(|problem| inapplicable(change, problem))?;
             if let Assignment::Insertion(insertion) = assignment {
@@ -240,11 +261,11 @@ impl WithChanges for Scenario {
             }
         }
         let origins = insert_steps(&mut preset, &insertions)?;
-        let mut scenario = parse_changed(&preset, &changes.join(" "))?;
+        let mut scenario = parse_changed(&preset, &written.join(" "))?;
 
         // These assignments also apply to typed commands, so they must be valid even if the script
         // has no step that they change.
-        for (assignment, change) in assignments.iter().zip(changes) {
+        for (assignment, change) in assignments.iter().zip(written) {
             match assignment {
                 Assignment::Insertion(insertion) => drop(insertion.resolve(&preset)?),
                 Assignment::OperationsAt { replica, .. } | Assignment::ReplaceInstead(replica)
@@ -260,11 +281,16 @@ impl WithChanges for Scenario {
     }
 }
 
-fn parse_assignments(changes: &[String]) -> Result<Vec<Assignment>, ChangeError> {
-    let parse = |change: &String| {
-        Assignment::parse(change).map_err(|problem| inapplicable(change, problem))
-    };
-    changes.iter().map(parse).collect()
+fn parse_assignments(
+    expanded: &[String],
+    written: &[String],
+) -> Result<Vec<Assignment>, ChangeError> {
+    let changes = expanded.iter().zip(written);
+    changes
+        .map(|(change, written)| {
+            Assignment::parse(change, written).map_err(|problem| inapplicable(written, problem))
+        })
+        .collect()
 }
 
 fn inapplicable(change: &str, problem: ChangeProblem) -> ChangeError {

@@ -57,7 +57,8 @@ pub(super) enum Assignment {
 }
 
 impl Assignment {
-    pub(super) fn parse(change: &str) -> Result<Self, ChangeProblem> {
+    /// Parses `change`. `written` is the form in which later errors quote it.
+    pub(super) fn parse(change: &str, written: &str) -> Result<Self, ChangeProblem> {
         let (path, value) = change.split_once('=').ok_or(ChangeProblem::MissingEquals)?;
         let value: Value =
             serde_yaml::from_str(value).map_err(|error| ChangeProblem::InvalidValue {
@@ -117,11 +118,11 @@ impl Assignment {
                 value,
             }),
             ("before", action) => {
-                Insertion::parse(Placement::Before, action, value, change).map(Self::Insertion)
+                Insertion::parse(Placement::Before, action, value, change, written)
+                    .map(Self::Insertion)
             }
-            ("after", action) => {
-                Insertion::parse(Placement::After, action, value, change).map(Self::Insertion)
-            }
+            ("after", action) => Insertion::parse(Placement::After, action, value, change, written)
+                .map(Self::Insertion),
             ("set", key) if !key.is_empty() => Ok(Self::SetSteps {
                 key: key.to_owned(),
                 value,

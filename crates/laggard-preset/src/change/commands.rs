@@ -49,7 +49,7 @@ impl CommandChange {
         original: &Scenario,
         changed: &Arc<Scenario>,
     ) -> Result<Self, ChangeError> {
-        let assignments = super::parse_assignments(set)?;
+        let assignments = super::parse_assignments(set, set)?;
         let mut insertions = Vec::new();
         for assignment in &assignments {
             if let Assignment::Insertion(insertion) = assignment {

@@ -53,8 +53,10 @@ pub(super) struct Insertion {
     pub(super) placement: Placement,
     pub(super) action: &'static str,
     steps: Vec<Value>,
-    /// The change as it was written.
+    /// The whole change, with the contents of the files that it names.
     change: String,
+    /// The change as it was written, which errors quote.
+    written: String,
 }
 
 /// Where an entry of the changed script comes from.
@@ -72,6 +74,7 @@ impl Insertion {
         action: &str,
         value: Value,
         change: &str,
+        written: &str,
     ) -> Result<Self, ChangeProblem> {
         let actions = command_actions();
         let Some(known) = actions.iter().find(|known| **known == action) else {
@@ -97,6 +100,7 @@ impl Insertion {
             action: main_name(known),
             steps,
             change: change.to_owned(),
+            written: written.to_owned(),
         })
     }
 
@@ -109,7 +113,7 @@ impl Insertion {
         script.extend(self.steps.iter().cloned());
         *entry_mut(&mut preset, "script").map_err(|problem| self.error(problem))? = script.into();
 
-        let mut steps = parse_changed(&preset, &self.change)?.script;
+        let mut steps = parse_changed(&preset, &self.written)?.script;
         steps.retain(|step| step.entry >= first);
         for step in &mut steps {
             step.text = self.step_text();
@@ -131,7 +135,7 @@ impl Insertion {
 
     fn error(&self, problem: ChangeProblem) -> ChangeError {
         ChangeError::Inapplicable {
-            change: self.change.clone(),
+            change: self.written.clone(),
             problem,
         }
     }
