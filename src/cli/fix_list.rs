@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use laggard_explain::fixes::{FixReport, TestedFix};
+use laggard_explain::fixes::{FixRemark, FixReport, TestedFix};
 use laggard_term::{
     paint::{cells, wrap_indented},
     shell::set_options,
@@ -25,21 +25,22 @@ pub(super) fn fix_list(report: &FixReport, first_options: &[String]) -> String {
     let mut text = format!("{}:\n", report.heading());
     for (number, tested) in (1..).zip(&report.named) {
         text += &wrapped(&format!("{number}. "), &tested.fix.full_title(), INDENT);
-        text += &labelled("Price", &tested.price_text());
-        text += &labelled("Leaves open", &tested.leaves_open_text());
+        text += &labelled("Price", &tested.price_remark());
+        text += &labelled("Leaves open", &tested.leaves_open_remark());
         text += &option_lines(tested, first_options);
     }
     text
 }
 
-/// Returns `text` after `label`. If they need two lines, the break comes after the first sentence.
-fn labelled(label: &str, text: &str) -> String {
-    let lines = wrapped(INDENT, &format!("{label}: {text}"), INDENT);
-    match text.split_once(". ") {
-        Some((first, rest)) if lines.lines().count() > 1 => {
-            wrapped(INDENT, &format!("{label}: {first}."), INDENT) + &wrapped(INDENT, rest, INDENT)
+/// Returns `remark` after `label`. If they need two lines, the break comes between the sentences.
+fn labelled(label: &str, remark: &FixRemark<'_>) -> String {
+    let whole = format!("{label}: {remark}");
+    match &remark.in_this_run {
+        Some(in_this_run) if INDENT.width() + whole.width() > WIDTH => {
+            let general = format!("{label}: {}", remark.general);
+            wrapped(INDENT, &general, INDENT) + &wrapped(INDENT, in_this_run, INDENT)
         }
-        _ => lines,
+        _ => wrapped(INDENT, &whole, INDENT),
     }
 }
 

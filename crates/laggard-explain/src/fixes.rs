@@ -28,6 +28,6 @@ mod trial;
 
 pub use figures::FixFigures;
 pub use price::Price;
-pub use report::{Fix, FixGroup, FixOutcome, FixReport, SearchState, TestedFix};
+pub use report::{Fix, FixGroup, FixOutcome, FixRemark, FixReport, SearchState, TestedFix};
 pub use search::{FixSearch, possible_changes};
 pub use table::{FIX_TABLE, FixTable, Platform, Practice, UnsimulatedPractice, Wording};

@@ -91,10 +91,13 @@ impl FixList<'_> {
         let price = if self.price_column(width.into()).is_some() {
             tested.fix.practice.price.clone()
         } else {
-            tested.price_text()
+            tested.price_remark().to_string()
         };
         let mut lines = labelled("Price:", price);
-        lines.extend(labelled("Leaves open:", tested.leaves_open_text()));
+        lines.extend(labelled(
+            "Leaves open:",
+            tested.leaves_open_remark().to_string(),
+        ));
         lines
     }
 

@@ -1,6 +1,6 @@
 //! The results of a search for fixes, and their words.
 
-use std::sync::Arc;
+use std::{fmt, sync::Arc};
 
 use laggard_sim::{
     SimDuration,
@@ -161,21 +161,39 @@ impl Fix {
 }
 
 impl TestedFix {
-    /// Returns the price in any run, and then the one that was measured in this run.
-    pub fn price_text(&self) -> String {
-        let general = &self.fix.practice.price;
-        match self.price.text() {
-            Some(measured) => format!("{general} Here: {measured}."),
-            None => general.clone(),
+    /// Returns the price in any run, and the one that was measured in this run.
+    pub fn price_remark(&self) -> FixRemark<'_> {
+        let measured = self.price.text();
+        FixRemark {
+            general: &self.fix.practice.price,
+            in_this_run: measured.map(|measured| format!("Here: {measured}.")),
         }
     }
 
-    /// Returns what the fix does not prevent in any run, and then what remains in this run.
-    pub fn leaves_open_text(&self) -> String {
-        let general = &self.fix.leaves_open;
-        match self.price.remaining_text() {
-            Some(remaining) => format!("{general} Still here: {remaining}."),
-            None => general.clone(),
+    /// Returns what the fix does not prevent in any run, and what remains in this run.
+    pub fn leaves_open_remark(&self) -> FixRemark<'_> {
+        let remaining = self.price.remaining_text();
+        FixRemark {
+            general: &self.fix.leaves_open,
+            in_this_run: remaining.map(|remaining| format!("Still here: {remaining}.")),
+        }
+    }
+}
+
+/// One or two sentences about a drawback of a fix.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FixRemark<'a> {
+    /// The sentence that is true of any run.
+    pub general: &'a str,
+    /// The sentence about what was measured in this run.
+    pub in_this_run: Option<String>,
+}
+
+impl fmt::Display for FixRemark<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.in_this_run {
+            Some(in_this_run) => write!(f, "{} {in_this_run}", self.general),
+            None => f.write_str(self.general),
         }
     }
 }
@@ -276,8 +294,8 @@ impl FixReport {
             format!(
                 "What prevents {problem}: {}. Price: {} Leaves open: {}",
                 tested.fix.full_title(),
-                tested.price_text(),
-                tested.leaves_open_text()
+                tested.price_remark(),
+                tested.leaves_open_remark()
             )
         };
         self.named
