@@ -25,7 +25,7 @@ use super::{
     long_run::with_progress_message,
     output::print,
     questions::check_questions,
-    repeated_lines::{RunLine, background_pattern, fold_repetitions},
+    repeated_lines::{BackgroundPattern, RunLine, fold_repetitions},
     script_warnings::script_warnings,
 };
 use crate::{
@@ -71,7 +71,7 @@ pub fn run_text(scenario: &Arc<Scenario>, seed: Seed) -> RunText {
     let mut events = Vec::new();
     let report = laggard_explain::run(scenario, seed, |timeline, fact| {
         let line = (Narrator { timeline }).line(fact);
-        events.extend(line.map(|line| (background_pattern(&fact.kind, &line.text), line)));
+        events.extend(line.map(|line| (BackgroundPattern::of(&fact.kind, &line.text), line)));
     });
 
     let precision = TimePrecision::of(events.iter().map(|(_, line)| line.position.time));

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use laggard_sim::{EventKind, RunPosition, SimTime, protocol::primary::ReplicationEvent};
+use laggard_sim::{EventKind, NodeId, RunPosition, SimTime, protocol::primary::ReplicationEvent};
 
 /// The fewest repetitions that are folded into a count. Fewer repetitions are printed one by one.
 const MIN_REPETITIONS: usize = 3;
@@ -15,29 +15,46 @@ pub(super) struct RunLine {
     pub(super) text: String,
     /// A key that is equal for lines about the same background event, and `None` for any other
     /// line.
-    pub(super) pattern: Option<String>,
+    pub(super) pattern: Option<BackgroundPattern>,
 }
 
-/// Returns the pattern of an event that changes no replica's data or role, or `None` for any other
-/// event. The pattern leaves out terms and offsets.
-pub(super) fn background_pattern(event: &EventKind, text: &str) -> Option<String> {
-    use ReplicationEvent::{AgreedDown, Authorised, NoCandidate, Saved, StartedElection};
-    match event {
-        EventKind::Dropped { .. } => Some(text.to_owned()),
-        EventKind::Replication {
-            news:
-                AgreedDown { .. }
-                | Authorised { .. }
-                | NoCandidate { .. }
-                | Saved { .. }
-                | StartedElection { .. },
-            ..
-        } => Some(
-            text.split(' ')
-                .filter(|word| word.parse::<u64>().is_err())
-                .collect(),
-        ),
-        _ => None,
+/// What the repetitions of a background event have in common. Terms, offsets and numbers of votes
+/// are left out.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum BackgroundPattern {
+    Dropped { text: String },
+    AgreedDown { monitor: NodeId, down: NodeId },
+    Authorised(NodeId),
+    NoCandidate(NodeId),
+    Saved(NodeId),
+    StartedElection(NodeId),
+}
+
+impl BackgroundPattern {
+    /// Returns the pattern of an event that changes no replica's data or role, or `None` for any
+    /// other event. `text` is the line that tells the event.
+    pub(super) fn of(event: &EventKind, text: &str) -> Option<Self> {
+        match event {
+            EventKind::Dropped { .. } => Some(Self::Dropped {
+                text: text.to_owned(),
+            }),
+            EventKind::Replication { node, news } => Self::of_replication(*node, news),
+            _ => None,
+        }
+    }
+
+    fn of_replication(node: NodeId, news: &ReplicationEvent) -> Option<Self> {
+        Some(match news {
+            ReplicationEvent::AgreedDown { node: down, .. } => Self::AgreedDown {
+                monitor: node,
+                down: *down,
+            },
+            ReplicationEvent::Authorised { .. } => Self::Authorised(node),
+            ReplicationEvent::NoCandidate { .. } => Self::NoCandidate(node),
+            ReplicationEvent::Saved { .. } => Self::Saved(node),
+            ReplicationEvent::StartedElection { .. } => Self::StartedElection(node),
+            _ => return None,
+        })
     }
 }
 
@@ -46,7 +63,7 @@ pub(super) fn background_pattern(event: &EventKind, text: &str) -> Option<String
 pub(super) fn fold_repetitions(lines: &[RunLine]) -> Vec<String> {
     let mut folded = Vec::new();
     for stretch in lines.chunk_by(|a, b| a.pattern.is_some() && b.pattern.is_some()) {
-        let mut occurrences: BTreeMap<&Option<String>, Vec<usize>> = BTreeMap::new();
+        let mut occurrences: BTreeMap<&Option<BackgroundPattern>, Vec<usize>> = BTreeMap::new();
         for (index, line) in stretch.iter().enumerate() {
             occurrences.entry(&line.pattern).or_default().push(index);
         }
