@@ -119,7 +119,7 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
 
     let mut notes = table.notes.clone();
     notes.extend(table.legend());
-    if table.rows.iter().any(|row| row.contains('±')) {
+    if table.has_intervals() {
         notes.push("± is the 95 % interval.".into());
     }
     if notes.is_empty() {

@@ -188,8 +188,7 @@ impl Figure {
     /// Formats an estimate, such as `18 % ± 1`, `402ms ± 3ms` or `5.2 ± 0.1`. A margin of zero is
     /// left out.
     pub fn text(self, estimate: IntervalEstimate) -> String {
-        let IntervalEstimate { value, low, high } = estimate;
-        let margin = (value - low).max(high - value);
+        let (value, margin) = (estimate.value, estimate.margin());
         match self.formula {
             Latency(..) if margin > 0.0 => {
                 let [value, margin] = [value, margin].map(SimDuration::from_nanos_f64);
@@ -201,9 +200,31 @@ impl Figure {
             _ => number_text(value * 100.0, margin * 100.0, " %"),
         }
     }
+
+    /// Returns true if [`Self::text`] shows the estimate as zero, without an interval.
+    pub(super) fn is_plain_zero(self, estimate: IntervalEstimate) -> bool {
+        let is_zero = match self.formula {
+            Latency(..) => SimDuration::from_nanos_f64(estimate.value) == SimDuration::ZERO,
+            _ => estimate.value == 0.0,
+        };
+        is_zero && !self.shows_interval(estimate)
+    }
+
+    /// Returns true if [`Self::text`] shows the interval. A share of zero has none.
+    pub(super) fn shows_interval(self, estimate: IntervalEstimate) -> bool {
+        match self.formula {
+            Latency(..) | Ratio(..) => estimate.margin() > 0.0,
+            _ => estimate.value != 0.0 && estimate.margin() > 0.0,
+        }
+    }
 }
 
 impl IntervalEstimate {
+    /// Returns the distance from the value to the farther end of the interval.
+    fn margin(self) -> f64 {
+        (self.value - self.low).max(self.high - self.value)
+    }
+
     pub(super) fn without_interval(self) -> Self {
         Self {
             low: self.value,

@@ -3,7 +3,7 @@
 use unicode_width::UnicodeWidthStr as _;
 
 use super::{
-    figure::{Figure, FigureFormula},
+    figure::{Figure, FigureFormula, IntervalEstimate},
     pooled_figures::FigureEstimates,
 };
 
@@ -18,6 +18,39 @@ pub struct FigureTable {
     pub notes: Vec<String>,
     /// The figures that have a column.
     columns: Vec<Figure>,
+    has_intervals: bool,
+}
+
+/// One figure of one row.
+#[derive(Debug, PartialEq, Eq)]
+struct FigureCell {
+    text: String,
+    content: CellContent,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum CellContent {
+    Missing,
+    Zero,
+    Value,
+    ValueWithInterval,
+}
+
+impl FigureCell {
+    fn new(figure: Figure, estimate: Option<IntervalEstimate>) -> Self {
+        let content = match estimate {
+            None => CellContent::Missing,
+            Some(estimate) if figure.is_plain_zero(estimate) => CellContent::Zero,
+            Some(estimate) if figure.shows_interval(estimate) => CellContent::ValueWithInterval,
+            Some(_) => CellContent::Value,
+        };
+        let text = estimate.map_or_else(|| "-".into(), |estimate| figure.text(estimate));
+        Self { text, content }
+    }
+
+    fn is_zero_or_missing(&self) -> bool {
+        matches!(self.content, CellContent::Zero | CellContent::Missing)
+    }
 }
 
 /// What a table leaves out to fit its width. Each level includes the ones before it.
@@ -52,7 +85,7 @@ impl FigureTable {
                 FigureFormula::Latency(_, percent) => percent == 99,
                 _ => figure.is_harm() || figure == Figure::PRIMARY_READS,
             };
-            let is_empty = shown.iter().all(|cell| matches!(&**cell, "0" | "0s" | "-"));
+            let is_empty = shown.iter().all(FigureCell::is_zero_or_missing);
             let column = padded_column(figure, &shown);
             if is_wanted && !is_empty && table.width() + column[0].width() <= width {
                 let lines = table.heading.iter_mut().chain(&mut table.rows);
@@ -68,6 +101,11 @@ impl FigureTable {
     /// Returns the width of each line, in terminal columns.
     pub fn width(&self) -> usize {
         self.heading[0].width()
+    }
+
+    /// Returns true if a cell shows a confidence interval.
+    pub fn has_intervals(&self) -> bool {
+        self.has_intervals
     }
 
     /// Returns sentences that say what the percentages count, for the columns whose headings do not
@@ -91,12 +129,13 @@ impl FigureTable {
         let mut equal = Vec::new();
         let mut columns = Vec::new();
         let mut is_cut = false;
+        let mut has_intervals = false;
         for figure in Figure::all() {
             let full = cells(figure, rows, Abridgement::Nothing);
-            if full.iter().all(|cell| cell == "-") {
+            if full.iter().all(|cell| cell.content == CellContent::Missing) {
                 continue;
             }
-            if figure.base().is_some() && full.iter().all(|cell| cell == "0" || cell == "-") {
+            if figure.base().is_some() && full.iter().all(FigureCell::is_zero_or_missing) {
                 if figure.is_harm() {
                     zero.push(figure.title());
                 }
@@ -104,12 +143,15 @@ impl FigureTable {
                 && rows.len() > 1
                 && full.iter().all(|cell| *cell == full[0])
             {
-                equal.push(format!("{} {}", figure.title(), full[0]));
+                equal.push(format!("{} {}", figure.title(), full[0].text));
             } else if level < Abridgement::Medians
                 || !matches!(figure.formula, FigureFormula::Latency(_, 50))
             {
                 let shown = cells(figure, rows, level);
                 is_cut |= shown != full;
+                has_intervals |= shown
+                    .iter()
+                    .any(|cell| cell.content == CellContent::ValueWithInterval);
                 columns.push(figure);
                 for (line, cell) in lines.iter_mut().zip(padded_column(figure, &shown)) {
                     line.push_str(&cell);
@@ -127,6 +169,7 @@ impl FigureTable {
         }
         Self {
             notes,
+            has_intervals,
             ..Self::from_lines(lines, columns)
         }
     }
@@ -139,17 +182,18 @@ impl FigureTable {
             rows,
             notes: Vec::new(),
             columns,
+            has_intervals: false,
         }
     }
 }
 
 /// Returns the heading of `figure` and its cells, all of one width and with a gap before each.
-fn padded_column(figure: Figure, cells: &[String]) -> Vec<String> {
+fn padded_column(figure: Figure, cells: &[FigureCell]) -> Vec<String> {
     let column = || {
         figure
             .heading
             .into_iter()
-            .chain(cells.iter().map(String::as_str))
+            .chain(cells.iter().map(|cell| cell.text.as_str()))
     };
     let width = column().map(str::width).max().unwrap_or(0);
     column()
@@ -161,15 +205,19 @@ fn list(words: &str, items: &[String]) -> Option<String> {
     (!items.is_empty()).then(|| format!("{words}: {}.", items.join(", ")))
 }
 
-fn cells(figure: Figure, rows: &[&FigureEstimates], level: Abridgement) -> Vec<String> {
+fn cells(figure: Figure, rows: &[&FigureEstimates], level: Abridgement) -> Vec<FigureCell> {
     let is_bare = match figure.formula {
         FigureFormula::Latency(..) => level >= Abridgement::LatencyIntervals,
         _ => level >= Abridgement::AllIntervals,
     };
-    let cell = |row: &&FigureEstimates| match row.get(figure) {
-        Some(estimate) if is_bare => figure.text(estimate.without_interval()),
-        Some(estimate) => figure.text(estimate),
-        None => "-".into(),
+    let shown = |estimate: IntervalEstimate| {
+        if is_bare {
+            estimate.without_interval()
+        } else {
+            estimate
+        }
     };
-    rows.iter().map(cell).collect()
+    rows.iter()
+        .map(|row| FigureCell::new(figure, row.get(figure).map(shown)))
+        .collect()
 }
