@@ -7,7 +7,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles, ValueColours},
 };
-use laggard_widgets::spacing::row_if;
+use laggard_widgets::{flow::flow, spacing::row_if};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -18,7 +18,7 @@ use ratatui::{
     widgets::{Clear, Paragraph, Row, Table, Widget},
 };
 
-use super::parts::{titled_rule, wrapped};
+use super::parts::titled_rule;
 use crate::tui::keys::{Action, main_key};
 
 /// The entry of the glossary that the page defines.
@@ -127,15 +127,11 @@ impl HelpPage<'_> {
     fn definition(&self, width: u16) -> Vec<Line<'static>> {
         let meaning = TERMS.iter().find(|term| term.name == TERM);
         let meaning = meaning.map_or("", |term| term.meaning);
-        let heading = "Eventual consistency:";
-        let text = format!("{heading} {meaning}");
-        let mut lines = wrapped(&text, width, ColourRole::Text, self.styles);
-        if let Some(first) = lines.first_mut()
-            && let Some(rest) = first.to_string().strip_prefix(heading)
-        {
-            *first = self.styles.span(heading, ColourRole::Title) + Span::raw(rest.to_owned());
-        }
-        lines
+        let heading = self.styles.span("Eventual consistency:", ColourRole::Title);
+        flow(
+            &[heading, self.styles.span(meaning, ColourRole::Text)],
+            width,
+        )
     }
 
     fn render_group(&self, heading: &str, group: &[KeyHelp], area: Rect, buffer: &mut Buffer) {
