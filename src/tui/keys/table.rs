@@ -33,9 +33,16 @@ pub struct ActionEntry {
     pub hint: HintVisibility,
     /// The description in help and in the palette.
     pub doc: &'static str,
+    /// The parts of `doc`. A short form may end after any of them.
+    clauses: &'static [&'static str],
 }
 
 impl ActionEntry {
+    /// Returns the short forms of the description, the shortest first.
+    pub fn short_docs(&self) -> impl Iterator<Item = String> {
+        (1..self.clauses.len()).map(|count| self.clauses[..count].concat() + ".")
+    }
+
     /// Returns the keys of the action in a layer, or else those in the layer's fallback.
     pub fn keys_in(&self, layer: KeymapLayer) -> &'static [KeyChord] {
         let own = |layer: KeymapLayer| self.keys.iter().find(|(bound, _)| bound.contains(&layer));
@@ -100,18 +107,21 @@ impl ActionEntry {
 /// Defines [`Action`] and its table from rows of this form:
 ///
 /// `Variant(type = sample) "name" Group Hint "label" also "search words", Layers: keys; Layers:
-/// keys => "description",`
+/// keys => "description" ", further clause",`
+///
+/// The description is written in clauses, and a narrow list leaves out the last ones. Each further
+/// clause begins with the punctuation that joins it to the one before.
 ///
 /// An action without layers has no key. The palette runs it by its name.
 macro_rules! actions {
     ($(
         $action:ident $(($data:ty = $sample:literal))? $name:literal $group:ident $hint:ident $label:literal $(also $also:literal)?
-        $(, $($($layer:ident)+ : $($chord:expr),+);+)? => $doc:literal,
+        $(, $($($layer:ident)+ : $($chord:expr),+);+)? => $($clause:literal)+,
     )*) => {
         /// What a key, a click or a command name asks for.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Action {
-            $(#[doc = $doc] $action $(($data))?,)*
+            $(#[doc = concat!($($clause),+)] $action $(($data))?,)*
             /// Show a view. Only the tab bar asks for this.
             Show(View),
         }
@@ -124,40 +134,59 @@ macro_rules! actions {
             label: $label,
             also: concat!($($also)?),
             hint: HintVisibility::$hint,
-            doc: $doc,
+            doc: concat!($($clause),+),
+            clauses: &[$($clause),+],
         }),*];
     };
 }
 
 actions! {
     Write "write" Data Shown "write", Main: key('w') =>
-        "Write the next value at the selected replica, as the selected client.",
+        "Write the next value at the selected replica"
+        ", as the selected client.",
     Read "read" Data Shown "read", Main: key('r') =>
-        "Read at the selected replica, as the selected client.",
+        "Read at the selected replica"
+        ", as the selected client.",
     Isolate "isolate" Faults Shown "isolate" also "partition cut sides split groups mouse click drag", Main: key('p') =>
-        "Cut the selected replica off, or move it across the partition. Pressed again at once, it gives the replica a side of its own. A replica that is alone rejoins the largest side. With the mouse, click between two cards, or drag a card to another side.",
+        "Cut the selected replica off"
+        ", or move it across the partition"
+        ". Pressed again at once, it gives the replica a side of its own"
+        ". A replica that is alone rejoins the largest side"
+        ". With the mouse, click between two cards"
+        ", or drag a card to another side.",
     Heal "heal" Faults Shown "heal", Main: key('P') =>
         "Heal every partition, and restore every cut link.",
     RunUntilConverged "run-until-converged" Time Shown "converge", Main: key('g') =>
-        "Run until all replicas agree; pressed again, choose what to run until.",
+        "Run until all replicas agree"
+        "; pressed again, choose what to run until.",
     Explain "explain" Views Shown "why?", Main: key('e') =>
-        "Explain the latest anomaly, or else the selected replica, and list the changes that would have helped.",
+        "Explain the latest anomaly"
+        ", or else the selected replica, and list the changes that would have helped.",
     PauseOrRun "pause" Time Shown "pause", Main: key(' ') =>
-        "Pause, or run again. Unlike the program's own pauses, this one outlasts writes and faults.",
+        "Pause"
+        ", or run again"
+        ". Unlike the program's own pauses, this one outlasts writes and faults.",
     Help "help" Program Shown "help", Main Question: key('?'); Prompt Choice: Key(F(1)) =>
-        "Show one page of help. Behind it, search all actions and words.",
+        "Show one page of help"
+        ". Behind it, search all actions and words.",
     Pick(u8 = 1) "pick" Move Shown "pick", Main: Range('1', '9') =>
         "Pick a replica by its number.",
     Left "left" Move Hidden "left", Main: Key(Left); Prompt: Key(Left) =>
-        "Pick the replica to the left, move left, lower the chosen setting, or go to the previous event in the Timeline.",
+        "Pick the replica to the left, move left, lower the chosen setting"
+        ", or go to the previous event in the Timeline.",
     Down "down" Move Hidden "down", Main: Key(Down); Prompt Choice Help: Key(Down) =>
-        "Pick the replica below, or move down.",
+        "Pick the replica below"
+        ", or move down.",
     Up "up" Move Hidden "up", Main: Key(Up); Prompt Choice Help: Key(Up) =>
-        "Pick the replica above, or move up.",
+        "Pick the replica above"
+        ", or move up.",
     Right "right" Move Hidden "right", Main: Key(Right); Prompt: Key(Right) =>
-        "Pick the replica to the right, move right, raise the chosen setting, or go to the next event in the Timeline.",
+        "Pick the replica to the right, move right, raise the chosen setting"
+        ", or go to the next event in the Timeline.",
     Client "client" Move Shown "client", Main: key('i') =>
-        "Pick the next client, even one behind a partition. If the preset names only one, add a second.",
+        "Pick the next client"
+        ", even one behind a partition"
+        ". If the preset names only one, add a second.",
     Session "session" Move Hidden "session" also "consistency guarantees" =>
         "Change what the selected client is promised, and how its requests find a replica.",
     NextKey "next-key" Move Hidden "next key", Main: key('a') =>
@@ -165,9 +194,11 @@ actions! {
     PreviousKey "previous-key" Move Hidden "previous key" =>
         "Show the previous key of the data.",
     Inspect "inspect" Move Aside "explain", Main: Key(Enter) =>
-        "Show the details of the selected replica. In a panel, a tab or the join page, act on what is chosen there.",
+        "Show the details of the selected replica"
+        ". In a panel, a tab or the join page, act on what is chosen there.",
     Filter "filter" Views Aside "filter", Main: key('/') =>
-        "Show only the operations and events with these words: client:bob key:cart kind:read outcome:unknown stale.",
+        "Show only the operations and events with these words"
+        ": client:bob key:cart kind:read outcome:unknown stale.",
     Close "close" Move Aside "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
         "Close what is open.",
     WriteTyped "write-typed" Data Hidden "write …", Main: key('W') =>
@@ -175,57 +206,83 @@ actions! {
     ReadTyped "read-typed" Data Hidden "read …" =>
         "Read with a key, level and client of your own.",
     Delete "delete" Data Hidden "delete" =>
-        "Delete the shown key at the selected replica; on the join page, take the chosen participant out of the class.",
+        "Delete the shown key at the selected replica"
+        "; on the join page, take the chosen participant out of the class.",
     WriteLevel "write-level" Data Hidden "write level" also "consistency quorum" =>
-        "Raise the write level. After the highest level it returns to one.",
+        "Raise the write level"
+        ". After the highest level it returns to one.",
     ReadLevel "read-level" Data Hidden "read level" also "consistency quorum" =>
-        "Raise the read level. After the highest level it returns to one.",
+        "Raise the read level"
+        ". After the highest level it returns to one.",
     Crash "crash" Faults Shown "crash" also "failure outage", Main: key('c') =>
-        "Crash the selected replica: what it had only in memory is lost.",
+        "Crash the selected replica"
+        ": what it had only in memory is lost.",
     Stop "stop" Faults Hidden "shut down" also "maintenance upgrade drain" =>
-        "Shut the selected replica down cleanly: it saves what it has and, if the protocol allows it, tells the others.",
+        "Shut the selected replica down cleanly"
+        ": it saves what it has and, if the protocol allows it, tells the others.",
     Restart "restart" Faults Hidden "restart", Main: key('C') =>
         "Restart the selected replica.",
     Destroy "destroy" Faults Hidden "destroy" also "failure outage" =>
-        "Destroy the selected replica: its disk is gone too; a restart brings it back empty. A Cassandra node must be replaced instead.",
+        "Destroy the selected replica"
+        ": its disk is gone too"
+        "; a restart brings it back empty"
+        ". A Cassandra node must be replaced instead.",
     Freeze "freeze" Faults Hidden "freeze" also "pause unresponsive", Main: key('z') =>
-        "Freeze the selected replica: it keeps everything but answers nothing.",
+        "Freeze the selected replica"
+        ": it keeps everything but answers nothing.",
     Thaw "thaw" Faults Hidden "thaw", Main: key('Z') =>
         "Thaw the selected replica.",
     RepairNow "repair-now" Faults Hidden "repair now" also "anti-entropy", Main: key('f') =>
-        "Repair now: the selected replica exchanges its keys with their other replicas, both ways. On a SQL server: follow another primary, cancel a commit, and other tasks.",
+        "Repair now"
+        ": the selected replica exchanges its keys with their other replicas, both ways"
+        ". On a SQL server"
+        ": follow another primary, cancel a commit, and other tasks.",
     Promote "promote" Faults Hidden "promote" also "leader" =>
-        "Promote the selected replica to primary: a failover by hand.",
+        "Promote the selected replica to primary"
+        ": a failover by hand.",
     AddReplica "add-replica" Faults Hidden "add replica" also "bootstrap grow scale member" =>
-        "Add a replica, in the zone of the selected one. It copies the existing data.",
+        "Add a replica, in the zone of the selected one"
+        ". It copies the existing data.",
     AddEmptyReplica "add-empty-replica" Faults Hidden "empty replica" also "auto_bootstrap member" =>
         "Add a replica that owns its keys at once, without copying them.",
     RemoveReplica "remove-replica" Faults Hidden "remove replica" also "decommission removenode shrink member" =>
         "Remove the selected replica from the cluster, whether it is up or down.",
     ReplaceReplica "replace-replica" Faults Hidden "replace replica" also "replace_address member" =>
-        "Replace the selected replica, which must be down, by a new machine that copies from the others.",
+        "Replace the selected replica"
+        ", which must be down, by a new machine that copies from the others.",
     Cleanup "cleanup" Faults Hidden "cleanup" also "member" =>
         "Let all replicas drop the keys that they no longer own.",
     SkewClock "skew-clock" Faults Hidden "clock skew" =>
         "Set the clock of the selected replica wrong by a typed amount.",
     PickLink "pick-link" Network Shown "pick a link" also "slow latency delay mouse click wheel", Main: key('l') =>
-        "Pick a link of the selected replica, to slow or cut it. A digit directly after it names the other end; the same key and the arrows pick another link. With the mouse, click a link, and turn the wheel for its latency.",
+        "Pick a link of the selected replica, to slow or cut it"
+        ". A digit directly after it names the other end"
+        "; the same key and the arrows pick another link"
+        ". With the mouse, click a link, and turn the wheel for its latency.",
     CutLink "cut-link" Network Hidden "cut link" also "partition restore", Main: key('x') =>
-        "Cut the picked link in both directions, or restore it.",
+        "Cut the picked link in both directions"
+        ", or restore it.",
     CutOneWay "one-way" Network Hidden "one way" also "partition asymmetric direction", Main: key('o') =>
-        "Cut the picked link one way: first from the selected replica, then towards it, then not at all.",
+        "Cut the picked link one way"
+        ": first from the selected replica, then towards it, then not at all.",
     LessLatency "less-latency" Network Shown "less latency" also "delay", Main: key('-') =>
-        "Less latency on the picked link, or else on every link; acts on what is sent from now on.",
+        "Less latency on the picked link"
+        ", or else on every link"
+        "; acts on what is sent from now on.",
     MoreLatency "more-latency" Network Shown "more latency" also "delay", Main: key('+'), key('=') =>
-        "More latency on the picked link, or else on every link; acts on what is sent from now on.",
+        "More latency on the picked link"
+        ", or else on every link"
+        "; acts on what is sent from now on.",
     Messages "messages" Network Hidden "messages", Main: key('d') =>
-        "Stop the clock and list the messages in flight: deliver one, drop, double, delay or hold it.",
+        "Stop the clock and list the messages in flight"
+        ": deliver one, drop, double, delay or hold it.",
     LinkFaults "link-faults" Network Hidden "loss" =>
         "Set loss, duplication and reordering.",
     StepForward "step" Time Shown "step", Main: key('.') =>
         "Step to the next event.",
     StepBack "step-back" Time Hidden "step back" also "rewind", Main: key(',') =>
-        "Step back one event; a command given there starts a branch.",
+        "Step back one event"
+        "; a command given there starts a branch.",
     Slower "slower" Time Hidden "slower" =>
         "Let the simulation run slower.",
     Faster "faster" Time Hidden "faster" =>
@@ -235,19 +292,24 @@ actions! {
     ToLatest "to-latest" Time Hidden "latest", Main: Key(End) =>
         "Go to the latest moment of the session.",
     Undo "undo" Time Shown "undo", Main: key('u') =>
-        "Take the last action back, as if it had never happened.",
+        "Take the last action back"
+        ", as if it had never happened.",
     Redo "redo" Time Hidden "redo" =>
         "Redo the action that was undone last.",
     Branches "branches" Time Hidden "branches" =>
-        "List the branches and marks of the session; Enter goes there.",
+        "List the branches and marks of the session"
+        "; Enter goes there.",
     MarkMoment "mark" Time Hidden "mark" =>
-        "Mark this moment, on the time axis and in the list of branches; at a mark, take it away.",
+        "Mark this moment, on the time axis and in the list of branches"
+        "; at a mark, take it away.",
     NextAnomaly "next-anomaly" Time Aside "next violation" =>
-        "Go to the next thing that goes wrong: a stale read, a broken guarantee, a lost write.",
+        "Go to the next thing that goes wrong"
+        ": a stale read, a broken guarantee, a lost write.",
     PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly" =>
         "Go back to the last thing that went wrong.",
     TellOn "tell-on" Time Shown "go on" also "next story", Main: key('n') =>
-        "Play the preset's script up to its next sentence or question. Pressed again on the way, it skips the wait.",
+        "Play the preset's script up to its next sentence or question"
+        ". Pressed again on the way, it skips the wait.",
     TellBack "tell-back" Time Hidden "go back", Main Question: key('N') =>
         "Go back to the sentence or question before.",
     Practice "practice" Time Hidden "practice" also "problems exercise" =>
@@ -263,42 +325,59 @@ actions! {
     JoinPage "join" Views Hidden "join" =>
         "How a class joins by phone, and its participants.",
     Settings "settings" Views Shown "settings" also "knobs replicas copies level conflict", Main: key('K') =>
-        "Show the settings below the cards: Up and Down choose one, Left and Right change it, Enter types a value.",
+        "Show the settings below the cards"
+        ": Up and Down choose one, Left and Right change it, Enter types a value.",
     Compare "compare" Views Hidden "compare" also "versus", Main: key('V') =>
-        "Side by side on one clock: the same seed under another setting from the beginning, or an abandoned future; pressed again, end.",
+        "Side by side on one clock"
+        ": the same seed under another setting from the beginning"
+        ", or an abandoned future"
+        "; pressed again, end.",
     NextTheme "next-theme" Views Hidden "theme" also "colours colors" =>
-        "Change the theme: dark, light, high contrast, monochrome.",
+        "Change the theme"
+        ": dark, light, high contrast, monochrome.",
     Names "names" Views Hidden "names" also "privacy participants" =>
-        "Replace the names of participants by numbers everywhere on the screen, or show the names again.",
+        "Replace the names of participants by numbers everywhere on the screen"
+        ", or show the names again.",
     Copy "copy" Program Hidden "copy", Choice Help: Control('y') =>
-        "Copy what is chosen to the terminal's clipboard: the explanation, the replica's line, the event or operation; in a list, Ctrl-Y copies its line.",
+        "Copy what is chosen to the terminal's clipboard"
+        ": the explanation, the replica's line, the event or operation"
+        "; in a list, Ctrl-Y copies its line.",
     CopyCommand "copy-command" Program Hidden "share" =>
-        "Copy the link to this moment, or a command line that opens the run again.",
+        "Copy the link to this moment"
+        ", or a command line that opens the run again.",
     Palette "palette" Program Hidden "palette", Main Question: key(':') =>
-        "Run any action by its name, also one without a key, or change a setting of the screen.",
+        "Run any action by its name, also one without a key"
+        ", or change a setting of the screen.",
     OpenPreset "open-preset" Program Hidden "presets" also "load", Main Help: Control('o') =>
         "List the presets and lessons with a preview, and open one.",
     Save "save" Program Hidden "save" =>
-        "Save the session up to now as a preset in the working directory: it replays identically.",
+        "Save the session up to now as a preset in the working directory"
+        ": it replays identically.",
     SaveVotes "save-votes" Program Hidden "save votes" also "export csv" =>
         "Save the votes of all lessons so far as a CSV table in the working directory.",
     Resume "resume" Program Hidden "resume" =>
-        "Resume the last session where it ended, also after a kill: its run, its script, its class and their votes.",
+        "Resume the last session where it ended, also after a kill"
+        ": its run, its script, its class and their votes.",
     Screenshot "screenshot" Program Hidden "screenshot" =>
         "Save the screen as an SVG picture in the working directory.",
     Record "record" Program Hidden "record" also "video" =>
-        "Record the screen as an asciicast (2, or 3 by --cast v3 or the palette) in the working directory; run it again to stop.",
+        "Record the screen as an asciicast (2"
+        ", or 3 by --cast v3 or the palette) in the working directory"
+        "; run it again to stop.",
     Redraw "redraw" Program Hidden "redraw" =>
         "Draw the whole screen again.",
     Suspend "suspend" Program Hidden "suspend", Main Prompt Choice Help Question: Control('z') =>
-        "Return to the shell; `fg` comes back.",
+        "Return to the shell"
+        "; `fg` comes back.",
     Quit "quit" Program Shown "quit" also "exit",
         Main Question: key('q'), Control('c'); Prompt Choice Help: Control('c') =>
         "Quit.",
     Accept "accept" Typing Shown "accept", Prompt Choice Help: Key(Enter) =>
-        "Accept the line, choose the entry, or run the action.",
+        "Accept the line, choose the entry"
+        ", or run the action.",
     Complete "complete" Typing Shown "complete", Prompt: Key(Tab) =>
-        "Complete the word, or move to the next field.",
+        "Complete the word"
+        ", or move to the next field.",
     EraseBack "erase-back" Typing Hidden "erase", Prompt Choice Help: Key(Backspace), Control('h') =>
         "Erase the character before the cursor.",
     EraseForward "erase-forward" Typing Hidden "erase forward", Prompt: Key(Delete) =>
@@ -330,15 +409,21 @@ actions! {
     VoteAgain "vote-again" Question Shown "second vote", Question: key('v') =>
         "Keep the votes and take a second one, after the class has talked about the question.",
     ShowVotes "show-votes" Question Shown "bars", Question: key('s'); RemoteQuestion: key('.') =>
-        "Show the votes for each answer as bars while the vote is open, or hide them again.",
+        "Show the votes for each answer as bars while the vote is open"
+        ", or hide them again.",
     Reveal "reveal" Question Shown "reveal", Question: Key(Enter), key('n') =>
         "Reveal the answer.",
     Forward "forward" Remote Shown "forward", Remote RemoteQuestion: Key(PageDown) =>
-        "Forward: reveal the answer; do the next step of the preset; else what the advice says if that is one key; else go to the next event.",
+        "Forward"
+        ": reveal the answer"
+        "; do the next step of the preset"
+        "; else what the advice says if that is one key"
+        "; else go to the next event.",
     Backward "backward" Remote Shown "back", Remote RemoteQuestion: Key(PageUp) =>
         "Go back one sentence of the script or, without a script, back one event.",
     RemotePause "remote-pause" Remote Shown "pause", Remote: key('.'), key('b') =>
-        "Pause, or run again.",
+        "Pause"
+        ", or run again.",
 }
 
 /// Every action.

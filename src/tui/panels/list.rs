@@ -20,7 +20,7 @@ use ratatui::{
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::parts::{MARK, titled_rule, wrapped};
-use crate::tui::state::{FilterList, LastFrame, ListChoice, ListEntry, ListKind, Ui};
+use crate::tui::state::{FilterList, LastFrame, ListEntry, ListKind, Ui};
 
 /// Labels are cut to this width, unless two of them would then look the same.
 const MIN_LABEL_WIDTH: usize = 19;
@@ -34,9 +34,6 @@ const MIN_LIST_HEIGHT: u16 = 3;
 /// A list below the cards shows at most this many entries. On a tall screen it may instead take up
 /// to a third of the height.
 const MAX_ENTRIES: u16 = 10;
-
-/// The places at which a description can end. A comma alone may be part of an enumeration.
-const CLAUSE_BREAKS: [&str; 7] = [". ", "; ", ": ", ", as ", ", or ", ", even ", ", which "];
 
 /// The open list.
 pub(crate) struct ListPanel<'a> {
@@ -209,22 +206,12 @@ impl<'a> ListPanel<'a> {
     }
 }
 
-/// Returns the text of an entry in at most `width` columns. The description of an action is
-/// shortened to whole clauses if it can be, since the preview has all of it.
+/// Returns the longest form of an entry's text that fits `width` columns. If none fits, the whole
+/// text is clipped.
 fn row_text(entry: &ListEntry, width: usize) -> String {
-    let text = entry.text.as_str();
-    if text.width() > width && matches!(entry.choice, ListChoice::Action(_)) {
-        let ends = CLAUSE_BREAKS
-            .iter()
-            .flat_map(|sign| text.match_indices(sign));
-        let fitting = ends
-            .map(|(end, _)| end)
-            .filter(|end| text[..*end].width() < width);
-        if let Some(end) = fitting.max() {
-            return format!("{}.", &text[..end]);
-        }
-    }
-    clip(text, width, "…")
+    let mut forms = entry.short_texts.iter().chain([&entry.text]);
+    let fitting = forms.rfind(|form| form.width() <= width);
+    clip(fitting.unwrap_or(&entry.text), width, "…")
 }
 
 impl StatefulWidget for ListPanel<'_> {

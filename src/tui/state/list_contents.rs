@@ -21,7 +21,7 @@ pub(crate) fn action_entries() -> Vec<ListEntry> {
     for &group in ActionGroup::VARIANTS {
         let actions = keys::group(group).map(|entry| {
             let keys = keys::keys_of(entry.action);
-            ListEntry::new(ListChoice::Action(entry.action), keys, entry.doc)
+            described_action(entry, keys, "")
         });
         entries.extend(with_heading(group.name(), actions.collect()));
     }
@@ -142,11 +142,21 @@ fn palette_actions() -> Vec<ListEntry> {
 }
 
 fn action_entry(entry: &ActionEntry) -> ListEntry {
-    let text = match entry.palette_command() {
-        Some(_) => entry.doc.to_owned(),
-        None => format!("({}) {}", keys::main_key(entry.action), entry.doc),
+    let key = match entry.palette_command() {
+        Some(_) => String::new(),
+        None => format!("({}) ", keys::main_key(entry.action)),
     };
-    ListEntry::new(ListChoice::Action(entry.action), entry.name, text)
+    described_action(entry, entry.name, &key)
+}
+
+/// Returns an entry whose text is the description of an action, after `prefix`.
+fn described_action(entry: &ActionEntry, label: impl Into<String>, prefix: &str) -> ListEntry {
+    let text = format!("{prefix}{}", entry.doc);
+    let short_texts = entry.short_docs().map(|doc| format!("{prefix}{doc}"));
+    ListEntry {
+        short_texts: short_texts.collect(),
+        ..ListEntry::new(ListChoice::Action(entry.action), label, text)
+    }
 }
 
 fn palette_options(options: &UiOptions) -> Vec<ListEntry> {

@@ -26,6 +26,8 @@ pub(crate) struct ListEntry {
     /// A word or a key before the text.
     pub(crate) label: String,
     pub(crate) text: String,
+    /// Short forms of `text` for a narrow row, the shortest first.
+    pub(crate) short_texts: Vec<String>,
     /// The paragraphs that stand below the list while the entry is chosen. If there are none, a
     /// text that is too long for its row stands there.
     pub(crate) preview: Vec<String>,
@@ -98,6 +100,7 @@ impl ListEntry {
             choice,
             label: label.into(),
             text: text.into(),
+            short_texts: Vec::new(),
             preview: Vec::new(),
             is_rare: false,
         }
