@@ -191,7 +191,10 @@ impl Repl {
         if let Some(link) = self.ui.selection.link {
             // The state of the link says more than the confirmation of its change.
             let status = &mut self.ui.status.line;
-            status.take_if(|line| action != Action::Undo && matches!(line, StatusLine::Done(_)));
+            status.take_if(|line| {
+                action != Action::Undo
+                    && matches!(line, StatusLine::Done(_) | StatusLine::Reported(_))
+            });
             let Headline { lead, rest } =
                 self.snapshot().caption_of_link(link.from, link.to).into();
             say(format!("{lead} {rest}").trim_end());

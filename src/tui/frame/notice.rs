@@ -32,7 +32,7 @@ impl Notice {
         if let Some(warning) = ui.status.warnings.first() {
             return Some(Self::Trouble(warning.clone()));
         }
-        response(ui, snapshot).map(Self::Quiet)
+        response(ui, snapshot).map(|line| Self::Quiet(line.to_string()))
     }
 
     /// Returns at most `rows` lines. The last one ends in `…` if the notice is longer.
@@ -55,41 +55,35 @@ impl Notice {
 /// Returns the message with which the laboratory has stopped at an anomaly or at the difference
 /// between two runs. It is about the run, so it belongs in the caption.
 pub(crate) fn finding(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
-    let text = response(ui, snapshot)?;
-    match shown_message(&text, snapshot)? {
+    let StatusLine::Reported(message) = response(ui, snapshot)? else {
+        return None;
+    };
+    match message {
         StatusMessage::RunsDiffer(difference) => Some(Headline::new(RUNS_DIFFER, difference)),
         StatusMessage::Anomaly(anomaly) => Some(Headline::new(anomaly, "")),
         _ => None,
     }
 }
 
-/// Returns the laboratory's latest message, if `text` is that message.
-fn shown_message<'a>(text: &str, snapshot: &'a Snapshot) -> Option<&'a StatusMessage> {
-    let message = snapshot.notification.message.as_ref();
-    message.filter(|message| message.to_string() == text)
-}
-
 /// Returns the response to the last key press, unless the latest event of the run is newer or says
 /// the same.
-fn response(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
-    let Some(StatusLine::Done(text)) = &ui.status.line else {
-        return None;
-    };
-    let is_superseded = match shown_message(text, snapshot) {
-        Some(
+fn response<'a>(ui: &'a Ui, snapshot: &Snapshot) -> Option<&'a StatusLine> {
+    let line = ui.status.line.as_ref()?;
+    let is_superseded = match line {
+        StatusLine::Refused(_) => return None,
+        StatusLine::Done(_) => {
+            ui.status.is_outdated(snapshot) || ui.status.has_newer_event(snapshot)
+        }
+        StatusLine::Reported(message) => match message {
             StatusMessage::StaleRead
             | StatusMessage::StaleReadReached(_)
-            | StatusMessage::LostWrite,
-        ) => true,
-        Some(StatusMessage::Anomaly(_)) => snapshot.caption().kind.is_trouble(),
-        Some(StatusMessage::Reached(_)) => snapshot.caption().kind == CaptionKind::Converged,
-        // These messages arrive in the same step as their command, so that step must not hide them.
-        Some(_) => ui.status.is_outdated(snapshot),
-        None => ui.status.is_outdated(snapshot) || ui.status.has_newer_event(snapshot),
+            | StatusMessage::LostWrite => true,
+            StatusMessage::Anomaly(_) => snapshot.caption().kind.is_trouble(),
+            StatusMessage::Reached(_) => snapshot.caption().kind == CaptionKind::Converged,
+            // These messages arrive in the same step as their command, so that step must not hide
+            // them.
+            _ => ui.status.is_outdated(snapshot),
+        },
     };
-    if is_superseded {
-        None
-    } else {
-        Some(text.clone())
-    }
+    if is_superseded { None } else { Some(line) }
 }

@@ -5,12 +5,15 @@ use std::{
     time::Duration,
 };
 
-use laggard_lab::{Notification, PlayheadCount, Snapshot, sentences::Refusal};
+use laggard_lab::{Notification, PlayheadCount, Snapshot, StatusMessage, sentences::Refusal};
 use laggard_sim::RunPosition;
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub(crate) enum StatusLine {
+    /// A confirmation by the screen itself.
     Done(String),
+    /// A message of the laboratory that is no error.
+    Reported(StatusMessage),
     Refused(Refusal),
 }
 
@@ -103,11 +106,10 @@ impl StatusArea {
             self.seen_notification = *number;
             self.shown_at = None;
             self.line = message.as_ref().map(|message| {
-                let text = message.to_string();
                 if message.is_error() {
-                    StatusLine::Refused(Refusal::Other(text))
+                    StatusLine::Refused(Refusal::Other(message.to_string()))
                 } else {
-                    StatusLine::Done(text)
+                    StatusLine::Reported(message.clone())
                 }
             });
             // The actor's own message replaces the confirmation.
@@ -129,6 +131,7 @@ impl Display for StatusLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Done(text) => f.write_str(text),
+            Self::Reported(message) => message.fmt(f),
             Self::Refused(why) => why.fmt(f),
         }
     }
