@@ -3,6 +3,7 @@
 
 use laggard_lab::Snapshot;
 use laggard_sim::scenario::Drawing;
+use laggard_support::text::join;
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use laggard_widgets::{cluster::ClusterPicture, drawings::ScriptDrawing, ribbons::Ribbons};
 use ratatui::{
@@ -12,7 +13,11 @@ use ratatui::{
     widgets::StatefulWidget,
 };
 
-use crate::tui::{linear, state::Ui, views::ComparisonPicture};
+use crate::tui::{
+    linear::{StateLine, state_lines},
+    state::Ui,
+    views::ComparisonPicture,
+};
 
 const COMPARISON_SIZE: Size = Size::new(78, 20);
 
@@ -110,15 +115,22 @@ fn size(snapshot: &Snapshot) -> Size {
     }
 }
 
-/// Returns the cluster in sentences, for a screen reader.
+/// Returns the cluster in lines, for a screen reader.
 pub(crate) fn describe_cluster(snapshot: &Snapshot) -> Vec<String> {
-    let mut lines = Vec::new();
+    exported_state(snapshot).map(StateLine::into_text).collect()
+}
+
+/// Returns the cluster in one paragraph, for a screen reader.
+pub(crate) fn cluster_paragraph(snapshot: &Snapshot) -> String {
+    join(exported_state(snapshot).map(StateLine::into_sentence), " ")
+}
+
+fn exported_state(snapshot: &Snapshot) -> impl Iterator<Item = StateLine> {
     let ui = Ui {
         is_export: true,
         ..Ui::default()
     };
-    linear::print_status(snapshot, &ui, &mut |line| lines.push(line.to_owned()));
-    lines
+    state_lines(snapshot, &ui).into_iter()
 }
 
 fn empty_buffer(size: Size) -> Buffer {

@@ -32,7 +32,7 @@ use super::{
 };
 use output::{LineOutput, to_plain_text};
 pub use state::Repl;
-pub(crate) use state::print_status;
+pub(crate) use state::{StateLine, state_lines};
 use words::ReplCommand;
 
 /// The longest accepted line, in bytes.
@@ -89,7 +89,9 @@ impl Repl {
             ReplCommand::Status => {
                 // A problem states all that it needs, and the state could give its answer away.
                 if !self.is_asking() || !self.ui.exercise.is_active() {
-                    print_status(&snapshot, &self.ui, say);
+                    for line in state_lines(&snapshot, &self.ui) {
+                        say(&line.into_text());
+                    }
                 }
                 if self.is_asking() {
                     self.print_prompt(&snapshot, say);

@@ -18,7 +18,7 @@ use super::{
     markup::{Markup, describe_runs, fill_template, plates},
     sheet::terms,
 };
-use crate::print::plate::describe_cluster;
+use crate::print::plate::cluster_paragraph;
 
 /// The template. `{{name}}` marks the place of a part.
 const PAGE: &str = include_str!("page.html");
@@ -355,15 +355,8 @@ impl<'a> HandoutPage<'a> {
 
 /// Returns a description of the cluster that is hidden visually and read only by screen readers.
 fn hidden_description(snapshot: &Snapshot) -> String {
-    let lines = describe_cluster(snapshot);
-    let sentences: Vec<&str> = lines
-        .iter()
-        .map(|line| line.trim_end_matches('.'))
-        .collect();
-    format!(
-        "<p class=\"heard\">{}.</p>",
-        escape_xml(&sentences.join(". "))
-    )
+    let paragraph = escape_xml(&cluster_paragraph(snapshot));
+    format!("<p class=\"heard\">{paragraph}</p>")
 }
 
 /// Draws two runs side by side. This figure stays visible with JavaScript, because the moving

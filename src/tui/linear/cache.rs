@@ -6,20 +6,21 @@ use laggard_explain::sentences::values_text;
 use laggard_lab::{Snapshot, TraceProgress, TraceStep, TraceTarget};
 use laggard_support::text::pluralize;
 
-use super::{contents::describe_contents, output::LineOutput};
+use super::contents::describe_contents;
 
-/// Prints a line for the cache and a line for each step, if the run has a cache.
-pub(super) fn print_cache(snapshot: &Snapshot, say: LineOutput<'_>) {
+/// Returns a line for the cache and a line for each step, if the run has a cache.
+pub(super) fn cache_lines(snapshot: &Snapshot) -> Vec<String> {
     if !snapshot.has_cache() {
-        return;
+        return Vec::new();
     }
     if snapshot.hides_cache() {
-        return say("The cache: covered until the answer");
+        return vec!["The cache: covered until the answer".into()];
     }
-    say(&describe_entry(snapshot));
+    let mut lines = vec![describe_entry(snapshot)];
     for step in snapshot.cache_trace() {
-        say(&describe_step(&step, snapshot));
+        lines.push(describe_step(&step, snapshot));
     }
+    lines
 }
 
 /// Returns a line such as `The cache: holds 10 (v1), STALE by 1 version, expires in 2s`.

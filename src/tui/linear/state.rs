@@ -18,7 +18,7 @@ use laggard_widgets::{
 };
 
 use super::{
-    cache::print_cache,
+    cache::cache_lines,
     contents::{describe_contents, kept_losers},
     output::LineOutput,
 };
@@ -96,21 +96,48 @@ pub(super) fn describe_replicas(snapshot: &Snapshot) -> String {
     format!("{}: {names}", pluralize(replicas.len() as u64, "replica"))
 }
 
-/// Prints whether the replicas agree, then a line for each replica, then partitions and lost writes.
-pub(crate) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput<'_>) {
-    say(&describe_convergence(snapshot));
-    print_cache(snapshot, say);
+/// A line of the description of the cluster's state.
+#[derive(Debug)]
+pub(crate) enum StateLine {
+    /// One or more sentences, with their full stops.
+    Sentence(String),
+    /// The row of a replica, of the cache or of a step, which has no full stop.
+    Row(String),
+}
+
+impl StateLine {
+    /// Returns the text for a line of its own.
+    pub(crate) fn into_text(self) -> String {
+        match self {
+            Self::Sentence(text) | Self::Row(text) => text,
+        }
+    }
+
+    /// Returns the text for a paragraph, in which a row needs a full stop too.
+    pub(crate) fn into_sentence(self) -> String {
+        match self {
+            Self::Sentence(text) => text,
+            Self::Row(text) => text + ".",
+        }
+    }
+}
+
+/// Describes the convergence, the cache, each replica, the partitions and the lost writes.
+pub(crate) fn state_lines(snapshot: &Snapshot, ui: &Ui) -> Vec<StateLine> {
+    use StateLine::{Row, Sentence};
+    let mut lines = vec![Sentence(describe_convergence(snapshot))];
+    lines.extend(cache_lines(snapshot).into_iter().map(Row));
 
     for node in snapshot.node_ids() {
         let mut line = describe_replica(node, snapshot);
         if ui.selection.replica == node && !ui.is_export {
             line += ", selected";
         }
-        say(&line);
+        lines.push(Row(line));
         if let Some(sql) = SqlStatus::of(node, snapshot) {
             let fields = sql.fields();
             let sentences = fields.iter().map(|(name, text)| format!("{name}: {text}."));
-            say(&format!("  {}", join(sentences, " ")));
+            lines.push(Sentence(format!("  {}", join(sentences, " "))));
         }
     }
 
@@ -118,22 +145,26 @@ pub(crate) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput<'_>) {
     if view.sides.len() > 1 {
         let names = |side: &Vec<NodeId>| view.names.nodes(side).join(" ");
         let sides = join(view.sides.iter().map(names), " | ");
-        say(&format!("A partition: {sides}."));
+        lines.push(Sentence(format!("A partition: {sides}.")));
     } else if !view.partitions.is_empty() {
         let links = pluralize(view.partitions.len() as u64, "link");
-        say(&format!(
+        lines.push(Sentence(format!(
             "{links} partitioned; every replica still reaches every other by some way."
-        ));
+        )));
     }
 
     for (key, lost) in snapshot.lost_writes() {
         let writes = pluralize(lost, "acknowledged write");
         if key == snapshot.focus {
-            say(&format!("{writes} LOST."));
+            lines.push(Sentence(format!("{writes} LOST.")));
         } else {
-            say(&format!("{writes} of {} LOST.", snapshot.key_name(key)));
+            lines.push(Sentence(format!(
+                "{writes} of {} LOST.",
+                snapshot.key_name(key)
+            )));
         }
     }
+    lines
 }
 
 /// Returns a sentence such as `At 3s: CONVERGED on color: 1 value over 3 replicas, 0 in flight.`
