@@ -44,6 +44,15 @@ impl TimePrecision {
 
     /// Formats a time with this precision.
     pub fn format(self, at: SimTime) -> String {
+        self.apply(at)
+    }
+
+    /// Like [`Self::format`], with a space before the unit.
+    pub fn format_spaced(self, at: SimTime) -> String {
+        self.apply(at.spaced())
+    }
+
+    fn apply(self, at: impl std::fmt::Display) -> String {
         match self {
             Self::Hundredths => at.to_string(),
             Self::Milliseconds => format!("{at:#}"),

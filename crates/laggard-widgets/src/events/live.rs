@@ -167,7 +167,7 @@ impl<'a> RunRows<'a> {
 
     fn time_cell(&self, at: RunPosition) -> TableCell {
         let width = usize::from(self.columns[0].min_width);
-        let time = time_text(self.precision, at);
+        let time = self.precision.format_spaced(at.time);
         plain(format!("{time:>width$}"), Dim)
     }
 
@@ -397,14 +397,6 @@ fn replica_of(operation: &RunOperation) -> Option<NodeId> {
     operation.coordinator.or(operation.contacts.last().copied())
 }
 
-fn time_text(precision: TimePrecision, at: RunPosition) -> String {
-    let time = precision.format(at.time);
-    match time.strip_suffix('s') {
-        Some(seconds) => format!("{seconds} s"),
-        None => time,
-    }
-}
-
 /// Returns the columns of the table, sized for the names and times in `snapshot`.
 fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
     let view = &snapshot.view;
@@ -419,7 +411,7 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
         .iter()
         .map(|operation| operation.level.to_string().len());
     let level = widest(levels).clamp(5, 12);
-    let now = time_text(snapshot.time_precision(), view.position);
+    let now = snapshot.time_precision().format_spaced(view.position.time);
     let time = cells(now.width()).min(14);
     let replica = widest(view.replicas.iter().map(|replica| replica.name.width())).clamp(5, 12);
     let mut anomalies = snapshot.run.ledger().anomalies().iter();
@@ -500,7 +492,7 @@ impl RunRows<'_> {
     /// Describes the row at `index` in sentences, each with its colour.
     pub fn describe(&self, index: Option<usize>) -> Vec<(String, ColourRole)> {
         if let Some(event) = index.and_then(|index| self.event(index)) {
-            let time = time_text(self.precision, event.position);
+            let time = self.precision.format_spaced(event.position.time);
             let mut lines = vec![(format!("At {time}: {}", event.text), Text)];
             if let Some(cause) = &event.cause {
                 lines.push((format!("Caused by: {cause}"), Dim));
