@@ -62,7 +62,7 @@ fn has_tone(session: &GameSession, tone: TextTone) -> bool {
     page.outcome
         .iter()
         .chain(&page.text)
-        .any(|(own, _)| *own == tone)
+        .any(|paragraph| paragraph.tone == tone)
 }
 
 #[test]
@@ -441,7 +441,9 @@ fn a_fix_meets_the_same_attack_and_shows_its_price() {
     assert!(has_tone(&session, TextTone::Success) && session.progress != before);
     let page = session.page();
     assert!(
-        page.outcome.iter().any(|(_, text)| text.contains("400ms")),
+        page.outcome
+            .iter()
+            .any(|paragraph| paragraph.to_string().contains("400ms")),
         "{:?}",
         page.outcome
     );

@@ -39,7 +39,7 @@ mod words;
 pub use check::{check_level, solution_text};
 pub use levels::NamedLevel;
 pub use log::{LogKind, LogLine};
-pub use page::{GamePage, ShownMove, TextTone};
+pub use page::{GamePage, PageParagraph, ShownMove, TextTone};
 pub use position::GamePosition;
 pub use progress::GameProgress;
 pub use run::GameRun;

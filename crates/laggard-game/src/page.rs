@@ -1,5 +1,7 @@
 //! Each stage of a session as a page: some text, perhaps a run, a question and its choices.
 
+use std::fmt;
+
 use laggard_run::Timeline;
 use laggard_sim::{MessageId, RunPosition, scenario::FixConfig};
 use laggard_support::text::pluralize;
@@ -24,7 +26,7 @@ pub struct GamePage<'a> {
     /// The text beside the title, which gives the number of moves left or of levels solved.
     pub status: String,
     /// The paragraphs below the title.
-    pub text: Vec<(TextTone, String)>,
+    pub text: Vec<PageParagraph>,
     /// The cluster to show, with the log of its events.
     pub run: Option<&'a GameRun>,
     /// An earlier moment of the run that is shown in place of its end.
@@ -32,7 +34,7 @@ pub struct GamePage<'a> {
     /// The message that arrives next unless the player intervenes.
     pub upcoming_message: Option<MessageId>,
     /// The paragraphs above the question, such as the result or a hint.
-    pub outcome: Vec<(TextTone, String)>,
+    pub outcome: Vec<PageParagraph>,
     /// The question that the choices answer.
     pub question: String,
     /// The entries of the menu, each with its label. The list is never empty.
@@ -41,6 +43,49 @@ pub struct GamePage<'a> {
     pub first_choice: usize,
     /// The choices that need no entry in the menu.
     pub shortcuts: &'static [GameChoice],
+}
+
+/// A paragraph of a page.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PageParagraph {
+    /// The role of the paragraph.
+    pub tone: TextTone,
+    /// The beginning, which has the style of the tone. Only in a verdict does more text follow.
+    pub lead: String,
+    /// The sentences that follow in the ordinary style.
+    pub details: Vec<String>,
+}
+
+impl PageParagraph {
+    /// Returns a paragraph that has the style of `tone` throughout.
+    pub fn new(tone: TextTone, lead: impl Into<String>) -> Self {
+        Self {
+            tone,
+            lead: lead.into(),
+            details: Vec::new(),
+        }
+    }
+
+    /// Returns a verdict, with its reason after a colon if there is one. `statement` has no full
+    /// stop.
+    fn verdict(tone: TextTone, statement: &str, reason: Option<String>) -> Self {
+        match reason {
+            Some(reason) => Self {
+                details: vec![with_full_stop(&reason)],
+                ..Self::new(tone, format!("{statement}:"))
+            },
+            None => Self::new(tone, format!("{statement}.")),
+        }
+    }
+}
+
+impl fmt::Display for PageParagraph {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.lead)?;
+        self.details
+            .iter()
+            .try_for_each(|detail| write!(f, " {detail}"))
+    }
 }
 
 /// The role of a paragraph, which determines its style.
@@ -141,8 +186,11 @@ impl GameSession {
             }
             _ => self.level_list(),
         };
-        page.outcome
-            .extend(self.note.clone().map(|note| (TextTone::Hint, note)));
+        page.outcome.extend(
+            self.note
+                .clone()
+                .map(|note| PageParagraph::new(TextTone::Hint, note)),
+        );
         page
     }
 
@@ -167,7 +215,7 @@ impl GameSession {
                 records().flatten().count(),
                 self.levels.len()
             ),
-            text: vec![(TextTone::Plain, INTRODUCTION.into())],
+            text: vec![PageParagraph::new(TextTone::Plain, INTRODUCTION)],
             question: "Which level?".into(),
             choices: records().enumerate().map(entry).collect(),
             first_choice: self.current,
@@ -183,7 +231,10 @@ impl GameSession {
                 self.current + 1,
                 self.levels[self.current].scenario.title
             ),
-            text: vec![(TextTone::Goal, format!("Goal: {}", run.level.goal))],
+            text: vec![PageParagraph::new(
+                TextTone::Goal,
+                format!("Goal: {}", run.level.goal),
+            )],
             run: Some(run),
             question: GENERAL_QUESTION.into(),
             shortcuts: &[GameChoice::Levels],
@@ -195,14 +246,17 @@ impl GameSession {
         let mut page = self.level_page(start);
         page.text.insert(
             0,
-            (
+            PageParagraph::new(
                 TextTone::Plain,
                 self.levels[self.current].scenario.about.clone(),
             ),
         );
         let moves = pluralize(start.level.max_moves as u64, "move");
         GamePage {
-            outcome: vec![(TextTone::Plain, format!("You have {moves}. {RULES}"))],
+            outcome: vec![PageParagraph::new(
+                TextTone::Plain,
+                format!("You have {moves}. {RULES}"),
+            )],
 
             choices: vec![("Begin the story".into(), GameChoice::Begin)],
             shortcuts: &[GameChoice::Hint, GameChoice::Levels],
@@ -217,7 +271,7 @@ impl GameSession {
             shortcuts: &[GameChoice::Undo, GameChoice::Hint, GameChoice::Levels],
             ..self.level_page(run)
         };
-        page.text[0].0 = TextTone::Aside;
+        page.text[0].tone = TextTone::Aside;
         if let Some(turn) = &position.turn {
             page.question = turn_text(turn);
             page.upcoming_message = turn.upcoming.message.and_then(TurnMessage::id);
@@ -237,11 +291,12 @@ impl GameSession {
             } else {
                 "over"
             };
-            let text = format!(
-                "The story is {ending}. {}",
-                with_obstacle("You missed the goal", run)
-            );
-            page.outcome.push((TextTone::Failure, text));
+            let missed =
+                PageParagraph::verdict(TextTone::Failure, "You missed the goal", obstacle(run));
+            page.outcome.push(PageParagraph {
+                details: vec![missed.to_string()],
+                ..PageParagraph::new(TextTone::Failure, format!("The story is {ending}."))
+            });
             page.choices.push(("Try again".into(), GameChoice::Begin));
             page.choices.push((
                 "I say that it cannot be done".into(),
@@ -254,11 +309,11 @@ impl GameSession {
     fn add_win<'a>(&'a self, page: &mut GamePage<'a>, run: &GameRun) {
         page.held = self.winning_moment.as_ref();
         page.status = String::new();
-        let mut text = win_text(run);
-        if let Some(why) = breach_text(run, page.held) {
-            text = format!("{text} {}", with_full_stop(&why));
-        }
-        page.outcome.push((TextTone::Success, text));
+        let mut verdict = win_verdict(run);
+        verdict
+            .details
+            .extend(breach_text(run, page.held).as_deref().map(with_full_stop));
+        page.outcome.push(verdict);
         page.choices
             .push(("Why did that work?".into(), GameChoice::Debrief));
         if page
@@ -285,25 +340,32 @@ impl GameSession {
         page.text.push(match proof {
             Some(games) => {
                 let moves = pluralize(level.max_moves as u64, "move");
-                let text = format!("Right, it cannot be done. The search played all {games} games with up to {moves}. None wins.");
-                (TextTone::Success, text)
+                let proof = format!("The search played all {games} games with up to {moves}.");
+                PageParagraph {
+                    details: vec![proof, "None wins.".into()],
+                    ..PageParagraph::new(TextTone::Success, "Right, it cannot be done.")
+                }
             }
-            None => (TextTone::Aside, format!("Your attack: {}", attack_text(run))),
+            None => PageParagraph::new(
+                TextTone::Aside,
+                format!("Your attack: {}", attack_text(run)),
+            ),
         });
         page.text.extend(
             level
                 .debrief
                 .lines()
-                .map(|line| (TextTone::Plain, line.to_owned())),
+                .map(|line| PageParagraph::new(TextTone::Plain, line)),
         );
-        let never_promised = |text| (TextTone::Goal, format!("This system never promised {text}"));
+        let never_promised =
+            |text| PageParagraph::new(TextTone::Goal, format!("This system never promised {text}"));
         page.text
             .extend(level.never_promised.iter().map(never_promised));
         page.text.extend(
             level
                 .source
                 .iter()
-                .map(|text| (TextTone::Aside, format!("Source: {text}"))),
+                .map(|text| PageParagraph::new(TextTone::Aside, format!("Source: {text}"))),
         );
         if proof.is_none() && !level.fixes.is_empty() {
             page.choices.push((
@@ -338,12 +400,12 @@ impl GameSession {
         let untried = (0..won.level.fixes.len()).find(|fix| !self.tried_fixes.contains(fix));
         GamePage {
             text: vec![
-                (TextTone::Goal, task.into()),
-                (
+                PageParagraph::new(TextTone::Goal, task),
+                PageParagraph::new(
                     TextTone::Plain,
                     format!("The attacker's goal: {}", won.level.goal),
                 ),
-                (TextTone::Aside, format!("The attack: {}", attack_text(won))),
+                PageParagraph::new(TextTone::Aside, format!("The attack: {}", attack_text(won))),
             ],
             run: None,
             question: "Which setting?".into(),
@@ -357,7 +419,7 @@ impl GameSession {
         let fix = &won.level.fixes[trial.fix];
         let other_fix = ("Try another setting".to_owned(), GameChoice::FixMenu);
         let mut page = GamePage {
-            text: vec![(
+            text: vec![PageParagraph::new(
                 TextTone::Goal,
                 format!("The same attack, with: {}", fix.say),
             )],
@@ -365,57 +427,63 @@ impl GameSession {
         };
         let Some(search) = &trial.search else {
             page.held = trial.winning_moment.as_ref();
-            let text = with_reason(
-                "The attack still works",
-                breach_text(&trial.end.run, page.held),
-            );
-            page.outcome.push((TextTone::Failure, text));
+            let breach = breach_text(&trial.end.run, page.held);
+            let verdict =
+                PageParagraph::verdict(TextTone::Failure, "The attack still works", breach);
+            page.outcome.push(verdict);
             page.choices = vec![other_fix, self.onward()];
             return page;
         };
-        let mut verdict = vec![with_obstacle("The attack fails", &trial.end.run)];
+        let mut verdict = PageParagraph::verdict(
+            TextTone::Success,
+            "The attack fails",
+            obstacle(&trial.end.run),
+        );
         if let missing @ 1.. = won.moves.len() - trial.end.run.moves.len() {
-            verdict.push(format!(
+            verdict.details.push(format!(
                 "{} could not be made any more.",
                 pluralize(missing as u64, "move")
             ));
         }
         if search.is_proof() {
-            verdict.push("Every other attack that this level allows fails, too.".into());
+            verdict
+                .details
+                .push("Every other attack that this level allows fails, too.".into());
         } else if !search.wins.is_empty() {
-            verdict.push("But the search finds another attack that wins.".into());
+            verdict
+                .details
+                .push("But the search finds another attack that wins.".into());
         }
-        page.outcome.push((TextTone::Success, verdict.join(" ")));
-        page.outcome
-            .push((TextTone::Plain, price_text(trial, fix.price.as_deref())));
+        page.outcome.push(verdict);
+        page.outcome.push(PageParagraph::new(
+            TextTone::Plain,
+            price_text(trial, fix.price.as_deref()),
+        ));
         page.choices = vec![self.onward(), other_fix];
         page
     }
 }
 
-/// Appends to `sentence` the fact that prevents the goal from being reached.
-fn with_obstacle(sentence: &str, run: &GameRun) -> String {
+/// Returns the fact that prevents the goal from being reached.
+fn obstacle(run: &GameRun) -> Option<String> {
     if run.is_cut_off() {
-        return with_full_stop(sentence);
+        return None;
     }
-    with_reason(sentence, obstacle_text(&run.level.reached, &run.timeline))
+    obstacle_text(&run.level.reached, &run.timeline)
 }
 
-fn with_reason(sentence: &str, reason: Option<String>) -> String {
-    match reason {
-        Some(reason) => with_full_stop(&format!("{sentence}: {reason}")),
-        None => with_full_stop(sentence),
-    }
-}
-
-fn win_text(run: &GameRun) -> String {
+fn win_verdict(run: &GameRun) -> PageParagraph {
     let moves = run.moves.len();
     let won = format!("You won with {}.", pluralize(moves as u64, "move"));
-    match run.level.least_moves {
-        Some(least) if least < moves => format!("{won} It can be done with {least}."),
-        Some(1) if moves == 1 => won,
-        Some(least) if least == moves => format!("{won} That is the least number known."),
-        _ => format!("{won} The level's author knew no way as short."),
+    let details = match run.level.least_moves {
+        Some(least) if least < moves => vec![format!("It can be done with {least}.")],
+        Some(1) if moves == 1 => Vec::new(),
+        Some(least) if least == moves => vec!["That is the least number known.".into()],
+        _ => vec!["The level's author knew no way as short.".into()],
+    };
+    PageParagraph {
+        details,
+        ..PageParagraph::new(TextTone::Success, won)
     }
 }
 

@@ -1,6 +1,6 @@
 //! One frame of the game. From the top: title, goal, picture, last events, question, choices, keys.
 
-use laggard_game::{GamePage, TextTone, time_text};
+use laggard_game::{GamePage, PageParagraph, TextTone, time_text};
 use laggard_lab::Snapshot;
 use laggard_support::text::clip;
 use laggard_term::{
@@ -146,7 +146,10 @@ impl PageWidget<'_> {
     /// the paragraphs if all of it fits into `rows`.
     fn text_lines(&self, wrapper: TextWrapper<'_>, rows: u16) -> Vec<Line<'static>> {
         if self.game.shows_log {
-            let mut lines = wrapper.paragraph(TextTone::Aside, "Everything that has happened:");
+            let mut lines = wrapper.paragraph(&PageParagraph::new(
+                TextTone::Aside,
+                "Everything that has happened:",
+            ));
             for entry in self.page.log() {
                 lines.extend(wrapper.log_entry(&entry));
             }
@@ -154,7 +157,7 @@ impl PageWidget<'_> {
         }
         let paragraphs = self.page.text.iter();
         let paragraphs: Vec<_> = paragraphs
-            .map(|(tone, text)| wrapper.paragraph(*tone, text))
+            .map(|paragraph| wrapper.paragraph(paragraph))
             .collect();
         let mut spaced = vec![Line::default()];
         spaced.extend(paragraphs.join(&Line::default()));
@@ -168,14 +171,16 @@ impl PageWidget<'_> {
     /// Returns the verdict, the hint, a warning and the question.
     fn prompt_lines(&self, wrapper: TextWrapper<'_>) -> Vec<Line<'static>> {
         let mut lines = Vec::new();
-        for (tone, text) in &self.page.outcome {
-            lines.extend(wrapper.paragraph(*tone, text));
+        for paragraph in &self.page.outcome {
+            lines.extend(wrapper.paragraph(paragraph));
         }
         if let Some(warning) = &self.game.warning {
-            lines.extend(wrapper.paragraph(TextTone::Failure, warning));
+            lines.extend(wrapper.paragraph(&PageParagraph::new(TextTone::Failure, warning)));
         }
         if self.page.has_own_question() {
-            lines.extend(wrapper.paragraph(TextTone::Goal, &self.page.question));
+            lines.extend(
+                wrapper.paragraph(&PageParagraph::new(TextTone::Goal, &self.page.question)),
+            );
         }
         lines
     }

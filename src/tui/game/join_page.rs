@@ -1,6 +1,6 @@
 //! The page on which the phones of a class join the game.
 
-use laggard_game::TextTone;
+use laggard_game::{PageParagraph, TextTone};
 use laggard_term::theme::Styles;
 use laggard_widgets::qr_code::QrCodeWidget;
 use ratatui::{
@@ -23,25 +23,28 @@ pub(super) struct JoinPage<'a> {
 }
 
 impl JoinPage<'_> {
-    fn paragraphs(&self) -> Vec<(TextTone, String)> {
+    fn paragraphs(&self) -> Vec<PageParagraph> {
         let server = &self.class.server;
         let address = server.addresses.get(self.address).cloned();
         let access = match &server.codes {
-            Some(codes) => (TextTone::Goal, format!("Code: {}", codes.join)),
-            None => (TextTone::Failure, "Only this machine can open that.".into()),
+            Some(codes) => PageParagraph::new(TextTone::Goal, format!("Code: {}", codes.join)),
+            None => PageParagraph::new(TextTone::Failure, "Only this machine can open that."),
         };
         let joined = self.class.room.state().present().count();
         let invitation = "Phones vote on each move. Scan the code, or open:";
         let onward = "Press Enter for the game. There Enter takes the choice with most votes.";
         let mut paragraphs = vec![
-            (TextTone::Plain, invitation.into()),
-            (TextTone::Goal, address.unwrap_or_default()),
+            PageParagraph::new(TextTone::Plain, invitation),
+            PageParagraph::new(TextTone::Goal, address.unwrap_or_default()),
             access,
-            (TextTone::Goal, format!("Joined: {joined}")),
-            (TextTone::Plain, onward.into()),
+            PageParagraph::new(TextTone::Goal, format!("Joined: {joined}")),
+            PageParagraph::new(TextTone::Plain, onward),
         ];
         if server.addresses.len() > 1 {
-            paragraphs.push((TextTone::Aside, "→ shows the next address.".into()));
+            paragraphs.push(PageParagraph::new(
+                TextTone::Aside,
+                "→ shows the next address.",
+            ));
         }
         paragraphs
     }
@@ -57,9 +60,9 @@ impl Widget for JoinPage<'_> {
         }
         let wrapper = TextWrapper::new(self.styles, beside.width.saturating_sub(1));
         let mut lines = Vec::new();
-        for (tone, text) in self.paragraphs() {
+        for paragraph in self.paragraphs() {
             lines.push(Line::default());
-            lines.extend(wrapper.paragraph(tone, &text));
+            lines.extend(wrapper.paragraph(&paragraph));
         }
         Text::from(lines).render(beside, buffer);
     }

@@ -32,7 +32,7 @@ impl Shortcut {
 pub fn page_text(page: &GamePage<'_>, log_from: Option<usize>) -> String {
     let heading = format!("{} {}", with_full_stop(&page.title), page.status);
     let mut lines = vec![heading.trim_end().to_owned()];
-    lines.extend(page.text.iter().map(|(_, text)| text.clone()));
+    lines.extend(page.text.iter().map(ToString::to_string));
     if let Some(timeline) = page.timeline() {
         if let Some(first) = log_from {
             let log = page.log().into_iter().skip(first);
@@ -40,7 +40,7 @@ pub fn page_text(page: &GamePage<'_>, log_from: Option<usize>) -> String {
         }
         lines.extend(replica_lines(timeline));
     }
-    lines.extend(page.outcome.iter().map(|(_, text)| text.clone()));
+    lines.extend(page.outcome.iter().map(ToString::to_string));
     lines.push(page.question.clone());
     for (index, (text, _)) in page.choices.iter().enumerate() {
         lines.push(format!("{}: {text}", index + 1));

@@ -80,7 +80,10 @@ fn assert_fits(screen: &mut GameScreen) {
     let frame = frame(screen, 80, 24);
     let page = screen.session.page();
     let mut texts = vec![&page.title];
-    texts.extend(page.text.iter().chain(&page.outcome).map(|(_, text)| text));
+    for paragraph in page.text.iter().chain(&page.outcome) {
+        texts.push(&paragraph.lead);
+        texts.extend(&paragraph.details);
+    }
     texts.extend(page.choices.iter().map(|(text, _)| text));
     if page.has_own_question() {
         texts.push(&page.question);
@@ -106,7 +109,7 @@ fn win(screen: &mut GameScreen) -> bool {
         return page
             .outcome
             .iter()
-            .any(|(tone, _)| *tone == TextTone::Success);
+            .any(|paragraph| paragraph.tone == TextTone::Success);
     }
     let choices: Vec<GameChoice> = page.choices.iter().map(|(_, choice)| *choice).collect();
     for choice in choices {
@@ -317,7 +320,7 @@ fn the_text_of_a_win_names_the_read_that_its_picture_shows() {
     }
     assert!(win(&mut screen));
     let page = screen.session.page();
-    let (_, text) = &page.outcome[0];
+    let text = page.outcome[0].to_string();
     assert!(text.contains("Ann's read at 2 s"), "{text}");
 }
 

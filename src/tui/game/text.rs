@@ -1,7 +1,7 @@
 //! The paragraphs, the log and the player's moves as styled lines.
 
 use laggard_explain::EventCategory;
-use laggard_game::{LogKind, LogLine, TextTone, time_text};
+use laggard_game::{LogKind, LogLine, PageParagraph, TextTone, time_text};
 use laggard_term::{
     paint::{cells, wrap_words},
     theme::{ColourRole, Styles},
@@ -30,22 +30,17 @@ impl<'a> TextWrapper<'a> {
         }
     }
 
-    /// Returns the lines of a paragraph. In a verdict, only the first sentence is highlighted.
-    pub(super) fn paragraph(self, tone: TextTone, text: &str) -> Vec<Line<'static>> {
-        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-        let role = match tone {
+    /// Returns the lines of a paragraph. Only its lead has the colour of its tone.
+    pub(super) fn paragraph(self, paragraph: &PageParagraph) -> Vec<Line<'static>> {
+        let role = match paragraph.tone {
             TextTone::Plain | TextTone::Hint => ColourRole::Text,
             TextTone::Goal | TextTone::Success => ColourRole::Title,
             TextTone::Failure => ColourRole::Trouble,
             TextTone::Aside => ColourRole::Dim,
         };
-        let lead = match tone {
-            TextTone::Success | TextTone::Failure => first_sentence(&text),
-            _ => &text,
-        };
-        let mut lead_words = lead.split_whitespace().count();
+        let mut lead_words = paragraph.lead.split_whitespace().count();
         let mut lines = Vec::new();
-        for line in wrap(&text, self.width) {
+        for line in wrap(&paragraph.to_string(), self.width) {
             let (lead, rest) = split_after_words(&line, lead_words);
             lead_words -= lead.split_whitespace().count();
             let rest = self.styles.span(rest, ColourRole::Text);
@@ -118,11 +113,6 @@ fn wrap(text: &str, width: u16) -> Vec<String> {
         .iter()
         .map(|line| line.replace(NO_BREAK_SPACE, " "))
         .collect()
-}
-
-fn first_sentence(text: &str) -> &str {
-    let end = [". ", ": "].iter().filter_map(|mark| text.find(mark)).min();
-    end.map_or(text, |end| &text[..=end])
 }
 
 fn split_after_words(line: &str, words: usize) -> (&str, &str) {
