@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use laggard_run::{ExpectationResult, check::Verdict};
 use laggard_sim::{
     RunPosition,
+    data::Value,
     scenario::{PredictionChoice, ScriptStep, StepAction},
 };
 
@@ -26,14 +27,13 @@ pub(super) fn check_questions(script: &[ScriptStep]) -> Vec<ExpectationResult> {
 
 /// Says what is wrong with a question and what to write instead. `later` are the steps after it.
 fn mistake(choices: &[PredictionChoice], later: &[ScriptStep]) -> Option<String> {
-    let answers: Vec<String> = later
+    let answering: Vec<&ScriptStep> = later
         .iter()
         .take_while(|step| !matches!(step.action, StepAction::Predict { .. }))
-        .filter_map(expected_answer)
         .collect();
     let right: Vec<String> = choices
         .iter()
-        .filter(|choice| answers.iter().any(|answer| is_same(answer, &choice.text)))
+        .filter(|choice| answering.iter().any(|step| is_answer(choice, step)))
         .map(|choice| format!("`{}`", choice.letter))
         .collect();
 
@@ -55,18 +55,23 @@ fn mistake(choices: &[PredictionChoice], later: &[ScriptStep]) -> Option<String>
     }
 }
 
-/// Returns the text of the choice that the `answer` of a step names.
-fn expected_answer(step: &ScriptStep) -> Option<String> {
+/// Returns true if `choice` is the `answer` of `step`.
+fn is_answer(choice: &PredictionChoice, step: &ScriptStep) -> bool {
     match &step.action {
-        StepAction::Request { returns, .. } => returns.as_deref().map(PredictionChoice::describe),
-        StepAction::Judge { answer, .. } => Some(answer.to_string()),
-        _ => None,
+        StepAction::Request {
+            returns: Some(returns),
+            ..
+        } => stands_for(choice, returns),
+        StepAction::Judge { answer, .. } => *answer == choice.text,
+        _ => false,
     }
 }
 
-/// Returns true if two choices name the same values, because a read returns siblings in no order.
-fn is_same(one: &str, other: &str) -> bool {
-    let one: BTreeSet<&str> = one.split(" and ").collect();
-    let other: BTreeSet<&str> = other.split(" and ").collect();
-    one == other
+/// Returns true if `choice` reads like `returned`, or has the same values in another order, because
+/// a read returns siblings in no order.
+fn stands_for(choice: &PredictionChoice, returned: &[Value]) -> bool {
+    let is_same_set =
+        |values: &[Value]| values.iter().collect::<BTreeSet<_>>() == returned.iter().collect();
+    *choice.text == PredictionChoice::describe(returned)
+        || choice.values.as_deref().is_some_and(is_same_set)
 }

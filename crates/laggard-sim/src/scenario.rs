@@ -221,6 +221,8 @@ pub struct PredictionChoice {
     pub letter: char,
     /// The answer in words.
     pub text: Arc<str>,
+    /// The values that the words stand for, if the choice comes from a preset.
+    pub values: Option<Vec<Value>>,
 }
 
 impl PredictionChoice {
@@ -234,6 +236,24 @@ impl PredictionChoice {
     pub const ERROR: &str = "an error";
     /// All choices that stand for a failure.
     pub const FAILURES: [&str; 3] = [Self::REFUSED, Self::TIMEOUT, Self::ERROR];
+
+    /// Returns a choice that consists only of words.
+    pub fn new(letter: char, text: impl Into<Arc<str>>) -> Self {
+        Self {
+            letter,
+            text: text.into(),
+            values: None,
+        }
+    }
+
+    /// Returns the choice that stands for `values`.
+    pub fn of_values(letter: char, values: Vec<Value>) -> Self {
+        Self {
+            letter,
+            text: Self::describe(&values).into(),
+            values: Some(values),
+        }
+    }
 
     /// Returns the choices that are right for `outcome`, with the most general one last. The list
     /// is empty for a successful read, because the right choice then depends on the values read.

@@ -153,10 +153,7 @@ impl GameScreen {
         let choices: Vec<_> = ('a'..='z')
             .cycle()
             .zip(&page.choices)
-            .map(|(letter, (text, _))| PredictionChoice {
-                letter,
-                text: text.as_str().into(),
-            })
+            .map(|(letter, (text, _))| PredictionChoice::new(letter, text.as_str()))
             .collect();
         class.room.ask(&page.question.into(), &choices);
     }

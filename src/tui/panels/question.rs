@@ -215,7 +215,7 @@ impl<'a> QuestionWidget<'a> {
     /// Returns a choice behind its mark. It has several lines only if it is wider than `width`.
     fn choice(&self, index: usize, width: u16) -> Vec<Line<'static>> {
         let styles = self.styles;
-        let PredictionChoice { letter, text } = &self.choices[index];
+        let PredictionChoice { letter, text, .. } = &self.choices[index];
         let label = match self.correct {
             Some(correct) if correct == index => {
                 vec![styles.span(format!("{letter} {text}{CORRECT}"), ColourRole::Selected)]

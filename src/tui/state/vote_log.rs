@@ -121,10 +121,7 @@ mod tests {
     #[test]
     fn the_log_keeps_the_latest_rounds_that_have_votes() {
         let class = Classroom::default();
-        let choice = PredictionChoice {
-            letter: 'a',
-            text: "=1".into(),
-        };
+        let choice = PredictionChoice::new('a', "=1");
         class.ask(&"Now, what?".into(), &[choice]);
         let mut log = VoteLog::default();
         for _ in 0..=MAX_ROUNDS {

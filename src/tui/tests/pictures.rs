@@ -110,10 +110,7 @@ pub(crate) fn lesson() -> Scenario {
         line: 1,
         text: String::new(),
     };
-    let choice = |letter, text: &str| PredictionChoice {
-        letter,
-        text: text.into(),
-    };
+    let choice = |letter, text: &str| PredictionChoice::new(letter, text);
     scenario.script = vec![
         step(StepAction::Say(
             "Two customers edit one cart while the Atlantic link is down. Each side keeps answering: that is \

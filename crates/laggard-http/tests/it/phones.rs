@@ -340,10 +340,7 @@ fn ok(body: &str) -> Answer {
 #[test]
 fn the_stream_of_a_phone_repeats_its_own_vote_and_no_other() {
     let class = Class::open(&story("own_key"), Seed(1), &["ada", "ben"]);
-    let choices = ['a', 'b'].map(|letter| PredictionChoice {
-        letter,
-        text: "blue".into(),
-    });
+    let choices = ['a', 'b'].map(|letter| PredictionChoice::new(letter, "blue"));
     class.classroom.ask(&"What?".into(), &choices);
     let ada = &class.phones[0].1;
     let ben = &class.phones[1].1;

@@ -598,10 +598,7 @@ mod tests {
             class.join(None, name, name).expect("a slot");
         }
         assert!(!class.vote("ada", 0), "nothing is asked");
-        let choice = |letter| PredictionChoice {
-            letter,
-            text: "blue".into(),
-        };
+        let choice = |letter| PredictionChoice::new(letter, "blue");
         class.ask(&"What?".into(), &[choice('a'), choice('b')]);
         assert!(
             class.vote("ada", 0)

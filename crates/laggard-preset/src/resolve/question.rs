@@ -37,10 +37,7 @@ impl PresetResolver<'_> {
             if let Ok(letter) = letter.parse::<char>()
                 && letter.is_alphanumeric()
             {
-                choices.push(PredictionChoice {
-                    letter,
-                    text: PredictionChoice::describe(&values).into(),
-                });
+                choices.push(PredictionChoice::of_values(letter, values.clone()));
                 outcomes.insert(letter, values);
             } else {
                 let problem = self

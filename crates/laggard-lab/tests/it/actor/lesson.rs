@@ -48,14 +48,8 @@ fn upcoming_step(snapshot: &Snapshot) -> (usize, Option<&str>) {
 
 fn a_lesson() -> TestActor {
     let choices = vec![
-        PredictionChoice {
-            letter: 'a',
-            text: "tea".into(),
-        },
-        PredictionChoice {
-            letter: 'b',
-            text: "jam".into(),
-        },
+        PredictionChoice::new('a', "tea"),
+        PredictionChoice::new('b', "jam"),
     ];
     let mut scenario = scripted([
         StepAction::Do(write(0, "jam")),
