@@ -72,7 +72,8 @@ use explanation_panel::ExplanationPanel;
 pub(super) use filter_list::FilterList;
 pub(super) use footer_height::{FooterHeight, Room};
 use laggard_lab::{
-    LaboratoryRequest, Snapshot, StepFocus, class::participants::Classroom, sentences::Refusal,
+    KeyAtReplica, LaboratoryRequest, Snapshot, StepFocus, class::participants::Classroom,
+    sentences::Refusal,
 };
 use laggard_sim::NodeId;
 use laggard_term::theme::{Glyphs, Styles, Theme};
@@ -285,16 +286,17 @@ impl Ui {
         if self.side_panel != SidePanel::Explanation {
             return snapshot.explained.map(|_| LaboratoryRequest::Explain(None));
         }
-        let replica = self.selection.replica;
-        let key = snapshot.focus;
+        let selected = KeyAtReplica {
+            node: self.selection.replica,
+            key: snapshot.focus,
+        };
         let follows_latest = self.explanation.follows_latest;
-        if snapshot.explained == Some((replica, key)) && snapshot.explains_latest == follows_latest
-        {
+        if snapshot.explained == Some(selected) && snapshot.explains_latest == follows_latest {
             None
         } else if follows_latest {
-            Some(LaboratoryRequest::ExplainLatest(replica, key))
+            Some(LaboratoryRequest::ExplainLatest(selected))
         } else {
-            Some(LaboratoryRequest::Explain(Some((replica, key))))
+            Some(LaboratoryRequest::Explain(Some(selected)))
         }
     }
 

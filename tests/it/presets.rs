@@ -170,7 +170,7 @@ fn a_judge_step_answers_with_the_first_choice_that_holds() {
         );
         let (report, _) = go(&scenario_of(&script), Seed(1));
         assert_eq!(
-            (&*report.judged[0].1, report.exit_code()),
+            (&*report.judged[0].choice, report.exit_code()),
             (answer, exit_code),
             "{conditions}"
         );

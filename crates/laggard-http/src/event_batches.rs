@@ -28,6 +28,13 @@ pub(crate) struct EventBatch {
     pub(crate) snapshot: Option<Arc<Snapshot>>,
 }
 
+/// Events in the format of the stream, oldest first.
+pub(crate) struct EventText {
+    pub(crate) text: Bytes,
+    /// The cursor of a listener that has received them.
+    pub(crate) until: EventCursor,
+}
+
 const BATCH_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Publishes batches while there are listeners, until the laboratory ends.
@@ -39,7 +46,7 @@ pub(crate) async fn publish_events(
         if events.receiver_count() > 0 {
             let snapshot = Arc::clone(&snapshots.borrow_and_update());
             let since = events.borrow().until;
-            let (text, until) = events_since(&snapshot, since);
+            let EventText { text, until } = events_since(&snapshot, since);
             events.send_replace(EventBatch {
                 since,
                 until,
@@ -51,8 +58,8 @@ pub(crate) async fn publish_events(
     }
 }
 
-/// Returns the text of the events after `cursor`, oldest first, and the new cursor.
-pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> (Bytes, EventCursor) {
+/// Formats the events after `cursor`.
+pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> EventText {
     let EventCursor { step, generation } = cursor;
     let now = snapshot.view.position;
     let mut text = String::new();
@@ -85,7 +92,10 @@ pub(crate) fn events_since(snapshot: &Snapshot, cursor: EventCursor) -> (Bytes, 
         step: now.step,
         generation: snapshot.run.generation(),
     };
-    (text.into(), until)
+    EventText {
+        text: text.into(),
+        until,
+    }
 }
 
 /// The `data` of a server-sent event.

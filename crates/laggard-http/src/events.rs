@@ -14,7 +14,7 @@ use futures_util::{StreamExt as _, stream};
 use tokio::time::timeout;
 
 use crate::{
-    event_batches::{EventCursor, events_since},
+    event_batches::{EventCursor, EventText, events_since},
     service::ServiceState,
 };
 
@@ -32,7 +32,10 @@ pub(crate) async fn events(service: ServiceState, headers: HeaderMap) -> Respons
         step: last.unwrap_or(snapshot.view.position.step),
         generation: snapshot.run.generation(),
     };
-    let (missed, cursor) = events_since(&snapshot, start);
+    let EventText {
+        text: missed,
+        until: cursor,
+    } = events_since(&snapshot, start);
 
     let later = stream::unfold((batches, cursor), |(mut batches, mut cursor)| async move {
         loop {
@@ -45,8 +48,11 @@ pub(crate) async fn events(service: ServiceState, headers: HeaderMap) -> Respons
             let Some(snapshot) = &batch.snapshot else {
                 continue;
             };
-            let (text, until) = if batch.since == cursor {
-                (batch.text, batch.until)
+            let EventText { text, until } = if batch.since == cursor {
+                EventText {
+                    text: batch.text,
+                    until: batch.until,
+                }
             } else {
                 events_since(snapshot, cursor)
             };

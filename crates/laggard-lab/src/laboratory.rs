@@ -400,7 +400,7 @@ impl Laboratory {
             Request::Frame => {}
             Request::Comparison(with) => self.compare_with(with),
             Request::Explain(about) => self.diagnoses.explain(about),
-            Request::ExplainLatest(node, key) => self.diagnoses.explain_latest(node, key),
+            Request::ExplainLatest(about) => self.diagnoses.explain_latest(about),
             Request::KeepProblem(problem) => self.diagnoses.kept_problem = Some(problem),
             Request::TryFixes => self.diagnoses.try_fixes(&self.timeline, self.clock),
             #[cfg(feature = "reload")]

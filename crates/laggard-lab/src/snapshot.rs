@@ -32,7 +32,7 @@ use laggard_run::{
         AnomalyKind, CacheStep, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict,
         Staleness, Tally, TimePrecision, WriteOutcome, run_history::RunHistory,
     },
-    script::LessonPrompt,
+    script::{JudgedChoice, LessonPrompt},
 };
 use laggard_sim::{
     ClusterView, DropReason, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId, RunPosition,
@@ -106,7 +106,7 @@ pub struct Snapshot {
     /// The verdicts of the consistency checks on the newest operations.
     pub verdicts: LazyValue<Vec<PropertyVerdict>>,
     /// The replica and the key that the user has asked about.
-    pub explained: Option<(NodeId, KeyId)>,
+    pub explained: Option<KeyAtReplica>,
     /// True if the explanation is about the latest anomaly instead, provided there is one.
     pub explains_latest: bool,
     /// The answer to the user's question, in sentences.
@@ -152,6 +152,15 @@ pub struct Snapshot {
     pub notification: Notification,
     /// Another run at the same instant, if a request asked for it.
     pub comparison: Option<Arc<Comparison>>,
+}
+
+/// One replica's copy of one key.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct KeyAtReplica {
+    /// The replica.
+    pub node: NodeId,
+    /// The key.
+    pub key: KeyId,
 }
 
 /// What a snapshot says about the restarts that led to its run.
@@ -309,8 +318,8 @@ pub struct ScriptView {
     pub waits_for: Option<String>,
     /// The last prompt, as long as the playhead is at its position.
     pub said: Option<LessonPrompt>,
-    /// The index of the last `judge` step, and the choice that it found to be true.
-    pub judged: Option<(usize, Arc<str>)>,
+    /// The answer of the last `judge` step.
+    pub judged: Option<JudgedChoice>,
     /// The last claim, and whether it held.
     pub claim_result: Option<ClaimResult>,
     /// True if the user has changed this run, so that the script's sentences may be wrong for it.
@@ -667,8 +676,7 @@ impl Snapshot {
         if node.index() < names.replicas().len() {
             names.node(node)
         } else {
-            let (replica, _) = names.actors().replica_of(node);
-            names.node(replica)
+            names.node(names.actors().node_of(node))
         }
     }
 

@@ -113,6 +113,13 @@ impl<'a> Piece<'a> {
     }
 }
 
+/// A message that has been copied out of its stream.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct OwnedMessage {
+    pub(crate) kind: u8,
+    pub(crate) body: Vec<u8>,
+}
+
 /// Splits a stream into messages.
 #[derive(Debug)]
 pub(crate) struct MessageReader<R> {
@@ -179,12 +186,16 @@ impl<R: AsyncRead + Unpin> MessageReader<R> {
         }))
     }
 
-    /// Waits for the next message, and returns its kind and its body. Of a very long message it
-    /// returns only the beginning.
-    pub(crate) async fn next_message(&mut self) -> io::Result<(u8, Vec<u8>)> {
+    /// Waits for the next message. Of a very long message it returns only the beginning.
+    pub(crate) async fn next_message(&mut self) -> io::Result<OwnedMessage> {
         loop {
             match self.next_piece()? {
-                Some(piece) if piece.is_first => return Ok((piece.kind, piece.body().to_vec())),
+                Some(piece) if piece.is_first => {
+                    return Ok(OwnedMessage {
+                        kind: piece.kind,
+                        body: piece.body().to_vec(),
+                    });
+                }
                 Some(_) => {}
                 None => self.fill().await?,
             }

@@ -13,8 +13,15 @@ use crate::{
     validate,
 };
 
+/// A preset, with the document that locates its parts in the text.
+#[derive(Debug)]
+pub(crate) struct ParsedPreset {
+    pub(crate) preset: Preset,
+    pub(crate) document: DocumentTree,
+}
+
 /// Reads a preset from `text`, which is called `name` in errors.
-pub(crate) fn read_text(name: &str, text: &[u8]) -> Result<(Preset, DocumentTree), DocumentErrors> {
+pub(crate) fn read_text(name: &str, text: &[u8]) -> Result<ParsedPreset, DocumentErrors> {
     let mut document = DocumentTree::new(name, text)?;
     let mut report = ErrorCollector::new(&document);
     validate::check(&SCHEMA, &mut report);
@@ -26,7 +33,7 @@ pub(crate) fn read_text(name: &str, text: &[u8]) -> Result<(Preset, DocumentTree
     if let Some(system) = preset.system {
         apply_profile(profile_of(system), &mut preset, &mut document)?;
     }
-    Ok((preset, document))
+    Ok(ParsedPreset { preset, document })
 }
 
 /// Fills the gaps in `cluster` with the defaults of the preset's system. Maps are merged key by
@@ -58,7 +65,7 @@ fn is_alternative(key: &str, other: &str) -> bool {
 }
 
 /// Reads a preset from the file at `path`; `-` is standard input. Reads at most one byte more than [`MAX_BYTES`].
-pub(crate) fn read_path(path: &FilePath) -> Result<(Preset, DocumentTree), DocumentErrors> {
+pub(crate) fn read_path(path: &FilePath) -> Result<ParsedPreset, DocumentErrors> {
     let name = path.display().to_string();
     if name == "-" {
         let name = "standard input";

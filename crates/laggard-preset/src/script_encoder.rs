@@ -186,10 +186,12 @@ impl<'a> ScriptEncoder<'a> {
 
     /// Returns the name of an actor, or a name that no preset accepts if it has no replica.
     fn actor(&self, actor: NodeId) -> String {
-        let (node, epoch) = self.actors.replica_of(actor);
+        let replica = self.actors.replica_of(actor);
         actor_name(
-            self.replicas.get(node.index()).map_or("", |name| name),
-            epoch,
+            self.replicas
+                .get(replica.node.index())
+                .map_or("", |name| name),
+            replica.epoch,
         )
     }
 

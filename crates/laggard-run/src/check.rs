@@ -49,7 +49,9 @@ pub use sides::SideAvailability;
 pub use staleness_cause::{
     DeliveryObstacle, MissingWriteTrace, StalenessExplanation, explain, first_arrival, trace_write,
 };
-pub use summary::{GuaranteeTally, PropertyVerdict, VerdictSubject, convergence_blocker};
+pub use summary::{
+    GuaranteeTally, PropertyVerdict, VerdictLocation, VerdictSubject, convergence_blocker,
+};
 pub use time_precision::TimePrecision;
 pub use verdict::{Evidence, EvidenceList, LossReason, Staleness, Verdict};
 pub use wars::{DelayTable, QuorumHistograms, QuorumSizes, WARS_BATCH, WarsModel, WarsSampler};

@@ -12,7 +12,7 @@ use laggard_sim::{
 use crate::{
     check::Verdict,
     player::{COUNTED_WORKLOAD_LIMIT, Player, Progress, WORKLOAD_LIMIT},
-    script::{LessonPrompt, StepResult},
+    script::{JudgedChoice, LessonPrompt, StepResult},
     timeline::{LoggedCommand, QuietTime, Timeline},
 };
 
@@ -28,7 +28,7 @@ pub struct RunReport {
     /// earlier steps were done.
     pub said: Vec<(RunPosition, LessonPrompt)>,
     /// Each `judge` step, and the choice with which it has answered.
-    pub judged: Vec<(usize, Arc<str>)>,
+    pub judged: Vec<JudgedChoice>,
     /// The positions after each performed step.
     pub step_positions: Vec<RunPosition>,
     /// The number of steps that were refused, or whose condition never held.
@@ -299,7 +299,7 @@ struct HeadlessRun<F> {
     facts: FactFeed<F>,
     findings: Vec<ExpectationResult>,
     said: Vec<(RunPosition, LessonPrompt)>,
-    judged: Vec<(usize, Arc<str>)>,
+    judged: Vec<JudgedChoice>,
     step_positions: Vec<RunPosition>,
     failed_steps: u64,
 }
@@ -342,7 +342,10 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
             self.said.push((at, prompt));
         }
         if let Some(choice) = result.judged {
-            self.judged.push((result.step, choice));
+            self.judged.push(JudgedChoice {
+                step: result.step,
+                choice,
+            });
         }
 
         let number = result.step + 1;

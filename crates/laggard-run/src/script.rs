@@ -93,6 +93,15 @@ pub enum RunnerPoll {
     Finished,
 }
 
+/// The answer that a `judge` step has given to the last question.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct JudgedChoice {
+    /// The index of the step.
+    pub step: usize,
+    /// The choice that it found to be true.
+    pub choice: Arc<str>,
+}
+
 /// What happened in one step of a script.
 #[derive(Debug)]
 pub struct StepResult {

@@ -68,4 +68,4 @@ pub(crate) use replica_protocol::Reconfiguration;
 pub(crate) use ring::{Members, Ring};
 pub use role::{ReplicaRole, RoleKind};
 pub(crate) use store::Store;
-pub use store::{actor, replica_of};
+pub use store::{ReplicaEpoch, actor, replica_of};

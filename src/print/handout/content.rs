@@ -312,7 +312,11 @@ impl HandoutContent {
             run.replay_to(&self.report.timeline, *at);
             let mut snapshot = snapshots.take(&run, self.scenario().focus);
             snapshot.script.next = index + 1;
-            let judged = self.report.judged.iter().find(|(judge, _)| *judge == index);
+            let judged = self
+                .report
+                .judged
+                .iter()
+                .find(|judged| judged.step == index);
             snapshot.script.judged = judged.cloned();
 
             let Some(state) = outcome(&snapshot, first_step) else {

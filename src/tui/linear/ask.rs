@@ -10,7 +10,9 @@
 
 use std::{cell::Cell, mem, sync::Arc};
 
-use laggard_lab::{Laboratory, LaboratoryRequest, RequestResult, Snapshot, TimePrecision};
+use laggard_lab::{
+    KeyAtReplica, Laboratory, LaboratoryRequest, RequestResult, Snapshot, TimePrecision,
+};
 use laggard_run::{CommandSource, check::Verdict};
 
 use super::{output::LineOutput, state::Repl, words::parse_setting_change};
@@ -95,12 +97,14 @@ impl Repl {
 
     /// Prints the whole explanation of the selected replica, and closes it.
     pub(super) fn explain(&mut self, say: LineOutput<'_>) {
-        let replica = self.ui.selection.replica;
-        let key = self.snapshot().focus;
+        let selected = KeyAtReplica {
+            node: self.ui.selection.replica,
+            key: self.snapshot().focus,
+        };
         let request = if self.ui.explanation.follows_latest {
-            LaboratoryRequest::ExplainLatest(replica, key)
+            LaboratoryRequest::ExplainLatest(selected)
         } else {
-            LaboratoryRequest::Explain(Some((replica, key)))
+            LaboratoryRequest::Explain(Some(selected))
         };
         self.ui.side_panel = SidePanel::Closed;
         self.run_request(request, say);

@@ -62,7 +62,7 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
     };
     let choice = match (first_anomaly, *location) {
         (Some(anomaly), _) => ListChoice::Moment(anomaly.position, anomaly.node),
-        (None, Some((at, node))) => ListChoice::Moment(at, node),
+        (None, Some(location)) => ListChoice::Moment(location.position, location.node),
         (None, None) => ListChoice::Refused(Refusal::NothingBroken),
     };
 

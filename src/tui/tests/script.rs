@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::Snapshot;
+use laggard_lab::{KeyAtReplica, Snapshot};
 use laggard_run::script::LessonPrompt;
 
 use super::{stage::Stage, truth::text_of};
@@ -348,7 +348,10 @@ fn the_user_chooses_the_key_without_the_actor_until_the_script_names_one() {
     stage.keys("e");
     assert_eq!(
         stage.snapshot().explained,
-        Some((stage.ui.selection.replica, stage.snapshot().focus))
+        Some(KeyAtReplica {
+            node: stage.ui.selection.replica,
+            key: stage.snapshot().focus
+        })
     );
     play_until(&mut stage, "Who sits in 12A?");
     assert_eq!(

@@ -1,9 +1,9 @@
 //! The diagnoses in progress. They advance in slices, so that requests never wait for them.
 
 use laggard_run::Timeline;
-use laggard_sim::{KeyId, NodeId, OperationId, RunPosition};
+use laggard_sim::{OperationId, RunPosition};
 
-use crate::snapshot::ClockState;
+use crate::snapshot::{ClockState, KeyAtReplica};
 use laggard_explain::{
     Explanation, Narrator, ReportedRead, ShownProblem,
     cause::{Cause, StepKind},
@@ -81,7 +81,7 @@ struct KnownCause {
 #[derive(Debug, Default)]
 pub(super) struct ActiveDiagnoses {
     /// The replica and the key that the user asked about.
-    pub(super) explained: Option<(NodeId, KeyId)>,
+    pub(super) explained: Option<KeyAtReplica>,
     /// If true, the shown problem is explained instead of that replica, provided there is one.
     pub(super) explains_latest: bool,
     /// The read that is being narrated. A question about its replica and key refers to this read.
@@ -94,14 +94,14 @@ pub(super) struct ActiveDiagnoses {
 }
 
 impl ActiveDiagnoses {
-    pub(super) fn explain(&mut self, about: Option<(NodeId, KeyId)>) {
+    pub(super) fn explain(&mut self, about: Option<KeyAtReplica>) {
         self.explained = about;
         self.explains_latest = false;
         self.kept_problem = None;
     }
 
-    pub(super) fn explain_latest(&mut self, node: NodeId, key: KeyId) {
-        self.explained = Some((node, key));
+    pub(super) fn explain_latest(&mut self, about: KeyAtReplica) {
+        self.explained = Some(about);
         self.explains_latest = true;
     }
 
@@ -111,7 +111,7 @@ impl ActiveDiagnoses {
 
     /// Returns what the user asked about, or `None` if the run has no such replica or key.
     fn question(&self, timeline: &Timeline) -> Option<Question> {
-        let (node, key) = self.explained?;
+        let KeyAtReplica { node, key } = self.explained?;
         let shown = || ShownProblem::of(timeline, self.reported_read);
         if self.explains_latest
             && let Some(problem) = self.kept_problem.clone().or_else(shown)
@@ -139,8 +139,9 @@ impl ActiveDiagnoses {
     }
 
     fn explained_read(&self) -> Option<ReportedRead> {
+        let KeyAtReplica { node, key } = self.explained?;
         self.reported_read
-            .filter(|read| Some((read.node, read.key)) == self.explained)
+            .filter(|read| read.node == node && read.key == key)
     }
 
     /// Works for one slice on the user's question, and then on the plan for convergence.

@@ -7,7 +7,8 @@ use std::{sync::Arc, time::Duration};
 use laggard_run::{
     CommandSource, LoggedCommand, Timeline,
     script::{
-        DEFAULT_LIMIT, LessonPrompt, RunTarget, RunnerPoll, ScriptPosition, StepResult, is_prompt,
+        DEFAULT_LIMIT, JudgedChoice, LessonPrompt, RunTarget, RunnerPoll, ScriptPosition,
+        StepResult, is_prompt,
     },
 };
 use laggard_sim::{
@@ -353,7 +354,10 @@ impl Laboratory {
             self.stop();
         }
         if let Some(choice) = &result.judged {
-            self.script.judged = Some((result.step, Arc::clone(choice)));
+            self.script.judged = Some(JudgedChoice {
+                step: result.step,
+                choice: Arc::clone(choice),
+            });
         }
         // A failed claim is shown rather than one that holds.
         let failing = result.verdicts.iter().find(|(_, verdict)| !verdict.holds());

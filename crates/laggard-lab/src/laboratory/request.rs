@@ -5,12 +5,12 @@ use std::sync::Arc;
 use laggard_explain::ShownProblem;
 use laggard_run::{CommandSource, check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{
-    KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime,
+    KeyId, RunPosition, Seed, SimDuration, SimTime,
     action::{Command, Condition},
     scenario::Scenario,
 };
 
-use crate::{comparison::CompareWith, speed::Speed};
+use crate::{comparison::CompareWith, snapshot::KeyAtReplica, speed::Speed};
 
 /// A request for [`Laboratory::handle`](crate::Laboratory::handle).
 #[derive(Debug, Clone, strum::IntoStaticStr)]
@@ -83,9 +83,9 @@ pub enum LaboratoryRequest {
     Switch(usize),
     /// Explains the state of this key at this replica in every snapshot, and tries what would help.
     /// `None` ends the explanation.
-    Explain(Option<(NodeId, KeyId)>),
+    Explain(Option<KeyAtReplica>),
     /// Like [`Self::Explain`], but explains the [`ShownProblem`] whenever there is one.
-    ExplainLatest(NodeId, KeyId),
+    ExplainLatest(KeyAtReplica),
     /// Makes [`Self::ExplainLatest`] stay with this problem while the clock runs on. Any command or
     /// jump ends that.
     KeepProblem(ShownProblem),
@@ -133,7 +133,7 @@ impl LaboratoryRequest {
         };
         !matches!(
             self,
-            CancelReplay | Frame | Explain(_) | ExplainLatest(..) | KeepProblem(_) | TryFixes
+            CancelReplay | Frame | Explain(_) | ExplainLatest(_) | KeepProblem(_) | TryFixes
         )
     }
 }

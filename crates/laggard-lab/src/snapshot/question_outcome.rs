@@ -23,9 +23,9 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
     if let Some((index, _)) =
         steps.find(|(_, step)| matches!(step.action, StepAction::Judge { .. }))
     {
-        let (step, choice) = snapshot.script.judged.as_ref()?;
-        return (*step == index && snapshot.script.next > index)
-            .then(|| AnswerState::Known(choice.clone()));
+        let judged = snapshot.script.judged.as_ref()?;
+        return (judged.step == index && snapshot.script.next > index)
+            .then(|| AnswerState::Known(judged.choice.clone()));
     }
 
     let Some(AnsweringStep {

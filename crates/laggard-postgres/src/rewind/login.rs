@@ -22,7 +22,7 @@ use super::{
 };
 use crate::{
     connection::{Connection, Stream},
-    wire::{self, Fields, Startup, authentication, from_client, from_server},
+    wire::{self, Fields, OwnedMessage, Startup, authentication, from_client, from_server},
 };
 
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(30);
@@ -218,7 +218,7 @@ impl Login {
     /// Returns the code and the data of the server's next message about the login.
     async fn next_request(&mut self) -> io::Result<(u32, Vec<u8>)> {
         loop {
-            let (kind, body) = self.connection.reader.next_message().await?;
+            let OwnedMessage { kind, body } = self.connection.reader.next_message().await?;
             let mut fields = Fields::new(&body);
             match kind {
                 from_server::AUTHENTICATION => return Ok((fields.u32(), fields.rest().to_vec())),

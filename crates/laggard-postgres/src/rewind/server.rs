@@ -23,7 +23,7 @@ use crate::{
     proxy::{Backend, Proxy},
     report::{AcceptList, Design, Report},
     runtime::{ProxyThread, lock},
-    wire::{self, CONNECTION_FAILURE, Startup, from_client, from_server},
+    wire::{self, CONNECTION_FAILURE, OwnedMessage, Startup, from_client, from_server},
 };
 
 /// How long the report waits for connections that are still open or being rewound.
@@ -112,16 +112,17 @@ async fn try_login(upstream: &Upstream, login: &Startup) -> io::Result<()> {
 
     let mut connection = upstream.log_in(login).await?.connection;
     loop {
-        match connection.reader.next_message().await? {
-            (from_server::READY, _) => {
+        let OwnedMessage { kind, body } = connection.reader.next_message().await?;
+        match kind {
+            from_server::READY => {
                 return connection
                     .send(&wire::message(from_client::TERMINATE, &[]))
                     .await;
             }
-            (from_server::ERROR, body) if wire::error_field(&body, b'C') == NO_DATABASE => {
+            from_server::ERROR if wire::error_field(&body, b'C') == NO_DATABASE => {
                 return Ok(());
             }
-            (from_server::ERROR, body) => {
+            from_server::ERROR => {
                 return Err(io::Error::other(wire::error_field(&body, b'M')));
             }
             _ => {}

@@ -33,7 +33,7 @@ use crate::{
     proxy::{Backend, Proxy, listen},
     report::{AcceptList, Design, Report, Warning},
     runtime::{ProxyThread, lock, now},
-    wire::{self, MessageReader, Startup, authentication, from_server},
+    wire::{self, MessageReader, OwnedMessage, Startup, authentication, from_server},
 };
 
 const START_TIMEOUT: Duration = Duration::from_secs(60);
@@ -164,7 +164,10 @@ impl Backend for Shared {
         };
         let mut answers = MessageReader::new(stream);
         for code in [authentication::PLAIN_PASSWORD, authentication::OK] {
-            let expected = (from_server::AUTHENTICATION, code.to_be_bytes().to_vec());
+            let expected = OwnedMessage {
+                kind: from_server::AUTHENTICATION,
+                body: code.to_be_bytes().to_vec(),
+            };
             if answers.next_message().await.ok() != Some(expected) {
                 return false;
             }

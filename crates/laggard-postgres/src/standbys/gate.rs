@@ -11,7 +11,7 @@ use tokio::{
     sync::watch,
 };
 
-use crate::wire::{self, Fields, MessageReader, from_server};
+use crate::wire::{self, Fields, MessageReader, OwnedMessage, from_server};
 
 /// The first byte of a `COPY_DATA` message that carries a part of the log.
 const LOG_DATA: u8 = b'w';
@@ -54,7 +54,7 @@ async fn pass_log(
     let mut primary = MessageReader::new(primary);
     loop {
         // The primary sends at most 128 kB in a message, so each one is read whole.
-        let (kind, body) = primary.next_message().await?;
+        let OwnedMessage { kind, body } = primary.next_message().await?;
         if kind != from_server::COPY_DATA || body.first() != Some(&LOG_DATA) {
             standby.write_all(&wire::message(kind, &body)).await?;
             continue;

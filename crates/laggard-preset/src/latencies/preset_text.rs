@@ -86,7 +86,7 @@ pub fn expand_preset(
     text: &str,
     folder: &Path,
 ) -> Result<ExpandedText, DocumentErrors> {
-    let (_, document) = read_text(name, text.as_bytes())?;
+    let document = read_text(name, text.as_bytes())?.document;
     expand_document(&document, folder)
 }
 

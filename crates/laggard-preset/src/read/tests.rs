@@ -28,7 +28,7 @@ fn check(yaml: &str) -> String {
 
 #[test]
 fn a_preset_is_read_as_it_was_written() {
-    let (preset, document) = read_text("test.yaml", SPLIT_BRAIN.as_bytes()).unwrap();
+    let ParsedPreset { preset, document } = read_text("test.yaml", SPLIT_BRAIN.as_bytes()).unwrap();
     assert_eq!(preset.title, "Split brain");
     assert!(
         matches!(&preset.cluster.replicas, Some(ReplicasConfig::Listed(names)) if names.len() == 3)
@@ -72,7 +72,7 @@ fn every_kind_of_setting_is_accepted() {
 #[test]
 fn a_name_that_looks_like_something_else_is_still_a_name() {
     let yaml = b"title: 3\ncluster: {replicas: [1, true, {name: 2.50}]}\n";
-    let (preset, _) = read_text("test.yaml", yaml).unwrap();
+    let preset = read_text("test.yaml", yaml).unwrap().preset;
     let Some(ReplicasConfig::Listed(replicas)) = preset.cluster.replicas else {
         panic!("a list was written")
     };
@@ -455,7 +455,7 @@ fn a_path_that_cannot_be_read_says_why() {
     std::fs::write(folder.join("split-brain.yaml"), SPLIT_BRAIN).unwrap();
     std::fs::write(folder.join("huge.yaml"), vec![b' '; MAX_BYTES * 3]).unwrap();
     let check = |name: &str| match read_path(&folder.join(name)) {
-        Ok((preset, _)) => preset.title,
+        Ok(parsed) => parsed.preset.title,
         Err(problems) => problems
             .render(RenderStyle::Plain)
             .replace(&folder.display().to_string(), "DIR")

@@ -18,7 +18,7 @@ use crate::{
     file::Preset,
     latencies::{ExpandedText, expand_document},
     problem::{DocumentErrors, ErrorCollector},
-    read::{read_path, read_text},
+    read::{ParsedPreset, read_path, read_text},
     suggest::correction_trial::try_corrections,
 };
 
@@ -39,7 +39,7 @@ pub fn parse(name: &str, text: &[u8]) -> Result<Scenario, DocumentErrors> {
 /// # Errors
 /// Fails if the file cannot be read, and otherwise as [`parse`] does.
 pub fn load(path: &FilePath) -> Result<Scenario, DocumentErrors> {
-    let (preset, document) = read_path(path).map_err(with_tried_help)?;
+    let ParsedPreset { preset, document } = read_path(path).map_err(with_tried_help)?;
     resolve(&preset, &document)
 }
 
@@ -54,7 +54,7 @@ pub fn load_with_latencies(
     path: &FilePath,
     report: fn(&ExpandedText),
 ) -> Result<Scenario, DocumentErrors> {
-    let (preset, document) = read_path(path).map_err(with_tried_help)?;
+    let ParsedPreset { preset, document } = read_path(path).map_err(with_tried_help)?;
     let folder = path.parent().unwrap_or(FilePath::new(""));
     let expanded = expand_document(&document, folder)?;
     let source = document.source();
@@ -66,7 +66,7 @@ pub fn load_with_latencies(
 }
 
 fn read_and_resolve(name: &str, text: &[u8]) -> Result<Scenario, DocumentErrors> {
-    let (preset, document) = read_text(name, text)?;
+    let ParsedPreset { preset, document } = read_text(name, text)?;
     resolve(&preset, &document)
 }
 

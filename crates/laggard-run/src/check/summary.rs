@@ -81,7 +81,16 @@ pub struct PropertyVerdict {
     /// The first anomaly that shows it.
     pub first_anomaly: Option<Arc<Anomaly>>,
     /// The position and the replica to look at, if no anomaly was logged there.
-    pub location: Option<(RunPosition, NodeId)>,
+    pub location: Option<VerdictLocation>,
+}
+
+/// The place in a run that shows a violation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct VerdictLocation {
+    /// The position at which the violation is complete.
+    pub position: RunPosition,
+    /// The replica to look at.
+    pub node: NodeId,
 }
 
 impl PropertyVerdict {

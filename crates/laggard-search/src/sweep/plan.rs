@@ -56,6 +56,14 @@ pub struct SweepVariant {
     pub scenario: Arc<Scenario>,
 }
 
+/// One run of a sweep.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct SweepRun {
+    pub(super) seed: Seed,
+    /// The index of its variant.
+    pub(super) variant: usize,
+}
+
 /// The runs of a sweep: every variant with every seed of one shard.
 #[derive(Debug, Clone)]
 pub struct SweepPlan {
@@ -211,11 +219,14 @@ impl SweepPlan {
         span.map_or(0, |span| span / self.shard.count + 1) * self.variants.len() as u64
     }
 
-    /// The seed of a run, and the index of its variant.
-    pub(super) fn run_at(&self, number: u64) -> (Seed, usize) {
+    /// Returns the run with this number.
+    pub(super) fn run_at(&self, number: u64) -> SweepRun {
         let variants = self.variants.len() as u64;
         let seed = self.first_seed() + number / variants * self.shard.count;
-        (Seed(seed), usize::try_from(number % variants).unwrap_or(0))
+        SweepRun {
+            seed: Seed(seed),
+            variant: usize::try_from(number % variants).unwrap_or(0),
+        }
     }
 
     /// Returns an FNV-1a hash that identifies the sweep by its presets, settings and seeds, and by
@@ -242,7 +253,7 @@ impl SweepPlan {
     }
 
     fn play_one(&self, number: u64) -> PlayedRun {
-        let (seed, variant) = self.run_at(number);
+        let SweepRun { seed, variant } = self.run_at(number);
         let (figures, steps) = laggard_explain::measure(&self.variants[variant].scenario, seed);
         let row = SweepRow {
             seed,

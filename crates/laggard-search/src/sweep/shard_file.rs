@@ -13,7 +13,7 @@ use std::{
 };
 
 use super::{
-    plan::{SeedRange, ShardIndex, SweepPlan},
+    plan::{SeedRange, ShardIndex, SweepPlan, SweepRun},
     row::{RowFormat, SweepRow, parse_row},
 };
 
@@ -228,7 +228,7 @@ fn valid_part(plan: &SweepPlan, file: File) -> ValidPart {
             .read_until(b'\n', &mut line)
             .is_ok()
     {
-        let (seed, variant) = plan.run_at(runs);
+        let SweepRun { seed, variant } = plan.run_at(runs);
         let expected = &plan.variants[variant].settings;
         if !parse_row(&line)
             .is_some_and(|(row, settings)| row.seed == seed && settings == *expected)

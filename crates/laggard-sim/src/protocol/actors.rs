@@ -9,7 +9,7 @@
 //! └─── early epochs ─────┘
 //! ```
 
-use super::store::{actor, replica_of};
+use super::store::{ReplicaEpoch, actor, replica_of};
 use crate::{base::NodeId, scenario::limits::MAX_ADDED_REPLICAS};
 
 /// The fewest epochs that keep their ids. Few runs have used more when they add a replica, so a
@@ -60,21 +60,24 @@ impl ActorIds {
     }
 
     /// Returns the replica and the epoch of `actor`. This is the inverse of [`Self::actor`].
-    pub fn replica_of(self, actor: NodeId) -> (NodeId, u16) {
+    pub fn replica_of(self, actor: NodeId) -> ReplicaEpoch {
         let Some(early) = self.early_epochs else {
             return replica_of(actor, self.founders);
         };
         let Some(offset) = actor.0.checked_sub(self.founders.saturating_mul(early)) else {
             return replica_of(actor, self.founders);
         };
-        let (node, epoch) = replica_of(NodeId(offset), self.founders + MAX_ADDED_REPLICAS);
-        (node, epoch + self.early_epochs_of(node, early))
+        let ReplicaEpoch { node, epoch } =
+            replica_of(NodeId(offset), self.founders + MAX_ADDED_REPLICAS);
+        ReplicaEpoch {
+            node,
+            epoch: epoch + self.early_epochs_of(node, early),
+        }
     }
 
     /// Returns the replica of `actor`, whatever its epoch.
     pub fn node_of(self, actor: NodeId) -> NodeId {
-        let (node, _epoch) = self.replica_of(actor);
-        node
+        self.replica_of(actor).node
     }
 
     fn early_epochs_of(self, node: NodeId, early: u16) -> u16 {

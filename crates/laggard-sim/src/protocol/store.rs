@@ -14,10 +14,22 @@ pub fn actor(node: NodeId, nodes: u16, disk: u16) -> NodeId {
     NodeId(node.0.saturating_add(nodes.saturating_mul(disk)))
 }
 
+/// The replica and the epoch that an actor stands for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ReplicaEpoch {
+    /// The replica.
+    pub node: NodeId,
+    /// Its disk, or its time as primary, counted from 0.
+    pub epoch: u16,
+}
+
 /// Returns the replica and the number of its disk, counted from 0. This is the inverse of
 /// [`actor`].
-pub fn replica_of(actor: NodeId, nodes: u16) -> (NodeId, u16) {
-    (NodeId(actor.0 % nodes.max(1)), actor.0 / nodes.max(1))
+pub fn replica_of(actor: NodeId, nodes: u16) -> ReplicaEpoch {
+    ReplicaEpoch {
+        node: NodeId(actor.0 % nodes.max(1)),
+        epoch: actor.0 / nodes.max(1),
+    }
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -94,8 +94,8 @@ impl DisplayNames {
     /// Returns the name of an actor in a version vector. For example, `ams#2` stands for the writes
     /// that the replica `ams` made on its second disk.
     pub fn actor(&self, actor: NodeId) -> String {
-        let (node, epoch) = self.actors().replica_of(actor);
-        actor_name(self.node(node), epoch)
+        let replica = self.actors().replica_of(actor);
+        actor_name(self.node(replica.node), replica.epoch)
     }
 
     /// Returns the scenario of the run.

@@ -238,7 +238,7 @@ fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker
                 prop_assert!(
                     judged
                         .location
-                        .is_some_and(|(at, _)| at <= timeline.position())
+                        .is_some_and(|location| location.position <= timeline.position())
                 );
                 prop_assert!((1..=12).contains(&evidence.len()), "{evidence:#?}");
                 prop_assert!(

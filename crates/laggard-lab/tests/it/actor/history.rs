@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use laggard_lab::{
-    ClockState, LaboratoryRequest, Playhead, PlayheadCount, Snapshot, Speed, StaleReadAction,
-    StatusMessage,
+    ClockState, KeyAtReplica, LaboratoryRequest, Playhead, PlayheadCount, Snapshot, Speed,
+    StaleReadAction, StatusMessage,
 };
 use laggard_run::{CannotTravel, CommandSource};
 use laggard_sim::{
@@ -378,7 +378,10 @@ async fn a_key_in_focus_may_be_undone() {
         CommandSource::Program,
     ));
     let focused = actor
-        .request(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(1)))))
+        .request(LaboratoryRequest::Explain(Some(KeyAtReplica {
+            node: NodeId(2),
+            key: KeyId(1),
+        })))
         .await
         .with_focus(KeyId(1));
     assert_eq!((focused.focus, focused.convergence.copies), (KeyId(1), 3));
@@ -418,7 +421,10 @@ async fn the_snapshot_explains_the_requested_replica() {
     let mut actor = TestActor::new(three_replicas());
     actor.execute(write(0, "jam")).await;
     let behind = actor
-        .request(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(0)))))
+        .request(LaboratoryRequest::Explain(Some(KeyAtReplica {
+            node: NodeId(2),
+            key: KeyId(0),
+        })))
         .await;
     assert!(behind.is_stale(NodeId(2)) && !behind.explanation.lines.is_empty());
 
@@ -438,7 +444,10 @@ async fn the_snapshot_explains_the_requested_replica() {
     );
     assert!(
         actor
-            .request(LaboratoryRequest::Explain(Some((NodeId(3), KeyId(0)))))
+            .request(LaboratoryRequest::Explain(Some(KeyAtReplica {
+                node: NodeId(3),
+                key: KeyId(0)
+            })))
             .await
             .explanation
             .lines

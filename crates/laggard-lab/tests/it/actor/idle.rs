@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use laggard_lab::{ClockState, LaboratoryRequest, Speed};
+use laggard_lab::{ClockState, KeyAtReplica, LaboratoryRequest, Speed};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     KeyId, NodeId, Probability, Seed, SimDuration,
@@ -227,7 +227,13 @@ async fn session_snapshots() -> Vec<String> {
             ),
         ),
         (3_000, LaboratoryRequest::StepBack),
-        (10, LaboratoryRequest::Explain(Some((NodeId(2), KeyId(0))))),
+        (
+            10,
+            LaboratoryRequest::Explain(Some(KeyAtReplica {
+                node: NodeId(2),
+                key: KeyId(0),
+            })),
+        ),
         (
             10,
             LaboratoryRequest::Execute(vec![write(1, "egg")], CommandSource::Program),

@@ -19,7 +19,7 @@ use laggard_sim::{
 use laggard_support::text::pluralize;
 
 use crate::check::{
-    Evidence, PropertyVerdict, Verdict, VerdictSubject,
+    Evidence, PropertyVerdict, Verdict, VerdictLocation, VerdictSubject,
     run_history::{FirstReturns, RunHistory, RunOperation, writer_at},
     summary::skipped_text,
 };
@@ -335,12 +335,12 @@ impl<'a> CheckableHistory<'a> {
             .take(MAX_LINES)
             .filter_map(|index| self.evidence(*index))
             .collect();
+        let (position, node) = last
+            .map_or((self.simulation.position(), NodeId(0)), |(at, node)| {
+                (at.position, node)
+            });
         PropertyVerdict {
-            location: Some(
-                last.map_or((self.simulation.position(), NodeId(0)), |(at, node)| {
-                    (at.position, node)
-                }),
-            ),
+            location: Some(VerdictLocation { position, node }),
             ..PropertyVerdict::new(subject, Verdict::violated(evidence), says)
         }
     }

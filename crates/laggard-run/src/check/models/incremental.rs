@@ -262,9 +262,11 @@ impl ConsistencyChecker {
 
     /// The violations that were found earlier and had happened by `now`.
     fn violations_by(&self, now: RunPosition) -> impl Iterator<Item = &PropertyVerdict> {
-        self.violations
-            .iter()
-            .filter(move |judged| judged.location.is_some_and(|(at, _)| at <= now))
+        self.violations.iter().filter(move |judged| {
+            judged
+                .location
+                .is_some_and(|location| location.position <= now)
+        })
     }
 
     fn known_violation(

@@ -90,7 +90,7 @@ impl MemberContext<'_, '_, '_> {
     /// Returns true if region `home` sends `version` to the other regions. With one log it sends
     /// every write, and otherwise only those that it accepted itself.
     pub(super) fn ships(&self, version: &Version, home: usize) -> bool {
-        let (accepted_by, _) = replica_of(version.dot.node, self.inputs.placement.nodes);
+        let accepted_by = replica_of(version.dot.node, self.inputs.placement.nodes).node;
         self.one_log().is_some() || self.policy.group_index(accepted_by) == home
     }
 }
