@@ -1,6 +1,11 @@
 //! What one client has written and read, as far as its guarantees depend on it.
 
-use std::{collections::VecDeque, num::NonZeroU32, sync::Arc};
+use std::{
+    collections::VecDeque,
+    num::NonZeroU32,
+    ops::{Index, IndexMut},
+    sync::Arc,
+};
 
 use laggard_sim::{
     ClientId, KeyId, RunPosition, ShortList, WriteId,
@@ -9,21 +14,59 @@ use laggard_sim::{
 
 use crate::check::Evidence;
 
-/// A client has two pasts: its acknowledged writes, and the results of its reads. The discriminant
-/// indexes arrays of both.
+/// A client has two pasts: its acknowledged writes, and the results of its reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum PastKind {
-    Read = 1,
-    Written = 0,
+    Written,
+    Read,
 }
 
 pub(super) const PASTS: [PastKind; 2] = [PastKind::Written, PastKind::Read];
+
+/// One value for each of a client's two pasts.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct PerPast<T> {
+    pub(super) written: T,
+    pub(super) read: T,
+}
+
+impl<T> Index<PastKind> for PerPast<T> {
+    type Output = T;
+
+    #[inline]
+    fn index(&self, kind: PastKind) -> &T {
+        match kind {
+            PastKind::Written => &self.written,
+            PastKind::Read => &self.read,
+        }
+    }
+}
+
+impl<T> IndexMut<PastKind> for PerPast<T> {
+    #[inline]
+    fn index_mut(&mut self, kind: PastKind) -> &mut T {
+        match kind {
+            PastKind::Written => &mut self.written,
+            PastKind::Read => &mut self.read,
+        }
+    }
+}
+
+/// The lengths of a client's two pasts at some instant.
+pub(super) type PastLengths = PerPast<u32>;
+
+impl PastLengths {
+    pub(super) const EMPTY: Self = Self {
+        written: 0,
+        read: 0,
+    };
+}
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct ClientHistory {
     /// The results of the checks, with one entry for each session guarantee.
     pub(super) checks: [GuaranteeChecks; 4],
-    pub(super) pasts: [ClientPast; 2],
+    pub(super) pasts: PerPast<ClientPast>,
     /// The client's latest operations that wrote or read a single version, the newest last.
     pub(super) recent: VecDeque<RecentOperation>,
     /// True if the client's last operation has failed.
@@ -80,7 +123,7 @@ pub(super) struct KeySession {
     pub(super) harmless_read: Option<WriteId>,
 }
 
-pub(super) type KnownVersions = [ShortList<KnownVersion>; 2];
+pub(super) type KnownVersions = PerPast<ShortList<KnownVersion>>;
 
 #[derive(Debug, Clone)]
 pub(super) struct KnownVersion {
@@ -113,8 +156,8 @@ impl ClientHistory {
         let evidence: usize = self.checks.iter().map(|checks| checks.evidence.len()).sum();
         6 + 3 * evidence
             + self.recent.len()
-            + self.pasts[0].entries.len()
-            + self.pasts[1].entries.len()
+            + self.pasts.written.entries.len()
+            + self.pasts.read.entries.len()
     }
 }
 

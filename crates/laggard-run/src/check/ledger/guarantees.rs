@@ -21,7 +21,7 @@ use laggard_sim::{
 
 use super::{
     client_history::{
-        KeySession, KnownVersion, KnownVersions, MAX_PAST, PASTS, PastEntry, PastKind,
+        KeySession, KnownVersion, KnownVersions, MAX_PAST, PASTS, PastEntry, PastKind, PastLengths,
         RecentOperation, is_known,
     },
     key_history::KeyHistory,
@@ -98,18 +98,18 @@ impl Ledger {
                 );
                 index
             });
-        let past = &mut client.pasts[kind as usize];
+        let past = &mut client.pasts[kind];
         let conflicts = self.keys[key].conflicts;
         for version in versions {
             if !is_known(
-                &self.keys[key].sessions[index].known[kind as usize],
+                &self.keys[key].sessions[index].known[kind],
                 version,
                 conflicts,
             ) {
                 past.prune(|entry| self.keys[entry.key.index()].is_everywhere(entry.write));
                 let session = &mut self.keys[key].sessions[index];
                 session.harmless_read = None;
-                past.push(&mut session.known[kind as usize], version, at, conflicts);
+                past.push(&mut session.known[kind], version, at, conflicts);
             }
         }
     }
@@ -161,7 +161,7 @@ impl Ledger {
         if is_repeated {
             let checks = &mut self.clients[request.client.index()].checks;
             checks[SessionGuarantee::MonotonicReads as usize].count += 1;
-            if !session.known[PastKind::Written as usize].is_empty() {
+            if !session.known.written.is_empty() {
                 checks[SessionGuarantee::ReadYourWrites as usize].count += 1;
             }
             history.atomicity.add_read(Some(0), at);
@@ -194,14 +194,11 @@ impl Ledger {
         let is_missing = |known: &&KnownVersion| {
             !history.reflects_any_attempt(shown, &known.version) && !is_gone(&known.version)
         };
-        for kind in PASTS
-            .into_iter()
-            .filter(|kind| !known[*kind as usize].is_empty())
-        {
+        for kind in PASTS.into_iter().filter(|kind| !known[*kind].is_empty()) {
             let guarantee = kind.read_guarantee();
             let checks = &mut self.clients[request.client.index()].checks[guarantee as usize];
             checks.count += 1;
-            let missed = known[kind as usize]
+            let missed = known[kind]
                 .iter()
                 .find(is_missing)
                 .map(|known| (&known.version, known.since));
@@ -388,7 +385,7 @@ impl Ledger {
             let history = &self.keys[key.index()];
             let Some(record) = history
                 .record(shown.id)
-                .filter(|record| record.unbroken_pasts != [0; 2])
+                .filter(|record| record.unbroken_pasts != PastLengths::EMPTY)
             else {
                 continue;
             };
@@ -407,19 +404,19 @@ impl Ledger {
     pub(super) fn judge_pasts(
         &mut self,
         client: ClientId,
-        lengths: [u32; 2],
+        lengths: PastLengths,
         node: NodeId,
         shown: &Arc<Version>,
         at: RunPosition,
         simulation: &Simulation,
     ) {
         self.complete_pasts();
-        for kind in PASTS.into_iter().filter(|kind| lengths[*kind as usize] > 0) {
+        for kind in PASTS.into_iter().filter(|kind| lengths[*kind] > 0) {
             let Some(lacked) = self.lacked_write(node, client, kind, lengths, simulation) else {
                 continue;
             };
             if let Some(record) = self.keys[shown.key.index()].record_mut(shown.id) {
-                record.unbroken_pasts[kind as usize] = 0;
+                record.unbroken_pasts[kind] = 0;
             }
             let guarantee = kind.write_guarantee();
             self.clients[client.index()].checks[guarantee as usize].add_violation(|| {
@@ -486,7 +483,8 @@ impl Ledger {
         self.complete_pasts();
         let node = read.source;
         let writer = write.client;
-        let Some(lacked) = self.lacked_write(node, writer, kind, write.pasts, simulation) else {
+        let Some(lacked) = self.lacked_write(node, writer, kind, write.past_lengths, simulation)
+        else {
             return;
         };
         if !simulation.held(node, shown.key).contains(shown) {
@@ -510,11 +508,10 @@ impl Ledger {
         node: NodeId,
         client: ClientId,
         kind: PastKind,
-        lengths: [u32; 2],
+        lengths: PastLengths,
         simulation: &Simulation,
     ) -> Option<WriteOrigin> {
-        let mut past =
-            self.clients[client.index()].pasts[kind as usize].at_length(lengths[kind as usize]);
+        let mut past = self.clients[client.index()].pasts[kind].at_length(lengths[kind]);
         past.find_map(|entry| self.keys[entry.key.index()].lacked_at(node, entry, simulation))
     }
 
@@ -534,16 +531,18 @@ impl Ledger {
             .iter()
             .flat_map(|key| key.sessions.iter().map(move |session| (key, session)))
         {
-            for (past, known) in self.clients[client.index()].pasts.iter_mut().zip(known) {
+            for kind in PASTS {
+                let past = &mut self.clients[client.index()].pasts[kind];
                 past.entries.extend(
-                    known
+                    known[kind]
                         .iter()
                         .filter(|known| !history.is_everywhere(known.version.id))
                         .map(KnownVersion::entry),
                 );
             }
         }
-        for past in self.clients.iter_mut().flat_map(|client| &mut client.pasts) {
+        let pasts = self.clients.iter_mut().map(|client| &mut client.pasts);
+        for past in pasts.flat_map(|pasts| [&mut pasts.written, &mut pasts.read]) {
             let mut entries = Vec::from(std::mem::take(&mut past.entries));
             entries.shared_sort_by_key(|entry| entry.number);
             entries.dedup_by_key(|entry| entry.number);

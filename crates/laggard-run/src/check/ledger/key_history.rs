@@ -10,7 +10,7 @@ use laggard_sim::{
 
 use super::{
     atomicity::Atomicity,
-    client_history::KeySession,
+    client_history::{KeySession, PastLengths},
     forgotten::ForgottenWrites,
     request::{Acknowledgements, OperationRequest},
     write_record::{
@@ -246,7 +246,7 @@ impl KeyHistory {
             removal: None,
             storage: WriteStorage::Nowhere,
             loss: LossStatus::Unsuspected,
-            unbroken_pasts: request.map_or([0; 2], |request| request.pasts),
+            unbroken_pasts: request.map_or(PastLengths::EMPTY, |request| request.past_lengths),
             dropped_copies: None,
             discards: None,
         });

@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 
 use super::{
-    client_history::{KnownVersions, PASTS, PastKind},
+    client_history::{KnownVersions, PASTS, PastKind, PastLengths},
     request::OperationRequest,
     retried_writes::CounterState,
     state::{FinishedOperation, Ledger, OpenRequest, ReadRecord},
@@ -60,7 +60,10 @@ impl Ledger {
             by_workload: asked.by_workload,
             side: side_index(asked.node, &mut self.sides, simulation),
             acks: self.keys[asked.key.index()].acks,
-            pasts: pasts.each_ref().map(|past| past.length),
+            past_lengths: PastLengths {
+                written: pasts.written.length,
+                read: pasts.read.length,
+            },
         };
         self.updates.on_request(&request, action);
         self.open.insert(
@@ -104,9 +107,14 @@ impl Ledger {
         self.suspects.has_seen_dependencies |= version.dependencies.is_some();
         self.recent_names.push(version.name());
         self.last_write = version.id;
-        if let Some(WriteRequest { client, pasts, .. }) = request {
+        if let Some(WriteRequest {
+            client,
+            past_lengths,
+            ..
+        }) = request
+        {
             for kind in PASTS {
-                if pasts[kind as usize] > 0 {
+                if past_lengths[kind] > 0 {
                     self.clients[client.index()].checks[kind.write_guarantee() as usize].count += 1;
                 }
             }
@@ -454,7 +462,7 @@ impl OperationRequest {
             node,
             position: at,
             acks,
-            pasts,
+            past_lengths,
             ..
         } = *self;
         WriteRequest {
@@ -462,7 +470,7 @@ impl OperationRequest {
             only_at: simulation.is_keyboard(client).then_some(node),
             at: at.time,
             acks: acks.count,
-            pasts,
+            past_lengths,
         }
     }
 }

@@ -2,6 +2,8 @@
 
 use laggard_sim::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimTime};
 
+use super::client_history::PastLengths;
+
 /// An operation, with the state of the ledger when it began.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct OperationRequest {
@@ -18,7 +20,7 @@ pub(super) struct OperationRequest {
     /// The acknowledged writes of its key.
     pub(super) acks: Acknowledgements,
     /// The lengths of its client's two pasts: the client's earlier writes and its earlier reads.
-    pub(super) pasts: [u32; 2],
+    pub(super) past_lengths: PastLengths,
 }
 
 /// The acknowledged writes of one key up to some instant.

@@ -7,6 +7,7 @@ use laggard_sim::{
     data::{CausalOrder, Dot, Version},
 };
 
+use super::client_history::PastLengths;
 use crate::check::{Discard, LossReason, Stamping, WriteOutcome, anomaly_note::WriteOrigin};
 
 /// What the ledger knows about one write.
@@ -54,7 +55,7 @@ pub struct WriteRecord {
     /// The lengths of the client's two pasts (its earlier writes and its earlier reads) when it
     /// requested this write. An entry becomes 0 once a replica has shown the write without that
     /// past.
-    pub(super) unbroken_pasts: [u32; 2],
+    pub(super) unbroken_pasts: PastLengths,
     pub(in crate::check) dropped_copies: Option<Arc<Vec<DroppedCopy>>>,
     pub(super) discards: Option<Arc<Vec<Discard>>>,
 }
@@ -99,7 +100,7 @@ pub(super) struct WriteRequest {
     /// The number of acknowledged writes of the key at that time.
     pub(super) acks: u64,
     /// The lengths of the client's two pasts at that time.
-    pub(super) pasts: [u32; 2],
+    pub(super) past_lengths: PastLengths,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
