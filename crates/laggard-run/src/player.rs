@@ -210,7 +210,7 @@ impl Player {
     }
 
     fn wait_for(&mut self, target: RunTarget, timeline: &Timeline) {
-        self.target = target.state(timeline).is_none().then_some(target);
+        self.target = (!target.state(timeline).is_decided()).then_some(target);
     }
 
     fn is_waiting(&self, timeline: &Timeline) -> bool {
@@ -268,7 +268,7 @@ pub fn approach(target: &RunTarget, timeline: &mut Timeline, stride: usize) -> b
             break;
         }
         let has_stepped = target.advance(timeline, until);
-        if target.state(timeline).is_some() {
+        if target.state(timeline).is_decided() {
             return true;
         }
         if !has_stepped {

@@ -203,10 +203,27 @@ pub struct ScriptPosition {
     done_at: SimTime,
 }
 
+/// How far a run has come towards a [`RunTarget`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TargetState {
+    /// The run may still reach the target.
+    Pending,
+    /// The run has reached the target.
+    Reached,
+    /// The run can no longer reach the target.
+    Missed,
+}
+
+impl TargetState {
+    /// Returns true if the target is reached or missed.
+    pub fn is_decided(self) -> bool {
+        self != Self::Pending
+    }
+}
+
 impl RunTarget {
-    /// Returns `Some(true)` if the target is reached, `Some(false)` if it can no longer be reached,
-    /// and `None` while it is pending.
-    pub fn state(&self, timeline: &Timeline) -> Option<bool> {
+    /// Returns how far `timeline` has come towards this target.
+    pub fn state(&self, timeline: &Timeline) -> TargetState {
         let now = timeline.position();
         let ledger = timeline.ledger();
         let simulation = timeline.simulation();
@@ -248,9 +265,11 @@ impl RunTarget {
             } => (timeline.meets(condition), now.time >= *end),
         };
         if is_reached {
-            Some(true)
+            TargetState::Reached
+        } else if is_late {
+            TargetState::Missed
         } else {
-            is_late.then_some(false)
+            TargetState::Pending
         }
     }
 
@@ -284,10 +303,11 @@ impl RunTarget {
     pub fn reached_at(&self, timeline: &Timeline) -> Option<SimTime> {
         let mut fork = timeline.fork();
         for _ in 0..LOOKAHEAD_STEPS {
-            if let Some(is_reached) = self.state(&fork) {
-                return is_reached.then(|| fork.position().time);
-            }
-            self.advance(&mut fork, self.limit());
+            match self.state(&fork) {
+                TargetState::Reached => return Some(fork.position().time),
+                TargetState::Missed => return None,
+                TargetState::Pending => self.advance(&mut fork, self.limit()),
+            };
         }
         None
     }
@@ -537,9 +557,9 @@ impl Obstacle {
     /// Returns `None` if `target` is reached.
     fn of(target: RunTarget, timeline: &Timeline) -> Option<Self> {
         match target.state(timeline) {
-            Some(true) => None,
-            Some(false) => Some(Self::Missed(target)),
-            None => Some(Self::Pending(target)),
+            TargetState::Reached => None,
+            TargetState::Missed => Some(Self::Missed(target)),
+            TargetState::Pending => Some(Self::Pending(target)),
         }
     }
 }

@@ -167,7 +167,7 @@ impl LastLook {
 
     fn reach(&mut self, target: &RunTarget) {
         for _ in 0..MAX_STEPS {
-            if target.state(&self.run).is_some() {
+            if target.state(&self.run).is_decided() {
                 return;
             }
             approach(target, &mut self.run, 1);

@@ -156,7 +156,7 @@ impl Laboratory {
         let target = match (action, &awaited) {
             (WaypointAction::FinishStep | WaypointAction::PlayheadInStep, None) => return false,
             (WaypointAction::FinishStep, Some(awaited)) => awaited,
-            _ if waypoint.state(&self.timeline).is_some() => return false,
+            _ if waypoint.state(&self.timeline).is_decided() => return false,
             (_, Some(awaited @ RunTarget::Moment(awaited_at)))
                 if awaited_at.by_time() <= moment.by_time() =>
             {

@@ -5,7 +5,7 @@ use std::{mem, sync::Arc};
 use laggard_run::{
     CannotTravel, Timeline,
     check::{Anomaly, AnomalyKind},
-    script::{AwaitedEvent, DEFAULT_LIMIT, RunTarget},
+    script::{AwaitedEvent, DEFAULT_LIMIT, RunTarget, TargetState},
 };
 use laggard_sim::{KeyId, RunPosition, SimTime, action::Condition};
 
@@ -280,14 +280,18 @@ impl Laboratory {
         }
     }
 
-    /// Returns whether the awaited event has happened, or `None` while that is still undecided.
-    fn awaited_result(&self) -> Option<bool> {
-        let target = &self.run_until.as_ref()?.target;
-        if self.awaits_other_run() {
-            let is_late = self.timeline.position().time >= target.limit();
-            return is_late.then_some(false);
+    /// Returns the state of the awaited target. It is pending if nothing is awaited.
+    fn awaited_state(&self) -> TargetState {
+        let Some(RunUntil { target, .. }) = &self.run_until else {
+            return TargetState::Pending;
+        };
+        if !self.awaits_other_run() {
+            target.state(&self.timeline)
+        } else if self.timeline.position().time >= target.limit() {
+            TargetState::Missed
+        } else {
+            TargetState::Pending
         }
-        target.state(&self.timeline)
     }
 
     /// Stops the clock and returns true at a reached goal, a breakpoint, a lost write or the first stale
@@ -369,9 +373,10 @@ impl Laboratory {
         }
         let stopped = self.check_stops();
         self.give_up_if_unreachable();
-        let Some(reached) = self.awaited_result() else {
+        let state = self.awaited_state();
+        if !state.is_decided() {
             return;
-        };
+        }
 
         let Some(RunUntil {
             target,
@@ -412,10 +417,12 @@ impl Laboratory {
             return;
         }
 
-        self.notify(match (stopped, reached) {
-            (true, _) => StatusMessage::StaleReadReached(description),
-            (false, true) => StatusMessage::Reached(description),
-            (false, false) => StatusMessage::NotReached(description),
+        self.notify(if stopped {
+            StatusMessage::StaleReadReached(description)
+        } else if state == TargetState::Reached {
+            StatusMessage::Reached(description)
+        } else {
+            StatusMessage::NotReached(description)
         });
     }
 
@@ -430,7 +437,7 @@ impl Laboratory {
         else {
             return;
         };
-        if self.clock == ClockState::Stopped || self.awaited_result().is_some() {
+        if self.clock == ClockState::Stopped || self.awaited_state().is_decided() {
             return;
         }
         let why = match target {
@@ -472,7 +479,7 @@ impl Laboratory {
             return self.advance_comparison(steps);
         }
         for _ in 0..steps {
-            let ends = self.awaited_result().is_some() || self.check_stops();
+            let ends = self.awaited_state().is_decided() || self.check_stops();
             if ends || !self.step(until) {
                 let now = self.timeline.position().time;
                 // After a fast-forward, a running clock goes on from here.

@@ -3,7 +3,10 @@
 
 use std::sync::Arc;
 
-use laggard_run::{CommandSource, Timeline, script::RunTarget};
+use laggard_run::{
+    CommandSource, Timeline,
+    script::{RunTarget, TargetState},
+};
 use laggard_sim::{
     ClientId, KeyId, Seed, SimDuration,
     action::{ClientOperation, Command, KeyOperation},
@@ -163,9 +166,9 @@ fn has_equal_stamp(command: &Command, timeline: &Timeline) -> bool {
 fn reach(target: &RunTarget, timeline: &mut Timeline) -> Result<(), PlayError> {
     while timeline.position().step < MAX_RUN_STEPS {
         match target.state(timeline) {
-            Some(true) => return Ok(()),
-            Some(false) => return Err(PlayError::NoAnswer),
-            None => target.advance(timeline, target.limit()),
+            TargetState::Reached => return Ok(()),
+            TargetState::Missed => return Err(PlayError::NoAnswer),
+            TargetState::Pending => target.advance(timeline, target.limit()),
         };
     }
     Err(PlayError::TooLong)
