@@ -170,7 +170,7 @@ impl Laboratory {
         self.diagnoses.reported_read = self.reported_read();
         self.end_comparison_if_pruned();
         // Allow several slices, because a fast run performs that many steps between two snapshots.
-        self.advance_comparison(self.slice.map_or(usize::MAX, |slice| 3 * slice));
+        self.advance_comparison(self.steps_per_slice().saturating_mul(3));
         let other_run = self.comparison.as_mut().filter(|run| !run.lags);
         let comparison =
             other_run.map(|run| Arc::new(run.snapshot(&self.timeline, self.focus, self.clock)));
@@ -302,14 +302,13 @@ impl Laboratory {
         let awaited = self
             .run_until
             .as_ref()
-            .map(|run_until| run_until.target.limit());
+            .and_then(|run_until| run_until.target.deadline());
         let event = if self.is_idle() {
             None
         } else {
             self.timeline.next_at()
         };
         let other_run = self.comparison.as_ref().and_then(ComparisonRun::wakes_at);
-        let awaited = awaited.filter(|limit| *limit < SimTime::MAX);
         let candidates = [event, other_run, awaited, self.stops.invitation_at];
         candidates.into_iter().flatten().min()
     }

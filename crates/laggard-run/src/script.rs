@@ -286,6 +286,11 @@ impl RunTarget {
         }
     }
 
+    /// Returns [`Self::limit`], or `None` if the wait may last for ever.
+    pub fn deadline(&self) -> Option<SimTime> {
+        Some(self.limit()).filter(|limit| *limit < SimTime::MAX)
+    }
+
     /// Returns true if quiet time before [`Self::limit`] cannot reach the target.
     pub fn is_unmoved_by_quiet_time(&self) -> bool {
         match self {

@@ -103,12 +103,13 @@ impl AtomicityPrefix<'_> {
                 .filter(|call| !self.done[**call])
         };
         let mut open = Vec::new();
-        let mut over = u64::MAX;
+        // No operation that begins after this time may come next.
+        let mut deadline = u64::MAX;
         for call in to_come() {
-            if self.calls[*call].earliest() > over {
+            if self.calls[*call].earliest() > deadline {
                 break;
             }
-            over = over.min(self.calls[*call].returned.unwrap_or(u64::MAX));
+            deadline = deadline.min(self.calls[*call].latest());
             if is_wanted(*call) {
                 open.push(*call);
             }
@@ -121,7 +122,7 @@ impl AtomicityPrefix<'_> {
         };
         open.retain(|call| {
             let call = &self.calls[*call];
-            call.earliest() <= over && (call.slack == 0 || !waits_for_session(call))
+            call.earliest() <= deadline && (call.slack == 0 || !waits_for_session(call))
         });
         open
     }
@@ -159,7 +160,7 @@ impl OrderPrefix for AtomicityPrefix<'_> {
             return Ok(Vec::new());
         }
         let mut writes = self.candidates(|call| self.calls[call].is_write());
-        writes.sort_by_key(|call| Reverse(self.calls[*call].returned.unwrap_or(u64::MAX)));
+        writes.sort_by_key(|call| Reverse(self.calls[*call].latest()));
         Ok(writes)
     }
 

@@ -70,6 +70,11 @@ impl RegisterOperation {
         self.invoked - self.slack
     }
 
+    /// Returns the latest time at which it may have taken effect. An unknown outcome sets no limit.
+    pub(crate) fn latest(&self) -> u64 {
+        self.returned.unwrap_or(u64::MAX)
+    }
+
     /// True if both belong to one session, and this one comes first in it.
     pub(crate) fn precedes_in_session(&self, other: &Self) -> bool {
         let is_apart = self.is_write() && self.writer != other.writer;
@@ -111,19 +116,19 @@ impl RegisterHistory {
                 is_read[source as usize] = true;
             }
         }
-        let mut number = vec![u32::MAX; all.len()];
+        let mut new_indices = vec![None; all.len()];
         let mut calls = Self::default();
         for (place, call) in (0..).zip(&kept) {
             let Some(call) = call else { continue };
             if call.returned.is_some() || is_read[place as usize] {
-                number[place as usize] = u32::try_from(calls.all.len()).unwrap_or(u32::MAX);
+                new_indices[place as usize] = u32::try_from(calls.all.len()).ok();
                 calls.all.push(*call);
                 calls.original_indices.push(place);
             }
         }
         for call in &mut calls.all {
-            if let RegisterAction::Read(Some(source)) = &mut call.action {
-                *source = number[*source as usize];
+            if let RegisterAction::Read(source) = &mut call.action {
+                *source = source.and_then(|write| new_indices[write as usize]);
             }
         }
         calls
@@ -312,8 +317,10 @@ fn shrink(
             all[place as usize].known_at(*now)
         }))
     });
-    let now = return_times.get(first).copied().unwrap_or(u64::MAX);
-    let known: Vec<Option<RegisterOperation>> = all.iter().map(|call| call.known_at(now)).collect();
+    let known: Vec<Option<RegisterOperation>> = match return_times.get(first) {
+        Some(now) => all.iter().map(|call| call.known_at(*now)).collect(),
+        None => all.iter().copied().map(Some).collect(),
+    };
     let mut kept = RegisterHistory::of(all, |place| known[place as usize]).original_indices;
     let mut chunk = kept.len().div_ceil(2).max(1);
     loop {

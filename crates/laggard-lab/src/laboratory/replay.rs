@@ -9,7 +9,7 @@ use laggard_run::{
     CannotTravel, Player, Progress, RewriteKind, TimelineRewrite,
     script::{RunTarget, ScriptRunner, StepResult},
 };
-use laggard_sim::{RunPosition, Seed, SimTime, action::Command, scenario::Scenario};
+use laggard_sim::{RunPosition, Seed, action::Command, scenario::Scenario};
 
 use super::state::{
     JournalReplay, Laboratory, LaboratoryOptions, PendingReplay, ReplaySource, ScriptProgress,
@@ -32,8 +32,13 @@ impl Laboratory {
 
     pub(super) fn start_replay(&mut self, replay: PendingReplay) {
         self.replay = Some(replay);
-        let slice = self.slice.unwrap_or(usize::MAX);
+        let slice = self.steps_per_slice();
         while self.advance_replay(slice) && self.slice.is_none() {}
+    }
+
+    /// Returns the most steps that may be performed before requests are handled again.
+    pub(super) fn steps_per_slice(&self) -> usize {
+        self.slice.unwrap_or(usize::MAX)
     }
 
     /// Performs at most `steps` steps. Returns true if more are left.
@@ -74,7 +79,7 @@ impl Laboratory {
     }
 
     fn session_step(&mut self, player: &mut Player, failure: &mut Option<String>) -> bool {
-        let has_no_deadline = |target: &RunTarget| target.limit() == SimTime::MAX;
+        let has_no_deadline = |target: &RunTarget| target.deadline().is_none();
         if player.target().is_some_and(has_no_deadline) && self.timeline.next_at().is_none() {
             *failure = Some("the session waits for an event that never comes".into());
             return false;

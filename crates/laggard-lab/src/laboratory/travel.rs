@@ -369,7 +369,7 @@ impl Laboratory {
             return;
         }
         if self.awaits_other_run() {
-            self.advance_comparison(self.slice.unwrap_or(usize::MAX));
+            self.advance_comparison(self.steps_per_slice());
         }
         let stopped = self.check_stops();
         self.give_up_if_unreachable();

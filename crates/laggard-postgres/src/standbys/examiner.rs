@@ -107,6 +107,9 @@ struct Examiner {
     groups: BTreeMap<Arc<Startup>, Group>,
 }
 
+/// A state that lies beyond every commit.
+const END_OF_LOG: u64 = u64::MAX;
+
 /// Examines cases until `finish` fires, and then all that are left.
 pub(super) async fn examine(shared: Arc<Shared>, mut finish: oneshot::Receiver<()>) {
     let mut gate = shared.replication.gate_limit();
@@ -124,7 +127,7 @@ pub(super) async fn examine(shared: Arc<Shared>, mut finish: oneshot::Receiver<(
         examiner.open_gate(limit);
         tokio::select! {
             _ = gate.changed() => {}
-            _ = &mut finish => return examiner.advance_to(u64::MAX).await,
+            _ = &mut finish => return examiner.advance_to(END_OF_LOG).await,
         }
     }
 }

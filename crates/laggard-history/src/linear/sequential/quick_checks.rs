@@ -3,6 +3,8 @@
 //! One check uses the reads of values that only one write can have produced. If the order that they
 //! force has a cycle, [`crate::models`] finds it without a search.
 
+use std::collections::BTreeMap;
+
 use super::{CombinedHistory, ObjectOperation};
 use crate::{
     backtracking::{OrderSearchResult, SearchOutcome},
@@ -86,7 +88,7 @@ pub fn judge_together(
 /// Merges all objects of the history into one unnamed object, and encodes its operations in the
 /// same order.
 fn combine(history: &History) -> (History, CombinedHistory) {
-    let mut processes = std::collections::BTreeMap::new();
+    let mut processes = BTreeMap::new();
     let mut all: Vec<(Operation, ObjectOperation)> = Vec::new();
     let mut kinds = Vec::new();
     for (number, object) in history.objects.iter().enumerate() {
@@ -164,21 +166,20 @@ impl CombinedHistory {
     /// Returns operations that have no valid order, because the order that their reads force has a
     /// cycle. The set may not be minimal.
     pub(in crate::linear) fn find_cycle(&self) -> Option<Vec<u32>> {
-        let operations = register_operations(self);
+        let entries = register_entries(self);
         let is_violated = |calls: &RegisterHistory| {
             decide(&calls.all, ConsistencyModel::Sequential, CYCLE_STEPS)
                 == OrderSearchResult::NoOrder
         };
-        let all: Vec<RegisterOperation> =
-            operations.iter().map(|(operation, _)| *operation).collect();
+        let all: Vec<RegisterOperation> = entries.iter().map(|entry| entry.operation).collect();
         (0_u32..)
             .take(all.len())
             .step_by(WINDOW as usize / 2)
             .find_map(|start| {
                 let window = start..start.saturating_add(WINDOW);
                 let calls = RegisterHistory::of(&all, |index| {
-                    let (operation, is_informative) = operations[index as usize];
-                    (is_informative && window.contains(&index)).then_some(operation)
+                    let entry = entries[index as usize];
+                    (entry.is_informative && window.contains(&index)).then_some(entry.operation)
                 });
                 is_violated(&calls).then(|| calls.evidence(is_violated))
             })
@@ -266,11 +267,22 @@ impl CombinedHistory {
     }
 }
 
-/// Returns every entry as an operation on a register, with a flag that is false if it says nothing
-/// about the order.
-fn register_operations(combined: &CombinedHistory) -> Vec<(RegisterOperation, bool)> {
-    // By object and value: the write that left it; `None` if there are several.
-    let mut writers = std::collections::BTreeMap::new();
+/// An entry of a combined history, as an operation on a register.
+#[derive(Debug, Clone, Copy)]
+struct RegisterEntry {
+    operation: RegisterOperation,
+    /// False if it says nothing about the order.
+    is_informative: bool,
+}
+
+/// By object and value: the write that left it; `None` if there are several.
+type Writers = BTreeMap<(usize, u32), Option<u32>>;
+
+/// The session of all operations without a process. No process has this number.
+const NO_SESSION: u32 = u32::MAX;
+
+fn register_entries(combined: &CombinedHistory) -> Vec<RegisterEntry> {
+    let mut writers = Writers::new();
     for (place, ObjectOperation { object, op, .. }) in (0_u32..).zip(&combined.entries) {
         if let Some(value) = op.action.written_value() {
             writers
@@ -279,38 +291,50 @@ fn register_operations(combined: &CombinedHistory) -> Vec<(RegisterOperation, bo
                 .or_insert(Some(place));
         }
     }
-    let call = |entry: &ObjectOperation| {
-        let ObjectOperation {
-            object,
-            process,
-            op,
-        } = entry;
-        let action = match (&combined.kinds[*object], op.action) {
-            (ObjectEncoding::Register { .. }, EncodedAction::Write(_) | EncodedAction::Cas(..)) => {
-                Some(RegisterAction::Write)
-            }
-            (ObjectEncoding::Register { initial }, EncodedAction::Read(value)) => {
-                match writers.get(&(*object, value)) {
-                    None if value == *initial => Some(RegisterAction::Read(None)),
-                    Some(Some(writer)) if value != *initial => {
-                        Some(RegisterAction::Read(Some(*writer)))
-                    }
-                    _ => None,
-                }
-            }
-            _ => None,
-        };
-        let number = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
-        let operation = RegisterOperation {
-            session: process.map_or(u32::MAX, number),
-            key: number(*object),
+    combined
+        .entries
+        .iter()
+        .map(|entry| register_entry(entry, &combined.kinds[entry.object], &writers))
+        .collect()
+}
+
+fn register_entry(
+    entry: &ObjectOperation,
+    kind: &ObjectEncoding,
+    writers: &Writers,
+) -> RegisterEntry {
+    let action = register_action(entry, kind, writers);
+    let number = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
+    RegisterEntry {
+        operation: RegisterOperation {
+            session: entry.process.map_or(NO_SESSION, number),
+            key: number(entry.object),
             action: action.unwrap_or(RegisterAction::Write),
-            invoked: op.invoked,
-            returned: op.returned,
+            invoked: entry.op.invoked,
+            returned: entry.op.returned,
             slack: 0,
             writer: 0,
-        };
-        (operation, action.is_some())
+        },
+        is_informative: action.is_some(),
+    }
+}
+
+/// Returns `None` unless the entry writes a register, or reads a value that has only one source.
+fn register_action(
+    entry: &ObjectOperation,
+    kind: &ObjectEncoding,
+    writers: &Writers,
+) -> Option<RegisterAction> {
+    let ObjectEncoding::Register { initial } = kind else {
+        return None;
     };
-    combined.entries.iter().map(call).collect()
+    match entry.op.action {
+        EncodedAction::Write(_) | EncodedAction::Cas(..) => Some(RegisterAction::Write),
+        EncodedAction::Read(value) => match writers.get(&(entry.object, value)) {
+            None if value == *initial => Some(RegisterAction::Read(None)),
+            Some(Some(writer)) if value != *initial => Some(RegisterAction::Read(Some(*writer))),
+            _ => None,
+        },
+        _ => None,
+    }
 }
