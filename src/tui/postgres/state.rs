@@ -64,13 +64,16 @@ impl Statement {
         matches!(self, Self::Read(read) if read.status.missed.is_some())
     }
 
-    /// Returns the name of the client, as the subject of a sentence.
-    pub(super) fn subject(&self) -> &str {
-        let client = match self {
+    fn client(&self) -> &str {
+        match self {
             Self::Commit(commit) => &commit.client,
             Self::Read(read) => &read.status.client,
-        };
-        match client.as_str() {
+        }
+    }
+
+    /// Returns the name of the client, as the subject of a sentence.
+    pub(super) fn subject(&self) -> &str {
+        match self.client() {
             OWN_CLIENT => "You",
             "" => "A client",
             name => name,
@@ -304,7 +307,7 @@ impl State {
 
     fn own_statement(&mut self, port: Port, new_count: usize) -> Option<&mut Statement> {
         let mut new = self.statements.iter_mut().rev().take(new_count);
-        new.find(|statement| statement.port() == port && statement.subject() == "You")
+        new.find(|statement| statement.port() == port && statement.client() == OWN_CLIENT)
     }
 
     fn assign_colours(&mut self) {

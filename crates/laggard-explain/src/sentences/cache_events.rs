@@ -9,7 +9,7 @@ use laggard_sim::{
 };
 
 use super::{
-    possessive,
+    is_second_person, possessive,
     text::{Detail, state_text},
 };
 
@@ -40,9 +40,10 @@ pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &Displa
         None => client.to_owned(),
     };
     let owner = possessive(client);
-    let (goes, waits, has) = match client {
-        "you" => ("go", "wait", "have"),
-        _ => ("goes", "waits", "has"),
+    let (goes, waits, has) = if is_second_person(client) {
+        ("go", "wait", "have")
+    } else {
+        ("goes", "waits", "has")
     };
     let whose = |message: &CacheMessageKind| format!("{owner} {}", cache_message_text(*message));
     let opening = |message: &CacheMessageKind| {

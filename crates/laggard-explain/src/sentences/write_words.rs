@@ -2,7 +2,7 @@
 //! is.
 
 use laggard_run::check::AbsenceCause;
-use laggard_sim::{DropReason, SimDuration, SimTime};
+use laggard_sim::{DropReason, SimDuration, SimTime, scenario::DEFAULT_CLIENT};
 use laggard_support::text::capitalize;
 
 use super::{
@@ -235,6 +235,12 @@ pub fn name_list(names: &[String]) -> String {
         [first @ .., last] if names.len() <= 3 => format!("{} and {last}", first.join(", ")),
         _ => format!("{} replicas", names.len()),
     }
+}
+
+/// Returns true for the client that is called you, at the start of a sentence or within one.
+/// Sentences about it are in the second person.
+pub fn is_second_person(client: &str) -> bool {
+    mid_sentence(client) == DEFAULT_CLIENT
 }
 
 /// Returns `Ann's`, or `Your` for the client that is called you.

@@ -1,6 +1,6 @@
 //! The clients above the cards, each with its last operation and the answer.
 
-use laggard_explain::sentences::short_duration;
+use laggard_explain::sentences::{is_second_person, short_duration};
 use laggard_lab::{AnswerCount, Snapshot, sentences::countdown_text};
 use laggard_run::check::{
     Loss,
@@ -381,7 +381,7 @@ impl OperationWords<'_> {
         };
         if self.has_succeeded() {
             past
-        } else if name == "You" {
+        } else if is_second_person(name) {
             second_person
         } else {
             third_person

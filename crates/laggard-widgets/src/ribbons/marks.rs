@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use laggard_explain::sentences::possessive;
 use laggard_lab::chart::{MarkKind, OperationMark};
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{
@@ -83,10 +84,7 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> Mark {
         mark.kind,
         MarkKind::Refused(_) | MarkKind::Unanswered(_) | MarkKind::Repeated(_)
     ) {
-        who = match who.as_str() {
-            "You" => "Your".to_owned(),
-            _ => format!("{who}'s"),
-        };
+        who = possessive(&who);
     }
     Mark {
         position: mark.position,
