@@ -71,14 +71,6 @@ impl GameMove {
         let span = SimDuration(rule.amount.unsigned_abs());
         let on_message = |fault| Some(message?.command(fault));
         let on_replica = |fault| Some(Command::Fault(fault, self.replica?));
-        let partition = |shape: PartitionShape| {
-            let is_new = simulation
-                .partitions()
-                .active()
-                .iter()
-                .all(|active| active.shape != shape);
-            is_new.then_some(Command::Partition { name: None, shape })
-        };
         let commands = vec![match rule.kind {
             MoveKind::Drop => on_message(MessageFault::Drop)?,
             MoveKind::Delay => on_message(MessageFault::Delay(span))?,
@@ -88,8 +80,13 @@ impl GameMove {
                 on_message(MessageFault::Delay(delay))?
             }
             MoveKind::Release => first_held(simulation)?.command(MessageFault::Deliver),
-            MoveKind::Partition => partition(PartitionShape::Isolate(self.replica?))?,
-            MoveKind::Cut => partition(PartitionShape::Link(self.replica?, self.other_end?))?,
+            MoveKind::Partition => {
+                new_partition(PartitionShape::Isolate(self.replica?), simulation)?
+            }
+            MoveKind::Cut => new_partition(
+                PartitionShape::Link(self.replica?, self.other_end?),
+                simulation,
+            )?,
             MoveKind::Heal => Command::Heal(HealTarget::All),
             MoveKind::Slow => return slow_links(self.replica?, span, simulation),
             MoveKind::Crash => on_replica(NodeFault::Crash)?,
@@ -129,6 +126,16 @@ impl GameMove {
             _ => Command::Fault(simulation.status(self.replica?).recovery()?, self.replica?),
         })
     }
+}
+
+/// Returns the command for a partition, or `None` if one of this shape is active.
+fn new_partition(shape: PartitionShape, simulation: &Simulation) -> Option<Command> {
+    let is_new = simulation
+        .partitions()
+        .active()
+        .iter()
+        .all(|active| active.shape != shape);
+    is_new.then_some(Command::Partition { name: None, shape })
 }
 
 /// Returns the message between replicas that has been held longest, or else the oldest held message

@@ -9,6 +9,7 @@ use laggard_sim::{
         OperationCondition, OperationKind,
     },
     cache::{CacheMessageKind, WriteRule},
+    data::Value,
     describe_skew,
     protocol::MessageKind,
     scenario::{MoveKind, MoveRule},
@@ -49,15 +50,19 @@ pub(super) fn write_value(write: WriteId, timeline: &Timeline) -> Option<String>
     let written = accepted
         .find(|accepted| accepted.version.id == write)
         .map(|accepted| &accepted.version.value);
-    let initial = || {
-        timeline
-            .simulation()
-            .scenario()
-            .initial
-            .get(write.index())
-            .map(|(_, value)| value)
-    };
-    written.or_else(initial).map(ToString::to_string)
+    written
+        .or_else(|| initial_value(write, timeline))
+        .map(ToString::to_string)
+}
+
+/// Returns the value of `write` if the preset starts with it.
+fn initial_value(write: WriteId, timeline: &Timeline) -> Option<&Value> {
+    timeline
+        .simulation()
+        .scenario()
+        .initial
+        .get(write.index())
+        .map(|(_, value)| value)
 }
 
 /// What a message is, in a few words, and the value that it carries.

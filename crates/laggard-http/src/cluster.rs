@@ -225,19 +225,6 @@ fn added_replicas(snapshot: &Snapshot) -> Vec<String> {
 /// Reads the step `step_name: body` as part of the running preset. A `set` may give several commands.
 fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Vec<Command>> {
     let scenario = &snapshot.scenario;
-    let refused = |why: &str| {
-        let example = match step_name {
-            "partition" => "[[oslo], [lima, tokyo]], or {between: [oslo, lima]}",
-            "add_replica" => "a new name, or {name: rome, bootstrap: false}",
-            "heal" | "repair" | "cleanup" => "all, or a name",
-            "skew" => "{replica: oslo, by: 5s}",
-            "leave" => "the name of a client",
-            "set" => "{latency: 100ms, loss: 1%}",
-            _ => "the name of a replica",
-        };
-        let advice = format!("Send what a preset would have after the colon: {example}.");
-        HttpError::bad_request(format!("That is not a valid {step_name}: {why}."), advice)
-    };
 
     // A `set` may name a client. The script first repeats all joins and leaves, so that each client
     // gets the same id as in the run.
@@ -249,12 +236,15 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
     let settings = [script, "expect=[]".into()];
     let changed = scenario
         .with_changes(&settings)
-        .map_err(|error| refused(&error.reason()))?;
+        .map_err(|error| invalid_step(step_name, &error.reason()))?;
 
     let is_alone = step_name == "set" || changed.script.len() == before.len() + 1;
     let command = |step: ScriptStep| match (step.action, step.timing, step.claim) {
         (StepAction::Do(command), StepTiming::Next, None) if is_alone => Ok(command),
-        _ => Err(refused("it contains something else as well")),
+        _ => Err(invalid_step(
+            step_name,
+            "it contains something else as well",
+        )),
     };
     changed
         .script
@@ -262,4 +252,19 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
         .skip(before.len())
         .map(command)
         .collect()
+}
+
+/// Returns the error for a step that is not valid, with an example of a valid one.
+fn invalid_step(step_name: &str, why: &str) -> HttpError {
+    let example = match step_name {
+        "partition" => "[[oslo], [lima, tokyo]], or {between: [oslo, lima]}",
+        "add_replica" => "a new name, or {name: rome, bootstrap: false}",
+        "heal" | "repair" | "cleanup" => "all, or a name",
+        "skew" => "{replica: oslo, by: 5s}",
+        "leave" => "the name of a client",
+        "set" => "{latency: 100ms, loss: 1%}",
+        _ => "the name of a replica",
+    };
+    let advice = format!("Send what a preset would have after the colon: {example}.");
+    HttpError::bad_request(format!("That is not a valid {step_name}: {why}."), advice)
 }

@@ -416,15 +416,10 @@ impl<'a> ScriptEncoder<'a> {
             SettingChange::WriteLevel(write) => step.write = Some(level(write)),
             SettingChange::ReadLevel(read) => step.read = Some(level(read)),
             SettingChange::AntiEntropy(rules) => {
-                let on = |rules: AntiEntropy| {
-                    AntiEntropyConfig::On(file::GossipConfig {
-                        every: Some(rules.every),
-                        style: Some(rules.style),
-                        fan_out: Some(rules.fan_out.into()),
-                        digest: Some(rules.digest),
-                    })
-                };
-                step.anti_entropy = Some(rules.map_or(AntiEntropyConfig::Off(OffKeyword::Off), on));
+                step.anti_entropy = Some(rules.map(gossip_config).map_or(
+                    AntiEntropyConfig::Off(OffKeyword::Off),
+                    AntiEntropyConfig::On,
+                ));
             }
             SettingChange::Apply { standby, delay } => {
                 step.apply = Some(latency(delay));
@@ -467,6 +462,15 @@ impl<'a> ScriptEncoder<'a> {
             at,
             ..SettingsStep::default()
         })
+    }
+}
+
+fn gossip_config(rules: AntiEntropy) -> file::GossipConfig {
+    file::GossipConfig {
+        every: Some(rules.every),
+        style: Some(rules.style),
+        fan_out: Some(rules.fan_out.into()),
+        digest: Some(rules.digest),
     }
 }
 

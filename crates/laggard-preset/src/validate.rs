@@ -383,22 +383,15 @@ impl<'a> SchemaValidator<'a, '_> {
         path: PathRef,
     ) -> Option<&'static str> {
         let takes = |kind| forms.iter().any(|form| form.has_type(kind));
-        let is_comment = || {
-            let document = self.report.document;
-            let behind = document
-                .source()
-                .text
-                .get(document.key_range(&path.path()).end..)
-                .unwrap_or_default();
-            behind.trim_start_matches([':', ' ']).starts_with('#')
-        };
         match content {
             NodeContent::Scalar(Value::Bool(_) | Value::Number(_))
                 if forms.iter().any(SchemaAlternative::is_value) =>
             {
                 Some("put it in quotes if it is text")
             }
-            NodeContent::Scalar(Value::Null) if takes("string") && is_comment() => {
+            NodeContent::Scalar(Value::Null)
+                if takes("string") && self.has_comment_as_value(path) =>
+            {
                 Some("`#` begins a comment: text that begins with it needs quotes")
             }
             NodeContent::Scalar(Value::String(text)) if takes("object") && text.contains(':') => {
@@ -411,6 +404,17 @@ impl<'a> SchemaValidator<'a, '_> {
             }
             NodeContent::Scalar(_) | NodeContent::List(_) | NodeContent::Map(_) => None,
         }
+    }
+
+    /// Returns true if a comment stands where the value at `path` belongs.
+    fn has_comment_as_value(&self, path: PathRef) -> bool {
+        let document = self.report.document;
+        let behind = document
+            .source()
+            .text
+            .get(document.key_range(&path.path()).end..)
+            .unwrap_or_default();
+        behind.trim_start_matches([':', ' ']).starts_with('#')
     }
 
     fn describe_found(&self, content: &NodeContent, path: PathRef) -> String {

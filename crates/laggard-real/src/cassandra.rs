@@ -258,10 +258,7 @@ impl<'a> Cassandra<'a> {
     fn start_node(&mut self, node: NodeId) -> io::Result<()> {
         let start_error = Arc::clone(&self.start_error);
         let listen = move |line: &str| {
-            // Only these errors stop a node.
-            if line.starts_with("ERROR Exception encountered during startup")
-                || line.starts_with("ERROR Fatal")
-            {
+            if stops_node(line) {
                 *start_error.lock().unwrap_or_else(PoisonError::into_inner) = Some(line.to_owned());
             }
         };
@@ -463,4 +460,10 @@ impl RealCluster for Cassandra<'_> {
     fn events(&self) -> Vec<ServerEvent> {
         Vec::new()
     }
+}
+
+/// Returns true if this line of a node's log reports an error that stops the node.
+fn stops_node(line: &str) -> bool {
+    line.starts_with("ERROR Exception encountered during startup")
+        || line.starts_with("ERROR Fatal")
 }

@@ -314,17 +314,6 @@ fn compare_event(
     model: Option<EventTime>,
     real: Option<EventTime>,
 ) -> ComparisonRow {
-    let step_text =
-        |step: Option<usize>| step.map_or("the start", |step| &*scenario.script[step].text);
-    let describe = |time: Option<EventTime>| match time {
-        None => "no".to_owned(),
-        Some(time) if time.after_step == event.after_step => seconds(time.delay),
-        Some(time) => format!(
-            "{} after {}",
-            seconds(time.delay),
-            step_text(time.after_step)
-        ),
-    };
     let verdict = match (model, real) {
         (Some(model), Some(real)) if model.after_step == real.after_step => {
             ComparisonResult::of_times(model.delay, real.delay)
@@ -336,9 +325,29 @@ fn compare_event(
     let server = &scenario.replicas[event.node.index()].name;
     let kind = event.kind.description();
     ComparisonRow {
-        what: format!("{server}: {kind}, after {}", step_text(event.after_step)),
-        model: describe(model),
-        real: describe(real),
+        what: format!(
+            "{server}: {kind}, after {}",
+            step_text(event.after_step, scenario)
+        ),
+        model: event_time_text(model, event, scenario),
+        real: event_time_text(real, event, scenario),
         verdict,
+    }
+}
+
+fn step_text(step: Option<usize>, scenario: &Scenario) -> &str {
+    step.map_or("the start", |step| &*scenario.script[step].text)
+}
+
+/// Says when `event` has happened in one of the two runs, if it has.
+fn event_time_text(time: Option<EventTime>, event: &ServerEvent, scenario: &Scenario) -> String {
+    match time {
+        None => "no".to_owned(),
+        Some(time) if time.after_step == event.after_step => seconds(time.delay),
+        Some(time) => format!(
+            "{} after {}",
+            seconds(time.delay),
+            step_text(time.after_step, scenario)
+        ),
     }
 }

@@ -119,13 +119,7 @@ fn split_by_preset(table: &str) -> Vec<TableSection<'_>> {
 fn preset_rows(name: &str, played: &PresetResult, when: &str, old: &str) -> String {
     let mut text = String::new();
     let mut line = |what: &str, model: &str, real: &str| {
-        let [what, model, real] = [what, model, real].map(|cell| cell.replace('|', "\\|"));
-        let known = format!("| `{name}` | {what} |");
-        let why = old
-            .lines()
-            .find_map(|line| line.strip_prefix(&known)?.rsplit(" | ").next());
-        let why = why.map_or("", |why| why.trim_end_matches('|').trim());
-        let _ = writeln!(text, "{known} {model} | {real} | {why} |");
+        text += &table_row(name, [what, model, real], old);
     };
 
     let runs = played.runs.len();
@@ -150,6 +144,17 @@ fn preset_rows(name: &str, played: &PresetResult, when: &str, old: &str) -> Stri
         line(difference.what, difference.model, &difference.real);
     }
     text
+}
+
+/// Returns one row of the table. It keeps the reason that the table `old` gives for that row.
+fn table_row(name: &str, cells: [&str; 3], old: &str) -> String {
+    let [what, model, real] = cells.map(|cell| cell.replace('|', "\\|"));
+    let known = format!("| `{name}` | {what} |");
+    let why = old
+        .lines()
+        .find_map(|line| line.strip_prefix(&known)?.rsplit(" | ").next());
+    let why = why.map_or("", |why| why.trim_end_matches('|').trim());
+    format!("{known} {model} | {real} | {why} |\n")
 }
 
 /// A row on which the model and the real servers disagreed in at least one run.

@@ -104,15 +104,20 @@ pub fn csv_row(fields: impl IntoIterator<Item = impl AsRef<str>>) -> String {
 /// Puts `'` before text that a spreadsheet would evaluate as a formula. Text after a `;` counts
 /// too, because spreadsheets in many countries split lines there.
 pub fn without_formulas(cell: &str) -> String {
-    let defuse = |part: &str| {
-        let is_formula = part
-            .trim_start_matches([' ', '"'])
-            .starts_with(['=', '+', '-', '@']);
-        if is_formula {
-            format!("'{part}")
-        } else {
-            part.to_owned()
-        }
-    };
-    cell.split(';').map(defuse).collect::<Vec<_>>().join(";")
+    cell.split(';')
+        .map(defuse_formula)
+        .collect::<Vec<_>>()
+        .join(";")
+}
+
+/// Puts an apostrophe before a text that a spreadsheet would take for a formula.
+fn defuse_formula(part: &str) -> String {
+    let is_formula = part
+        .trim_start_matches([' ', '"'])
+        .starts_with(['=', '+', '-', '@']);
+    if is_formula {
+        format!("'{part}")
+    } else {
+        part.to_owned()
+    }
 }

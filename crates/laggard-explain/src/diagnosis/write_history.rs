@@ -323,15 +323,6 @@ impl WriteObserver {
         simulation: &Simulation,
     ) -> Option<(NodeId, Option<WriteEnding>)> {
         let is_ours = |key: &KeyId| *key == self.version.key;
-        let version = |node, write: &WriteId| {
-            let held = simulation
-                .held(node, self.version.key)
-                .all_versions()
-                .iter()
-                .find(|version| version.id == *write);
-            let accepted = self.writes.get(write).map(|accepted| &accepted.version);
-            held.or(accepted).cloned()
-        };
         Some(match event {
             EventKind::Membership {
                 node,
@@ -339,15 +330,23 @@ impl WriteObserver {
             } => (*node, Some(WriteEnding::Left)),
             EventKind::Stored {
                 node, key, write, ..
-            } if is_ours(key) => (*node, Some(WriteEnding::ReplacedBy(version(*node, write)?))),
+            } if is_ours(key) => (
+                *node,
+                Some(WriteEnding::ReplacedBy(
+                    self.version_of(*write, *node, simulation)?,
+                )),
+            ),
             EventKind::Rejected {
                 node,
                 write,
                 winner,
                 ..
-            } if *write == self.version.id => {
-                (*node, Some(WriteEnding::LostTo(version(*node, winner)?)))
-            }
+            } if *write == self.version.id => (
+                *node,
+                Some(WriteEnding::LostTo(
+                    self.version_of(*winner, *node, simulation)?,
+                )),
+            ),
             EventKind::Discarded { node, key, why, .. } if is_ours(key) => {
                 (*node, Some(WriteEnding::Discarded(*why)))
             }
@@ -357,6 +356,22 @@ impl WriteObserver {
             EventKind::NodeFault { node, .. } => (*node, None),
             _ => return None,
         })
+    }
+
+    /// Returns the version of `write`, as `node` holds it or else as it was accepted.
+    fn version_of(
+        &self,
+        write: WriteId,
+        node: NodeId,
+        simulation: &Simulation,
+    ) -> Option<Arc<Version>> {
+        let held = simulation
+            .held(node, self.version.key)
+            .all_versions()
+            .iter()
+            .find(|version| version.id == write);
+        let accepted = self.writes.get(&write).map(|accepted| &accepted.version);
+        held.or(accepted).cloned()
     }
 
     fn finish(self, timeline: &Timeline) -> WriteHistory {
@@ -515,17 +530,9 @@ impl WriteObserver {
         } else if simulation.settings().is_crdt(self.version.key) {
             return vec![WriteFinding::Merged(showing)];
         }
-        let sibling = |node: &NodeId| {
-            let sibling = held(*node)
-                .versions()
-                .iter()
-                .find(|other| other.id != self.version.id)?;
-            Some(WriteFinding::Beside {
-                node: *node,
-                sibling: Arc::clone(sibling),
-            })
-        };
-        let beside = showing.iter().find_map(sibling);
+        let beside = showing
+            .iter()
+            .find_map(|node| self.sibling_at(*node, simulation));
 
         let (showing, stopped): (Vec<_>, Vec<_>) = showing
             .into_iter()
@@ -543,6 +550,19 @@ impl WriteObserver {
         }
         findings.extend(logged);
         findings
+    }
+
+    /// Returns a finding if `node` holds another version beside this one.
+    fn sibling_at(&self, node: NodeId, simulation: &Simulation) -> Option<WriteFinding> {
+        let sibling = simulation
+            .held(node, self.version.key)
+            .versions()
+            .iter()
+            .find(|other| other.id != self.version.id)?;
+        Some(WriteFinding::Beside {
+            node,
+            sibling: Arc::clone(sibling),
+        })
     }
 
     /// Returns the first replica that is stale because it lacks this write.

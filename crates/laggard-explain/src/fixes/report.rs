@@ -233,30 +233,32 @@ impl FixReport {
 
     /// Returns all tested fixes, grouped by their results. The named fixes are the first group.
     pub fn groups(&self) -> Vec<FixGroup<'_>> {
-        let group = |heading, is_member: &dyn Fn(&TestedFix) -> bool| {
-            let mut fixes: Vec<_> = self
-                .others
-                .iter()
-                .filter(|tested| is_member(tested))
-                .collect();
-            fixes.sort_by_key(|tested| tested.fix.rank);
-            FixGroup { heading, fixes }
-        };
         let mut groups = vec![FixGroup {
             heading: self.heading(),
             fixes: self.named.iter().collect(),
         }];
         for outcome in FixOutcome::iter() {
-            groups.push(group(outcome.heading(), &|tested| {
+            groups.push(self.group(outcome.heading(), |tested| {
                 tested.outcome == outcome && !only_avoids(tested)
             }));
             if outcome == FixOutcome::ErrorInstead {
                 let heading = "These avoid it in this script, but do not address its cause";
-                groups.push(group(heading, &only_avoids));
+                groups.push(self.group(heading, only_avoids));
             }
         }
         groups.retain(|group| !group.fixes.is_empty());
         groups
+    }
+
+    /// Returns the group of the other fixes that satisfy `is_member`.
+    fn group(&self, heading: &'static str, is_member: impl Fn(&TestedFix) -> bool) -> FixGroup<'_> {
+        let mut fixes: Vec<_> = self
+            .others
+            .iter()
+            .filter(|tested| is_member(tested))
+            .collect();
+        fixes.sort_by_key(|tested| tested.fix.rank);
+        FixGroup { heading, fixes }
     }
 
     /// Returns what to say if a finished search names no fix, or `None` if there is nothing to say.

@@ -183,17 +183,8 @@ impl PooledFigures {
 
     fn percentile(&self, latencies: &PooledLatencies, percent: u64) -> Option<IntervalEstimate> {
         let all = sum_by_batch(latencies.values());
-        let at_rank = |rank: f64| {
-            let mut below = 0_u64;
-            let reached = latencies.iter().find(|(_, counts)| {
-                below = below.saturating_add(total(counts));
-                real(below) >= rank
-            });
-            reached
-                .or(latencies.last_key_value())
-                .map(|(took, _)| *took)
-        };
         let rank = real(u128::from(total(&all)) * u128::from(percent)) / 100.0;
+        let at_rank = |rank| latency_at_rank(latencies, rank);
         let took = at_rank(rank)?;
         // Many operations may take exactly `took`, so the share that is faster and the share that
         // is at most this slow need separate margins.
@@ -211,6 +202,18 @@ impl PooledFigures {
             [took, at_rank(rank - below)?, at_rank(rank + up_to)?].map(SimDuration::as_nanos_f64);
         Some(IntervalEstimate { value, low, high })
     }
+}
+
+/// Returns the latency that `rank` operations do not exceed, or the highest if there are fewer.
+fn latency_at_rank(latencies: &PooledLatencies, rank: f64) -> Option<SimDuration> {
+    let mut below = 0_u64;
+    let reached = latencies.iter().find(|(_, counts)| {
+        below = below.saturating_add(total(counts));
+        real(below) >= rank
+    });
+    reached
+        .or(latencies.last_key_value())
+        .map(|(took, _)| *took)
 }
 
 fn total(sums: &BatchSums) -> u64 {

@@ -223,18 +223,10 @@ impl JsonFields {
     }
 
     fn operation(&self, process: String) -> ParseResult<RecordedOperation> {
-        let moment = |field: &str| match self.object.get(field) {
-            None | Some(Value::Null) => Ok(None),
-            Some(value) => value.as_u64().map(Some).ok_or_else(|| {
-                self.error(format!(
-                    "{field:?} is a whole number, and this is {}",
-                    quoted(value)
-                ))
-            }),
-        };
-        let start =
-            moment("start")?.ok_or_else(|| self.error("this operation has no \"start\""))?;
-        let end = moment("end")?;
+        let start = self
+            .moment("start")?
+            .ok_or_else(|| self.error("this operation has no \"start\""))?;
+        let end = self.moment("end")?;
         if end.is_some_and(|end| end < start) {
             return Err(self.error("this operation ends before it starts"));
         }
@@ -280,6 +272,19 @@ impl JsonFields {
                 returned: None,
             },
         })
+    }
+
+    /// Returns the time in `field`, or `None` if it is missing or null.
+    fn moment(&self, field: &str) -> ParseResult<Option<u64>> {
+        match self.object.get(field) {
+            None | Some(Value::Null) => Ok(None),
+            Some(value) => value.as_u64().map(Some).ok_or_else(|| {
+                self.error(format!(
+                    "{field:?} is a whole number, and this is {}",
+                    quoted(value)
+                ))
+            }),
+        }
     }
 
     fn to_history_value(&self, value: &Value) -> ParseResult<HistoryValue> {

@@ -84,15 +84,7 @@ pub(super) fn initial_candidates(
         };
         let mut spend = |count: usize| {
             steps += count as u64;
-            match candidates
-                .len()
-                .saturating_add(count)
-                .checked_mul(2 * size_of::<InitialCandidate>())
-            {
-                Some(bytes) if bytes <= budget.memory && steps <= budget.steps => Ok(()),
-                Some(bytes) if bytes <= budget.memory => Err(ExhaustedResource::Steps),
-                Some(_) | None => Err(ExhaustedResource::Memory),
-            }
+            check_budget(candidates.len().saturating_add(count), steps, budget)
         };
         // The operations that may come before this read, each with a flag that is true if it must.
         let before = ops.iter().enumerate().filter_map(|(other, op)| {
@@ -126,6 +118,15 @@ pub(super) fn initial_candidates(
         candidates.insert(InitialCandidate::Default);
     }
     Ok(candidates)
+}
+
+/// Fails if `budget` does not cover so many candidates and steps.
+fn check_budget(candidates: usize, steps: u64, budget: Budget) -> Result<(), ExhaustedResource> {
+    match candidates.checked_mul(2 * size_of::<InitialCandidate>()) {
+        Some(bytes) if bytes <= budget.memory && steps <= budget.steps => Ok(()),
+        Some(bytes) if bytes <= budget.memory => Err(ExhaustedResource::Steps),
+        Some(_) | None => Err(ExhaustedResource::Memory),
+    }
 }
 
 /// Returns every possible sum of the amounts. An amount whose flag is true is part of every sum,

@@ -93,16 +93,10 @@ fn mark_text(ops: &[EncodedOperation], texts: &[String], stays: &mut [bool]) {
         return;
     }
     // For each length of a written text: all parts of that length of the texts that were read.
-    let parts_of = |length: usize| {
-        let mut parts: Vec<&[u8]> = seen
-            .iter()
-            .flat_map(|text| text.as_bytes().windows(length.max(1)))
-            .collect();
-        parts.sort_unstable();
-        parts.dedup();
-        (length, parts)
-    };
-    let parts: BTreeMap<usize, Vec<&[u8]>> = lengths.into_iter().map(parts_of).collect();
+    let parts: BTreeMap<usize, Vec<&[u8]>> = lengths
+        .into_iter()
+        .map(|length| (length, parts_of_length(&seen, length)))
+        .collect();
     for (n, op) in open() {
         stays[n] = match piece(op) {
             Some([]) => matches!(op.action, EncodedAction::Write(_)),
@@ -110,6 +104,17 @@ fn mark_text(ops: &[EncodedOperation], texts: &[String], stays: &mut [bool]) {
             None => matches!(op.action, EncodedAction::Cas(..)),
         };
     }
+}
+
+/// Returns all parts of `texts` that have this length, sorted and without repetitions.
+fn parts_of_length<'a>(texts: &BTreeSet<&'a str>, length: usize) -> Vec<&'a [u8]> {
+    let mut parts: Vec<&[u8]> = texts
+        .iter()
+        .flat_map(|text| text.as_bytes().windows(length.max(1)))
+        .collect();
+    parts.sort_unstable();
+    parts.dedup();
+    parts
 }
 
 /// Marks the operations on a set that the search needs. It needs neither the addition of a member

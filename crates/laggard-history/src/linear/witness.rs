@@ -62,33 +62,41 @@ pub(super) fn shrink(
         return (known_at_return(ops, culprit), Minimality::Unproved);
     }
     let mut spent = 0;
-    // `None` if the answer would cost too much.
-    let mut is_violated = |kept: &[u32]| {
-        if spent > TOTAL_TRY_STEPS {
-            return None;
-        }
-        let ops = keep_only(ops, kept);
-        let decided = decide(
-            kind,
-            &ops,
-            Budget {
-                steps: TRY_STEPS,
-                memory,
-            },
-            CheckMethod::Best,
-        );
-        spent += decided.steps + ops.len() as u64 / 4;
-        match decided.result {
-            LinearizationResult::NoOrder { .. } => Some(true),
-            LinearizationResult::Order => Some(false),
-            LinearizationResult::Exhausted(_) => None,
-        }
-    };
+    let mut is_violated = |kept: &[u32]| try_subset(problem, kept, memory, &mut spent);
     let shown = search_near(kind, ops, culprit, |kept| is_violated(kept) == Some(true));
     minimize(
         shown.unwrap_or_else(|| known_at_return(ops, culprit)),
         is_violated,
     )
+}
+
+/// Returns whether the operations `kept` alone have no order, or `None` if the answer would cost
+/// too much. Adds the cost to `spent`.
+fn try_subset(
+    problem: &EncodedHistory,
+    kept: &[u32],
+    memory: usize,
+    spent: &mut u64,
+) -> Option<bool> {
+    if *spent > TOTAL_TRY_STEPS {
+        return None;
+    }
+    let ops = keep_only(&problem.ops, kept);
+    let decided = decide(
+        &problem.kind,
+        &ops,
+        Budget {
+            steps: TRY_STEPS,
+            memory,
+        },
+        CheckMethod::Best,
+    );
+    *spent += decided.steps + ops.len() as u64 / 4;
+    match decided.result {
+        LinearizationResult::NoOrder { .. } => Some(true),
+        LinearizationResult::Order => Some(false),
+        LinearizationResult::Exhausted(_) => None,
+    }
 }
 
 /// Leaves out parts of `kept`, the earliest first, as long as the rest is still a violation. `is_violated` returns `None`

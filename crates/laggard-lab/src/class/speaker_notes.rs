@@ -13,22 +13,16 @@ pub fn speaker_notes(scenario: &Scenario, next: usize) -> Vec<NotesRow> {
     let next = next.min(script.len());
     let current = (0..next).rev().find(is_prompt);
     let following = (next..script.len()).find(is_prompt);
-    let prompt_rows = |label, step: Option<usize>, otherwise| {
-        let text = step
-            .and_then(|step| script[step].prompt())
-            .unwrap_or(otherwise);
-        let answer = step.and_then(|step| right_answer(script, step));
-        let mut rows: Vec<NotesRow> = vec![(label, text.to_owned())];
-        if let Some(answer) = answer {
-            rows.push(("right", answer));
-        }
-        rows
-    };
 
-    let mut rows = prompt_rows("now", current, "nothing yet");
+    let mut rows = prompt_rows(script, "now", current, "nothing yet");
     let steps = script[current.unwrap_or(0)..following.unwrap_or(script.len())].iter();
     rows.extend(steps.filter_map(|step| Some(("note", step.note.as_ref()?.to_string()))));
-    rows.extend(prompt_rows("next", following, "the rule, and the end"));
+    rows.extend(prompt_rows(
+        script,
+        "next",
+        following,
+        "the rule, and the end",
+    ));
     if let Some(lesson) = &scenario.lesson {
         let prompts_from = |start: usize| (start..script.len()).filter(is_prompt).count();
         let left = (lesson.minutes as usize * prompts_from(next)).div_ceil(prompts_from(0).max(1));
@@ -36,6 +30,24 @@ pub fn speaker_notes(scenario: &Scenario, next: usize) -> Vec<NotesRow> {
             "left",
             format!("{left} of {} minutes, as planned", lesson.minutes),
         ));
+    }
+    rows
+}
+
+/// Returns the prompt of `step` and its right answer, or the text `otherwise` without a step.
+fn prompt_rows(
+    script: &[ScriptStep],
+    label: &'static str,
+    step: Option<usize>,
+    otherwise: &str,
+) -> Vec<NotesRow> {
+    let text = step
+        .and_then(|step| script[step].prompt())
+        .unwrap_or(otherwise);
+    let answer = step.and_then(|step| right_answer(script, step));
+    let mut rows: Vec<NotesRow> = vec![(label, text.to_owned())];
+    if let Some(answer) = answer {
+        rows.push(("right", answer));
     }
     rows
 }

@@ -7,6 +7,7 @@ use std::{
     fs::{self, File, TryLockError},
     io::{self, BufReader, ErrorKind, Seek as _, SeekFrom, Write as _},
     path::{Path, PathBuf},
+    time::SystemTime,
 };
 
 use laggard_support::files::{create_private, state_folder};
@@ -52,16 +53,19 @@ impl JournalFolder {
     /// Returns the session that ended last. With `preset`, only sessions whose preset has exactly
     /// this text count.
     pub fn last_session(&self, preset: Option<&str>) -> Option<EndedSession> {
-        self.journals().into_iter().find_map(|(_, path)| {
-            let (header, _) = read_header(&mut BufReader::new(open_unlocked(&path).ok()?)).ok()?;
-            let session = EndedSession {
-                path,
-                title: header.title,
-            };
-            preset
-                .is_none_or(|text| *text == *header.preset)
-                .then_some(session)
-        })
+        self.journals()
+            .into_iter()
+            .find_map(|JournalEntry { path, .. }| {
+                let (header, _) =
+                    read_header(&mut BufReader::new(open_unlocked(&path).ok()?)).ok()?;
+                let session = EndedSession {
+                    path,
+                    title: header.title,
+                };
+                preset
+                    .is_none_or(|text| *text == *header.preset)
+                    .then_some(session)
+            })
     }
 
     /// Returns a warning for each journal that [`Self::last_session`] has passed over because its
@@ -73,42 +77,32 @@ impl JournalFolder {
             let error = read_header(&mut BufReader::new(file)).err()?;
             Some(format!("{} cannot be resumed: {error}", path.display()))
         };
-        let paths = self.journals().into_iter().map(|(_, path)| path);
+        let paths = self.journals().into_iter().map(|journal| journal.path);
         paths.take_while(is_newer).filter_map(warning).collect()
     }
 
-    /// Returns all journals with their numbers, most recently written first.
-    fn journals(&self) -> Vec<(u64, PathBuf)> {
-        let journal = |entry: fs::DirEntry| {
-            let name = entry.file_name().into_string().ok()?;
-            let number = name
-                .strip_prefix("session-")?
-                .strip_suffix(JOURNAL_ENDING)?
-                .strip_suffix('.')?;
-            let metadata = entry.metadata().ok().filter(fs::Metadata::is_file)?;
-            Some((
-                metadata.modified().ok(),
-                number.parse::<u32>().ok()?,
-                entry.path(),
-            ))
-        };
+    /// Returns all journals, most recently written first.
+    fn journals(&self) -> Vec<JournalEntry> {
         let Ok(entries) = fs::read_dir(&self.0) else {
             return Vec::new();
         };
-        let mut found: Vec<_> = entries.filter_map(Result::ok).filter_map(journal).collect();
+        let mut found: Vec<_> = entries
+            .filter_map(|entry| journal_entry(&entry.ok()?))
+            .collect();
         found.sort();
+        found.reverse();
         found
-            .into_iter()
-            .rev()
-            .map(|(_, number, path)| (number.into(), path))
-            .collect()
     }
 
     /// Creates a journal that begins with `text`. On an error no file is left behind.
     pub(crate) fn create(&self, text: &str) -> io::Result<JournalFile> {
         fs::create_dir_all(&self.0)?;
         let older = self.journals();
-        let mut number = older.iter().map(|(number, _)| *number).max().unwrap_or(0);
+        let mut number = older
+            .iter()
+            .map(|journal| u64::from(journal.number))
+            .max()
+            .unwrap_or(0);
         let mut journal = loop {
             number += 1;
             let path = self.0.join(format!("session-{number}.{JOURNAL_ENDING}"));
@@ -129,15 +123,38 @@ impl JournalFolder {
         let _ = journal.file.lock();
         journal.append(text)?;
 
-        for (_, path) in older
+        for old in older
             .iter()
             .skip(KEPT_JOURNALS)
-            .filter(|(_, path)| open_unlocked(path).is_ok())
+            .filter(|old| open_unlocked(&old.path).is_ok())
         {
-            let _ = fs::remove_file(path);
+            let _ = fs::remove_file(&old.path);
         }
         Ok(journal)
     }
+}
+
+/// A journal in the folder. Entries are ordered by the time of their last change.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct JournalEntry {
+    modified: Option<SystemTime>,
+    number: u32,
+    path: PathBuf,
+}
+
+/// Returns `None` if the entry of the folder is not a journal.
+fn journal_entry(entry: &fs::DirEntry) -> Option<JournalEntry> {
+    let name = entry.file_name().into_string().ok()?;
+    let number = name
+        .strip_prefix("session-")?
+        .strip_suffix(JOURNAL_ENDING)?
+        .strip_suffix('.')?;
+    let metadata = entry.metadata().ok().filter(fs::Metadata::is_file)?;
+    Some(JournalEntry {
+        modified: metadata.modified().ok(),
+        number: number.parse().ok()?,
+        path: entry.path(),
+    })
 }
 
 /// Opens and locks a journal, unless another process writes it.

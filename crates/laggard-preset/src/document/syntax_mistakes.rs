@@ -280,35 +280,40 @@ fn bad_quoting(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMista
 
 /// Recognises a missing blank, as in `seed:1` or `-say: hello`.
 fn missing_blank(text: &str, line: SourceLine<'_>, why: &str) -> Option<SyntaxMistake> {
-    let missing = |at: usize, sign: char, written: String| {
-        let message = format!("a space is missing after this `{sign}`");
-        Some(SyntaxMistake::new(
-            ByteRange::at(at),
-            message,
-            format!("write {}", quoted(&written)),
-        ))
-    };
     let item = line.text.trim_start();
     if why.contains("'-'") && item.starts_with('-') {
-        return missing(
-            line.start + line.text.len() - item.len(),
-            '-',
-            item.replacen('-', "- ", 1),
-        );
+        let at = line.start + line.text.len() - item.len();
+        return Some(missing_space(at, '-', &item.replacen('-', "- ", 1)));
     }
     if !why.contains("mapping values") && !why.contains("expect ':'") {
         return None;
     }
-    let glued_value = |line: SourceLine<'_>| {
-        let (name, value) = line.from(line.content()).trim_end().split_once(':')?;
-        let is_name = !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_');
-        if !is_name || value.is_empty() || value.starts_with(' ') {
-            return None;
-        }
-        missing(line.content() + name.len(), ':', format!("{name}: {value}"))
-    };
     // The parser may notice the mistake only in the next line.
     glued_value(line).or_else(|| glued_value(line.above(text)?))
+}
+
+/// Returns the mistake of a `sign` at `at` that no space follows.
+fn missing_space(at: usize, sign: char, corrected: &str) -> SyntaxMistake {
+    let message = format!("a space is missing after this `{sign}`");
+    SyntaxMistake::new(
+        ByteRange::at(at),
+        message,
+        format!("write {}", quoted(corrected)),
+    )
+}
+
+/// Finds a value that follows the colon of its key without a space.
+fn glued_value(line: SourceLine<'_>) -> Option<SyntaxMistake> {
+    let (name, value) = line.from(line.content()).trim_end().split_once(':')?;
+    let is_name = !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_');
+    if !is_name || value.is_empty() || value.starts_with(' ') {
+        return None;
+    }
+    Some(missing_space(
+        line.content() + name.len(),
+        ':',
+        &format!("{name}: {value}"),
+    ))
 }
 
 /// Recognises wrong indentation and brackets that are not closed.

@@ -177,21 +177,23 @@ fn bare_word_as_key(
     let Some(name) = nearest(word, settings) else {
         return Vec::new();
     };
-    let with_value = |value: &str| {
-        let entry = format!("{name}: {value}");
-        let map = format!("{{{entry}}}");
-        match path.last() {
-            Some(PathSegment::Key(key)) => example(path.clone(), &map, &format!("{key}: {map}")),
-            Some(PathSegment::Index(_)) | None => example(path.clone(), &map, &entry),
-        }
-    };
 
     let mut examples = Vec::new();
     if let Some(value) = misplaced_settings::example_value(name) {
-        examples.push(with_value(value));
+        examples.push(map_example(name, value, path));
     }
-    examples.push(with_value("{}"));
+    examples.push(map_example(name, "{}", path));
     examples
+}
+
+/// Returns the example that puts the map `{name: value}` at `path`.
+fn map_example(name: &str, value: &str, path: &DocumentPath) -> Correction {
+    let entry = format!("{name}: {value}");
+    let map = format!("{{{entry}}}");
+    match path.last() {
+        Some(PathSegment::Key(key)) => example(path.clone(), &map, &format!("{key}: {map}")),
+        Some(PathSegment::Index(_)) | None => example(path.clone(), &map, &entry),
+    }
 }
 
 /// Returns the example for the setting at `path`. For a list item, that is the example of its list.

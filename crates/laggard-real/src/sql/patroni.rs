@@ -196,14 +196,17 @@ postgresql:
             .rules
             .replica_lag
             .map_or_else(String::new, |bytes| format!("?lag={bytes}"));
-        let ask = || -> io::Result<bool> {
-            let mut stream = TcpStream::connect(self.environment.server_address(node, REST_PORT))?;
-            stream.set_read_timeout(Some(Duration::from_secs(3)))?;
-            stream.write_all(format!("GET /replica{lag} HTTP/1.0\r\n\r\n").as_bytes())?;
-            let mut answer = String::new();
-            stream.read_to_string(&mut answer)?;
-            Ok(answer.split_whitespace().nth(1) == Some("200"))
-        };
-        ask().unwrap_or(false)
+        self.answers_ok(node, &format!("/replica{lag}"))
+            .unwrap_or(false)
+    }
+
+    /// Returns true if the REST API of `node` answers a request for `path` with the status 200.
+    fn answers_ok(&self, node: NodeId, path: &str) -> io::Result<bool> {
+        let mut stream = TcpStream::connect(self.environment.server_address(node, REST_PORT))?;
+        stream.set_read_timeout(Some(Duration::from_secs(3)))?;
+        stream.write_all(format!("GET {path} HTTP/1.0\r\n\r\n").as_bytes())?;
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer)?;
+        Ok(answer.split_whitespace().nth(1) == Some("200"))
     }
 }

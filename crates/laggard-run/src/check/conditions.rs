@@ -463,15 +463,17 @@ fn same_values(versions: &[Arc<Version>], values: &[Value]) -> bool {
     if matches!((versions, values), ([version], [value]) if version.value == *value) {
         return true;
     }
-    let sorted = |values: &mut dyn Iterator<Item = &Value>| {
-        let mut texts: Vec<String> = values
-            .flat_map(Value::elements)
-            .map(ToString::to_string)
-            .collect();
-        texts.shared_sort();
-        texts
-    };
-    sorted(&mut versions.iter().map(|version| &version.value)) == sorted(&mut values.iter())
+    sorted_elements(versions.iter().map(|version| &version.value)) == sorted_elements(values.iter())
+}
+
+/// Returns the elements of all values as texts, in order.
+fn sorted_elements<'a>(values: impl Iterator<Item = &'a Value>) -> Vec<String> {
+    let mut texts: Vec<String> = values
+        .flat_map(Value::elements)
+        .map(ToString::to_string)
+        .collect();
+    texts.shared_sort();
+    texts
 }
 
 fn last_read_text(found: &KeyState) -> String {

@@ -226,20 +226,27 @@ fn draw_delays(
     replica: NodeId,
     stream: &mut RandomStream,
 ) -> WarsDelays {
-    let mut delay = |from: NodeId, to: NodeId| {
-        let drawn = network.profile(from, to).delay.sample(stream);
-        // Messages from a node to itself take no time.
-        if from == to {
-            SimDuration::ZERO
-        } else {
-            drawn.scaled(network.latency_percent)
-        }
-    };
+    let mut delay = |from, to| draw_delay(network, from, to, stream);
     WarsDelays {
         write: delay(writer, replica),
         acknowledgement: delay(replica, writer),
         read: delay(reader, replica),
         answer: delay(replica, reader),
+    }
+}
+
+fn draw_delay(
+    network: &Network,
+    from: NodeId,
+    to: NodeId,
+    stream: &mut RandomStream,
+) -> SimDuration {
+    let drawn = network.profile(from, to).delay.sample(stream);
+    // Messages from a node to itself take no time.
+    if from == to {
+        SimDuration::ZERO
+    } else {
+        drawn.scaled(network.latency_percent)
     }
 }
 
@@ -263,19 +270,27 @@ fn coordinators(
     if scenario.workload.is_none() {
         return replicas.to_vec();
     }
-    let forwards = needs_replica_coordinator(simulation.settings(), key, operation);
+    let members = simulation.member_ids();
+    if !needs_replica_coordinator(simulation.settings(), key, operation) {
+        return members.collect();
+    }
+    members
+        .map(|asked| nearest_replica(asked, replicas, simulation))
+        .collect()
+}
+
+/// Returns the replica to which `asked` forwards a request: itself, or else one in its zone, or
+/// else the first.
+fn nearest_replica(asked: NodeId, replicas: &[NodeId], simulation: &Simulation) -> NodeId {
+    if replicas.contains(&asked) {
+        return asked;
+    }
     let zone = |node: NodeId| simulation.topology().zone_of(node);
-    let coordinator_for = |asked: NodeId| {
-        if !forwards || replicas.contains(&asked) {
-            return asked;
-        }
-        let nearest = replicas
-            .iter()
-            .copied()
-            .min_by_key(|node| zone(*node) != zone(asked));
-        nearest.unwrap_or(asked)
-    };
-    simulation.member_ids().map(coordinator_for).collect()
+    let nearest = replicas
+        .iter()
+        .copied()
+        .min_by_key(|node| zone(*node) != zone(asked));
+    nearest.unwrap_or(asked)
 }
 
 /// Returns the quorums for each replica of the cluster in the role of coordinator.
@@ -285,25 +300,32 @@ fn quorums_by_coordinator(
     asks: ReadTargets,
     placement: Placement<'_>,
 ) -> Vec<CoordinatorQuorums> {
+    (0..simulation.replicas().len())
+        .map(|index| quorums_at(NodeId::at(index), simulation, replicas, asks, placement))
+        .collect()
+}
+
+fn quorums_at(
+    here: NodeId,
+    simulation: &Simulation,
+    replicas: &[NodeId],
+    asks: ReadTargets,
+    placement: Placement<'_>,
+) -> CoordinatorQuorums {
     let settings = simulation.settings();
     let zone = |node: NodeId| simulation.topology().zone_of(node);
-    let quorums = |here: NodeId| {
-        let read = settings.block_for(settings.read_level, zone(here));
-        let mut near = replicas.to_vec();
-        near.shared_sort_by_key(|node| (*node != here, zone(*node) != zone(here)));
-        let read_targets = match asks {
-            ReadTargets::All => near,
-            ReadTargets::Exactly => minimal_quorum(read, &near, placement),
-        };
-        CoordinatorQuorums {
-            write: settings.block_for(settings.write_level, zone(here)),
-            read,
-            read_targets,
-        }
+    let read = settings.block_for(settings.read_level, zone(here));
+    let mut near = replicas.to_vec();
+    near.shared_sort_by_key(|node| (*node != here, zone(*node) != zone(here)));
+    let read_targets = match asks {
+        ReadTargets::All => near,
+        ReadTargets::Exactly => minimal_quorum(read, &near, placement),
     };
-    (0..simulation.replicas().len())
-        .map(|index| quorums(NodeId::at(index)))
-        .collect()
+    CoordinatorQuorums {
+        write: settings.block_for(settings.write_level, zone(here)),
+        read,
+        read_targets,
+    }
 }
 
 /// Returns `part` as thousandths of `all`. The result is rounded, but is at least 1 if `part` is

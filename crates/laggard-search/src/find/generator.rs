@@ -94,16 +94,8 @@ impl ScheduleGenerator {
         if let Some(hints) = settings.protocol.hints() {
             long.push(hints.replay_every);
         }
-        let scales = |times: Vec<SimDuration>| {
-            let times = distinct(times.into_iter().filter(|time| time.as_nanos() > 0));
-            if times.is_empty() {
-                vec![SimDuration::millis(1)]
-            } else {
-                times
-            }
-        };
-        let short_times = scales(short.collect());
-        let long_times = scales(long);
+        let short_times = time_scales(short.collect());
+        let long_times = time_scales(long);
         Self {
             cluster,
             goal,
@@ -199,6 +191,16 @@ impl ScheduleGenerator {
             steps.push(draft.pause(&self.long_times));
         }
         steps
+    }
+}
+
+/// Returns the distinct times above zero, or one millisecond if there are none.
+fn time_scales(times: Vec<SimDuration>) -> Vec<SimDuration> {
+    let times = distinct(times.into_iter().filter(|time| time.as_nanos() > 0));
+    if times.is_empty() {
+        vec![SimDuration::millis(1)]
+    } else {
+        times
     }
 }
 

@@ -13,21 +13,33 @@ pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> O
     if folded.chars().count() > MAX_LENGTH {
         return None;
     }
-    let rank = |name: &'a str| {
-        let candidate = normalized(name);
-        let distance = damerau_levenshtein(&folded, &candidate);
-        let length = candidate.chars().count();
-        let near = distance <= (length / 3).max(1) && distance < length;
-        let is_cut_short = candidate.starts_with(&folded);
-        let has_extra_ending = folded.starts_with(&candidate) && candidate.len() >= 3;
-        let begins = folded.chars().count() >= 3 && (is_cut_short || has_extra_ending);
-        (near || begins).then_some(((!near, distance), name))
-    };
     valid
         .into_iter()
-        .filter_map(rank)
-        .min_by_key(|(rank, _)| *rank)
+        .filter_map(|name| Some((likeness(&folded, &normalized(name))?, name)))
+        .min_by_key(|(likeness, _)| *likeness)
         .map(|(_, name)| name)
+}
+
+/// How well a name matches what was written. The better match is the smaller one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Likeness {
+    /// It is within a few edits, which are counted.
+    Near(usize),
+    /// It needs more edits, but one of the two words begins with the other.
+    SameBeginning(usize),
+}
+
+/// Compares two normalized words. Returns `None` if they are not alike.
+fn likeness(written: &str, candidate: &str) -> Option<Likeness> {
+    let distance = damerau_levenshtein(written, candidate);
+    let length = candidate.chars().count();
+    if distance <= (length / 3).max(1) && distance < length {
+        return Some(Likeness::Near(distance));
+    }
+    let is_cut_short = candidate.starts_with(written);
+    let has_extra_ending = written.starts_with(candidate) && candidate.len() >= 3;
+    let begins = written.chars().count() >= 3 && (is_cut_short || has_extra_ending);
+    begins.then_some(Likeness::SameBeginning(distance))
 }
 
 /// Returns a name in the spelling of settings, such as `read_repair` for `Read Repair`.

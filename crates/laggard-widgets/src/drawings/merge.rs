@@ -14,7 +14,7 @@ use laggard_explain::sentences::short_duration;
 use laggard_lab::{Snapshot, drawings::Merge};
 use laggard_sim::{
     SimTime,
-    data::{ConflictResolution, CrdtState, KeyState, ValueKind},
+    data::{ConflictResolution, CrdtState, Dot, KeyState, Value, ValueKind},
 };
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
@@ -109,24 +109,27 @@ fn adds(states: [&CrdtState; 3], snapshot: &Snapshot) -> Vec<Column> {
     for add in all {
         let (element, dot) = add;
         let element = clip(&element.to_string(), MAX_VALUE_WIDTH, "…");
-        let cell = |state: &CrdtState| {
-            if state.adds().contains(add) {
-                "has it"
-            } else if state.covers(*dot) {
-                "removed"
-            } else {
-                "not seen"
-            }
-        };
         columns.push(Column {
             heading: match dot.counter {
                 0 => format!("initial {element}"),
                 _ => format!("{element} from {}", snapshot.actor_name(dot.node)),
             },
-            cells: states.map(|state| cell(state).to_owned()),
+            cells: states.map(|state| add_status(state, add).to_owned()),
         });
     }
     columns
+}
+
+/// Says what a state of a set knows about one add.
+fn add_status(state: &CrdtState, add: &(Value, Dot)) -> &'static str {
+    let (_, dot) = add;
+    if state.adds().contains(add) {
+        "has it"
+    } else if state.covers(*dot) {
+        "removed"
+    } else {
+        "not seen"
+    }
 }
 
 /// Says what has decided a merge of plain values.

@@ -35,6 +35,15 @@ impl Quotas {
     fn total(&self) -> usize {
         self.unacknowledged + self.acknowledged + self.spreading + self.settled
     }
+
+    /// Returns the quota that `record` counts towards if it is expendable.
+    fn of_expendable(&mut self, record: &WriteRecord) -> &mut usize {
+        if record.reply == WriteReply::Acknowledged {
+            &mut self.acknowledged
+        } else {
+            &mut self.unacknowledged
+        }
+    }
 }
 
 /// Decrements `quota` and returns true, unless it is used up.
@@ -95,11 +104,7 @@ impl KeyHistory {
         let was_expendable = Cell::new(false);
         let must_go = |record: &mut WriteRecord| {
             visited.set(visited.get() + 1);
-            let quota = if record.reply == WriteReply::Acknowledged {
-                &mut quotas.acknowledged
-            } else {
-                &mut quotas.unacknowledged
-            };
+            let quota = quotas.of_expendable(record);
             was_expendable.set(*quota > 0 && is_expendable(record));
             if was_expendable.get() {
                 take_one(quota)

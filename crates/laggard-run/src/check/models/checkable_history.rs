@@ -127,18 +127,7 @@ impl<'a> CheckableHistory<'a> {
             forgotten,
         };
         let deleted = first_deletes(history);
-        // An empty result is the value before the first write, unless a delete may have caused it.
-        // A forgotten delete may have caused it, but a delete that was accepted after the read
-        // cannot have.
-        let found_no_write = |read: &RunOperation| {
-            let delete = deleted.get(&read.key);
-            matches!(&read.answer, Some(laggard_sim::OperationOutcome::Found(held)) if held.is_empty())
-                && forgotten == 0
-                && delete.is_none_or(|delete| {
-                    read.returned
-                        .is_some_and(|returned| returned.position < *delete)
-                })
-        };
+        let found_no_write = |read: &RunOperation| precedes_all_writes(read, &deleted, forgotten);
         let is_register = |key: KeyId| {
             matches!(
                 simulation.settings().kind(key),
@@ -402,6 +391,23 @@ impl<'a> CheckableHistory<'a> {
         };
         PropertyVerdict::unknown(subject, why)
     }
+}
+
+/// Returns true if `read` has found the value before the first write. An empty result is that
+/// value, unless a delete may have caused it. A forgotten delete may have caused it, but a delete
+/// that was accepted after the read cannot have.
+fn precedes_all_writes(
+    read: &RunOperation,
+    first_deletes: &BTreeMap<KeyId, RunPosition>,
+    forgotten: u64,
+) -> bool {
+    let delete = first_deletes.get(&read.key);
+    matches!(&read.answer, Some(laggard_sim::OperationOutcome::Found(held)) if held.is_empty())
+        && forgotten == 0
+        && delete.is_none_or(|delete| {
+            read.returned
+                .is_some_and(|returned| returned.position < *delete)
+        })
 }
 
 /// For each key: when replicas first accepted a delete, or a write that expires.

@@ -21,19 +21,24 @@ impl Simulation {
                 && self
                     .node_ids()
                     .any(|node| self.keeps_standing(node, policy)));
-        let takes_data = |receiver, source| {
-            let may_lead_region = || policy.regions.is_some() && self.may_lead(receiver, policy);
-            let copies_from_source = || self.group(source).contains(&receiver) || may_lead_region();
-            self.can_talk(receiver, source)
-                && self.differ(receiver, source)
-                && !policy.arbiters().contains(&receiver)
-                && copies_from_source()
-        };
         let mut sources = self
             .node_ids()
             .filter(|source| self.may_lead(*source, policy));
         may_recur
-            && sources.any(|source| self.node_ids().any(|receiver| takes_data(receiver, source)))
+            && sources.any(|source| {
+                self.node_ids()
+                    .any(|receiver| self.would_take_data(receiver, source, policy))
+            })
+    }
+
+    /// Returns true if `receiver` would copy data from `source` once that leads.
+    fn would_take_data(&self, receiver: NodeId, source: NodeId, policy: &PrimaryPolicy) -> bool {
+        let may_lead_region = || policy.regions.is_some() && self.may_lead(receiver, policy);
+        let copies_from_source = || self.group(source).contains(&receiver) || may_lead_region();
+        self.can_talk(receiver, source)
+            && self.differ(receiver, source)
+            && !policy.arbiters().contains(&receiver)
+            && copies_from_source()
     }
 
     pub(super) fn group(&self, node: NodeId) -> &[NodeId] {
