@@ -536,7 +536,10 @@ impl CardWidget<'_> {
     /// Returns the value with its version, as a chip of at most `width` columns.
     fn value_chip(&self, width: u16) -> Line<'static> {
         let has_version = match self.card.face {
-            Face::Absent(_) => self.card.short_version().starts_with('v'),
+            Face::Absent(_) => matches!(
+                self.card.version,
+                CardVersion::Number(_) | CardVersion::WithKey(_)
+            ),
             Face::Siblings(_) => false,
             _ => true,
         };
