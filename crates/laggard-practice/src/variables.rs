@@ -131,15 +131,22 @@ fn independent_picks(items: &[Value], percent: &Value) -> Result<Vec<Weighted<Va
         .as_f64()
         .filter(|percent| *percent > 0.0 && *percent < 100.0);
     let chance = valid.ok_or_else(|| wrong_kind("a number between 0 and 100", percent))? / 100.0;
-    let weighted = |subset: Vec<Value>| {
-        let picked = repeat_n(chance, subset.len());
-        let left_out = repeat_n(1.0 - chance, items.len() - subset.len());
-        Weighted {
-            probability: picked.chain(left_out).product(),
-            value: Value::Sequence(subset),
-        }
-    };
-    Ok(subsets(items)?.into_iter().rev().map(weighted).collect())
+    Ok(subsets(items)?
+        .into_iter()
+        .rev()
+        .map(|subset| weighted_subset(subset, items.len(), chance))
+        .collect())
+}
+
+/// Weights `subset` with the probability that exactly its items are picked, if each of `total`
+/// items is picked with `chance`.
+fn weighted_subset(subset: Vec<Value>, total: usize, chance: f64) -> Weighted<Value> {
+    let picked = repeat_n(chance, subset.len());
+    let left_out = repeat_n(1.0 - chance, total - subset.len());
+    Weighted {
+        probability: picked.chain(left_out).product(),
+        value: Value::Sequence(subset),
+    }
 }
 
 fn numbers(range: &Value) -> Result<Vec<Value>, Mistake> {

@@ -37,15 +37,7 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
             .filter(move |other| *other != primary)
     };
     for task in [AdminTask::Follow, AdminTask::Rewind, AdminTask::Copy] {
-        let order = |node| {
-            Command::Admin(
-                node,
-                AdminOrder {
-                    primary: Some(primary),
-                    ..task.into()
-                },
-            )
-        };
+        let order = |node| admin_command(node, task, primary);
         let is_astray = |other: &NodeId| {
             let view = simulation.sql_view(*other);
             view.is_some_and(|view| view.follows != Some(primary) || view.fault.is_some())
@@ -65,6 +57,17 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
         .map(|copies| [&resume[..], copies].concat());
     candidates.extend(with_resumptions);
     candidates
+}
+
+/// Returns the command that makes `node` perform `task` with `primary` as its source.
+fn admin_command(node: NodeId, task: AdminTask, primary: NodeId) -> Command {
+    Command::Admin(
+        node,
+        AdminOrder {
+            primary: Some(primary),
+            ..task.into()
+        },
+    )
 }
 
 /// Returns the orders that point `node`, and then all servers, at the newest running primary. If

@@ -292,17 +292,9 @@ impl FixReport {
         } else {
             "it"
         };
-        let sentence = |tested: &TestedFix| {
-            format!(
-                "What prevents {problem}: {}. Price: {} Leaves open: {}",
-                tested.fix.full_title(),
-                tested.price_remark(),
-                tested.leaves_open_remark()
-            )
-        };
         self.named
             .iter()
-            .map(sentence)
+            .map(|tested| prevention_text(tested, problem))
             .chain(self.apology())
             .collect()
     }
@@ -311,6 +303,16 @@ impl FixReport {
     pub(super) fn avoiding(&self) -> Option<&TestedFix> {
         self.others.iter().find(|tested| only_avoids(tested))
     }
+}
+
+/// Says that a fix prevents `problem`, what it costs, and what it leaves open.
+fn prevention_text(tested: &TestedFix, problem: &str) -> String {
+    format!(
+        "What prevents {problem}: {}. Price: {} Leaves open: {}",
+        tested.fix.full_title(),
+        tested.price_remark(),
+        tested.leaves_open_remark()
+    )
 }
 
 fn only_avoids(tested: &TestedFix) -> bool {

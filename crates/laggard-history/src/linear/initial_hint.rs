@@ -24,15 +24,8 @@ pub(super) fn initial_hint(
     memory: usize,
 ) -> Option<String> {
     history.initial.known()?;
-    let has_order = |initial: InitialState| {
-        let EncodedHistory { kind, ops } = EncodedHistory::new(object, history.model, &initial);
-        let ops = known_by(&ops, culprit.returned);
-        let budget = Budget {
-            steps: TRY_STEPS + STEPS_PER_OPERATION * ops.len() as u64,
-            memory,
-        };
-        decide(&kind, &ops, budget, CheckMethod::Best).result == LinearizationResult::Order
-    };
+    let has_order =
+        |initial: InitialState| has_order_from(&initial, history, object, culprit, memory);
     let value = if has_order(saw.clone().into()) {
         saw.short()
     } else if witness.len() == 1 && has_order(InitialState::Any) {
@@ -43,4 +36,22 @@ pub(super) fn initial_hint(
     Some(format!(
         "The key may have held {value} at the start: `--initial any` allows that."
     ))
+}
+
+/// Returns true if the operations up to the return of `culprit` have an order that starts from
+/// `initial`.
+fn has_order_from(
+    initial: &InitialState,
+    history: &History,
+    object: &ObjectHistory,
+    culprit: &Operation,
+    memory: usize,
+) -> bool {
+    let EncodedHistory { kind, ops } = EncodedHistory::new(object, history.model, initial);
+    let ops = known_by(&ops, culprit.returned);
+    let budget = Budget {
+        steps: TRY_STEPS + STEPS_PER_OPERATION * ops.len() as u64,
+        memory,
+    };
+    decide(&kind, &ops, budget, CheckMethod::Best).result == LinearizationResult::Order
 }

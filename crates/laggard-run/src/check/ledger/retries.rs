@@ -9,7 +9,7 @@ use laggard_sim::{
 };
 
 use super::{
-    retried_writes::{AppliedAttempt, CounterState, RetriedWrite},
+    retried_writes::{AppliedAttempt, CounterState, RetriedWrite, RetriedWrites},
     state::Ledger,
     write_record::WriteReply,
 };
@@ -183,23 +183,13 @@ impl Ledger {
         let Some(retried) = &mut self.retried else {
             return;
         };
-        let double_count = |op: &OperationId| {
-            let write = retried.writes.get(op).filter(|write| write.key == key)?;
-            let detail = AnomalyDetail::Described {
-                kind: AnomalyKind::CountedTwice,
-                write: None,
-                evidence: write.double_count(node, state, simulation)?,
-            };
-            Some(AnomalyNote {
-                position,
-                key,
-                node,
-                client: Some(write.client),
-                op: Some(*op),
-                detail,
+        let notes: Vec<AnomalyNote> = retried
+            .doubled
+            .iter()
+            .filter_map(|op| {
+                double_count_note(retried, *op, node, key, state, position, simulation)
             })
-        };
-        let notes: Vec<AnomalyNote> = retried.doubled.iter().filter_map(double_count).collect();
+            .collect();
         for found in notes {
             let retried = Arc::make_mut(retried);
             retried.doubled.retain(|op| Some(*op) != found.op);
@@ -209,4 +199,30 @@ impl Ledger {
             self.anomalies.push(found);
         }
     }
+}
+
+/// Returns the anomaly if `state`, the counter `key` at `node`, includes two attempts of `op`.
+fn double_count_note(
+    retried: &RetriedWrites,
+    op: OperationId,
+    node: NodeId,
+    key: KeyId,
+    state: CounterState<'_>,
+    position: RunPosition,
+    simulation: &Simulation,
+) -> Option<AnomalyNote> {
+    let write = retried.writes.get(&op).filter(|write| write.key == key)?;
+    let detail = AnomalyDetail::Described {
+        kind: AnomalyKind::CountedTwice,
+        write: None,
+        evidence: write.double_count(node, state, simulation)?,
+    };
+    Some(AnomalyNote {
+        position,
+        key,
+        node,
+        client: Some(write.client),
+        op: Some(op),
+        detail,
+    })
 }
