@@ -6,12 +6,11 @@
 //! caption        caption        question       explanation
 //! caption        caption        question       explanation
 //! notice         caption        choices        choices
-//! tab bar        notice         votes          votes
 //! ```
 //!
-//! A text grows downwards, over the status row and then over the tab bar. The blank row above is
-//! the last reserve. If a preset has a text that is longer still, the footer is taller at all of
-//! its steps.
+//! A text grows downwards, over the status row. The blank row above is the last reserve. If a preset
+//! has a text that is longer still, the footer is taller at all of its steps. Except in the Replicas
+//! view, a free status row holds the tab bar.
 
 use std::sync::Arc;
 
@@ -31,19 +30,17 @@ use ratatui::{
 
 use super::{
     caption::{self, Caption},
-    header::Header,
     notice::{self, Notice},
     tab_bar::TabBar,
 };
 use crate::tui::{
     keys::Action,
     panels::{QuestionLines, QuestionWidget},
-    state::{FooterHeight, LastFrame, Room, Ui},
+    state::{FooterHeight, LastFrame, Room, Ui, View},
 };
 
-/// The status row and the tab bar. An exported frame has neither.
-const CONTROL_ROWS: u16 = 2;
-const PAUSE_NOTICE: &str = "paused until the next write or fault";
+/// An exported frame has no status row.
+const STATUS_ROWS: u16 = 1;
 
 /// The caption or the question, the notice, and the tab bar.
 pub(crate) struct Footer<'a> {
@@ -82,7 +79,7 @@ impl FooterHeight {
         let rows = if ui.is_export {
             blank + caption_rows.max(longest)
         } else {
-            (blank + caption_rows + CONTROL_ROWS).max(longest)
+            (blank + caption_rows + STATUS_ROWS).max(longest)
         };
         Self {
             scenario: Arc::clone(&snapshot.scenario),
@@ -135,10 +132,7 @@ impl<'a> Footer<'a> {
         };
         match notice {
             Some(Notice::Quiet(_)) if is_redundant => None,
-            Some(notice) => Some(notice),
-            None => Header::new(self.ui, self.snapshot)
-                .leaves_pause_unexplained(self.room.width)
-                .then(|| Notice::Quiet(PAUSE_NOTICE.into())),
+            notice => notice,
         }
     }
 }
@@ -169,7 +163,7 @@ impl StatefulWidget for Footer<'_> {
         shorten(&mut lines, text_rows);
         if !notice.is_empty() {
             // The notice stands in the status row, unless it needs the rows above that too.
-            let below = CONTROL_ROWS.max(cells(notice.len()));
+            let below = STATUS_ROWS.max(cells(notice.len()));
             let above = usize::from(usual_rows.saturating_sub(below));
             lines.resize(lines.len().max(above), Line::default());
             lines.extend(notice);
@@ -185,7 +179,8 @@ impl StatefulWidget for Footer<'_> {
         let places = choices.iter().map(|choice| choice.offset(origin));
         frame.choices = places.map(|place| place.intersection(text)).collect();
 
-        if is_caption && !self.ui.is_export && used < usual_rows {
+        let has_tabs = is_caption && !self.ui.is_export && self.ui.view != View::Replicas;
+        if has_tabs && used < usual_rows {
             let [_, row] = Layout::vertical([Fill(1), Length(1)]).areas(area);
             let tabs = TabBar {
                 current: self.ui.view,

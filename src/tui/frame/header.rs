@@ -181,13 +181,6 @@ impl<'a> Header<'a> {
         ]
     }
 
-    /// Returns true if the user should be told how the pause ends, but a header of this width has
-    /// no room for it.
-    pub(crate) fn leaves_pause_unexplained(&self, width: u16) -> bool {
-        let is_note = |span: &Span<'_>| span.content == AUTOMATIC_PAUSE_NOTE;
-        self.needs_pause_note() && !self.clock(width).iter().any(is_note)
-    }
-
     /// Returns true during an automatic pause, except at a prompt, where the key line says how to
     /// go on.
     fn needs_pause_note(&self) -> bool {

@@ -1,5 +1,5 @@
-//! The bottom row of the screen: up to five keys that are useful at this moment, and the key for
-//! help.
+//! The bottom row of the screen: up to five keys that are useful at this moment, and the keys
+//! for the other views and for help.
 
 use laggard_lab::{GoalAttempt, GoalProgress, LinkCut, Snapshot, caption::CaptionKind};
 use laggard_run::script::LessonPrompt;
@@ -29,6 +29,7 @@ const GAP: u16 = 3;
 /// A narrower screen has shorter labels.
 const NARROW_WIDTH: u16 = 58;
 const COMPARE: &str = "compare side by side";
+const VIEWS: &str = "views";
 
 /// A key and what it does now.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,6 +44,8 @@ pub(crate) struct KeyHint {
 pub(crate) struct KeyLine<'a> {
     styles: Styles<'a>,
     pub(crate) hints: Vec<KeyHint>,
+    /// The key for the other views, where no tab bar names them.
+    views: Option<KeyHint>,
     help: Option<KeyHint>,
 }
 
@@ -142,7 +145,16 @@ impl<'a> KeyLine<'a> {
             }
         }
 
-        Self::of_hints(hints.hints, layer, ui.styles())
+        let shows_picture_alone = layer == KeymapLayer::Main
+            && ui.view == View::Replicas
+            && ui.side_panel == SidePanel::Closed
+            && ui.summary_page == SummaryPage::Hidden
+            && ui.selection.link.is_none()
+            && !ui.views.join.is_open;
+        Self {
+            views: hint(layer, Action::NextView, VIEWS).filter(|_| shows_picture_alone),
+            ..Self::of_hints(hints.hints, layer, ui.styles())
+        }
     }
 
     /// Returns a line with the first of these hints, and with the key for help in `layer`.
@@ -155,17 +167,21 @@ impl<'a> KeyLine<'a> {
         Self {
             styles,
             hints,
+            views: None,
             help: hint(layer, Action::Help, "help"),
         }
     }
 
     fn line(&self, hint: &KeyHint, screen_width: u16) -> Line<'static> {
         let key = self.styles.span(&hint.key, ColourRole::Accent);
-        if hint.label.is_empty() {
+        let label = match hint.label {
+            COMPARE if screen_width < NARROW_WIDTH => "compare",
+            VIEWS if screen_width < NARROW_WIDTH => "",
+            label => label,
+        };
+        if label.is_empty() {
             return Line::from(key);
         }
-        let is_shortened = hint.label == COMPARE && screen_width < NARROW_WIDTH;
-        let label = if is_shortened { "compare" } else { hint.label };
         Line::from(vec![
             key,
             Span::raw(" "),
@@ -187,10 +203,14 @@ impl StatefulWidget for &KeyLine<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         let screen_width = buffer.area.width;
         let width = |hint: &KeyHint| cells(self.line(hint, screen_width).width());
-        let help_width = self.help.as_ref().map_or(0, width);
-        let [mut rest, help_area] = Layout::horizontal([Fill(1), Length(help_width)])
-            .spacing(2)
-            .areas(area);
+        let mut rest = area;
+        for hint in self.help.iter().chain(&self.views) {
+            let [others, place] = Layout::horizontal([Fill(1), Length(width(hint))])
+                .spacing(2)
+                .areas(rest);
+            self.render_hint(hint, place, buffer, frame);
+            rest = others;
+        }
 
         for hint in &self.hints {
             if width(hint) > rest.width {
@@ -204,9 +224,6 @@ impl StatefulWidget for &KeyLine<'_> {
             .areas(rest);
             self.render_hint(hint, place, buffer, frame);
             rest = others;
-        }
-        if let Some(help) = &self.help {
-            self.render_hint(help, help_area, buffer, frame);
         }
     }
 }

@@ -83,11 +83,11 @@ fn play_through(name: &str, mut stage: Stage, width: u16, height: u16) -> u16 {
 }
 
 #[test]
-fn the_picture_has_fifteen_rows_at_every_step_of_every_preset() {
+fn the_picture_has_sixteen_rows_at_every_step_of_every_preset() {
     for (name, _) in sample(builtin_presets(), 12) {
         assert_eq!(
             play_through(name, Stage::built_in(name), 80, 24),
-            15,
+            16,
             "{name}"
         );
     }
@@ -115,7 +115,7 @@ script:
 "
     );
     let scenario = laggard_preset::parse("long", preset.as_bytes()).expect("valid");
-    assert!(play_through("long", Stage::new(scenario), 80, 24) < 15);
+    assert!(play_through("long", Stage::new(scenario), 80, 24) < 16);
 }
 
 #[test]
@@ -142,17 +142,9 @@ fn the_response_to_a_key_is_a_quiet_notice_below_the_caption() {
         let buffer = stage.buffer(80, 24);
         let rows = rows(&buffer);
         let text = rows.join("\n");
-        assert!(rows[21].starts_with(notice), "{text}");
-        assert!(!rows[19].contains(notice), "{text}");
-        assert!(!buffer[(3, 21)].modifier.contains(Modifier::BOLD), "{text}");
-        assert_eq!(stage.ui.frame.views[0].0.height, 15, "{text}");
+        assert!(rows[22].starts_with(notice), "{text}");
+        assert!(!rows[20].contains(notice), "{text}");
+        assert!(!buffer[(3, 22)].modifier.contains(Modifier::BOLD), "{text}");
+        assert_eq!(stage.ui.frame.views[0].0.height, 16, "{text}");
     }
-}
-
-#[test]
-fn the_status_row_says_what_ends_a_pause_if_the_header_has_no_room() {
-    let mut stage = Stage::after(3, "w|2r");
-    let notice = "paused until the next write or fault";
-    assert!(stage.text(40, 28).contains(notice));
-    assert!(!stage.text(80, 24).contains(notice));
 }
