@@ -8,6 +8,7 @@ mod captions;
 mod class;
 mod clock;
 mod comparison;
+pub(super) mod contrast;
 mod course;
 mod deciding;
 mod drawings;

@@ -1,5 +1,8 @@
 //! Colours and glyphs. A fill means a value, amber means trouble, and one accent marks keys and the
 //! selection. Ordinary text keeps the terminal's own foreground and background.
+//!
+//! In true colour and in 256 colours, every style for text has a contrast of at least 4.5 to 1
+//! against its ground.
 
 mod ansi_fills;
 mod ascii;

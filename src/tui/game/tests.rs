@@ -23,7 +23,11 @@ use crate::{
     presets::{builtin_level, builtin_level_names},
     tui::{
         state::Motion,
-        tests::{emulator::Emulator, gallery::check_drawn},
+        tests::{
+            contrast::{MEASURABLE_THEMES, check_contrast},
+            emulator::Emulator,
+            gallery::check_drawn,
+        },
     },
 };
 
@@ -73,7 +77,17 @@ fn shown_values(screen: &GameScreen) -> Vec<String> {
         .collect()
 }
 
+fn assert_readable(screen: &mut GameScreen) {
+    for theme in MEASURABLE_THEMES {
+        screen.set_appearance(theme, &UNICODE);
+        let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));
+        draw(screen, &mut buffer);
+        check_contrast(&buffer, theme).unwrap_or_else(|why| panic!("{why}"));
+    }
+}
+
 fn assert_fits(screen: &mut GameScreen) {
+    assert_readable(screen);
     screen.set_appearance(Theme::default(), &ASCII);
     assert!(frame(screen, 80, 24).is_ascii());
     screen.set_appearance(Theme::default(), &UNICODE);

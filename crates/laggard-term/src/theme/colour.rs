@@ -114,6 +114,9 @@ static LINEAR: LazyLock<[f64; 256]> = LazyLock::new(|| {
     linear
 });
 
+/// The least contrast of text against its ground (WCAG 2.2, level AA).
+pub(super) const MIN_CONTRAST: f64 = 4.5;
+
 /// Red, green, blue in sRGB.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rgb(pub u8, pub u8, pub u8);
@@ -159,6 +162,33 @@ impl Rgb {
             mix(green, other_green),
             mix(blue, other_blue),
         )
+    }
+
+    /// Returns this colour, and then its mixtures with ever more white or black, whichever stands out
+    /// more on `ground`.
+    pub(super) fn tints_on(self, ground: Self) -> impl Iterator<Item = Self> {
+        let is_dark = ground.contrast(Self::WHITE) > ground.contrast(Self::BLACK);
+        let pole = if is_dark { Self::WHITE } else { Self::BLACK };
+        let percents = (0..=100).step_by(5);
+        percents.map(move |percent| self.mixed_with(pole, percent))
+    }
+
+    /// Returns the nearest tint of this colour that can be read on `ground`.
+    pub(super) fn readable_on(self, ground: Self) -> Self {
+        let mut tints = self.tints_on(ground);
+        let readable = tints.find(|tint| tint.contrast(ground) >= MIN_CONTRAST);
+        readable.unwrap_or(self)
+    }
+
+    /// Returns the palette index of the nearest colour in the 6×6×6 cube.
+    pub(super) fn nearest_index(self) -> u8 {
+        let position = |channel: u8| match channel {
+            0..48 => 0,
+            48..115 => 1,
+            _ => (channel - 35) / 40,
+        };
+        let Self(red, green, blue) = self;
+        16 + 36 * position(red) + 6 * position(green) + position(blue)
     }
 
     /// Returns the colour of a palette index of 16 or more. These form a 6×6×6 cube, followed by 24

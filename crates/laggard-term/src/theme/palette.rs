@@ -3,7 +3,10 @@
 use laggard_support::text::compact_value;
 use ratatui::style::{Color, Modifier, Style};
 
-use super::{ThemeKind, colour::Rgb};
+use super::{
+    ThemeKind,
+    colour::{MIN_CONTRAST, Rgb},
+};
 
 /// The text colour on bright fills.
 const INK: Rgb = Rgb(16, 18, 24);
@@ -115,10 +118,17 @@ impl Fill {
             .bg(Color::Indexed(self.index))
     }
 
-    /// Returns the darker shade of a card's footer in true colour.
+    /// Returns the shade of a card's footer in true colour. It is darker than the fill, or lighter
+    /// if dark text could not be read on that.
     pub(super) fn footer_style(self) -> Style {
-        let percent = if takes_ink(self.rgb) { 12 } else { 20 };
-        let shade = self.rgb.mixed_with(Rgb::BLACK, percent);
+        let darker = |percent| self.rgb.mixed_with(Rgb::BLACK, percent);
+        let shade = if !takes_ink(self.rgb) {
+            darker(20)
+        } else if darker(12).contrast(INK) >= MIN_CONTRAST {
+            darker(12)
+        } else {
+            self.rgb.mixed_with(Rgb::WHITE, 12)
+        };
         self.true_style()
             .bg(shade.into())
             .add_modifier(Modifier::BOLD)

@@ -68,19 +68,20 @@ pub enum ColourRole {
     Trouble,
 }
 
-/// The colour of a role on a dark and on a light terminal.
+/// The colour of a role on a dark and on a light terminal. Each can be read on the terminal's
+/// background, and each but [`WIRES`] also on [`RAISED`].
 struct RoleColour {
     dark: ColourByDepth,
     light: ColourByDepth,
 }
 
 const SECONDARY_TEXT: RoleColour = RoleColour {
-    dark: by_depth(Rgb(146, 153, 168), 246, Color::Gray),
-    light: by_depth(Rgb(96, 103, 118), 241, Color::DarkGray),
+    dark: by_depth(Rgb(158, 165, 179), 248, Color::Gray),
+    light: by_depth(Rgb(86, 92, 106), 240, Color::DarkGray),
 };
 const WIRES: RoleColour = RoleColour {
-    dark: by_depth(Rgb(96, 103, 120), 242, Color::DarkGray),
-    light: by_depth(Rgb(140, 146, 158), 245, Color::DarkGray),
+    dark: by_depth(Rgb(120, 127, 143), 244, Color::DarkGray),
+    light: by_depth(Rgb(109, 115, 127), 242, Color::DarkGray),
 };
 const ACCENT: RoleColour = RoleColour {
     dark: by_depth(Rgb(110, 205, 235), 81, Color::LightCyan),
@@ -88,7 +89,7 @@ const ACCENT: RoleColour = RoleColour {
 };
 const AMBER: RoleColour = RoleColour {
     dark: by_depth(Rgb(255, 190, 60), 214, Color::LightYellow),
-    light: by_depth(Rgb(158, 88, 0), 130, Color::Red),
+    light: by_depth(Rgb(150, 82, 0), 94, Color::Red),
 };
 const RAISED: RoleColour = RoleColour {
     dark: by_depth(Rgb(52, 56, 68), 237, Color::DarkGray),
@@ -161,6 +162,15 @@ impl Theme {
                 ..Style::new()
             },
             ColourRole::Raised => Style::new().add_modifier(Modifier::REVERSED),
+        }
+    }
+
+    /// Returns the terminal's background that the theme is designed for.
+    pub(super) fn ground(self) -> Rgb {
+        if self.kind == ThemeKind::Light {
+            Rgb::LIGHT_BACKGROUND
+        } else {
+            Rgb::DARK_BACKGROUND
         }
     }
 

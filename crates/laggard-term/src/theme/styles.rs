@@ -7,7 +7,7 @@ use ratatui::{
 
 use super::{
     ansi_fills::ansi_style,
-    colour::{ColourDepth, Rgb},
+    colour::{ColourDepth, MIN_CONTRAST, Rgb},
     glyphs::Glyphs,
     palette::{Fill, GREY, Swatch, ValueColours},
     roles::{ColourRole, Theme, ThemeKind},
@@ -62,7 +62,7 @@ impl Styles<'_> {
         }
     }
 
-    /// Returns the style of a card's footer: bold, on a darker shade of the value's fill.
+    /// Returns the style of a card's footer: bold, on another shade of the value's fill.
     pub fn footer(self, value: &str) -> Style {
         if self.has_fills() && self.theme.depth == ColourDepth::True {
             self.fill_of(value).footer_style()
@@ -71,12 +71,35 @@ impl Styles<'_> {
         }
     }
 
-    /// Returns the colour of a value as a foreground, for lines and bars.
+    /// Returns the colour of a value for text and wires on the terminal's background: a tint of its
+    /// fill that can be read there.
     pub fn ink(self, value: &str) -> Style {
+        let bar = self.bar(value);
+        bar.fg.map_or(bar, |fill| bar.fg(self.readable(fill)))
+    }
+
+    /// Returns the fill of a value as a foreground, for blocks and bars. Text needs [`Self::ink`].
+    pub fn bar(self, value: &str) -> Style {
         if !self.has_fills() || self.colours.swatch_of(value).is_none() {
             return self.style(ColourRole::Dim);
         }
         Style::new().fg(self.fill(value).bg.unwrap_or(Color::Reset))
+    }
+
+    /// Returns the nearest tint of `colour` that can be read on the terminal's background. The 16
+    /// ANSI colours stay as they are, because their shades are the user's choice.
+    pub fn readable(self, colour: Color) -> Color {
+        let ground = self.theme.ground();
+        let is_readable = |index: &u8| Rgb::of_index(*index).contrast(ground) >= MIN_CONTRAST;
+        match colour {
+            Color::Rgb(red, green, blue) => Rgb(red, green, blue).readable_on(ground).into(),
+            Color::Indexed(index) if !is_readable(&index) => {
+                let tints = Rgb::of_index(index).tints_on(ground);
+                let readable = tints.map(Rgb::nearest_index).find(is_readable);
+                readable.map_or(colour, Color::Indexed)
+            }
+            _ => colour,
+        }
     }
 
     /// Returns `label` on the fill of `value`, two columns wider than the label.
@@ -94,13 +117,11 @@ impl Styles<'_> {
         if !self.has_fills() || self.theme.depth != ColourDepth::True {
             return self.grey_chip(label);
         }
-        let background = if self.theme.kind == ThemeKind::Light {
-            Rgb::LIGHT_BACKGROUND
-        } else {
-            Rgb::DARK_BACKGROUND
-        };
-        let trace = self.fill_of(value).rgb.mixed_with(background, 78);
-        let style = self.style(ColourRole::Dim).bg(trace.into());
+        let trace = self.fill_of(value).rgb.mixed_with(self.theme.ground(), 78);
+        let mut style = self.style(ColourRole::Dim).bg(trace.into());
+        if let Some(Color::Rgb(red, green, blue)) = style.fg {
+            style = style.fg(Rgb(red, green, blue).readable_on(trace).into());
+        }
         filled_chip(label.as_ref(), style)
     }
 

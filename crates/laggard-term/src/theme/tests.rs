@@ -79,32 +79,32 @@ fn every_fill_is_readable_and_differs_from_all_others_and_from_amber() {
             let contrast = rgb(fill.fg).contrast(rgb(fill.bg));
             assert!(contrast >= 4.5, "{name} in {theme:?}: {contrast}");
         }
-        for swatch in &PALETTE {
-            let footer = styles.footer(swatch.name);
-            assert!(
-                rgb(footer.fg).contrast(rgb(footer.bg)) >= 4.5,
-                "{}",
-                swatch.name
-            );
+        for name in &names {
+            let faded = styles.faded_chip(name, "").style;
+            for style in [styles.footer(name), styles.ink(name), faded] {
+                assert!(is_readable(style, theme), "{name} in {theme:?}: {style:?}");
+            }
         }
     }
 }
 
+/// Returns true if text in `style` can be read. The terminal's own foreground is taken to be.
+fn is_readable(style: Style, theme: Theme) -> bool {
+    let ground = style.bg.map_or(theme.ground(), |fill| rgb(Some(fill)));
+    matches!(style.fg, None | Some(Color::Reset)) || rgb(style.fg).contrast(ground) >= 4.5
+}
+
 #[test]
-fn coloured_text_is_readable_on_its_background() {
+fn every_role_is_readable_on_the_background_and_all_but_wires_on_a_raised_row() {
     for theme in colourful_themes() {
-        let background = if theme.kind == ThemeKind::Light {
-            Rgb::LIGHT_BACKGROUND
-        } else {
-            Rgb::DARK_BACKGROUND
-        };
-        for role in [ColourRole::Dim, ColourRole::Accent, ColourRole::Trouble] {
-            if let colour @ Some(_) = theme.style(role).fg {
-                assert!(
-                    rgb(colour).contrast(background) >= 4.5,
-                    "{role:?} in {theme:?}"
-                );
-            }
+        for role in ROLES {
+            let style = theme.style(role);
+            assert!(is_readable(style, theme), "{role:?} in {theme:?}");
+            let raised = style.patch(theme.style(ColourRole::Raised));
+            assert!(
+                role == ColourRole::Border || is_readable(raised, theme),
+                "raised {role:?} in {theme:?}"
+            );
         }
     }
 }

@@ -7,7 +7,7 @@ use ratatui::{
     text::Line,
 };
 
-/// Returns `line` with the text of each chip in the colour of its fill, and without its padding.
+/// Returns `line` with the text of each chip in a readable tint of its fill, and without its padding.
 pub(super) fn without_fills(mut line: Line<'static>, styles: Styles<'_>) -> Line<'static> {
     for span in &mut line.spans {
         let is_reversed = span.style.add_modifier.contains(Modifier::REVERSED);
@@ -18,9 +18,9 @@ pub(super) fn without_fills(mut line: Line<'static>, styles: Styles<'_>) -> Line
         span.content = span.content.trim().to_owned().into();
         span.style = match span.style.bg {
             _ if is_faded => styles.style(ColourRole::Dim),
-            Some(fill) if Some(fill) != styles.fill("").bg => {
-                Style::new().fg(fill).add_modifier(Modifier::BOLD)
-            }
+            Some(fill) if Some(fill) != styles.fill("").bg => Style::new()
+                .fg(styles.readable(fill))
+                .add_modifier(Modifier::BOLD),
             _ => styles.style(ColourRole::Title),
         };
     }

@@ -84,7 +84,7 @@ fn spread_lines(spread: &Spread, height: usize, styles: Styles<'_>) -> Vec<Line<
                 continue;
             }
             let part = EIGHTHS[eighths.saturating_sub(row * 8).min(8)];
-            let mut style = styles.ink(&value);
+            let mut style = styles.bar(&value);
             // Many fonts leave a gap between the rows of full blocks.
             if part == bar::FULL && styles.has_fills() {
                 style.bg = style.fg;

@@ -62,7 +62,7 @@ pub(super) fn draw(scene: &Scene<'_>, census: &Census, square: &Square, buffer: 
         let Some(flight) = flights[node.index()] else {
             continue;
         };
-        let ink = flight.ink(scene);
+        let colour = flight.colour(scene);
         let progress = flight.progress(now);
         let has_bar = has_row && !has_lip;
         let covered = if has_bar {
@@ -77,14 +77,18 @@ pub(super) fn draw(scene: &Scene<'_>, census: &Census, square: &Square, buffer: 
                     ..below
                 },
                 "▀",
-                ink,
+                colour,
                 buffer,
             );
         } else if has_bar {
+            let ink = Style {
+                fg: colour.fg.map(|fill| styles.readable(fill)),
+                ..colour
+            };
             draw_bar(flight.purpose, covered, ink, below, styles, buffer);
         } else if flight.purpose == Purpose::Copy && styles.has_half_blocks() {
             let last_row = Rect::new(area.x, area.bottom() - 1, covered, 1);
-            fill_blanks(last_row, ink.fg.unwrap_or_default(), buffer);
+            fill_blanks(last_row, colour.fg.unwrap_or_default(), buffer);
         }
     }
 }
@@ -157,11 +161,11 @@ impl Flight<'_> {
         WHOLE * u128::from(elapsed.min(total)) / u128::from(total)
     }
 
-    fn ink(self, scene: &Scene<'_>) -> Style {
+    fn colour(self, scene: &Scene<'_>) -> Style {
         let carried = self.message.carries;
         match carried.and_then(|write| find_version(scene.snapshot, write)) {
             Some(version) if self.purpose == Purpose::Copy => {
-                scene.styles.ink(&colour_of(&version.value))
+                scene.styles.bar(&colour_of(&version.value))
             }
             _ => scene.styles.style(ColourRole::Dim),
         }

@@ -175,7 +175,7 @@ impl Widget for SpreadCurve<'_> {
         Sparkline::default()
             .data(&counts)
             .max(self.copies as u64)
-            .style(self.styles.ink(&self.value))
+            .style(self.styles.bar(&self.value))
             .render(plot, buffer);
         self.close_seams(plot, buffer);
         self.render_count(plot, counts.len(), buffer);

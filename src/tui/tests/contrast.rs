@@ -1,0 +1,166 @@
+//! All text has a contrast of at least 4.5 to 1 against its ground. The arithmetic is that of
+//! WCAG 2.2, and shares no code with the themes.
+
+use laggard_term::theme::{ColourDepth, Theme, ThemeKind};
+use laggard_testkit::sample;
+use ratatui::{
+    buffer::{Buffer, Cell},
+    style::{Color, Modifier},
+};
+use strum::VariantArray;
+
+use super::{
+    pictures::states,
+    play_sample,
+    stage::{Stage, rows},
+};
+use crate::{presets::builtin_presets, tui::state::View};
+
+const MIN_CONTRAST: f64 = 4.5;
+
+/// The themes whose shades the program chooses itself.
+pub(crate) const MEASURABLE_THEMES: [Theme; 4] = [
+    theme(ThemeKind::Dark, ColourDepth::True),
+    theme(ThemeKind::Light, ColourDepth::Indexed),
+    theme(ThemeKind::Dark, ColourDepth::Indexed),
+    theme(ThemeKind::Light, ColourDepth::True),
+];
+
+const fn theme(kind: ThemeKind, depth: ColourDepth) -> Theme {
+    Theme { kind, depth }
+}
+
+/// Returns the first cell whose text cannot be read, with the screen. A theme without colours or
+/// with the user's own 16 always passes.
+pub(crate) fn check_contrast(buffer: &Buffer, theme: Theme) -> Result<(), String> {
+    if theme.kind == ThemeKind::Mono || theme.depth < ColourDepth::Indexed {
+        return Ok(());
+    }
+    for at in buffer.area.positions() {
+        let cell = &buffer[at];
+        if !cell.symbol().chars().any(is_text) {
+            continue;
+        }
+        let contrast = contrast_of(cell, theme.kind);
+        if contrast < MIN_CONTRAST {
+            return Err(format!(
+                "{:?} at {at} is {} on {}, which is {contrast:.2} to 1 in {theme:?}\n{}",
+                cell.symbol(),
+                cell.fg,
+                cell.bg,
+                rows(buffer).join("\n")
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Returns false for blanks, box-drawing lines, blocks and the dots of charts.
+fn is_text(sign: char) -> bool {
+    !matches!(sign, ' ' | '\u{2500}'..='\u{259f}' | '\u{2800}'..='\u{28ff}')
+}
+
+/// Returns the contrast within a cell. Reverse video swaps the two colours, and so keeps the ratio.
+fn contrast_of(cell: &Cell, kind: ThemeKind) -> f64 {
+    let (own_text, own_ground) = if kind == ThemeKind::Light {
+        ([40, 42, 48], [251, 250, 247])
+    } else {
+        ([220, 222, 228], [17, 19, 25])
+    };
+    let ground = channels(cell.bg, own_ground);
+    let mut text = channels(cell.fg, own_text);
+    if cell.modifier.contains(Modifier::DIM) {
+        text = [0, 1, 2].map(|index| text[index].midpoint(ground[index]));
+    }
+    let [text, ground] = [text, ground].map(|colour| luminance(colour) + 0.05);
+    text.max(ground) / text.min(ground)
+}
+
+/// Returns red, green and blue. `own` is the terminal's colour.
+fn channels(colour: Color, own: [u8; 3]) -> [u8; 3] {
+    const CUBE: [u8; 6] = [0, 95, 135, 175, 215, 255];
+    match colour {
+        Color::Reset => own,
+        Color::Rgb(red, green, blue) => [red, green, blue],
+        Color::Indexed(index @ 232..) => [8 + 10 * (index - 232); 3],
+        Color::Indexed(index @ 16..) => {
+            [36, 6, 1].map(|place| CUBE[usize::from((index - 16) / place % 6)])
+        }
+        other => panic!("the shade of {other} is the user's choice"),
+    }
+}
+
+fn luminance(colour: [u8; 3]) -> f64 {
+    let [red, green, blue] = colour.map(|channel| {
+        let share = f64::from(channel) / 255.0;
+        if share <= 0.04045 {
+            share / 12.92
+        } else {
+            libm::pow((share + 0.055) / 1.055, 2.4)
+        }
+    });
+    0.2126 * red + 0.7152 * green + 0.0722 * blue
+}
+
+/// Checks the present screen in each theme. Each theme has another size.
+fn check_themes(name: &str, stage: &mut Stage) {
+    let sizes = [(80, 24), (120, 36), (40, 28), (60, 18)];
+    for (theme, (width, height)) in MEASURABLE_THEMES.into_iter().zip(sizes) {
+        stage.theme(theme.kind, theme.depth);
+        if let Err(why) = check_contrast(&stage.buffer(width, height), theme) {
+            panic!("{name}: {why}");
+        }
+    }
+}
+
+/// Checks each view, and then each panel.
+fn check_views_and_panels(name: &str, stage: &mut Stage) {
+    for _ in View::VARIANTS {
+        check_themes(name, stage);
+        stage.keys("⇥");
+    }
+    for panel in ["e", "⏎", "K", ":", "?", "V", "W"] {
+        stage.keys(panel);
+        check_themes(name, stage);
+        stage.keys("⎋");
+    }
+}
+
+#[test]
+fn the_check_refuses_dark_red_text_but_not_a_dark_red_bar() {
+    let mut buffer = Buffer::with_lines(["r"]);
+    buffer[(0, 0)].set_fg(Color::Indexed(124));
+    assert!(check_contrast(&buffer, MEASURABLE_THEMES[2]).is_err());
+    assert!(check_contrast(&buffer, MEASURABLE_THEMES[1]).is_ok());
+    buffer[(0, 0)].set_symbol("█");
+    assert!(check_contrast(&buffer, MEASURABLE_THEMES[2]).is_ok());
+}
+
+#[test]
+fn all_text_can_be_read_in_the_steps_views_and_panels_of_the_presets() {
+    for (name, _) in sample(builtin_presets(), 11) {
+        let mut stage = Stage::built_in(name);
+        for _ in 0..8 {
+            stage.keys("n|");
+            check_themes(name, &mut stage);
+        }
+        check_views_and_panels(name, &mut stage);
+    }
+}
+
+#[test]
+fn all_text_can_be_read_in_the_shared_states() {
+    for (name, mut stage) in play_sample(states(), 3) {
+        check_themes(name, &mut stage);
+    }
+}
+
+#[test]
+fn values_that_name_very_dark_or_light_colours_can_be_read() {
+    for replicas in [3, 5, 9, 25] {
+        let mut stage = Stage::after(replicas, "Wnavy⏎2pWwhite⏎|3Wblack⏎2r·");
+        check_views_and_panels("named colours", &mut stage);
+        stage.keys("P ||||||");
+        check_views_and_panels("named colours, healed", &mut stage);
+    }
+}
