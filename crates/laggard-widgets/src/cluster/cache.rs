@@ -2,11 +2,10 @@
 //!
 //! ```text
 //! Ann wrote 12 OK        cache                   Ben read 10
-//!  │                     ░░░░░░░░░░░░░░░░░░░░                 │
-//!  ├ 4 delete ─────────► ░░░░░░ empty ░░░░░░░ ◄─────── 1 miss ┤
-//!  │                     ░░░░░░░░░░░░░░░░░░░░ ╌╌ 5 fill 10 ───┤
-//!  ╰ 3 commit 12 ───╮                      ╭──── 2 load 10 ►──╯
-//!                   ▼                      │
+//!                        ░░░░░░░░░░░░░░░░░░░░ ◄─────── 1 miss
+//! ╭─ 3 commit 12         ░░░░░░ empty ░░░░░░░       2 load 10 ◄╮
+//! │  4 delete ─────────► ░░░░░░░░░░░░░░░░░░░░ ╌╌╌╌╌ 5 fill 10  │
+//! ╰─────────────────▼                      ╭───────────────────╯
 //!          1 db1         PRIMARY   2 db2        standby
 //!          ░░░░░░░░░░░░░░░░░░░░░   ░░░░░░░░░░░░░░░░░░░░
 //!   time ─ 1 miss ─ 2 load ─ 3 commit ─ 4 delete ─ 5 fill ─►
@@ -54,12 +53,12 @@ const MIN_STACKED_HEIGHT: u16 = 8;
 const MIN_WIDTH_FOR_RAILS: u16 = 56;
 /// The rows of that list, unless the area is low.
 const LIST_HEIGHT: u16 = 7;
-/// The rows between the cache and the store: one for the labels, and one for the tips of the wires.
-const LINK_HEIGHT: u16 = 2;
+/// The row between the cache and the store, for the wires that lead to the replicas.
+const LINK_HEIGHT: u16 = 1;
 /// The columns on each side of the cache that are enough for any step.
 const SIDE_WIDTH: u16 = 36;
-/// The name of the cache, and a row for each of three steps.
-const MIN_CACHE_HEIGHT_FOR_STEPS: u16 = 4;
+/// The name of the cache, and a row for each of four steps.
+const MIN_CACHE_HEIGHT_FOR_STEPS: u16 = 5;
 const MIN_CARD_WIDTH: u16 = 12;
 const MAX_CARD_WIDTH: u16 = 48;
 /// The columns that a replica takes beyond the width of the cache, including its gap.
@@ -188,8 +187,8 @@ impl<'a> CacheAndStore<'a> {
         places
     }
 
-    /// Returns the steps on an axis of time, if a reader and a writer both take part. The rails sort
-    /// them by their places, which does not show who won a race.
+    /// Returns the steps on an axis of time, if a reader and a writer both take part. The rails show
+    /// each side apart, which does not show who won a race.
     fn order_line(&self, width: u16) -> Option<Line<'static>> {
         let side = self.steps.first()?.side;
         if self.steps.iter().all(|step| step.side == side) {
@@ -347,9 +346,9 @@ fn cache_height(height: u16) -> u16 {
     let mut budget = RowBudget {
         left: height.saturating_sub(MIN_STACKED_HEIGHT),
     };
-    // The third row of the card holds a third step. The store then needs two rows for its
+    // The fourth row of the card holds a fourth step. The store then needs two rows for its
     // messages or logs, and three more for cards as tall as the cache.
-    let mut rows = 3 + budget.take(1);
+    let mut rows = 4 + budget.take(1);
     budget.take_up_to(2);
     rows += budget.take(1);
     budget.take_up_to(3);

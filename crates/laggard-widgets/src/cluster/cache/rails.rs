@@ -1,18 +1,18 @@
-//! Draws the writers on one side of the cache and the readers on the other. A *rail* runs down from
-//! each, and every step branches off it as a wire.
+//! Draws the writers on one side of the cache and the readers on the other. Below each stand its
+//! steps, in the order of their numbers. A step at the cache has a wire inwards. The wire of the step
+//! at the store leaves outwards and runs down a *rail*, so that it crosses no later step.
 
 use laggard_lab::{TraceProgress, TraceSide, TraceStep, TraceTarget};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
-    style::Color,
     text::{Line, Span},
     widgets::Widget,
 };
 
 use super::{
-    CacheAndStore, LINK_HEIGHT,
+    CacheAndStore,
     step_label::{StepLabel, head_name},
 };
 use crate::cluster::{
@@ -20,7 +20,7 @@ use crate::cluster::{
     placement::Placement,
 };
 
-/// The columns of a wire that its label leaves free: the start, the tip, and a space on each side.
+/// The columns of a step beside its label: the start, the tip, and a space on each side.
 const WIRE_ENDS: u16 = 4;
 
 pub(super) struct Rails<'a> {
@@ -40,8 +40,6 @@ struct Rail {
     x: u16,
     /// The column at which the wire of this side meets its replica.
     port: Option<u16>,
-    /// The column of the other side's port.
-    other_port: Option<u16>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -93,10 +91,7 @@ impl Widget for Rails<'_> {
         let mut canvas = Canvas::new(area, buffer);
         for rail in self.rails(area) {
             self.draw_head(rail, &mut canvas);
-            self.draw_cache_steps(rail, &mut canvas);
-            if let Some(step) = self.store_step(rail.side) {
-                self.draw_store_step(rail, step, &mut canvas);
-            }
+            self.draw_steps(rail, &mut canvas);
         }
     }
 }
@@ -119,16 +114,14 @@ impl Rails<'_> {
             Rail {
                 side: sides[0],
                 edge: Edge::Left,
-                x: area.left() + 1,
+                x: area.left(),
                 port: left_port,
-                other_port: right_port,
             },
             Rail {
                 side: sides[1],
                 edge: Edge::Right,
-                x: area.right() - 2,
+                x: area.right() - 1,
                 port: right_port,
-                other_port: left_port,
             },
         ]
     }
@@ -186,43 +179,44 @@ impl Rails<'_> {
         canvas.put(x, canvas.area.y, line);
     }
 
-    /// Extends the rail down to row `y`, where a step branches off.
-    fn branch(&self, rail: Rail, y: u16, canvas: &mut Canvas<'_>) {
-        let top = canvas.area.y;
-        // The rail begins behind its head, so that a branch in the first row also joins upwards.
-        let mut below_head = Canvas::new(super::split_top(canvas.area, 1)[1], canvas.buffer);
-        let corners = [(rail.x, top), (rail.x, y), (rail.inwards(1), y)].map(Position::from);
-        below_head.path(
-            &corners,
-            self.picture.scene.styles.style(ColourRole::Border),
-        );
+    /// Gives each of the latest steps a row. They are centred beside the card.
+    fn draw_steps(&self, rail: Rail, canvas: &mut Canvas<'_>) {
+        let steps: Vec<_> = self.steps_of(rail.side).collect();
+        let rows = self.cache.height - 1;
+        let count = cells(steps.len()).min(rows);
+        let top = self.cache.y + 1 + (rows - count) / 2;
+        for (y, step) in (top..).zip(&steps[steps.len() - usize::from(count)..]) {
+            if step.target == TraceTarget::Cache {
+                rail.put(canvas, y, self.cache_step(rail, step));
+            } else {
+                self.draw_store_step(rail, step, y, canvas);
+            }
+        }
     }
 
-    fn draw_cache_steps(&self, rail: Rail, canvas: &mut Canvas<'_>) {
-        let steps: Vec<_> = self
-            .steps_of(rail.side)
-            .filter(|step| step.target == TraceTarget::Cache)
-            .collect();
-        // The latest steps get one row each. They begin in the middle of the card, or higher if
-        // they would not fit.
-        let rows_below_name = self.cache.height - 1;
-        let count = cells(steps.len()).min(rows_below_name);
-        let middle_row = (rows_below_name - 1) / 2;
-        let top = self.cache.y + 1 + middle_row.min(rows_below_name - count);
-        let shown = &steps[steps.len() - usize::from(count)..];
-        for (y, step) in (top..).zip(shown) {
-            self.branch(rail, y, canvas);
-            let length = self.reach(rail);
-            let label = self.label(step).line(length.saturating_sub(WIRE_ENDS));
-            let slack = length.saturating_sub(cells(label.width()) + WIRE_ENDS);
-            let covered = self.covered(step, slack);
-            let dash = dash(step);
-            let mut parts = self.start_and_label(rail, step, covered, label);
-            let rest = dash.repeat(usize::from(slack - covered));
-            parts.push(self.span(rest, ColourRole::Border));
-            parts.push(self.tip(step, rail.arrow_to_cache(), dash));
-            rail.put(canvas, y, parts);
+    /// Returns the label and the wire of a step at the cache, from the rail inwards.
+    fn cache_step(&self, rail: Rail, step: &TraceStep) -> Vec<Line<'static>> {
+        let room = self.reach(rail).saturating_sub(WIRE_ENDS);
+        let label = self.label(step).line(room);
+        let slack = room.saturating_sub(cells(label.width()));
+        let covered = self.covered(step, slack);
+        let wire =
+            |dash: &str, length: u16| self.span(dash.repeat(length.into()), ColourRole::Border);
+        let mut parts = vec![
+            " ".into(),
+            wire("─", covered),
+            " ".into(),
+            label,
+            " ".into(),
+        ];
+        if step.progress == TraceProgress::Fetched {
+            parts.push(self.span(rail.arrow_to_rail(), ColourRole::Text));
+            parts.push(wire("─", slack));
+        } else {
+            parts.push(wire(dash(step), slack - covered));
+            parts.push(self.tip(step, rail.arrow_to_cache(), dash(step)));
         }
+        parts
     }
 
     /// Returns the part of `distance` that the label of a message in flight has covered.
@@ -235,23 +229,6 @@ impl Rails<'_> {
         let elapsed = now.since(sent).as_nanos().min(total);
         let covered = u128::from(distance) * u128::from(elapsed) / u128::from(total);
         u16::try_from(covered).unwrap_or(distance)
-    }
-
-    /// Returns the wire from the rail to the label, and the label between two spaces.
-    fn start_and_label(
-        &self,
-        rail: Rail,
-        step: &TraceStep,
-        covered: u16,
-        label: Line<'static>,
-    ) -> Vec<Line<'static>> {
-        let start = if step.progress == TraceProgress::Fetched {
-            // The arrow replaces the start of the wire, and must not inherit its colour.
-            Span::styled(rail.arrow_to_rail(), Color::Reset).into()
-        } else {
-            self.span("─".repeat(usize::from(covered) + 1), ColourRole::Border)
-        };
-        vec![start, " ".into(), label, " ".into()]
     }
 
     /// Returns the last cell of a wire. It is `arrow` once the message has arrived.
@@ -270,38 +247,35 @@ impl Rails<'_> {
         }
     }
 
-    fn draw_store_step(&self, rail: Rail, step: &TraceStep, canvas: &mut Canvas<'_>) {
-        let y = canvas.area.bottom() - LINK_HEIGHT;
-        self.branch(rail, y, canvas);
-        // The label ends before the middle of the area, and before the other side's wire.
-        let to_middle = (canvas.area.width / 2).saturating_sub(2);
-        let room = rail
-            .other_port
-            .map_or(to_middle, |port| port.abs_diff(rail.x).min(to_middle));
+    /// Draws the label in row `y`, and a wire round the later steps to the replica.
+    fn draw_store_step(&self, rail: Rail, step: &TraceStep, y: u16, canvas: &mut Canvas<'_>) {
         let mut label = self.label(step);
         if rail.port.is_none() {
             label = label.with_replica();
         }
-        let label = label.line(room.saturating_sub(WIRE_ENDS));
-        let mut parts = self.start_and_label(rail, step, 0, label);
-        let length = total_width(&parts);
-        let Some(port) = rail.port else {
-            parts.push(self.tip(step, "▼", dash(step)));
-            rail.put(canvas, y, parts);
-            return;
+        let label = label.line(self.reach(rail).saturating_sub(2));
+        let start = if step.progress == TraceProgress::Fetched {
+            self.span(rail.arrow_to_cache(), ColourRole::Text)
+        } else {
+            self.span("─", ColourRole::Border)
         };
+        rail.put(canvas, y, vec![start, " ".into(), label]);
 
-        canvas.put(port, y + 1, self.tip(step, "▼", "│"));
-        // A port below the label needs no wire.
-        if let Some(dashes) = port.abs_diff(rail.x).checked_sub(length + 1) {
-            let corner = match rail.edge {
-                Edge::Left => "╮",
-                Edge::Right => "╭",
-            };
-            parts.push(self.span("─".repeat(dashes.into()), ColourRole::Border));
-            parts.push(self.span(corner, ColourRole::Border));
-        }
-        rail.put(canvas, y, parts);
+        let bottom = canvas.area.bottom() - 1;
+        let end = rail.port.unwrap_or(rail.x);
+        let corners = [
+            (rail.inwards(1), y),
+            (rail.x, y),
+            (rail.x, bottom),
+            (end, bottom),
+            (end, bottom + 1),
+        ];
+        canvas.path(
+            &corners.map(Position::from),
+            self.picture.scene.styles.style(ColourRole::Border),
+        );
+        let corner = canvas.buffer[(end, bottom)].symbol().to_owned();
+        canvas.put(end, bottom, self.tip(step, "▼", &corner));
     }
 }
 
