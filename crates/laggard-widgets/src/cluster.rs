@@ -28,6 +28,7 @@ mod labels;
 mod legend;
 mod letters;
 pub mod logs;
+mod marks;
 mod mesh;
 mod network;
 mod other_keys;

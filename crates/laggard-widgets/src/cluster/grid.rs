@@ -1,20 +1,19 @@
 //! Arranges a large cluster on a square, with a [`Legend`] beside it.
 //!
 //! ```text
-//! ▼ Ann wrote green OK                      green ░░░░ 2
-//! ░1 oslo░░░░   ░2 lima░░░░ ┃ ▒3 tokyo▒A▒   blue ▒▒▒▒▒▒▒▒▒ 7
+//! ░1 oslo░░░░   ░2 lima░░░░ ┃ ▒3 tokyo▒A▒   Ann wrote green OK
 //! ░░░green░░░   ░░░green░░░ ┃ ▒▒▒blue▒▒▒▒
-//! ░v2░░░░░░░░   ░v2░░░░░░░░ ┃ ▒v1▒▒behind   PARTITION
-//!                           ┗━━━━━━━━━━━━   A 1 of 9: no quorum
-//! ▒4 rome▒▒▒▒   ▒5 cairo▒▒▒   ▒6 perth▒▒▒   rest 8 of 9: a quorum
+//! ░v2░░░░░░░░   ░v2░░░░░░░░ ┃ ▒v1▒▒behind   green v2 2 ██
+//!                           ┗━━━━━━━━━━━━   blue v1  7 ███████
+//! ▒4 rome▒▒▒▒   ▒5 cairo▒▒▒   ▒6 perth▒▒▒   A 1 of 9: NO QUORUM
 //! ```
 //!
 //! The [`square`] depends only on the area and the members, so nothing that happens in a run moves a
 //! card. A [`cell`] is a card if it has room, and otherwise a tile or a single character. The gaps
-//! between the cells hold the [`flights`] of messages, the [`walls`] and the [`client_labels`].
+//! between the cells hold the [`flights`] of messages and the [`walls`], each in rows of their own.
+//! The clients stand in the legend.
 
 mod cell;
-mod client_labels;
 mod flights;
 mod square;
 mod walls;
@@ -71,12 +70,13 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
         let name = clip(scene.zone_name(node), MAX_ZONE_WIDTH, "…");
         canvas.put(room.x, y, scene.styles.span(name, ColourRole::Title));
     }
-    let walls = walls::draw(&square, &sides, scene.styles, buffer);
-    let clients = client_labels::draw(scene, &square, &walls, buffer);
+    walls::draw(&square, &sides, scene.styles, buffer);
 
+    let clients: Vec<_> = scene.clients.iter().collect();
     let legend = Legend::new(scene, &clients, &quorums, &sides);
     legend
         .with_counts(&census, square.members)
+        .touching_cards(legend_area.y == room.bottom())
         .draw(legend_area, buffer);
     square.placements()
 }
@@ -93,7 +93,7 @@ pub(super) fn ribbons_area(area: Rect, count: usize) -> Option<Rect> {
 }
 
 /// Divides an area between the square of `count` replicas and the legend. The legend always gets a
-/// part, because it shows the latest operation if the square cannot.
+/// part, because it shows the latest operation.
 fn divide(area: Rect, count: usize) -> [Rect; 2] {
     let mut square = area;
     let mut legend = area;

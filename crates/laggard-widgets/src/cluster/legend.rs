@@ -12,6 +12,7 @@ use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
+    symbols::block,
     text::{Line, Span},
     widgets::{Paragraph, Widget},
 };
@@ -23,14 +24,14 @@ use super::{
     census::{Census, Class},
     clients::ClientLine,
     cuts,
-    fork::Fork,
     ink::without_fills,
+    marks,
     quorum::{NO_OVERLAP, Quorums},
     scene::Scene,
     sides::Sides,
     transfer::Transfer,
 };
-use crate::role_label::RoleLabel;
+use crate::{flow::wrap_spans, role_label::RoleLabel};
 use curve::SpreadCurve;
 
 /// From this height on, each entry has a row of its own, and the counts are bars.
@@ -39,11 +40,9 @@ const MIN_CURVE_HEIGHT: u16 = 6;
 const MAX_CURVE_HEIGHT: u16 = 16;
 /// The counts of this many values are more important than a fork.
 const MAIN_VALUES: usize = 3;
-/// From this width on, there is room for `the rest · 6 of 9: a quorum`.
-const MIN_WIDTH_FOR_LONG_SIDES: u16 = 30;
 const MAX_NAME_WIDTH: usize = 12;
-/// The shortest bar holds a text such as `green v2`.
-const MIN_BAR_WIDTH: usize = 8;
+/// The ends of a bar, by their eighths of a column.
+const BAR_ENDS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
 /// A side with at most this many replicas may be described by their names.
 const MAX_NAMED_REPLICAS: usize = 3;
 
@@ -69,11 +68,11 @@ impl Topic {
     /// Returns the place of the topic's paragraph in a column.
     fn paragraph(self) -> u8 {
         match self {
-            Self::Counts | Self::MoreCounts | Self::Outages => 0,
-            Self::Primary | Self::Transfer | Self::Selection => 1,
+            Self::LatestOperation | Self::OlderOperations => 0,
+            Self::Quorums => 1,
             Self::Cuts | Self::PickedLink | Self::Sides => 2,
-            Self::Quorums => 3,
-            Self::LatestOperation | Self::OlderOperations => 4,
+            Self::Counts | Self::MoreCounts | Self::Outages => 3,
+            Self::Primary | Self::Transfer | Self::Selection => 4,
         }
     }
 }
@@ -86,6 +85,8 @@ pub(super) struct Legend<'a> {
     sides: &'a Sides,
     /// A stack needs no counts.
     counts: Option<GridCounts<'a>>,
+    /// True if cards stand directly above the first row, which therefore has no chips.
+    touches_cards: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -95,18 +96,31 @@ struct GridCounts<'a> {
     members: usize,
 }
 
+/// One fact of a legend. It is shown whole or not at all.
+struct Entry {
+    topic: Topic,
+    rows: Vec<Line<'static>>,
+}
+
 /// The entries of a legend, each in the longest form that fits.
 struct Entries {
     width: u16,
-    lines: Vec<(Topic, Line<'static>)>,
+    list: Vec<Entry>,
 }
 
 impl Entries {
-    /// Adds the first of `forms` that fits, or else the last one.
+    /// Adds the first of `forms` that fits into one row, or else the last one in several rows.
     fn add(&mut self, topic: Topic, forms: Vec<Line<'static>>) {
-        let shortest = forms.last().cloned();
-        let line = first_fitting(forms, self.width).or(shortest);
-        self.lines.extend(line.map(|line| (topic, line)));
+        let Some(mut shortest) = forms.last().cloned() else {
+            return;
+        };
+        let rows = if let Some(line) = first_fitting(forms, self.width) {
+            vec![line]
+        } else {
+            shortest.spans.retain(|span| span.content != " ");
+            wrap_spans(shortest.spans, self.width, usize::MAX).lines
+        };
+        self.list.push(Entry { topic, rows });
     }
 }
 
@@ -123,12 +137,18 @@ impl<'a> Legend<'a> {
             quorums,
             sides,
             counts: None,
+            touches_cards: false,
         }
     }
 
     /// Adds what a grid needs: how many replicas hold each value, and who they are.
     pub(super) fn with_counts(mut self, census: &'a Census, members: usize) -> Self {
         self.counts = Some(GridCounts { census, members });
+        self
+    }
+
+    pub(super) fn touching_cards(mut self, touches_cards: bool) -> Self {
+        self.touches_cards = touches_cards;
         self
     }
 
@@ -140,38 +160,33 @@ impl<'a> Legend<'a> {
         let entries = self.entries(area.width, is_column);
         let height = usize::from(area.height);
 
-        let main_entries = entries.partition_point(|(topic, _)| *topic < Topic::OlderOperations);
+        let main =
+            &entries[..entries.partition_point(|entry| entry.topic < Topic::OlderOperations)];
         let main_rows = if is_column {
-            main_entries + 1
+            main.iter().map(|entry| entry.rows.len()).sum::<usize>() + 1
         } else {
-            self.packed(&entries[..main_entries], area.width).len()
+            packed(main, area.width, height).len()
         };
         let mut fork = Vec::new();
         if let Some(conflict) = &self.scene.fork {
             fork = conflict.lines_within(area.width, height.saturating_sub(main_rows));
         }
 
-        if !is_column && fork.len() < Fork::MIN_HEIGHT.into() {
-            // Such a low legend may touch the cards.
-            let lines = fork.into_iter();
-            fork = lines
-                .map(|line| without_fills(line, self.scene.styles))
-                .collect();
-        }
-
         let rows = height - fork.len();
-        let mut lines = if !is_column {
-            self.packed(&entries, area.width)
-        } else if fork.is_empty() {
-            column(entries, rows)
+        let mut lines = if is_column {
+            column(entries, rows - usize::from(!fork.is_empty()))
         } else {
-            column(entries, rows - 1)
+            packed(&entries, area.width, rows)
         };
-        lines.truncate(rows);
         if !fork.is_empty() && !lines.is_empty() && lines.len() < rows {
             lines.push(Line::default());
         }
         lines.extend(fork);
+        if self.touches_cards
+            && let Some(first) = lines.first_mut()
+        {
+            *first = without_fills(first.clone(), self.scene.styles);
+        }
 
         let free = area.height.saturating_sub(cells(lines.len() + 1));
         Paragraph::new(lines).render(area, buffer);
@@ -186,10 +201,10 @@ impl<'a> Legend<'a> {
     }
 
     /// Returns all entries, the most important first.
-    fn entries(&self, width: u16, is_column: bool) -> Vec<(Topic, Line<'static>)> {
+    fn entries(&self, width: u16, is_column: bool) -> Vec<Entry> {
         let mut entries = Entries {
             width,
-            lines: Vec::new(),
+            list: Vec::new(),
         };
         self.add_operations(&mut entries, is_column);
         self.add_links(&mut entries);
@@ -204,25 +219,8 @@ impl<'a> Legend<'a> {
         {
             entries.add(Topic::Transfer, transfer.forms());
         }
-        entries.lines.shared_sort_by_key(|(topic, _)| *topic);
-        entries.lines
-    }
-
-    /// Fills each row with as many entries as fit. Such rows may touch a card, so they have no
-    /// chips.
-    fn packed(&self, entries: &[(Topic, Line<'static>)], width: u16) -> Vec<Line<'static>> {
-        let mut rows: Vec<Line<'static>> = Vec::new();
-        for (_, entry) in entries {
-            let entry = without_fills(entry.clone(), self.scene.styles);
-            match rows.last_mut() {
-                Some(row) if row.width() + 3 + entry.width() <= usize::from(width) => {
-                    row.push_span("   ");
-                    row.extend(entry.spans);
-                }
-                _ => rows.push(entry),
-            }
-        }
-        rows
+        entries.list.shared_sort_by_key(|entry| entry.topic);
+        entries.list
     }
 
     fn span(&self, text: impl Into<String>, role: ColourRole) -> Span<'static> {
@@ -233,8 +231,8 @@ impl<'a> Legend<'a> {
         clip(self.scene.snapshot.replica_name(node), MAX_NAME_WIDTH, "…")
     }
 
-    /// Adds each client's line with the name of its replica. In a column, a name that does not fit
-    /// gets the next row.
+    /// Adds each client's line with the name of its replica. In a column, what does not fit gets the
+    /// next row.
     fn add_operations(&self, entries: &mut Entries, is_column: bool) {
         let latest = self.scene.clients.first().and_then(|line| line.operation);
         for client in self.clients {
@@ -243,27 +241,24 @@ impl<'a> Legend<'a> {
                 operation if operation == latest => Topic::LatestOperation,
                 Some(_) => Topic::OlderOperations,
             };
-            let place = self.span(format!(" at {}", self.name(client.node)), ColourRole::Dim);
-            let forms = client.forms.iter().skip(1);
-            let forms: Vec<_> = forms
-                .map(|form| without_fills(form.clone(), self.scene.styles))
-                .collect();
-            let placed = forms.first().map(|form| form.clone() + place.clone());
-            if let Some(line) = first_fitting(placed, entries.width) {
-                entries.lines.push((topic, line));
-                continue;
+            let place = self.span(format!("at {}", self.name(client.node)), ColourRole::Dim);
+            let whole = &client.forms[1];
+            let mut forms = vec![whole.clone() + Span::raw(" ") + place];
+            if !is_column {
+                forms.extend_from_slice(&client.forms[1..]);
             }
             entries.add(topic, forms);
-            if is_column {
-                entries.lines.push((topic, place.into()));
-            }
         }
     }
 
     /// Counts the cut links, and names the link that the user has picked.
     fn add_links(&self, entries: &mut Entries) {
         let scene = self.scene;
-        entries.add(Topic::Cuts, cuts::summary(scene));
+        let mut cuts = cuts::summary(scene);
+        if self.counts.is_some() {
+            cuts = with_lead(&self.span(marks::CUT, ColourRole::Trouble), cuts);
+        }
+        entries.add(Topic::Cuts, cuts);
         if let Some([from, to]) = scene.picked_link {
             let latency = scene.snapshot.run.simulation().network().typical(from, to);
             let latency = short_duration(latency);
@@ -292,18 +287,16 @@ impl<'a> Legend<'a> {
             .map(|side| self.scene.availability(side[0]))
             .collect();
         if !abilities[0].is_empty() && abilities.iter().all(|forms| *forms == abilities[0]) {
-            let lead = self.span("each side ", ColourRole::Title);
+            let lead = self.span("each side", ColourRole::Title);
             return entries.add(Topic::Sides, with_lead(&lead, abilities[0].clone()));
         }
-        let is_wide = entries.width >= MIN_WIDTH_FOR_LONG_SIDES;
         for (side, mut forms) in sides.zip(abilities) {
             // A stack has its sides between walls, so it has no letters and needs no list of them.
             let lead = match (self.counts, self.sides.letter_of(side[0])) {
-                (Some(_), Some(letter)) if is_wide => format!("side {letter} · "),
-                (Some(_), None) if is_wide => "the rest · ".to_owned(),
-                (Some(_), letter) => format!("{} ", letter.unwrap_or("rest")),
+                (Some(_), Some(letter)) => format!("side {letter}"),
+                (Some(_), None) => "the rest".to_owned(),
                 (None, _) if forms.is_empty() => continue,
-                (None, _) => format!("{}'s side ", self.name(side[0])),
+                (None, _) => format!("{}'s side", self.name(side[0])),
             };
             if forms.is_empty() {
                 forms = self
@@ -331,26 +324,24 @@ impl<'a> Legend<'a> {
     fn add_quorums(&self, entries: &mut Entries) {
         let quorums = self.quorums;
         for (operation, mark, verb, noun) in [
-            (quorums.write, "W ", "acknowledged", "the write"),
-            (quorums.read, "R ", "answered", "the read"),
+            (quorums.write, marks::WRITE, "acknowledged", "the write"),
+            (quorums.read, marks::READ, "answered", "the read"),
         ] {
             let Some(operation) = operation else {
                 continue;
             };
             let count = operation.answered.len();
             let texts = [format!("{count} {verb} {noun}"), format!("{count} {verb}")];
-            let mark = self.span(mark, ColourRole::Title);
+            let mark = self.span(format!("{mark} "), ColourRole::Title);
             let forms = texts.map(|text| mark.clone() + self.span(text, ColourRole::Text));
             entries.add(Topic::Quorums, forms.into());
         }
         let nodes = self.scene.replicas.iter();
         let shared = nodes.filter(|node| quorums.is_in_both(**node)).count();
         if shared > 0 {
-            let text = format!("{shared} in both");
-            entries.add(
-                Topic::Quorums,
-                vec![self.span(text, ColourRole::Title).into()],
-            );
+            let mark = self.span(marks::BOTH, ColourRole::Selected);
+            let text = self.span(format!(" {shared} in both"), ColourRole::Title);
+            entries.add(Topic::Quorums, vec![mark + text]);
         } else if quorums.have_no_overlap() && !self.scene.snapshot.has_question() {
             entries.add(
                 Topic::Quorums,
@@ -366,28 +357,32 @@ impl<'a> Legend<'a> {
             .iter()
             .partition(|class| class.value.is_some());
         let total = self.scene.replicas.len();
-        let number_width = total.to_string().len() + 1;
-        let room = usize::from(entries.width).saturating_sub(number_width + 2);
+        let styles = self.scene.styles;
+        let digits = total.to_string().len();
+        let captions = census.classes.iter().map(|class| class.caption().width());
+        let caption_width = captions.max().unwrap_or(0);
+        let room = usize::from(entries.width).saturating_sub(caption_width + digits + 2);
         for (index, class) in valued.into_iter().rev().chain(grey).enumerate() {
-            let mut text = class.caption();
-            if has_bars {
-                // A bar begins with its text, and each replica makes it longer.
-                let least = MIN_BAR_WIDTH.min(room);
-                let length = least + (room - least) * class.count / total.max(1);
-                text = clip(&text, room, "…");
-                text += &" ".repeat(length.saturating_sub(text.width()));
-            }
-            let bar = match &class.value {
-                Some(value) => self.scene.styles.chip(value, text),
-                None => self.scene.styles.grey_chip(text),
+            let value = class.value.as_deref().unwrap_or_default();
+            let (caption, count) = (class.caption(), class.count);
+            let line = if has_bars {
+                let width = caption_width - caption.width() + digits + 1;
+                Span::styled(caption, styles.ink(value).bold())
+                    + self.span(format!("{count:>width$} "), ColourRole::Title)
+                    + Span::styled(bar(count, total, room), styles.bar(value))
+            } else {
+                let chip = match &class.value {
+                    Some(value) => styles.chip(value, caption),
+                    None => styles.grey_chip(caption),
+                };
+                chip + self.span(format!(" {count}"), ColourRole::Title)
             };
-            let count = self.span(format!(" {}", class.count), ColourRole::Title);
             let topic = if index < MAIN_VALUES {
                 Topic::Counts
             } else {
                 Topic::MoreCounts
             };
-            entries.add(topic, vec![bar + count]);
+            entries.add(topic, vec![line]);
         }
         if members > 2 || (members == 2 && !self.scene.styles.has_half_blocks()) {
             let texts = [
@@ -405,9 +400,11 @@ impl<'a> Legend<'a> {
         for &node in &scene.replicas {
             let role = scene.snapshot.replica(node).role;
             if let Some(role) = role.filter(|role| role.is_leader() && role.is_running) {
-                let role = self.span(format!("{} ", RoleLabel::of(role).name), ColourRole::Title);
+                let role = RoleLabel::of(role).name;
+                let mark = self.span(&role[..1], ColourRole::Selected);
                 let name = self.span(self.name(node), ColourRole::Text);
-                entries.add(Topic::Primary, vec![role + name]);
+                let words = with_lead(&self.span(role, ColourRole::Title), vec![name.into()]);
+                entries.add(Topic::Primary, with_lead(&mark, words));
             }
         }
         for (status, sign, word) in [
@@ -438,26 +435,57 @@ impl<'a> Legend<'a> {
 
 fn with_lead(lead: &Span<'static>, mut forms: Vec<Line<'static>>) -> Vec<Line<'static>> {
     for form in &mut forms {
-        form.spans.insert(0, lead.clone());
+        form.spans.splice(0..0, [lead.clone(), Span::raw(" ")]);
     }
     forms
 }
 
+/// Returns a bar that is to `width` columns as `count` is to `total`.
+fn bar(count: usize, total: usize, width: usize) -> String {
+    let eighths = (8 * width * count).div_ceil(total.max(1));
+    block::FULL.repeat(eighths / 8) + BAR_ENDS[eighths % 8]
+}
+
+/// Fills at most `limit` rows with as many entries as fit.
+fn packed(entries: &[Entry], width: u16, limit: usize) -> Vec<Line<'static>> {
+    let mut rows: Vec<Line<'static>> = Vec::new();
+    for entry in entries {
+        if let (Some(row), [line]) = (rows.last_mut(), &entry.rows[..])
+            && row.width() + 3 + line.width() <= usize::from(width)
+        {
+            row.push_span("   ");
+            row.extend(line.spans.iter().cloned());
+        } else if rows.len() + entry.rows.len() <= limit {
+            rows.extend_from_slice(&entry.rows);
+        } else {
+            break;
+        }
+    }
+    rows
+}
+
 /// Arranges the most important entries in paragraphs, with blank rows between them as far as `rows`
 /// allows.
-fn column(mut entries: Vec<(Topic, Line<'static>)>, rows: usize) -> Vec<Line<'static>> {
-    entries.truncate(rows);
-    entries.shared_sort_by_key(|(topic, _)| topic.paragraph());
-    let mut blanks = rows - entries.len();
+fn column(entries: Vec<Entry>, rows: usize) -> Vec<Line<'static>> {
+    let mut blanks = rows;
+    let mut kept = Vec::new();
+    for entry in entries {
+        let Some(rest) = blanks.checked_sub(entry.rows.len()) else {
+            break;
+        };
+        blanks = rest;
+        kept.push(entry);
+    }
+    kept.shared_sort_by_key(|entry| entry.topic.paragraph());
     let mut lines = Vec::new();
     let mut paragraph = None;
-    for (topic, line) in entries {
-        let previous = paragraph.replace(topic.paragraph());
+    for entry in kept {
+        let previous = paragraph.replace(entry.topic.paragraph());
         if blanks > 0 && previous.is_some() && previous != paragraph {
             lines.push(Line::default());
             blanks -= 1;
         }
-        lines.push(line);
+        lines.extend(entry.rows);
     }
     lines
 }

@@ -17,6 +17,7 @@ use super::{
     fork::Fork,
     ink::without_fills,
     legend::Legend,
+    marks::Mark,
     placement::Placement,
     quorum::Quorums,
     scene::Scene,
@@ -104,7 +105,8 @@ impl<'a> CardStack<'a> {
         let mut bodies = Vec::new();
         for &Placement { node, area } in &self.cards {
             let name = Rect { height: 1, ..area };
-            let marks = quorums.marks(node, scene.styles);
+            let mark = Mark::of_quorums(&quorums, node, scene.styles);
+            let marks = mark.map(Mark::lines).unwrap_or_default();
             scene.draw_name(Placement { node, area: name }, marks, buffer);
             let area = Rect::new(area.x, area.y + 1, area.width, area.height - 1);
             bodies.push(Placement { node, area });
@@ -133,7 +135,13 @@ impl<'a> CardStack<'a> {
             self.draw_arrivals(&mut canvas, &bodies);
         }
         let sides = Sides::of(scene);
-        Legend::new(scene, &left_over, &quorums, &sides).draw(self.legend, buffer);
+        let touches_cards = self
+            .cards
+            .iter()
+            .any(|card| card.area.bottom() == self.legend.y);
+        Legend::new(scene, &left_over, &quorums, &sides)
+            .touching_cards(touches_cards)
+            .draw(self.legend, buffer);
         self.cards
     }
 

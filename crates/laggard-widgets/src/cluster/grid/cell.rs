@@ -18,8 +18,14 @@ use unicode_width::UnicodeWidthStr;
 use super::square::{Cell, Square};
 use crate::{
     cluster::{
-        canvas::middle, card::Face, census::Census, placement::Placement, quorum::Quorums,
-        scene::Scene, sides::Sides,
+        canvas::middle,
+        card::Face,
+        census::Census,
+        marks::{self, Mark},
+        placement::Placement,
+        quorum::Quorums,
+        scene::Scene,
+        sides::Sides,
     },
     members::{membership_words, waits_for_copy},
     outage_label::OutageLabel,
@@ -47,15 +53,6 @@ pub(super) struct Cells<'a> {
     pub(super) sides: &'a Sides,
     /// The ends of the links that are cut without a wall.
     pub(super) cut_links: BTreeSet<[NodeId; 2]>,
-}
-
-/// A word about a replica at the right end of its cell.
-struct Tag {
-    /// The forms, the longest first.
-    forms: Vec<String>,
-    /// The colour of a tag that stands on the terminal's background, because it would be unreadable
-    /// on a fill. Other tags have the colours of the cell.
-    role: Option<ColourRole>,
 }
 
 /// Returns true if a cell has room for a card.
@@ -162,26 +159,30 @@ impl Cells<'_> {
         self.draw_row(node, label, last_row, buffer);
     }
 
-    /// Draws the mark of the selection, `text`, and on the right the replica's tags. A tag matters
-    /// more than the end of the text, and the text matters more than the long form of a tag.
+    /// Draws the mark of the selection, `text`, and on the right the replica's marks. A mark matters
+    /// more than the end of the text, and the text matters more than the long form of a mark.
     fn draw_row(&self, node: NodeId, text: &str, row: Rect, buffer: &mut Buffer) {
         let is_selected = self.scene.selected == Some(node);
         let is_wide = row.width >= MIN_WIDTH_FOR_MARGINS;
         let inner = row.inner(Margin::new(is_wide.into(), 0));
         let width = usize::from(inner.width);
         let lead = usize::from(!is_wide);
-        // Cells with names of different lengths should have the same form of a tag.
+        // Cells with names of different lengths should have the same form of a mark.
         let usual_width = if row.width >= MIN_CARD_WIDTH {
             USUAL_NAME_WIDTH
         } else {
             0
         };
-        let tags = fitted(self.tags(node), width - lead, text.width().max(usual_width));
-        let tags_width: usize = tags.iter().map(|(word, _)| word.width()).sum();
+        let marks = fitted(
+            self.marks(node),
+            width - lead,
+            text.width().max(usual_width),
+        );
+        let marks_width: usize = marks.iter().map(|(word, _)| word.width()).sum();
 
-        let room = width - lead - tags_width.min(width - lead);
+        let room = width - lead - marks_width.min(width - lead);
         let text = if is_wide {
-            clip(text, room.saturating_sub(tags.len().min(1)), "…")
+            clip(text, room.saturating_sub(marks.len().min(1)), "…")
         } else {
             clip_start(text, room)
         };
@@ -192,66 +193,58 @@ impl Cells<'_> {
         }
         buffer.set_string(row.x + 1, row.y, text, style);
 
-        let mut x = inner.right() - cells(tags_width);
-        for (word, role) in tags {
+        let mut x = inner.right() - cells(marks_width);
+        for (word, style) in marks {
             let area = Rect::new(x, row.y, cells(word.width()), 1);
-            let mut style = Style::new();
-            if let Some(role) = role {
+            if style.is_some() {
                 Clear.render(area, buffer);
-                style = self.scene.styles.style(role);
             }
-            Line::styled(word, style).render(area, buffer);
+            Line::styled(word, style.unwrap_or_default()).render(area, buffer);
             x = area.right();
         }
     }
 
-    /// Returns the tags of a replica, the most important first.
-    fn tags(&self, node: NodeId) -> Vec<Tag> {
+    /// Returns the marks of a replica, the most important first.
+    fn marks(&self, node: NodeId) -> Vec<Mark> {
         let snapshot = self.scene.snapshot;
         let replica = snapshot.replica(node);
-        let tag = |forms: &[&str], role| Tag {
-            forms: forms.iter().map(|form| (*form).to_owned()).collect(),
-            role,
-        };
-        let mut tags = Vec::new();
+        let styles = self.scene.styles;
+        let mark =
+            |forms: &[&str], role: Option<_>| Mark::new(forms, role.map(|role| styles.style(role)));
+        let mut marks = Vec::new();
         if let Some(outage) = OutageLabel::of_replica(replica)
             && !(snapshot.is_up(node) && waits_for_copy(snapshot, node))
         {
             let is_frozen = replica.status == NodeStatus::Frozen;
             let sign = if is_frozen { "z" } else { "×" };
-            tags.push(tag(&[outage.large, sign], Some(ColourRole::Trouble)));
+            marks.push(mark(&[outage.large, sign], Some(ColourRole::Trouble)));
         }
         if self
             .scene
             .picked_link
             .is_some_and(|ends| ends.contains(&node))
         {
-            tags.push(tag(&[" ↔ ", "↔"], Some(ColourRole::Accent)));
+            marks.push(mark(&[" ↔ ", "↔"], Some(ColourRole::Accent)));
         }
         if let Some(letter) = self.sides.letter_of(node) {
-            tags.push(tag(&[&format!("side {letter}"), letter], None));
+            marks.push(mark(&[letter], None));
         }
         if let Some(role) = replica
             .role
             .filter(|role| role.is_leader() && role.is_running)
         {
-            let RoleLabel { name, short } = RoleLabel::of(role);
-            let short = short.unwrap_or_else(|| name.clone());
-            tags.push(tag(&[&name, &short, &name[..1]], None));
+            let name = RoleLabel::of(role).name;
+            marks.push(mark(&[&name, &name[..1]], Some(ColourRole::Selected)));
         }
-        let marks = self.quorums.marks(node, self.scene.styles);
-        if !marks.is_empty() {
-            let forms = marks.iter().map(ToString::to_string).collect();
-            tags.push(Tag { forms, role: None });
-        }
+        marks.extend(Mark::of_quorums(self.quorums, node, styles));
         if self.cut_links.iter().any(|ends| ends.contains(&node)) {
-            tags.push(tag(&[" CUT ", "/"], Some(ColourRole::Trouble)));
+            marks.push(mark(&[marks::CUT], Some(ColourRole::Trouble)));
         }
         let membership = membership_words(snapshot, node);
         if !membership.is_empty() {
-            tags.push(tag(membership, None));
+            marks.push(mark(membership, None));
         }
-        tags
+        marks
     }
 
     /// Draws a cell that has room for one sign or for a version. It has the colour of the oldest value among its
@@ -293,20 +286,20 @@ impl Cells<'_> {
         if self.scene.selected == Some(node) {
             return Some('►');
         }
-        self.tags(node).first()?.forms.last()?.chars().next()
+        self.marks(node).first()?.forms.last()?.chars().next()
     }
 }
 
-/// Chooses a form for as many tags as fit into `width` beside a text of `text_width` columns, of
-/// which two must remain. The most important tag comes last, so that it stands at the edge.
-fn fitted(tags: Vec<Tag>, width: usize, text_width: usize) -> Vec<(String, Option<ColourRole>)> {
-    let shortest = |tag: &Tag| tag.forms.last().map_or(0, |form| form.width());
+/// Chooses a form for as many marks as fit into `width` beside a text of `text_width` columns, of
+/// which two must remain. The most important mark comes last, so that it stands at the edge.
+fn fitted(marks: Vec<Mark>, width: usize, text_width: usize) -> Vec<(String, Option<Style>)> {
+    let shortest = |mark: &Mark| mark.forms.last().map_or(0, |form| form.width());
     let mut free = width.saturating_sub(text_width.min(2));
     let mut kept = Vec::new();
-    for tag in tags {
-        if let Some(rest) = free.checked_sub(shortest(&tag)) {
+    for mark in marks {
+        if let Some(rest) = free.checked_sub(shortest(&mark)) {
             free = rest;
-            kept.push(tag);
+            kept.push(mark);
         }
     }
 
@@ -317,14 +310,14 @@ fn fitted(tags: Vec<Tag>, width: usize, text_width: usize) -> Vec<(String, Optio
         spare = (spare + 1).saturating_sub(kept.len().max(1));
     }
     let mut chosen = Vec::new();
-    for tag in kept {
+    for mark in kept {
         if has_blanks && !chosen.is_empty() {
             chosen.push((" ".to_owned(), None));
         }
-        let room = spare + shortest(&tag);
-        if let Some(form) = tag.forms.into_iter().find(|form| form.width() <= room) {
+        let room = spare + shortest(&mark);
+        if let Some(form) = mark.forms.into_iter().find(|form| form.width() <= room) {
             spare = room - form.width();
-            chosen.push((form, tag.role));
+            chosen.push((form, mark.style));
         }
     }
     chosen.reverse();

@@ -2,7 +2,8 @@
 //!
 //! A card has a bar with an arrow. A tile has a lip, which is half a row in its own colour, and the
 //! colour of a copy fills that lip from the left. It does so mostly at the end of the flight, so that
-//! the filling tiles form the front of a wave.
+//! the filling tiles form the front of a wave. If the gaps have no row for it, or the walls need that
+//! row, the progress is drawn into the cell.
 
 use std::collections::BTreeSet;
 
@@ -15,10 +16,13 @@ use ratatui::{
 };
 
 use super::{cell::is_card, square::Square};
-use crate::cluster::{
-    census::Census,
-    key_view::{colour_of, find_version},
-    scene::Scene,
+use crate::{
+    cluster::{
+        census::Census,
+        key_view::{colour_of, find_version},
+        scene::Scene,
+    },
+    spacing::row_if,
 };
 
 /// The progress of a message that has arrived.
@@ -46,13 +50,14 @@ pub(super) fn draw(scene: &Scene<'_>, census: &Census, square: &Square, buffer: 
     let styles = scene.styles;
     let flights = next_flights(scene);
     let now = scene.snapshot.view.position.time;
+    let wall_rows = row_if(scene.has_walls());
     for cell in &square.cells {
         let [node] = cell.nodes[..] else {
             continue;
         };
         let area = cell.area;
         let below = Rect::new(area.x, area.bottom(), area.width, 1);
-        let has_row = square.gap.height > 0 && below.y < square.area.bottom();
+        let has_row = square.gap.height > wall_rows && below.y < square.area.bottom();
         let has_lip = has_row && !is_card(area) && styles.has_half_blocks();
         if has_lip && scene.snapshot.is_up(node) {
             let own = census.class_of(node).fill(styles).bg;

@@ -6,16 +6,13 @@ use laggard_term::paint::cells;
 use ratatui::layout::{Rect, Size};
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    cluster::{placement::Placement, scene::Scene},
-    spacing::row_if,
-};
+use crate::cluster::{placement::Placement, scene::Scene};
 
 pub(super) const MAX_ZONE_WIDTH: usize = 8;
 /// A zone with at most this many replicas gets a single row.
 const MAX_ZONE_ROW: usize = 6;
 const MAX_CELL: Size = Size::new(48, 14);
-/// From this many rows for each cell on, clients and messages each have a row of their own.
+/// From this many rows for each cell on, walls and messages each have a row of their own.
 const SPACIOUS_PITCH: u16 = 5;
 
 /// The places of all replicas.
@@ -65,12 +62,6 @@ impl Square {
             .unwrap_or_else(|| Self::empty(area))
     }
 
-    /// Returns the cell of a replica.
-    pub(super) fn cell_of(&self, node: NodeId) -> Option<Rect> {
-        let cell = self.cells.iter().find(|cell| cell.nodes.contains(&node))?;
-        Some(cell.area)
-    }
-
     pub(super) fn placements(&self) -> Vec<Placement> {
         let mut places = Vec::new();
         for Cell { area, nodes } in &self.cells {
@@ -107,18 +98,16 @@ impl Square {
         // A cell with its gap is not drawn higher than it is wide.
         let max_pitch = width.midpoint(gap_x).max(1);
         let room = area.height.min(rows.saturating_mul(max_pitch));
-        let (pitch, gap_y) = match (room / rows, (room + 1) / rows) {
-            (pitch @ SPACIOUS_PITCH.., _) => (pitch.min(MAX_CELL.height + 2), 2),
-            (_, pitch @ 2..) if max_pitch > 1 => (pitch, 1),
+        let (pitch, gap_y) = match (room + 1) / rows {
+            pitch @ SPACIOUS_PITCH.. => (pitch.min(MAX_CELL.height + 2), 2),
+            pitch @ 2.. if max_pitch > 1 => (pitch, 1),
             _ => (1, 0),
         };
-        let has_row_above = gap_y == 2 || (gap_y == 1 && rows * pitch < area.height);
-        let top = area.y + row_if(has_row_above);
 
         let members = seating.cells.iter().map(Vec::len).max()?;
         let place = |(index, nodes)| {
             let x = area.x + cells(index % seating.columns) * (width + gap_x);
-            let y = top + cells(index / seating.columns) * pitch;
+            let y = area.y + cells(index / seating.columns) * pitch;
             let area = Rect::new(x, y, width, pitch - gap_y);
             Cell { area, nodes }
         };

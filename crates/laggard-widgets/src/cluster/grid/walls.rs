@@ -18,30 +18,18 @@ const JUNCTIONS: [&str; 16] = [
     " ", "┃", "┃", "┃", "━", "┛", "┓", "┫", "━", "┗", "┏", "┣", "━", "┻", "┳", "╋",
 ];
 
-/// Draws the walls into those gaps that the square has. Returns the positions at which a wall goes
-/// up or down.
-pub(super) fn draw(
-    square: &Square,
-    sides: &Sides,
-    styles: Styles<'_>,
-    buffer: &mut Buffer,
-) -> Vec<Position> {
+/// Draws the walls into those gaps that the square has.
+pub(super) fn draw(square: &Square, sides: &Sides, styles: Styles<'_>, buffer: &mut Buffer) {
     if !sides.has_wall() {
-        return Vec::new();
+        return;
     }
-    let mut upright = Vec::new();
     for (position, directions) in segments(square, sides) {
-        if !square.area.contains(position) {
-            continue;
-        }
-        buffer[position]
-            .set_symbol(JUNCTIONS[directions])
-            .set_style(styles.style(ColourRole::Trouble));
-        if directions & (UP | DOWN) != 0 {
-            upright.push(position);
+        if square.area.contains(position) {
+            buffer[position]
+                .set_symbol(JUNCTIONS[directions])
+                .set_style(styles.style(ColourRole::Trouble));
         }
     }
-    upright
 }
 
 /// Returns the directions in which a wall leaves each of its positions.
@@ -57,8 +45,7 @@ fn segments(square: &Square, sides: &Sides) -> BTreeMap<Position, usize> {
         *segments.entry(to).or_default() |= back;
     };
     for (index, cell) in square.cells.iter().enumerate() {
-        // The lines in the middle of the gaps around the cell. The clients of a row of cards stand
-        // on the line above it.
+        // The lines in the middle column and in the last row of the gaps around the cell.
         let area = cell.area;
         let left = area.left().saturating_sub(gap.width.div_ceil(2));
         let right = area.right() + gap.width / 2;
