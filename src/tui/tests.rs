@@ -22,6 +22,7 @@ mod footer;
 mod forecasts;
 mod frame;
 pub(crate) mod gallery;
+mod grid_laws;
 mod help;
 mod hold;
 mod joining;

@@ -127,8 +127,11 @@ fn each_wire_ends_at_the_replica_that_was_asked() {
             let rows = rows(&stage.buffer(width, height));
             let cards = &stage.ui.frame.cards;
             let tips = &rows[usize::from(cards[0].y) - 1];
-            for (tip, replica) in [('▼', written), ('│', read)] {
-                let x = tips.chars().position(|sign| sign == tip).expect("a tip");
+            for (tip, replica) in [("▼", written), ("╭╮", read)] {
+                let x = tips
+                    .chars()
+                    .position(|sign| tip.contains(sign))
+                    .expect("a tip");
                 let card = cards[replica];
                 let columns = usize::from(card.left())..usize::from(card.right());
                 assert!(columns.contains(&x), "{}", rows.join("\n"));

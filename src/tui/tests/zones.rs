@@ -31,7 +31,7 @@ pub(super) fn three_zones() -> Stage {
 }
 
 #[test]
-fn each_zone_has_a_row_with_its_name_its_clients_and_their_quorum() {
+fn each_zone_has_a_row_with_its_name_and_the_marks_of_the_quorums() {
     let text = three_zones().text(80, 24);
     let row_of = |word: &str| {
         let row = text.lines().position(|line| line.contains(word));
@@ -41,11 +41,15 @@ fn each_zone_has_a_row_with_its_name_its_clients_and_their_quorum() {
     for (zone, card) in first_cards {
         assert_eq!(row_of(zone), row_of(card), "{text}");
     }
-    assert_eq!(row_of("Ann wrote 15 OK") + 1, row_of("1 ams"), "{text}");
-    assert_eq!(row_of("Ben read 12 STALE") + 1, row_of("7 hkg"), "{text}");
+    assert_eq!(
+        row_of("Ann wrote  15  OK") + 1,
+        row_of("  at ams"),
+        "{text}"
+    );
+    assert_eq!(row_of("Ben read  12 ") + 1, row_of("  at hkg"), "{text}");
     let names = |card| text.lines().nth(row_of(card)).expect("a row");
-    assert_eq!(names("1 ams").matches(" wrote ").count(), 2, "{text}");
-    assert_eq!(names("7 hkg").matches(" read ").count(), 2, "{text}");
+    assert_eq!(names("1 ams").matches(" W ").count(), 2, "{text}");
+    assert_eq!(names("7 hkg").matches(" R A ").count(), 2, "{text}");
     let order = ["6 yul", "━━━", "9 tyo"].map(row_of);
     assert!(order.is_sorted_by(|one, other| one < other), "{text}");
 }

@@ -48,19 +48,19 @@ fn sixty_four_tiles_have_a_legend_and_a_curve() {
     assert_rows(
         &buffer,
         &[
-            " v2     v2    ►v2     v2     v1     v2     v2     v2      new v2          54",
-            " ▲ You wrote new OK  ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀   old v1     10",
+            " v2     v2    ►v2     v2     v1     v2     v2     v2     You wrote  new  OK",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀  at n1",
             " v1     v2     v2     v2     v1     v1     v2     v2",
-            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀  ► n3 has new v2",
-            " v2     v2     v2     v2     v2     v1     v2     v1",
-            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀  replicas that have v2",
-            " v2     v2     v2     v2     v2     v1     v2     v2     64 │",
-            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀     │          ▁▄▇",
-            " v2     v2     v1     v2     v2     v2     v2     v2        │          ███",
-            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀     │         ████",
-            " v2     v2     v1     v2     v2     v2     v2     v2        │       ▂▇████",
-            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀     │     ▁▆██████",
-            " v2     v2     v1     v2     v2     v2     v2     v2        │▁▁▃▄▇████████",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀  new v2 54 █████████▍",
+            " v2     v2     v2     v2     v2     v1     v2     v1     old v1 10 █▊",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀",
+            " v2     v2     v2     v2     v2     v1     v2     v2     ► n3 has new v2",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀",
+            " v2     v2     v1     v2     v2     v2     v2     v2     replicas that have v2",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀  64 │           ▁▃",
+            " v2     v2     v1     v2     v2     v2     v2     v2        │         ▂▇██",
+            "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀     │       ▂▅████",
+            " v2     v2     v1     v2     v2     v2     v2     v2        │▁▁▂▂▄▅███████",
             "▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀ ▀▀▀▀▀▀   0 ╰─────────────────",
             " v2     v2     v2     v2     v2     v2     v2     v2        0      2 s     4 s",
         ],
@@ -89,22 +89,37 @@ fn a_wall_parts_the_sides_and_a_crashed_replica_is_a_cross() {
         &picture(&gossip(30, &steps), 38, 15).0,
         &[
             " v2 A┃ v1 × ►v1  ┃ v2 A┃ v1 z  v1",
-            " ▲ You wrote new OK ━━━┛      ▀▀▀▀▀",
+            "━━━━━┛     ┏━━━━━╋━━━━━┛",
             " v1    v1  ┃ v1 A┃ v1    v1    v1",
-            "▀▀▀▀▀ ▀▀▀▀▀┗━━━━━┛▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀",
+            "           ┗━━━━━┛",
             " v1    v1    v1    v1    v1    v1",
-            "▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀",
-            " v1    v1    v1    v1    v1    v1",
-            "▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀",
-            " v1    v1    v1    v1    v1    v1",
-            "▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀ ▀▀▀▀▀",
             "",
+            " v1    v1    v1    v1    v1    v1",
+            "",
+            " v1    v1    v1    v1    v1    v1",
+            "",
+            "",
+            "You wrote  new  OK at n1",
             "PARTITION × 100 stopped",
             "each side can write and read",
-            "new v2 2   old v1 28   × 1 down",
-            "z 1 frozen   ► n3 has old v1",
+            " new v2  2    old v1  28   × 1 down",
         ],
     );
+}
+
+#[test]
+fn the_bars_of_the_legend_are_in_proportion() {
+    let steps = ["partition: [[n1, n2, n3]]", WRITE, "pause: 9s"];
+    let text = text(&picture(&gossip(9, &steps), 114, 18).0);
+    let eighths = |label: &str| -> usize {
+        let (_, rest) = text.split_once(label).expect("a count");
+        let bar = rest
+            .chars()
+            .map_while(|sign| "▏▎▍▌▋▊▉█".chars().position(|end| end == sign));
+        bar.map(|index| index + 1).sum()
+    };
+    let (three, six) = (eighths("new v2 3 "), eighths("old v1 6 "));
+    assert!(three > 8 && six.abs_diff(2 * three) <= 1, "{text}");
 }
 
 #[test]
@@ -128,7 +143,11 @@ fn a_thousand_replicas_fit_every_area_and_a_group_shows_its_oldest_value() {
             places.len() == 1_000 && places.iter().all(is_inside),
             "{width}x{height}"
         );
-        assert!(text(&buffer).contains("wrote new OK"), "{}", text(&buffer));
+        assert!(
+            words_of(&buffer).contains("wrote new OK"),
+            "{}",
+            text(&buffer)
+        );
         let old = moment.ui.styles().fill("old").bg;
         for (node, place) in moment.snapshot.node_ids().zip(places) {
             let cell = &buffer[place.as_position()];
@@ -153,8 +172,14 @@ fn no_size_panics() {
 
 /// Returns the screen as text, with one blank between its words.
 fn words(stage: &mut Stage, width: u16, height: u16) -> String {
-    let text = stage.text(width, height);
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    words_of(&stage.buffer(width, height))
+}
+
+fn words_of(buffer: &Buffer) -> String {
+    text(buffer)
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 #[test]
@@ -177,7 +202,7 @@ fn the_latest_verdict_is_shown_in_any_area_and_no_conflict_or_wall_moves_a_card(
             let (_, places) = picture(&calm, width, height);
             for (moment, verdict) in [(&stale, "old STALE"), (&conflict, "red OK")] {
                 let (buffer, moved) = picture(moment, width, height);
-                assert!(text(&buffer).contains(verdict), "{}", text(&buffer));
+                assert!(words_of(&buffer).contains(verdict), "{}", text(&buffer));
                 assert_eq!(moved, places, "{replicas} in {width}x{height}");
             }
         }
@@ -219,7 +244,7 @@ fn exactly_the_members_of_the_quorums_are_marked() {
         let name_row = Rect { height: 1, ..*card };
         let name: String = name_row.positions().map(|at| buffer[at].symbol()).collect();
         let expected = [write, read].map(|operation| operation.answered.contains(&node));
-        let marks = ["wrote", "answered"].map(|mark| name.contains(mark) || name.contains('+'));
+        let marks = ['W', 'R'].map(|mark| name.contains(mark) || name.contains("IN BOTH"));
         assert_eq!(marks, expected, "{name}");
     }
     stage.assert_shows(&["W 5 acknowledged", "R 5 answered", " in both"]);

@@ -235,7 +235,7 @@ impl Rails<'_> {
     fn tip(&self, step: &TraceStep, arrow: &str, dash: &str) -> Line<'static> {
         match step.progress {
             TraceProgress::Arrived | TraceProgress::Unanswered => {
-                self.span(arrow, ColourRole::Text)
+                self.span(arrow, ColourRole::Title)
             }
             TraceProgress::Fetched | TraceProgress::InFlight { .. } => {
                 self.span(dash, ColourRole::Border)
