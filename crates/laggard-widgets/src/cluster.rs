@@ -8,10 +8,12 @@
 //!
 //! - A *card* is the block that shows one replica's value.
 //! - A *chip* is a short label in the colour of a value, for example on a message in flight.
+//! - A *banner* is a band of one colour with a few words, such as the verdict on a card.
 //! - A *wall* is the line that a partition draws between its sides.
 //! - The *forms* of a text are its versions from long to short. The first that fits is drawn.
 
 mod band;
+mod banner;
 mod cache;
 mod canvas;
 mod card;
@@ -42,6 +44,7 @@ mod sides;
 mod stack;
 mod strip;
 mod transfer;
+mod verdict;
 
 use cache::CacheAndStore;
 use chips::MessageNote;

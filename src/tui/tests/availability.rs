@@ -176,16 +176,16 @@ fn the_usual_partitions_have_a_label_on_each_side() {
     };
     assert_eq!(
         at(ConsistencyLevel::Quorum, ConsistencyLevel::Quorum),
-        ["2 of 5: no quorum", "3 of 5: a quorum"]
+        ["2 of 5: NO QUORUM", "3 of 5: a quorum"]
     );
     assert_eq!(
         at(ConsistencyLevel::Quorum, ConsistencyLevel::One),
-        ["2 of 5: reads only", "can write and read"]
+        ["2 of 5: can read, NO WRITES", "can write and read"]
     );
     for preset in ["redis-failover", "postgres-saved-profile"] {
         assert_eq!(
             labels(&mut Stage::built_in(preset), &[0]),
-            ["can write and read", "no primary: reads only"]
+            ["can write and read", "no primary: can read, NO WRITES"]
         );
     }
 }

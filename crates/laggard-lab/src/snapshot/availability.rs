@@ -62,13 +62,14 @@ enum Reach {
 }
 
 impl SideAvailability {
-    /// Returns labels for the side, from the longest to the shortest.
+    /// Returns labels for the side, from the longest to the shortest. A shorter label leaves out
+    /// whole facts. What the side cannot do is in capitals.
     pub fn forms(&self) -> Vec<String> {
         let abilities: &[&str] = match (self.can_write, self.can_read) {
-            (true, true) => &["can write and read", "available"],
-            (true, false) => &["writes only", "no reads"],
-            (false, true) => &["reads only", "no writes"],
-            (false, false) => &["no writes or reads", "no writes"],
+            (true, true) => &["can write and read", "can write"],
+            (true, false) => &["can write, NO READS", "NO READS"],
+            (false, true) => &["can read, NO WRITES", "NO WRITES"],
+            (false, false) => &["NO WRITES OR READS", "NO WRITES"],
         };
         let counted = |count: CopyCount| format!("{} of {}", count.here, count.total);
         let (subject, abilities) = match self.basis {
@@ -76,7 +77,7 @@ impl SideAvailability {
                 (Some(counted(count)), &["a quorum"][..])
             }
             Basis::Quorum(count) if count.here * 2 <= count.total && !self.can_read => {
-                (Some(counted(count)), &["no quorum"][..])
+                (Some(counted(count)), &["NO QUORUM"][..])
             }
             Basis::Quorum(_) | Basis::Copies(_) if self.can_write && self.can_read => {
                 (None, abilities)
@@ -355,6 +356,28 @@ impl Snapshot {
             && server.waiting_commits == 0
             && server.synchronous.iter().filter(acknowledges).count() >= needed;
         is_sure.then_some(true)
+    }
+
+    /// Returns the running replicas that each believe to be the primary of the same replicas, which
+    /// is called split brain. The list is empty, or has at least two entries.
+    pub fn rival_primaries(&self) -> Vec<NodeId> {
+        let protocol = &self.view.settings.protocol;
+        let is_member = |node: &NodeId| self.replica(*node).membership == Membership::Member;
+        let are_rivals = |one: NodeId, other: NodeId| match protocol {
+            Protocol::Primary(policy) => policy.group_of(one) == policy.group_of(other),
+            Protocol::Sql(_) => true,
+            Protocol::Leaderless(_) | Protocol::Chain(_) => false,
+        };
+        if protocol.has_no_leader() {
+            return Vec::new();
+        }
+        let members: Vec<NodeId> = self.node_ids().filter(is_member).collect();
+        let leaders = self.leaders_among(&members);
+        let has_rival = |one: &NodeId| {
+            let mut others = leaders.iter().filter(|other| *other != one);
+            others.any(|other| are_rivals(*one, *other))
+        };
+        leaders.iter().copied().filter(has_rival).collect()
     }
 
     fn leaders_among(&self, nodes: &[NodeId]) -> Vec<NodeId> {

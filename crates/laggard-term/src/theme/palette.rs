@@ -52,6 +52,9 @@ pub(super) static GREY: Swatch = Swatch {
     light: fill(0xE2_E2E2, 254),
 };
 
+/// The amber of a band that announces trouble. No value has this fill.
+pub(super) const ALARM: Fill = fill(0xFF_BE3C, 214);
+
 /// Further colours, each used only for the value that names it. The shades of yellow, orange and
 /// gold differ from the amber that marks faults.
 pub(super) static NAMED_COLOURS: [Swatch; 29] = [

@@ -9,7 +9,7 @@ use super::{
     ansi_fills::ansi_style,
     colour::{ColourDepth, MIN_CONTRAST, Rgb},
     glyphs::Glyphs,
-    palette::{Fill, GREY, Swatch, ValueColours},
+    palette::{ALARM, Fill, GREY, Swatch, ValueColours},
     roles::{ColourRole, Theme, ThemeKind},
 };
 
@@ -100,6 +100,19 @@ impl Styles<'_> {
             }
             _ => colour,
         }
+    }
+
+    /// Returns the style of a band that announces trouble: dark text on amber, on any background.
+    pub fn alarm(self) -> Style {
+        let style = match self.theme.depth {
+            _ if !self.has_fills() => Style::new().add_modifier(Modifier::REVERSED),
+            ColourDepth::True => ALARM.true_style(),
+            ColourDepth::Indexed => ALARM.indexed_style(),
+            ColourDepth::Sixteen | ColourDepth::None => {
+                Style::new().fg(Color::Black).bg(Color::LightYellow)
+            }
+        };
+        style.add_modifier(Modifier::BOLD)
     }
 
     /// Returns `label` on the fill of `value`, two columns wider than the label.

@@ -10,13 +10,13 @@ use ratatui::{
     layout::{Constraint, Layout, Margin, Rect, Size},
     style::{Modifier, Style},
     text::{Line, Span},
-    widgets::{Block, BorderType, Clear, Paragraph, Widget},
+    widgets::{Block, BorderType, Paragraph, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 
 use super::{
+    banner::Banner,
     canvas::first_fitting,
-    ink::without_fills,
     labels::Fields,
     letters::{BlockLetters, LetterSize},
 };
@@ -42,6 +42,8 @@ pub(super) struct Card {
     pub(super) note: Vec<String>,
     /// Rows above the footer, such as a waiting hint. Each has its forms, the longest first.
     pub(super) badges: Vec<Vec<Line<'static>>>,
+    /// Bands across the top of the card, the most important first.
+    pub(super) banners: Vec<Banner>,
     pub(super) is_crashed: bool,
     /// Why the replica answers no reads of this key although it may hold it.
     pub(super) standing: Option<Standing>,
@@ -180,9 +182,14 @@ impl Card {
         self
     }
 
-    /// Returns the rows for the value in a card of `height` rows.
-    pub(super) fn face_height(&self, height: u16) -> u16 {
-        height.saturating_sub(1 + self.badge_rows(height))
+    /// Returns the rows of a card of `height` rows that banners must leave to the value and the
+    /// version.
+    fn rows_below_banners(&self, height: u16) -> u16 {
+        match &self.face {
+            Face::Siblings(siblings) => cells(siblings.len().min(MAX_BANDS)),
+            _ if height > 2 => 2,
+            _ => 1,
+        }
     }
 
     fn badge_rows(&self, height: u16) -> u16 {
@@ -220,7 +227,8 @@ fn joined<'a>(texts: impl Iterator<Item = &'a String>, separator: &str) -> Strin
 }
 
 /// Draws each card in its area, all with letters of one size. That size also suits `words`, which
-/// the cards may show later.
+/// the cards may show later. A card that has no room for them below its banners and badges gets
+/// smaller letters, which changes no other card.
 pub(super) fn draw_cards(
     cards: &[Card],
     areas: &[Rect],
@@ -231,7 +239,7 @@ pub(super) fn draw_cards(
     let mut room = Size::new(u16::MAX, u16::MAX);
     for (card, area) in cards.iter().zip(areas) {
         room.width = room.width.min(area.width);
-        room.height = room.height.min(card.face_height(area.height));
+        room.height = room.height.min(area.height.saturating_sub(1));
         if let Face::Value(word) = &card.face {
             words.push(word.clone());
         }
@@ -306,7 +314,7 @@ pub(super) struct CardWidget<'a> {
 
 impl Widget for CardWidget<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
-        let area = area.intersection(buffer.area);
+        let area = self.render_banners(area.intersection(buffer.area), buffer);
         if area.is_empty() {
             return;
         }
@@ -348,6 +356,30 @@ impl CardWidget<'_> {
         }
     }
 
+    /// Draws the banners that have room. Returns the rest of the card.
+    fn render_banners(&self, mut area: Rect, buffer: &mut Buffer) -> Rect {
+        let kept = self.card.rows_below_banners(area.height);
+        for (index, banner) in self.card.banners.iter().enumerate() {
+            let free = area.height.saturating_sub(kept);
+            // Each later banner keeps a row.
+            let later = cells(self.card.banners.len() - index - 1).min(free.saturating_sub(1));
+            let height = banner.height(Size::new(area.width, free - later), self.styles);
+            banner.draw(Rect { height, ..area }, self.styles, buffer);
+            area.y += height;
+            area.height -= height;
+        }
+        area
+    }
+
+    /// Returns the size of the block letters for `word`, or `None` to draw it in bold text.
+    fn letters_for(&self, word: &str, room: Size) -> Option<LetterSize> {
+        let usual = self.letters?;
+        if usual.fits(word, room) {
+            return Some(usual);
+        }
+        LetterSize::largest(&[word.to_owned()], room)
+    }
+
     fn render_background(&self, area: Rect, buffer: &mut Buffer) {
         if self.is_filled() || area.height < 3 {
             buffer.set_style(area, self.fill());
@@ -366,7 +398,9 @@ impl CardWidget<'_> {
             _ => None,
         };
         let style = self.fill();
-        if let (Some(word), Some(size)) = (word, self.letters) {
+        if let Some(word) = word
+            && let Some(size) = self.letters_for(word, area.as_size())
+        {
             return BlockLetters { word, size, style }.render(area, buffer);
         }
 
@@ -427,14 +461,15 @@ impl CardWidget<'_> {
         }
     }
 
+    /// Draws the badges as further rows of the footer.
     fn render_badges(&self, area: Rect, buffer: &mut Buffer) {
-        let area = area.inner(Margin::new(1, 0));
-        for (row, forms) in area.rows().zip(&self.card.badges) {
-            Clear.render(row, buffer);
-            let forms = forms
-                .iter()
-                .map(|form| without_fills(form.clone(), self.styles));
-            if let Some(line) = first_fitting(forms, row.width) {
+        let is_filled = self.is_filled() && !self.card.is_crashed;
+        let footer = self.styles.footer(&self.card.colour).not_bold();
+        if is_filled {
+            buffer.set_style(area, footer);
+        }
+        for (row, forms) in area.inner(Margin::new(1, 0)).rows().zip(&self.card.badges) {
+            if let Some(line) = first_fitting(forms.iter().cloned(), row.width) {
                 line.centered().render(row, buffer);
             }
         }

@@ -2,12 +2,9 @@
 
 use laggard_explain::sentences::{is_second_person, short_duration};
 use laggard_lab::{AnswerCount, Snapshot, sentences::countdown_text};
-use laggard_run::check::{
-    Loss,
-    run_history::{Point, RunOperation},
-};
+use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::{
-    ClientView, NodeId, OperationId, OperationOutcome, SharedSort,
+    ClientView, NodeId, OperationId, OperationOutcome, SharedSort, SimTime,
     action::{Command, KeyOperation, RoutingPolicy},
     data::{CrdtUpdate, Value, Version},
 };
@@ -43,9 +40,9 @@ enum Detail {
     Full,
     /// Without the replicas that were asked.
     Brief,
-    /// Without the verb and without the replicas.
+    /// With a shorter value, and without the session token.
     Bare,
-    /// The client and the verdict. The value stands in for the verdict of a fresh read.
+    /// The client, the verb and the verdict. The value stands in for the verdict of a fresh read.
     Verdict,
     /// Only the verdict, in at most nine columns.
     Least,
@@ -203,10 +200,9 @@ fn is_left_behind(snapshot: &Snapshot, operation: &RunOperation) -> bool {
         .contacts
         .last()
         .zip(snapshot.replica_of_client(operation.client));
-    let is_lost = |loss: &Loss| Some(loss.write) == operation.write();
     places.is_some_and(|(then, now)| snapshot.has_wall(*then, now))
         && operation.answer.is_some()
-        && !snapshot.losses.iter().any(is_lost)
+        && !is_lost(snapshot, operation)
 }
 
 pub(super) fn operation_line(
@@ -215,14 +211,13 @@ pub(super) fn operation_line(
     styles: Styles<'_>,
 ) -> Option<ClientLine> {
     let node = *operation.contacts.last()?;
-    let mut words = OperationWords {
+    let words = OperationWords {
         view,
         operation,
         node,
         styles,
-        is_faded: false,
+        is_faded: is_outdated(view, operation, node),
     };
-    words.is_faded = words.is_outdated();
     Some(ClientLine {
         node,
         operation: Some(operation.op),
@@ -291,7 +286,7 @@ struct OperationWords<'a> {
     /// The replica that answers.
     node: NodeId,
     styles: Styles<'a>,
-    /// The result of [`Self::is_outdated`].
+    /// The result of [`is_outdated`].
     is_faded: bool,
 }
 
@@ -308,8 +303,7 @@ impl OperationWords<'_> {
         let outcome = self.outcome(detail);
         let chips = self.chips(detail);
         let is_terse = detail >= Detail::Verdict && !outcome.is_empty();
-        let has_only_name = chips.is_empty() && !is_terse;
-        if detail < Detail::Bare || has_only_name {
+        if detail != Detail::Least || (chips.is_empty() && !is_terse) {
             parts.push(
                 self.styles
                     .span(self.verb_for(&name), role(ColourRole::Text)),
@@ -454,13 +448,11 @@ impl OperationWords<'_> {
                 OutcomeWord::new("OK", ColourRole::Text),
                 OutcomeWord::new(format!("{replicas} of {wanted}"), ColourRole::Dim),
             ],
-            Some(OperationOutcome::TimedOut { .. }) => vec![trouble("TIMEOUT")],
-            Some(outcome) if outcome.is_refusal() => vec![trouble("REFUSED")],
-            Some(_) => vec![trouble("NO ANSWER")],
+            Some(failure) => vec![trouble(failure_word(failure))],
         };
         let is_twice =
             snapshot.run.ledger().is_counted_twice(operation.op) && !snapshot.has_question();
-        for (applies, verdict) in [(self.is_lost(), "LOST"), (is_twice, "TWICE")] {
+        for (applies, verdict) in [(is_lost(snapshot, operation), "LOST"), (is_twice, "TWICE")] {
             if applies && detail >= Detail::Verdict {
                 words = vec![trouble(verdict)];
             } else if applies {
@@ -524,14 +516,6 @@ impl OperationWords<'_> {
         Some(format!("· attempt {}, {key}", attempts.count))
     }
 
-    fn is_lost(&self) -> bool {
-        let snapshot = &self.view.snapshot;
-        let write = self.operation.write();
-        write.is_some()
-            && !snapshot.has_question()
-            && snapshot.losses.iter().any(|loss| Some(loss.write) == write)
-    }
-
     /// Points out a read that asked one replica although the level in the header requires more.
     fn lower_level(&self) -> Option<String> {
         let snapshot = &self.view.snapshot;
@@ -585,64 +569,74 @@ impl OperationWords<'_> {
         let write = snapshot.token_version(self.operation.client, self.view.key())?;
         Some(format!("· token {}", short_version(snapshot, write)))
     }
+}
 
-    /// Returns true for a read that is the latest operation and was answered at this instant. Its
-    /// answer is not outdated even if the card differs, because the replica may have asked another.
-    fn has_just_read(&self) -> bool {
-        let snapshot = &self.view.snapshot;
-        let latest = snapshot.operations.operations.iter().next_back();
-        let answered_at = self.operation.returned.map(Point::time);
-        matches!(self.operation.answer, Some(OperationOutcome::Found(_)))
-            && latest.is_some_and(|latest| latest.op == self.operation.op)
-            && answered_at == Some(snapshot.view.position.time)
+/// Returns the word for an outcome that is not a success.
+pub(super) fn failure_word(outcome: &OperationOutcome) -> &'static str {
+    match outcome {
+        OperationOutcome::TimedOut { .. } => "TIMEOUT",
+        _ if outcome.is_refusal() => "REFUSED",
+        _ => "NO ANSWER",
     }
+}
 
-    /// Returns true if the replica has changed since it answered.
-    fn is_outdated(&self) -> bool {
-        let snapshot = &self.view.snapshot;
-        if is_old_failure(snapshot, self.operation) && !self.is_lost() {
-            return true;
-        }
-        // Above a hidden card, an earlier read must not look like the answer to the question.
-        if snapshot.hidden_replica() == Some(self.node) {
-            return self.operation.act.is_read() && self.has_succeeded();
-        }
-        if self.is_lost() || self.has_just_read() {
-            return false;
-        }
-        if let (Some(_), Some(OperationOutcome::Found(found))) =
-            (self.operation.cached, &self.operation.answer)
-        {
-            let entry = snapshot.cache_entry(self.view.key());
-            return entry.is_none_or(|entry| entry.value != *found);
-        }
-        let held = self.view.held(self.node);
-        let conflicts = snapshot.view.settings.conflict_resolution(self.view.key());
+/// Returns true if an operation's write is lost, unless a question hides that.
+fn is_lost(snapshot: &Snapshot, operation: &RunOperation) -> bool {
+    let write = operation.write();
+    write.is_some()
+        && !snapshot.has_question()
+        && snapshot.losses.iter().any(|loss| Some(loss.write) == write)
+}
 
-        match (&self.operation.answer, &self.operation.accepted) {
-            (Some(OperationOutcome::Found(found)), _) => held.versions().iter().any(|version| {
-                !found.reflects(version, conflicts) && self.arrived_since_request(version)
-            }),
-            (Some(_), Some(accepted)) => {
-                held.as_crdt().is_none()
-                    && !held.contains(&accepted.version)
-                    && held.reflects(&accepted.version, conflicts)
-            }
-            _ => false,
-        }
+/// Returns true for a read that is the latest operation and was answered at this instant. Its
+/// answer is not outdated even if the card differs, because the replica may have asked another.
+fn has_just_read(snapshot: &Snapshot, operation: &RunOperation) -> bool {
+    let latest = snapshot.operations.operations.iter().next_back();
+    matches!(operation.answer, Some(OperationOutcome::Found(_)))
+        && latest.is_some_and(|latest| latest.op == operation.op)
+        && operation.returned.map(Point::time) == Some(snapshot.view.position.time)
+}
+
+/// Returns true if the replica `node` has changed since it answered an operation.
+pub(super) fn is_outdated(view: &KeyView, operation: &RunOperation, node: NodeId) -> bool {
+    let snapshot = &view.snapshot;
+    let is_lost = is_lost(snapshot, operation);
+    if is_old_failure(snapshot, operation) && !is_lost {
+        return true;
     }
-
-    /// Returns true unless the replica already had `version` when the operation was invoked.
-    fn arrived_since_request(&self, version: &Version) -> bool {
-        let record = self
-            .view
-            .snapshot
-            .run
-            .ledger()
-            .record(version.key, version.id);
-        let since = record.and_then(|record| record.reflected(self.node));
-        since.is_none_or(|since| since >= self.operation.invoked.time())
+    // Above a hidden card, an earlier read must not look like the answer to the question.
+    if snapshot.hidden_replica() == Some(node) {
+        return matches!(operation.answer, Some(OperationOutcome::Found(_)));
     }
+    if is_lost || has_just_read(snapshot, operation) {
+        return false;
+    }
+    if let (Some(_), Some(OperationOutcome::Found(found))) = (operation.cached, &operation.answer) {
+        let entry = snapshot.cache_entry(view.key());
+        return entry.is_none_or(|entry| entry.value != *found);
+    }
+    let held = view.held(node);
+    let conflicts = snapshot.view.settings.conflict_resolution(view.key());
+
+    match (&operation.answer, &operation.accepted) {
+        (Some(OperationOutcome::Found(found)), _) => held.versions().iter().any(|version| {
+            !found.reflects(version, conflicts)
+                && has_arrived_since(snapshot, version, node, operation.invoked.time())
+        }),
+        (Some(_), Some(accepted)) => {
+            held.as_crdt().is_none()
+                && !held.contains(&accepted.version)
+                && held.reflects(&accepted.version, conflicts)
+        }
+        _ => false,
+    }
+}
+
+/// Returns true unless the replica `node` already had `version` before `time`.
+fn has_arrived_since(snapshot: &Snapshot, version: &Version, node: NodeId, time: SimTime) -> bool {
+    let record = snapshot.run.ledger().record(version.key, version.id);
+    let since = record.and_then(|record| record.reflected(node));
+    since.is_none_or(|since| since >= time)
 }
 
 /// A client's line, and the column that its stem (the vertical line down to the card) points at.

@@ -6,7 +6,6 @@ use laggard_sim::{
     KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
     action::Membership,
     data::{ConflictResolution, CrdtState, CrdtUpdate, KeyState, Value, Version},
-    protocol::ReplicaRole,
 };
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
@@ -286,7 +285,7 @@ impl KeyView {
             .iter()
             .any(|version| unconfirmed.contains(&version.id));
         let unconfirmed_note = vec!["unacknowledged".to_owned(), "no OK".to_owned()];
-        if self.has_rival_primaries() && !is_unconfirmed {
+        if !snapshot.rival_primaries().is_empty() && !is_unconfirmed {
             return term_note.unwrap_or_default();
         }
         match snapshot.freshness(node) {
@@ -316,15 +315,6 @@ impl KeyView {
         }
     }
 
-    /// Returns true if two members of one replica set both believe that they are its primary.
-    fn has_rival_primaries(&self) -> bool {
-        let view = &self.snapshot.view;
-        let leaders = view.replicas.iter().filter(|replica| {
-            replica.member.is_some() && replica.role.is_some_and(ReplicaRole::is_leader)
-        });
-        self.has_one_log() && leaders.count() > 1
-    }
-
     fn has_one_log(&self) -> bool {
         let regions = self.snapshot.view.settings.regions();
         regions.is_none_or(|regions| regions.names.len() == 1)
@@ -349,7 +339,7 @@ impl KeyView {
         (was_held && holds_winner && record.version.id != winner).then_some(&record.version.value)
     }
 
-    /// Returns the badges of a card: hints, held-back writes, a false suspicion and a skewed clock.
+    /// Returns the badges of a card: hints, held-back writes and a false suspicion.
     /// Each has several forms, the longest first.
     fn badges(&self, node: NodeId, styles: Styles<'_>) -> Vec<Vec<Line<'static>>> {
         let snapshot = &self.snapshot;
@@ -386,25 +376,6 @@ impl KeyView {
                 "down?".to_owned(),
             ];
             badges.push(forms.map(|form| Line::from(text(form))).into());
-        }
-
-        if replica.skew != 0 {
-            let amount = short_duration(SimDuration(replica.skew.unsigned_abs()));
-            let (word, sign) = if replica.skew > 0 {
-                ("ahead", '+')
-            } else {
-                ("behind", '-')
-            };
-            let forms = [
-                format!("clock {amount} {word}"),
-                format!("clock {sign}{amount}"),
-                format!("{sign}{amount}"),
-            ];
-            badges.push(
-                forms
-                    .map(|form| Line::from(styles.span(form, ColourRole::Trouble)))
-                    .into(),
-            );
         }
         badges
     }

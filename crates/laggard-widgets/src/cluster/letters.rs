@@ -4,6 +4,7 @@
 //! stroke goes on in the next cell. So a vertical stroke always fills whole cells, which are drawn
 //! as background, and half blocks are only used for horizontal strokes.
 
+use laggard_term::paint::cells;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -15,7 +16,7 @@ use ratatui::{
 const CAPITAL_HEIGHT: usize = 8;
 /// The height of a letter including its descender, in pixels.
 const FULL_HEIGHT: usize = 10;
-/// The free columns on each side of a word.
+/// The free columns on each side of a word. The narrowest letters make do with one.
 const MARGIN: usize = 2;
 
 /// The letters that can be widened by repeating their middle column.
@@ -70,7 +71,7 @@ const LETTERS: &[(char, &str)] = &[
     ('Q', "###. #.#. #.#. #.#. #.#. #.#. #.#. ####"),
     ('R', "###. #.#. #.#. ###. #..# #..# #..# #..#"),
     ('S', "### #.. #.. #.. .## ..# ..# ###"),
-    ('T', "##### ..#.. ..#.. ..#.. ..#.. ..#.. ..#.. ..#.."),
+    ('T', "### .#. .#. .#. .#. .#. .#. .#."),
     ('U', "#.# #.# #.# #.# #.# #.# #.# ###"),
     ('V', "#...# #...# #...# #...# .#.#. .#.#. ..#.. ..#.."),
     ('W', "#...# #...# #...# #...# #.#.# #.#.# ##.## #...#"),
@@ -118,7 +119,12 @@ impl LetterSize {
         None
     }
 
-    fn fits(self, word: &str, room: Size) -> bool {
+    /// Returns the rows of a capital letter.
+    pub(super) fn capital_rows(self) -> u16 {
+        cells(CAPITAL_HEIGHT * self.scale / 2)
+    }
+
+    pub(super) fn fits(self, word: &str, room: Size) -> bool {
         let room_width = usize::from(room.width);
         if word.is_empty() || word.len() > room_width {
             return false;
@@ -129,10 +135,15 @@ impl LetterSize {
         } else {
             CAPITAL_HEIGHT
         };
+        let margin = if self.scale * self.stretch == 1 {
+            1
+        } else {
+            MARGIN
+        };
         height * self.scale / 2 < usize::from(room.height)
             && self
                 .columns(word)
-                .is_some_and(|columns| columns.len() + 2 * MARGIN <= room_width)
+                .is_some_and(|columns| columns.len() + 2 * margin <= room_width)
     }
 
     /// Returns the pixel columns of a word as bit masks, in which the lowest bit is the top pixel.
@@ -178,7 +189,7 @@ impl Widget for BlockLetters<'_> {
             return;
         };
         let scale = self.size.scale;
-        let spare_rows = usize::from(area.height).saturating_sub(CAPITAL_HEIGHT * scale / 2);
+        let spare_rows = usize::from(area.height.saturating_sub(self.size.capital_rows()));
         let top = 2 * (spare_rows / 2).max(1);
         let is_set = |bits: u16, pixel: usize| {
             let y = pixel.checked_sub(top).map(|below_top| below_top / scale);

@@ -2,8 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use laggard_explain::sentences::short_duration;
 use laggard_lab::Snapshot;
-use laggard_sim::{KeyId, NodeId, SharedSort, net::PartitionShape, protocol::ReplicaRole};
+use laggard_sim::{
+    KeyId, NodeId, SharedSort, SimDuration, net::PartitionShape, protocol::ReplicaRole,
+};
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -11,6 +14,7 @@ use laggard_term::{
 use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 
 use super::{
+    banner::{Banner, Tone},
     canvas::first_fitting,
     card::{Card, CardName, draw_cards},
     chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded},
@@ -20,6 +24,7 @@ use super::{
     logs::ReplicaLogs,
     other_keys::draw_bands,
     placement::Placement,
+    verdict::{Verdict, VerdictPlace, verdicts},
 };
 use crate::{
     members::{membership_words, present_replicas, waits_for_copy},
@@ -61,6 +66,8 @@ pub(super) struct Scene<'a> {
     pub(super) clients: Vec<ClientLine>,
     pub(super) chips: Vec<Chip>,
     pub(super) fork: Option<Fork<'a>>,
+    /// The anomalies that get a banner, the newest first.
+    pub(super) verdicts: Vec<Verdict>,
 }
 
 impl<'a> Scene<'a> {
@@ -87,6 +94,7 @@ impl<'a> Scene<'a> {
             clients: Vec::new(),
             chips: Vec::new(),
             fork: None,
+            verdicts: Vec::new(),
         };
         if !scene.has_cache() {
             scene.clients = client_lines(&scene.views, styles);
@@ -94,6 +102,7 @@ impl<'a> Scene<'a> {
         scene.chips = chips(snapshot, options.note.as_ref());
         keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
         scene.fork = Fork::of(&scene.focus().snapshot, styles);
+        scene.verdicts = verdicts(&scene.views);
         scene
     }
 
@@ -194,6 +203,38 @@ impl<'a> Scene<'a> {
         availability.forms().into_iter().map(line).collect()
     }
 
+    /// Returns the banner that says what clients can do on the side of `node`. If that is uncertain,
+    /// it only counts the side's replicas.
+    pub(super) fn side_banner(&self, node: NodeId) -> Banner {
+        let side = self.side_of(node);
+        let Some(availability) = self.focus().snapshot.side_availability(side) else {
+            let count = format!("{} of {}", side.len(), self.replicas.len());
+            return Banner::new(Tone::Quiet, [format!("{count} replicas"), count]);
+        };
+        let is_available = availability.can_write && availability.can_read;
+        let tone = if is_available {
+            Tone::Quiet
+        } else {
+            Tone::Alarm
+        };
+        Banner::new(tone, availability.forms())
+    }
+
+    /// Returns the banner of the newest verdict at a place.
+    pub(super) fn verdict_at(&self, place: VerdictPlace, key: KeyId) -> Option<Banner> {
+        let mut verdicts = self.verdicts.iter();
+        let verdict = verdicts.find(|verdict| verdict.place == place && verdict.key == key)?;
+        Some(verdict.banner.clone())
+    }
+
+    /// Returns the card of a replica, with its verdict.
+    fn card(&self, view: &KeyView, node: NodeId) -> Card {
+        let mut card = view.card(node, self.styles);
+        card.banners
+            .extend(self.verdict_at(VerdictPlace::Replica(node), view.key()));
+        card
+    }
+
     pub(super) fn has_zones(&self) -> bool {
         let zones = &self.snapshot.view.zones;
         zones.iter().any(|zone| *zone != zones[0])
@@ -280,7 +321,7 @@ impl<'a> Scene<'a> {
             let mut cards = Vec::new();
             let mut areas = Vec::new();
             for Placement { node, area } in placements {
-                let card = view.card(*node, self.styles);
+                let card = self.card(view, *node);
                 cards.push(card.naming_key(self.snapshot.key_name(view.key())));
                 let y = area.y + index * pitch;
                 let is_last = index + 1 == count;
@@ -300,7 +341,7 @@ impl<'a> Scene<'a> {
         let placements = draw_bands(self.snapshot, &self.views, self.styles, placements, buffer);
         let cards: Vec<Card> = placements
             .iter()
-            .map(|placement| view.card(placement.node, self.styles))
+            .map(|placement| self.card(view, placement.node))
             .collect();
         let areas: Vec<Rect> = placements.iter().map(|placement| placement.area).collect();
         draw_cards(&cards, &areas, view.labels.words(), self.styles, buffer);
@@ -316,6 +357,7 @@ impl<'a> Scene<'a> {
     ) {
         let Placement { node, area } = placement;
         let mut forms = self.fault(node);
+        forms.extend(self.skew(node));
         forms.extend(self.membership(node));
         forms.extend(remarks);
         forms.extend(self.role(node));
@@ -365,6 +407,20 @@ impl<'a> Scene<'a> {
         let outage = OutageLabel::of_replica(replica).filter(|_| !is_starting);
         let line = |outage: OutageLabel| self.styles.span(outage.large, ColourRole::Trouble).into();
         outage.map(line).into_iter().collect()
+    }
+
+    /// Returns the forms of the error of a replica's clock, the longest first.
+    pub(super) fn skew(&self, node: NodeId) -> Vec<Line<'static>> {
+        let skew = self.snapshot.replica(node).skew;
+        let sign = match skew.signum() {
+            0 => return Vec::new(),
+            1 => '+',
+            _ => '-',
+        };
+        let amount = short_duration(SimDuration(skew.unsigned_abs()));
+        let forms = [format!("clock {sign}{amount}"), format!("{sign}{amount}")];
+        let line = |form| Line::from(self.styles.span(form, ColourRole::Trouble));
+        forms.map(line).into()
     }
 
     /// Returns the forms of the words for a replica that joins, leaves or gives up the shown key.

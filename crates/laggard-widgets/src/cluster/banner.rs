@@ -1,0 +1,146 @@
+//! A band of one colour with a few words, which can be recognised from the last row of a room.
+//!
+//! Without colours, a band is hatched, because reverse video already marks the newest value.
+
+use laggard_term::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
+use ratatui::{
+    buffer::Buffer,
+    layout::{Rect, Size},
+    style::{Modifier, Style},
+    text::{Line, Span},
+    widgets::Widget,
+};
+use unicode_width::UnicodeWidthStr;
+
+use super::letters::{BlockLetters, LetterSize};
+
+/// The rows of an alarm that has no room for block letters.
+const ALARM_HEIGHT: u16 = 3;
+/// The rows above and below block letters.
+const LETTER_MARGINS: u16 = 2;
+
+/// What a banner is about, which decides its colour.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Tone {
+    /// Something went wrong.
+    Alarm,
+    /// A role or the quorum of a write.
+    Strong,
+    /// The quorum of a read.
+    Accent,
+    /// All is well.
+    Quiet,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Banner {
+    pub(super) tone: Tone,
+    /// The forms of the text, the longest first.
+    pub(super) forms: Vec<String>,
+    /// The forms of the words above the text, which say what it applies to.
+    pub(super) subject: Vec<String>,
+}
+
+impl Banner {
+    pub(super) fn new(tone: Tone, forms: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        Self {
+            tone,
+            forms: forms.into_iter().map(Into::into).collect(),
+            subject: Vec::new(),
+        }
+    }
+
+    /// Returns the rows that the banner takes if `room` is free. Only an alarm takes more than one.
+    pub(super) fn height(&self, room: Size, styles: Styles<'_>) -> u16 {
+        match self.letters(room, styles) {
+            Some(size) => size.capital_rows() + LETTER_MARGINS,
+            None if self.tone == Tone::Alarm => room.height.min(ALARM_HEIGHT),
+            None => room.height.min(1),
+        }
+    }
+
+    /// Fills `area`, and writes the longest form that fits in its middle.
+    pub(super) fn draw(&self, area: Rect, styles: Styles<'_>, buffer: &mut Buffer) {
+        let area = area.intersection(buffer.area);
+        if area.is_empty() {
+            return;
+        }
+        let style = self.style(styles);
+        let letters = self.letters(area.as_size(), styles);
+        let is_hatched = !styles.has_fills() && letters.is_none();
+        for position in area.positions() {
+            let cell = &mut buffer[position];
+            cell.reset();
+            match (is_hatched, self.tone) {
+                (false, _) => cell.set_style(style),
+                (true, Tone::Alarm) => cell.set_char('▒'),
+                (true, Tone::Quiet) => cell.set_char('─'),
+                (true, Tone::Strong | Tone::Accent) => cell.set_char('═'),
+            };
+        }
+
+        let row = |offset| Rect::new(area.x, area.y + offset, area.width, 1);
+        if area.height == 1 {
+            let forms = self.forms_with_subject();
+            return draw_centred(&forms, row(0), style, buffer);
+        }
+        draw_centred(&self.subject, row(0), style, buffer);
+        match letters {
+            Some(size) => {
+                let word = &self.forms[0];
+                BlockLetters { word, size, style }.render(area, buffer);
+            }
+            None => draw_centred(&self.forms, row(area.height / 2), style, buffer),
+        }
+    }
+
+    /// Returns the forms for a banner of one row.
+    fn forms_with_subject(&self) -> Vec<String> {
+        let mut forms = Vec::new();
+        for subject in &self.subject {
+            forms.extend(self.forms.iter().map(|form| format!("{subject} {form}")));
+        }
+        forms.extend(self.forms.iter().cloned());
+        forms
+    }
+
+    /// Returns the size of the block letters of an alarm, if they fit into `room`.
+    fn letters(&self, room: Size, styles: Styles<'_>) -> Option<LetterSize> {
+        if self.tone != Tone::Alarm || styles.glyphs.is_ascii() {
+            return None;
+        }
+        // The letters keep the row above them free themselves.
+        let room = Size::new(room.width, room.height.saturating_sub(LETTER_MARGINS - 1));
+        LetterSize::largest(self.forms.get(..1)?, room)
+    }
+
+    fn style(&self, styles: Styles<'_>) -> Style {
+        match self.tone {
+            Tone::Alarm => styles.alarm(),
+            Tone::Strong => styles.style(ColourRole::Selected),
+            Tone::Accent => styles.style(ColourRole::Accent).reversed(),
+            Tone::Quiet if styles.has_fills() => styles.fill("").add_modifier(Modifier::BOLD),
+            Tone::Quiet => styles.style(ColourRole::Text),
+        }
+    }
+}
+
+/// Draws the first of `forms` that fits in the middle of a row, between blanks if there is room.
+fn draw_centred(forms: &[String], row: Rect, style: Style, buffer: &mut Buffer) {
+    let fitting = |margin| {
+        forms
+            .iter()
+            .find(|form| cells(form.width()) + margin <= row.width)
+    };
+    let text = match (fitting(2), fitting(0)) {
+        (Some(form), _) => format!(" {form} "),
+        (None, Some(form)) => form.clone(),
+        (None, None) => return,
+    };
+    Line::from(Span::styled(text, style))
+        .centered()
+        .render(row, buffer);
+}
