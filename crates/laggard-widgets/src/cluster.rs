@@ -1,8 +1,8 @@
 //! The picture of the cluster: clients above, a card for each replica, and messages below.
 //!
 //! A `scene` collects what there is to show. The first arrangement that fits then draws it: a
-//! `stack` on a narrow screen, a `mesh`, one `row` of cards, or a `grid` with a `legend`.
-//! A `cache` stands above them. The mesh and the row also draw the `network`.
+//! `stack` on a narrow screen, one `row` of cards, or a `grid` with a `legend`.
+//! A `cache` stands above them. The row also draws the `network`.
 //!
 //! These modules use the following terms:
 //!
@@ -12,8 +12,8 @@
 //! - A *wall* is the line that a partition draws between its sides.
 //! - The *forms* of a text are its versions from long to short. The first that fits is drawn.
 
-mod band;
 mod banner;
+mod below_cards;
 mod cache;
 mod canvas;
 mod card;
@@ -31,12 +31,12 @@ mod legend;
 mod letters;
 pub mod logs;
 mod marks;
-mod mesh;
 mod network;
 mod other_keys;
 mod placement;
 mod quorum;
 pub mod real_pair;
+mod remarks;
 mod ring;
 mod row;
 mod scene;
@@ -45,22 +45,23 @@ mod stack;
 mod strip;
 mod transfer;
 mod verdict;
+mod zones;
 
-use cache::CacheAndStore;
-use chips::MessageNote;
-pub(crate) use clients::waiting_time;
-use grid::draw_grid;
 use laggard_lab::Snapshot;
 use laggard_sim::{KeyId, MessageId, NodeId};
 use laggard_term::theme::Styles;
-use mesh::Mesh;
-pub use network::NetworkLayout;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
     widgets::{StatefulWidget, Widget},
 };
 
+use crate::spacing::split_top;
+use cache::CacheAndStore;
+use chips::MessageNote;
+pub(crate) use clients::waiting_time;
+use grid::draw_grid;
+pub use network::{Layer, NetworkLayout};
 use placement::Placement;
 use row::CardRow;
 use scene::{Scene, SceneOptions};
@@ -173,7 +174,7 @@ impl<'a> ClusterPicture<'a> {
             && area.height >= MIN_HEIGHT_WITH_PROGRESS
         {
             let progress;
-            [area, progress] = band::split_top(area, area.height - 1);
+            [area, progress] = split_top(area, area.height - 1);
             transfer.render(progress, buffer);
         }
         let places = if scene.has_cache() {
@@ -214,15 +215,13 @@ fn draw_scene(
     let owners: Vec<NodeId> = all.iter().copied().filter(is_owner).collect();
     let has_few_owners = all.len() > MAX_OWNER_CARDS && owners.len() <= MAX_OWNER_CARDS;
     let nodes = if has_few_owners { &owners } else { all };
-    let [above_reserve, _] = band::split_top(area, scene.height_for_cards(area));
+    let [above_reserve, _] = split_top(area, scene.height_for_cards(area));
     if nodes.len() > MAX_OWNER_CARDS {
         draw_grid(scene, area, buffer)
     } else if buffer.area.width < MIN_ROW_SCREEN_WIDTH
         && let Some(stack) = CardStack::new(scene, nodes, above_reserve)
     {
         stack.draw(buffer)
-    } else if let Some(mesh) = Mesh::new(scene, above_reserve) {
-        mesh.draw(buffer, layout)
     } else if let Some(row) = CardRow::new(scene, nodes, area) {
         row.draw(buffer, layout)
     } else {

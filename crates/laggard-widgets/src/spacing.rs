@@ -1,5 +1,14 @@
 //! Optional rows in a layout.
 
+use ratatui::layout::Rect;
+
+/// Divides an area into its first `rows` and the rest.
+pub(crate) fn split_top(area: Rect, rows: u16) -> [Rect; 2] {
+    let height = rows.min(area.height);
+    let rest = Rect::new(area.x, area.y + height, area.width, area.height - height);
+    [Rect { height, ..area }, rest]
+}
+
 /// Returns the height of an optional row: 1 if `is_shown`, and otherwise 0.
 pub fn row_if(is_shown: bool) -> u16 {
     u16::from(is_shown)

@@ -74,7 +74,7 @@ impl Ui {
             // A wall is higher than the cards.
             return Ok(self.click_gap(self.frame.level_with_cards(at), snapshot));
         }
-        match network.link_at(at) {
+        match network.link_at(at, self.selection.replica) {
             Some((other, end)) if end == self.selection.replica => self.pick_link(end, other),
             Some((one, other)) => self.pick_link(one, other),
             None => Ok(self.click_gap(at, snapshot)),

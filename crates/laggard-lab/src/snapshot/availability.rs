@@ -182,8 +182,12 @@ impl Snapshot {
         if required.count > 1 {
             let is_gossiped = !is_read && settings.propagation == WritePropagation::Gossip;
             // A read that asks only as many replicas as it needs may choose one that cannot answer.
+            let mut candidates = owners.to_vec();
+            if let CountedReplicas::Zone(zone) = required.counted {
+                candidates.retain(|owner| self.zone_of(*owner) == Some(zone));
+            }
             let may_ask_in_vain =
-                asks_few && self.trusts_doubtful_replica(node, owners, round_trips);
+                asks_few && self.trusts_doubtful_replica(node, &candidates, round_trips);
             if is_gossiped || may_ask_in_vain {
                 return None;
             }

@@ -33,7 +33,6 @@ use ratatui::{
 
 use super::{
     MAX_OWNER_CARDS,
-    band::split_top,
     canvas::first_fitting,
     card::{Card, CardName, CardVersion, Face, draw_cards},
     clients::operation_line,
@@ -43,7 +42,7 @@ use super::{
     row::CARD_HEIGHT,
     scene::Scene,
 };
-use crate::spacing::{RowBudget, row_if};
+use crate::spacing::{RowBudget, row_if, split_top};
 use rails::Rails;
 use step_label::StepLabel;
 

@@ -69,8 +69,6 @@ pub(super) struct ClientLine {
     pub(super) forms: [Line<'static>; Detail::ALL.len()],
     /// True if a load balancer chose the replica.
     pub(super) is_balanced: bool,
-    /// True if the answer is outdated, because the replica has changed since.
-    pub(super) is_faded: bool,
 }
 
 impl ClientLine {
@@ -173,7 +171,6 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
                 operation: None,
                 forms: Detail::ALL.map(|_| styles.span(&name, ColourRole::Dim).into()),
                 is_balanced: false,
-                is_faded: false,
             });
         }
     }
@@ -222,7 +219,6 @@ pub(super) fn operation_line(
         node,
         operation: Some(operation.op),
         forms: Detail::ALL.map(|detail| words.line(detail)),
-        is_faded: words.is_faded,
         is_balanced: went_through_balancer(&view.snapshot, operation),
     })
 }

@@ -51,12 +51,14 @@ impl<'a> CounterSums<'a> {
         })
     }
 
-    /// Returns the rows that the sums take if `room` is free, or `None` if they do not fit. The
-    /// initial value gets a row only if one is left.
-    pub(super) fn height(&self, room: u16) -> Option<u16> {
-        let needed = cells(self.updates.len());
-        let wanted = needed + row_if(self.initial().is_some());
-        (needed <= room).then_some(wanted.min(room))
+    /// Returns the rows of the sums without the initial value.
+    pub(super) fn least_height(&self) -> u16 {
+        cells(self.updates.len())
+    }
+
+    /// Returns the rows of the sums with the initial value.
+    pub(super) fn height(&self) -> u16 {
+        self.least_height() + row_if(self.initial().is_some())
     }
 
     /// Returns the value to which the sums are added, unless it is zero or there are no sums.

@@ -1,5 +1,6 @@
-//! The links that are cut although no wall stands between their ends.
+//! Names the single links that are cut.
 
+use laggard_lab::LinkCut;
 use laggard_sim::NodeId;
 use laggard_support::text::pluralize;
 use laggard_term::theme::ColourRole;
@@ -18,8 +19,7 @@ pub(super) fn summary(scene: &Scene<'_>) -> Vec<Line<'static>> {
     let count = format!("{} cut", pluralize(links.len() as u64, "link"));
     let names: Vec<String> = links.iter().map(|ends| cut_text(scene, *ends)).collect();
     let mut forms = vec![format!("{count}: {}", names.join(", "))];
-    let is_one_way =
-        |[one, other]: &[NodeId; 2]| snapshot.blocks(*one, *other) != snapshot.blocks(*other, *one);
+    let is_one_way = |[one, other]: &[NodeId; 2]| snapshot.link_cut(*one, *other) != LinkCut::Both;
     if links.iter().all(is_one_way) {
         forms.push(format!("{count} one way"));
     }
@@ -32,9 +32,9 @@ pub(super) fn summary(scene: &Scene<'_>) -> Vec<Line<'static>> {
 fn cut_text(scene: &Scene<'_>, [one, other]: [NodeId; 2]) -> String {
     let snapshot = scene.snapshot;
     let [first, second] = [one, other].map(|node| snapshot.replica_name(node));
-    match (snapshot.blocks(one, other), snapshot.blocks(other, one)) {
-        (true, false) => format!("{second} → {first} one way"),
-        (false, true) => format!("{first} → {second} one way"),
-        _ => format!("{first} × {second}"),
+    match snapshot.link_cut(one, other) {
+        LinkCut::Outgoing => format!("{second} → {first} one way"),
+        LinkCut::Incoming => format!("{first} → {second} one way"),
+        LinkCut::Both | LinkCut::Whole => format!("{first} × {second}"),
     }
 }

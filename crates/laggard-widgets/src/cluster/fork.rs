@@ -2,11 +2,11 @@
 //! fate of each.
 //!
 //! ```text
-//!             ╭─►  green v2   stamped 2.1 s   [oslo 0, lima 1, tokyo 0]   LOST
+//!             ╭─►  green v2   stamped 2.1 s   Ann, at lima   LOST
 //!             │
 //!  blue v1  ──┤    neither saw the other; the later stamp wins
 //!             │
-//!             ╰─►  red v3     stamped 2.6 s   [oslo 0, lima 0, tokyo 1]   kept
+//!             ╰─►  red v3     stamped 2.6 s   Ben, at oslo   kept
 //! ```
 
 mod within;
@@ -129,10 +129,7 @@ impl<'a> Fork<'a> {
             writes: records.map(|record| Chip::of(&record.version, &labels)),
             is_sequence: conflict.is_sequence(),
             columns: columns(&conflict, snapshot),
-            fates: records.map(|record| {
-                let (word, role) = fate(record, &conflict, snapshot);
-                styles.span(word, role)
-            }),
+            fates: records.map(|record| fate(record, &conflict, snapshot, styles)),
             sentences: conflict.sentences(),
         })
     }
@@ -295,25 +292,25 @@ fn padded(text: &str, width: usize) -> String {
     format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
 }
 
-/// Returns the word for what has become of one of the two writes, and its colour.
+/// Returns the word for what has become of one of the two writes.
 fn fate(
     record: &WriteRecord,
     conflict: &Conflict<'_>,
     snapshot: &Snapshot,
-) -> (&'static str, ColourRole) {
+    styles: Styles<'_>,
+) -> Span<'static> {
     let write = record.version.id;
     let has_won = write == conflict.winner.version.id;
     if conflict.rule.keeps_revisions() {
-        let word = if has_won { "shown" } else { "hidden" };
-        (word, ColourRole::Text)
+        styles.span(if has_won { " shown" } else { " hidden" }, ColourRole::Text)
     } else if has_won || conflict.rule.keeps_siblings() {
-        ("kept", ColourRole::Text)
+        styles.span(" kept", ColourRole::Text)
     } else if snapshot.losses.iter().any(|loss| loss.write == write) {
-        ("LOST", ColourRole::Trouble)
+        Span::styled(" LOST ", styles.alarm())
     } else {
         // This write does not count as lost, because some replica still holds it or it was never
         // acknowledged.
-        ("loses", ColourRole::Trouble)
+        styles.span(" loses", ColourRole::Trouble)
     }
 }
 
@@ -326,9 +323,6 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
         role: ColourRole::Dim,
     };
     let writers = secondary(records.map(|record| writer(record, snapshot)));
-    let vectors = vectors(records, snapshot)
-        .filter(|_| knows_vectors(snapshot))
-        .map(secondary);
 
     let mut columns = Vec::new();
     if conflict.rule.uses_timestamps() {
@@ -337,15 +331,7 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
             cells: conflict.stamps(),
             role: ColourRole::Title,
         });
-        // If the later write loses, the column of writers comes first, because it matters whose
-        // clock gave that write its timestamp.
-        if conflict.loser.version.id > conflict.winner.version.id {
-            columns.push(writers);
-            columns.extend(vectors);
-        } else {
-            columns.extend(vectors);
-            columns.push(writers);
-        }
+        columns.push(writers);
     } else if conflict.rule.keeps_revisions() {
         columns.push(Column {
             label: "revision ",
@@ -354,7 +340,8 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
         });
         columns.push(writers);
     } else {
-        columns.extend(vectors);
+        let vectors = vectors(records, snapshot).filter(|_| knows_vectors(snapshot));
+        columns.extend(vectors.map(secondary));
         columns.push(writers);
     }
     columns

@@ -6,8 +6,8 @@
 //!    ╰─────────────────────── v2 ►  ┃ ──────────╯
 //! ```
 //!
-//! [`links`] lists what there is to draw. An arrangement gives each link a [`route`]: an arc below
-//! a row of cards ([`arcs`]), or a straight line in a mesh. A link with its route is a *wire*.
+//! [`links`] lists what there is to draw. [`arcs`] gives each link a [`route`] below the
+//! row of cards. A link with its route is a *wire*.
 //! Labels and [`traffic`] then take free places on a [`surface`], so that nothing covers anything.
 
 pub(super) mod arcs;
@@ -23,10 +23,9 @@ use laggard_term::theme::ColourRole;
 use ratatui::{
     layout::{Position, Rect},
     style::{Modifier, Style},
-    text::Line,
 };
 
-use super::{cuts, placement::Placement, scene::Scene};
+use super::{placement::Placement, scene::Scene};
 use crate::latency_range::LatencyRange;
 use links::{Link, LinkState};
 use route::Route;
@@ -39,23 +38,51 @@ use walls::Walls;
 pub struct NetworkLayout {
     /// The cells of each wire, from its first end to its second.
     pub links: Vec<([NodeId; 2], Vec<Position>)>,
-    /// The mark on each link that is cut without a wall.
+    /// The mark on each link that is cut.
     pub cuts: Vec<([NodeId; 2], Rect)>,
     /// The chip of each message in flight that is drawn.
     pub chips: Vec<(MessageId, Rect)>,
     /// The walls, from left to right.
     pub walls: Vec<Rect>,
+    /// The rows of each layer of a row of cards, from the top.
+    pub layers: Vec<(Layer, Rect)>,
+}
+
+/// A part of the picture that has rows of its own.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Layer {
+    /// The clients with their last operations.
+    Clients,
+    /// The names of the replicas.
+    Names,
+    /// The values and versions.
+    Cards,
+    /// Links and the messages on them.
+    Wires,
+    /// The logs, or the sums of a counter.
+    Details,
+    /// A conflict.
+    Fork,
+    /// The links that have no wire of their own.
+    Remarks,
+    /// What each side of a partition can do.
+    Sides,
 }
 
 impl NetworkLayout {
     /// Returns the ends of the link at a position, or else of one that passes directly beside it.
-    /// Where links share a line, the shortest counts.
-    pub fn link_at(&self, at: Position) -> Option<(NodeId, NodeId)> {
+    ///
+    /// Where links share a line, the shortest counts. On a stem, the link to the `selected` replica
+    /// counts instead, so that every link can be clicked.
+    pub fn link_at(&self, at: Position, selected: NodeId) -> Option<(NodeId, NodeId)> {
         let distance = |cell: &Position| cell.x.abs_diff(at.x) + cell.y.abs_diff(at.y);
         let mut candidates = Vec::new();
         for (ends, cells) in &self.links {
             if let Some(nearest @ 0..=1) = cells.iter().map(distance).min() {
-                candidates.push((nearest, cells.len(), *ends));
+                let stems = [cells[0], cells[cells.len() - 1]];
+                let is_at_stem = stems.iter().any(|stem| stem.x.abs_diff(at.x) <= nearest);
+                let is_meant = is_at_stem && ends.contains(&selected);
+                candidates.push((nearest, !is_meant, cells.len(), *ends));
             }
         }
         let (.., [one, other]) = candidates.into_iter().min()?;
@@ -83,6 +110,8 @@ pub(super) struct Network<'a> {
     pub(super) scene: &'a Scene<'a>,
     pub(super) wires: Vec<Wire<'a>>,
     pub(super) walls: Walls,
+    /// The rows in which the word for a wall may stand.
+    pub(super) wall_name_rows: Rect,
     /// The coloured part of each card.
     pub(super) cards: &'a [Placement],
 }
@@ -117,6 +146,10 @@ impl Network<'_> {
             ..NetworkLayout::default()
         };
         self.walls.draw(scene, surface);
+        self.walls.draw_names(scene, self.wall_name_rows, surface);
+        for wall in &layout.walls {
+            surface.reserve(*wall);
+        }
         for wire in &self.wires {
             let cells = wire.route.cells();
             layout.links.push((wire.link.ends, cells));
@@ -124,11 +157,6 @@ impl Network<'_> {
                 layout.cuts.push((wire.link.ends, mark));
             }
         }
-        if layout.cuts.len() < scene.cut_links().len() {
-            surface.put_anywhere(&cuts::summary(scene));
-        }
-        surface.put_anywhere(&self.unseen_sides());
-        self.walls.draw_labels(scene, self.cards, surface);
         for wire in &self.wires {
             labels::draw_remark(wire, scene.styles, surface);
         }
@@ -162,28 +190,6 @@ impl Network<'_> {
             None if link.is_unusual() => (1, plain(ColourRole::Dim)),
             None => (0, plain(ColourRole::Border)),
         }
-    }
-
-    /// Returns the forms of a line that names the replicas on the sides that have no card.
-    fn unseen_sides(&self) -> Vec<Line<'static>> {
-        let scene = self.scene;
-        let is_unseen = |node: &&NodeId| {
-            self.cards
-                .iter()
-                .all(|card| scene.has_wall_between(card.node, **node))
-        };
-        let unseen = scene.replicas.iter().filter(is_unseen);
-        let names: Vec<&str> = unseen
-            .map(|node| scene.snapshot.replica_name(*node))
-            .collect();
-        if names.is_empty() {
-            return Vec::new();
-        }
-        let line = |who| {
-            let text = format!("PARTITION cuts off {who}");
-            Line::from(scene.styles.span(text, ColourRole::Trouble))
-        };
-        vec![line(names.join(", ")), line(names.len().to_string())]
     }
 
     fn wire_between(&self, one: NodeId, other: NodeId) -> Option<&Wire<'_>> {

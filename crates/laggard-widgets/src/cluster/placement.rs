@@ -9,3 +9,9 @@ pub(super) struct Placement {
     pub(super) node: NodeId,
     pub(super) area: Rect,
 }
+
+/// Returns the part of the row `y` that runs along `cards`, from the leftmost to the rightmost.
+pub(super) fn row_along(cards: &[Placement], y: u16) -> Rect {
+    let all = cards.iter().map(|card| card.area).reduce(Rect::union);
+    all.map_or(Rect::ZERO, |all| Rect::new(all.x, y, all.width, 1))
+}

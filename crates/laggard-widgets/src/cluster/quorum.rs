@@ -1,21 +1,19 @@
-//! Draws quorums as brackets. One bracket is above the replicas that acknowledged the last write,
-//! and another is below the replicas that answered the following read. The read is fresh if the two
-//! quorums share a replica.
+//! Draws quorums as banners. One is above the replicas that acknowledged the last write, and another
+//! is below the replicas that answered the following read. The read is fresh if the two quorums share
+//! a replica.
+
+use std::cmp::Reverse;
 
 use laggard_explain::sentences::possessive;
 use laggard_run::check::run_history::RunOperation;
-use laggard_sim::{NodeId, OperationOutcome};
-use laggard_term::{
-    paint::cells,
-    theme::{ColourRole, Styles},
-};
-use ratatui::{layout::Position, text::Line};
+use laggard_sim::{NodeId, OperationOutcome, SharedSort};
+use laggard_term::theme::{ColourRole, Styles};
+use ratatui::{buffer::Buffer, layout::Rect, text::Line};
 
 use super::{
-    canvas::{Canvas, first_fitting},
-    clients::{operation_line, recent_operations},
-    network::surface::Surface,
-    placement::Placement,
+    banner::{Banner, Tone},
+    clients::{is_outdated, recent_operations},
+    placement::{Placement, row_along},
     scene::Scene,
 };
 
@@ -29,7 +27,7 @@ pub(super) struct Quorums<'a> {
 }
 
 impl<'a> Quorums<'a> {
-    /// Returns the operations that get brackets. No operation gets a bracket unless the write or
+    /// Returns the operations that get banners. No operation gets a banner unless the write or
     /// the read needs several replicas.
     pub(super) fn of(scene: &'a Scene<'_>) -> Self {
         let snapshot = scene.snapshot;
@@ -58,9 +56,10 @@ impl<'a> Quorums<'a> {
         }
         quorums.write.take_if(|write| write.answered.is_empty());
         quorums.read.take_if(|read| read.answered.is_empty());
-        // Once the cards have changed, the brackets no longer explain the answer.
+        // Once the cards have changed, the banners no longer explain the answer.
         let is_faded = |operation: &RunOperation| {
-            operation_line(scene.focus(), operation, scene.styles).is_some_and(|line| line.is_faded)
+            let contact = operation.contacts.last();
+            contact.is_some_and(|node| is_outdated(scene.focus(), operation, *node))
         };
         if quorums.read.or(quorums.write).is_some_and(is_faded) {
             return Self::default();
@@ -91,7 +90,7 @@ impl<'a> Quorums<'a> {
     }
 
     /// Returns the forms of the mark of a replica that has confirmed the write or answered the read,
-    /// the longest first. They are for arrangements without brackets. Other replicas have none.
+    /// the longest first. They are for arrangements without banners. Other replicas have none.
     pub(super) fn marks(&self, node: NodeId, styles: Styles<'_>) -> Vec<Line<'static>> {
         let has_answered = |operation: Option<&RunOperation>| {
             operation.is_some_and(|operation| operation.answered.contains(&node))
@@ -115,150 +114,92 @@ impl<'a> Quorums<'a> {
     }
 }
 
-/// A bracket in one row, which spans some cards.
-pub(super) struct Bracket<'a> {
-    pub(super) members: &'a [NodeId],
-    pub(super) cards: &'a [Placement],
-    /// The left and the right end: `╭╮` above the cards, `╰╯` below.
-    pub(super) corners: [&'static str; 2],
-}
-
-impl Bracket<'_> {
-    /// Returns the first and the last column, or `None` if no member has a card.
-    pub(super) fn span(&self) -> Option<(u16, u16)> {
-        let members = || {
-            self.cards
-                .iter()
-                .filter(|card| self.members.contains(&card.node))
-        };
-        let left = members().map(|card| card.area.left()).min()?;
-        let right = members()
-            .map(|card| card.area.right().saturating_sub(1))
-            .max()?;
-        Some((left, right))
-    }
-
-    /// Draws the bracket. It is dashed where it passes a card that is not a member.
-    pub(super) fn draw(
-        &self,
-        canvas: &mut Canvas<'_>,
-        y: u16,
-        role: ColourRole,
-        styles: Styles<'_>,
-    ) {
-        let Some((left, right)) = self.span() else {
-            return;
-        };
-        let line = [left, right].map(|x| Position::new(x, y));
-        canvas.path(&line, styles.style(role));
-        canvas.put(left, y, styles.span(self.corners[0], role));
-        canvas.put(right, y, styles.span(self.corners[1], role));
-        for Placement { node, area } in self.cards {
-            if !self.members.contains(node) && (left..right).contains(&area.x) {
-                let dashes: String = ['╌', ' ']
-                    .into_iter()
-                    .cycle()
-                    .take(area.width.into())
-                    .collect();
-                canvas.put(area.x, y, styles.span(dashes, ColourRole::Border));
-            }
-        }
-    }
-}
-
 impl Quorums<'_> {
-    /// Draws the bracket of the write in the row `y`, above the cards.
+    /// Draws the banner of the write in the row `y`, above the cards.
     pub(super) fn draw_write(
         &self,
         scene: &Scene<'_>,
         cards: &[Placement],
-        surface: &mut Surface<'_>,
         y: u16,
+        buffer: &mut Buffer,
     ) {
         let Some(write) = self.write else {
             return;
         };
         let count = format!("{} acknowledged", answer_count(write));
         let owner = possessive(&scene.snapshot.client_name(write.client));
-        let labels = [
+        let forms = [
             format!("{owner} write: {count}"),
             format!("write: {count}"),
-            count,
+            format!("{owner} write"),
             "write".to_owned(),
         ];
-        let bracket = Bracket {
-            members: &write.answered,
+        draw_members(
+            scene,
+            &Banner::new(Tone::Strong, forms),
+            &write.answered,
             cards,
-            corners: ["╭", "╮"],
-        };
-        bracket.draw_with_label(&labels, surface, y, scene.styles);
+            y,
+            buffer,
+        );
     }
 
-    /// Draws the bracket of the read in the row `y`, below the cards.
+    /// Draws the banner of the read in the row `y`, below the cards.
     pub(super) fn draw_read(
         &self,
         scene: &Scene<'_>,
         cards: &[Placement],
-        surface: &mut Surface<'_>,
         y: u16,
+        buffer: &mut Buffer,
     ) {
         let Some(read) = self.read else {
             return;
         };
         let count = format!("{} answered", answer_count(read));
         let owner = possessive(&scene.snapshot.client_name(read.client));
-        let labels = if self.have_no_overlap() && !scene.snapshot.has_question() {
+        let mut forms = if self.have_no_overlap() && !scene.snapshot.has_question() {
             vec![
                 format!("{owner} read: {count}, {NO_OVERLAP} with the write"),
                 format!("{owner} read: {count}, {NO_OVERLAP}"),
                 format!("read: {count}, {NO_OVERLAP}"),
                 format!("read: {NO_OVERLAP}"),
-                NO_OVERLAP.to_owned(),
             ]
         } else {
-            vec![
-                format!("{owner} read: {count}"),
-                format!("read: {count}"),
-                count,
-                "read".to_owned(),
-            ]
+            vec![format!("{owner} read: {count}"), format!("read: {count}")]
         };
-        let bracket = Bracket {
-            members: &read.answered,
+        forms.extend([format!("{owner} read"), "read".to_owned()]);
+        draw_members(
+            scene,
+            &Banner::new(Tone::Accent, forms),
+            &read.answered,
             cards,
-            corners: ["╰", "╯"],
-        };
-        bracket.draw_with_label(&labels, surface, y, scene.styles);
+            y,
+            buffer,
+        );
     }
 }
 
-impl Bracket<'_> {
-    /// Draws the bracket in front of any links, with the first of `labels` that fits. The label
-    /// lies over members only, so that it hides no dashes.
-    fn draw_with_label(
-        &self,
-        labels: &[String],
-        surface: &mut Surface<'_>,
-        y: u16,
-        styles: Styles<'_>,
-    ) {
-        let Some((left, right)) = self.span() else {
-            return;
-        };
-        let width = right - left + 1;
-        surface.put(Position::new(left, y), &Line::raw(" ".repeat(width.into())));
-        self.draw(surface.canvas(), y, ColourRole::Text, styles);
-        let forms = labels.iter().map(|text| Line::raw(format!(" {text} ")));
-        let is_member = |card: &Placement| self.members.contains(&card.node);
-        let runs = self.cards.split(|card| !is_member(card));
-        let Some(run @ [first, ..]) = runs.max_by_key(|run| run.len()) else {
-            return;
-        };
-        let room = first.area.union(run[run.len() - 1].area);
-        if let Some(label) = first_fitting(forms, room.width.saturating_sub(2)) {
-            let x = room.x + (room.width - cells(label.width())) / 2;
-            surface.put(Position::new(x, y), &label);
-        }
+/// Draws `banner` along the cards of `members`, with a gap at each other card and at each wall. The
+/// widest piece has the whole text, and the others have its shortest form.
+fn draw_members(
+    scene: &Scene<'_>,
+    banner: &Banner,
+    members: &[NodeId],
+    cards: &[Placement],
+    y: u16,
+    buffer: &mut Buffer,
+) {
+    let is_member = |card: &Placement| members.contains(&card.node);
+    let are_joined = |left: &Placement, right: &Placement| {
+        is_member(left) && is_member(right) && !scene.has_wall_between(left.node, right.node)
+    };
+    let runs = cards.chunk_by(are_joined).filter(|run| is_member(&run[0]));
+    let mut pieces: Vec<Rect> = runs.map(|run| row_along(run, y)).collect();
+    pieces.shared_sort_by_key(|piece| Reverse(piece.width));
+    let short = Banner::new(banner.tone, banner.forms.last());
+    for (index, piece) in pieces.into_iter().enumerate() {
+        let banner = if index == 0 { banner } else { &short };
+        banner.draw(piece, scene.styles, buffer);
     }
 }
 

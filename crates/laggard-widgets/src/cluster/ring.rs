@@ -17,13 +17,13 @@ use ratatui::{buffer::Buffer, layout::Rect, text::Line};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    band::split_top,
     canvas::{Canvas, first_fitting, middle},
     placement::Placement,
     scene::Scene,
     strip::replica_cell,
 };
 use crate::spacing::row_if;
+use crate::spacing::split_top;
 
 /// The rows of the ring with one key.
 pub(super) const MIN_RING_HEIGHT: u16 = 2;

@@ -1,81 +1,119 @@
 //! Arranges all cards in one row.
 //!
 //! ```text
-//! ring  oslo ───► lima ───► tokyo ───►       the ring, with a row for each key
-//! eu ──────────────────────   us ─────────   zones
-//!      ╭─── load balancer ────────╮          balancer
-//! Ann wrote green OK     Ben read blue       clients
-//!      │                          │          stems, or the bracket of a write
-//! 1 oslo       2 lima     ┃   3 tokyo        names
-//! ░░░░░░░░░░   ░░░░░░░░░░ ┃   ░░░░░░░░░░     cards
-//!      ╰── v2 ► ──╯  ╰─── ┃ ──────╯          band
+//! ring  oslo ───► lima ───► tokyo ───►        the ring, with a row for each key
+//!       ╭─── load balancer ─────────╮         balancer
+//!  Ann wrote green OK      ┃  Ben read blue   clients
+//!       │                  ┃        │         their stems, or the quorum of a write
+//! ╭ eu ───────────────────╮┃╭ us ────────╮    zones
+//! │1 oslo       2 lima    │┃│3 tokyo     │    names
+//! │░░░░░░░░░░   ░░░░░░░░░░│┃│░░░░░░░░░░░░│    cards
+//! │     ╰── v2 ► ──╯      │┃│            │    the layers below the cards
 //! ```
 //!
-//! The rows of each part depend only on the area and on the kind of cluster, and never on what is
-//! happening in it, so that the cards hold still.
+//! Each layer has rows of its own. These depend only on the area and on the kind of cluster, and
+//! never on what is happening in it, so that the cards hold still.
 
-use laggard_explain::sentences::short_duration;
-use laggard_sim::{NodeId, SimDuration, SimTime};
-use laggard_support::text::clip;
+use laggard_sim::NodeId;
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
-    layout::{Constraint, Layout, Position, Rect},
-    text::Line,
+    layout::{Margin, Position, Rect},
     widgets::Widget,
 };
 use unicode_width::UnicodeWidthStr;
 
 use super::{
-    band::Band,
-    canvas::{Canvas, middle},
+    banner::{Banner, Tone},
+    below_cards::{Above, BelowCards},
+    canvas::{Canvas, first_fitting, middle},
     clients::{AnchoredLine, ClientLine, draw_lines, is_balanced},
-    network::{Network, NetworkLayout, links::Link, surface::Surface, walls::Walls},
-    placement::Placement,
+    network::{
+        Layer, Network, NetworkLayout, arcs::Stop, links::Link, surface::Surface, walls::Walls,
+    },
+    placement::{Placement, row_along},
     quorum::Quorums,
     ring::{KeyRing, MIN_RING_HEIGHT},
-    scene::Scene,
+    scene::{CardLabels, Scene},
     strip::{STRIP_HEIGHT, Strip, strip_cells},
+    zones::draw_boxes,
 };
-use crate::spacing::{RowBudget, row_if};
+use crate::spacing::{RowBudget, row_if, split_top};
 
 const MIN_CARD_WIDTH: u16 = 11;
 /// The maximum width of a card. It keeps a lone card from being wider than a card in a two-replica
 /// cluster on a large screen.
 const MAX_CARD_WIDTH: u16 = 96;
-/// The usual height of a card.
+/// The usual height of a card, which has room for a verdict in block letters.
 pub(super) const CARD_HEIGHT: u16 = 8;
 /// The smallest height of a card whose block letters have a margin.
 pub(super) const LOW_CARD_HEIGHT: u16 = 7;
 /// A narrower card would hold block letters for hardly any value.
 const MIN_WIDTH_FOR_LETTERS: u16 = 16;
-/// The height of such a card, which has room for two badges.
-const NARROW_CARD_HEIGHT: u16 = 5;
+/// The height of a card that has room for a verdict of three rows.
+const SMALL_CARD_HEIGHT: u16 = 5;
 /// The height of a card with block letters of twice the size.
 pub(super) const DOUBLED_CARD_HEIGHT: u16 = 13;
-/// The lowest band that has room for a link and a fork.
-const LOW_BAND_HEIGHT: u16 = 4;
-/// A band of this height has room for everything, with blank rows between.
-const FULL_BAND_HEIGHT: u16 = 9;
-/// In a lower area, the cards need the rows more than the band does.
-const MIN_HEIGHT_FOR_BAND: u16 = 8;
-/// After a read has finished, its bracket hides a fork for this long.
-const READ_BEFORE_FORK: SimDuration = SimDuration::millis(500);
+/// The rows below the cards that have room for two lanes and the sides, or for a fork.
+const LOW_HEIGHT_BELOW: u16 = 4;
+/// This many rows below the cards have room for everything, with blank rows between.
+const FULL_HEIGHT_BELOW: u16 = 10;
+/// The rows below the cards that the end of the zones' boxes and the trunk take.
+const ZONE_HEIGHT_BELOW: u16 = 2;
+/// In a lower area, the cards need the rows more than the wires do.
+const MIN_HEIGHT_FOR_WIRES: u16 = 8;
 
-/// The rows of each part, from the top.
+/// The rows of each layer, from the top.
 #[derive(Debug, Default, Clone, Copy)]
 struct Heights {
     /// The rows of the ring if it is above the clients. Otherwise it takes the place of the strip.
     ring: u16,
-    zones: u16,
+    ring_gap: u16,
     balancer: u16,
     clients: u16,
-    stems: u16,
     strip: u16,
-    /// The blank row below the ring, wherever that is.
-    ring_gap: u16,
+    stems: u16,
+    zones: u16,
     names: u16,
     cards: u16,
+}
+
+/// The areas of the layers. `below` has all that are below the cards.
+#[derive(Debug, Clone, Copy)]
+struct Areas {
+    ring: Rect,
+    balancer: Rect,
+    clients: Rect,
+    strip: Rect,
+    stems: Rect,
+    zones: Rect,
+    names: Rect,
+    cards: Rect,
+    below: Rect,
+}
+
+impl Heights {
+    fn divide(self, area: Rect) -> Areas {
+        let mut rest = area;
+        let mut next = |rows| {
+            let layer;
+            [layer, rest] = split_top(rest, rows);
+            layer
+        };
+        let ring = next(self.ring);
+        next(self.ring_gap);
+        Areas {
+            ring,
+            balancer: next(self.balancer),
+            clients: next(self.clients),
+            strip: next(self.strip),
+            stems: next(self.stems),
+            zones: next(self.zones),
+            names: next(self.names),
+            cards: next(self.cards),
+            below: next(FULL_HEIGHT_BELOW),
+        }
+    }
 }
 
 pub(super) struct CardRow<'a> {
@@ -85,43 +123,61 @@ pub(super) struct CardRow<'a> {
     columns: Vec<Placement>,
     /// The column of each wall.
     walls: Vec<u16>,
+    /// The columns of the box of each zone. A zone that a wall divides has a box on each side.
+    zones: Vec<Stop>,
     ring: Option<KeyRing<'a>>,
 }
 
 impl<'a> CardRow<'a> {
     /// Arranges a card for each of `nodes`. Returns `None` if the cards would be too narrow.
     pub(super) fn new(scene: &'a Scene<'a>, nodes: &[NodeId], area: Rect) -> Option<Self> {
-        let sides = scene.sides(nodes);
+        let order = scene.sides(nodes).concat();
+        let are_together = |left: &NodeId, right: &NodeId| {
+            !scene.has_wall_between(*left, *right)
+                && scene.zone_name(*left) == scene.zone_name(*right)
+        };
+        let groups: Vec<&[NodeId]> = order.chunk_by(are_together).collect();
         let count = cells(nodes.len());
-        let wall_count = cells(sides.len().saturating_sub(1));
-        let room = area.width;
-        let gap = match room / count.max(1) {
+        let borders = cells(groups.len().checked_sub(1)?);
+        let gap = match area.width / count {
             0..=16 => 1,
             17..=22 => 2,
             _ => 3,
         };
-        let wall_gap = if gap == 1 { 3 } else { 5 };
-        let gaps = (count.checked_sub(1)? - wall_count) * gap + wall_count * wall_gap;
-        let width = (room.checked_sub(gaps)? / count).min(MAX_CARD_WIDTH);
+        // A wall has a margin on each side, in which the edge of a zone's box stands.
+        let margin = if gap == 1 { 1 } else { 2 };
+        let border_gap = 2 * margin + 1;
+        let outer_margin = margin * u16::from(scene.has_zones());
+        let gaps = (count - 1 - borders) * gap + borders * border_gap + 2 * outer_margin;
+        let width = (area.width.checked_sub(gaps)? / count).min(MAX_CARD_WIDTH);
         // Walls may push the cards up to two columns below their minimum width, so that a partition
         // does not change the arrangement.
-        if (room + 1) / count <= MIN_CARD_WIDTH || width + 2 < MIN_CARD_WIDTH {
+        if (area.width + 1) / count <= MIN_CARD_WIDTH || width + 2 < MIN_CARD_WIDTH {
             return None;
         }
 
-        let mut x = area.x + (room - gaps - width * count) / 2;
-        let mut columns = Vec::new();
+        let mut x = area.x + (area.width - gaps - width * count) / 2 + outer_margin;
+        let mut columns: Vec<Placement> = Vec::new();
         let mut walls = Vec::new();
-        for side in sides {
-            if !columns.is_empty() {
-                walls.push(x - gap + wall_gap / 2);
-                x += wall_gap - gap;
+        let mut zones = Vec::new();
+        for group in groups {
+            let first = columns.len();
+            if columns
+                .last()
+                .is_some_and(|left| scene.has_wall_between(left.node, group[0]))
+            {
+                walls.push(x - margin - 1);
             }
-            for node in side {
+            for &node in group {
                 let area = Rect::new(x, area.y, width, area.height);
                 columns.push(Placement { node, area });
                 x += width + gap;
             }
+            x += border_gap - gap;
+            zones.extend(scene.has_zones().then(|| Stop {
+                nodes: group.to_vec(),
+                area: row_along(&columns[first..], area.y).outer(Margin::new(margin, 0)),
+            }));
         }
         // A strip must have a cell for each replica, because any of them may have a client.
         let needs_strip = nodes.len() < scene.replicas.len();
@@ -131,6 +187,7 @@ impl<'a> CardRow<'a> {
             area,
             columns,
             walls,
+            zones,
             ring,
         })
     }
@@ -147,7 +204,8 @@ impl<'a> CardRow<'a> {
         }
     }
 
-    /// Divides the rows among the parts, the most important first. The band gets all that remain.
+    /// Divides the rows among the layers, the most important first. Those below the cards get all
+    /// that remain.
     fn heights(&self) -> Heights {
         let scene = self.scene;
         let height = scene.height_for_cards(self.area);
@@ -167,55 +225,44 @@ impl<'a> CardRow<'a> {
             (None, false) => {}
         }
 
-        let has_band = self.columns.len() > 1 || scene.has_logs();
-        if height < MIN_HEIGHT_FOR_BAND && !scene.has_cache() {
+        let has_wires = self.columns.len() > 1 || scene.has_logs();
+        if height < MIN_HEIGHT_FOR_WIRES && !scene.has_cache() {
             heights.cards += budget.take(1);
         }
-        let mut band = budget.take_up_to(LOW_BAND_HEIGHT * row_if(has_band));
-        if heights.ring > 0 {
-            let view = &scene.snapshot.view;
-            let has_grown = view.replicas.len() > scene.snapshot.scenario.replicas.len();
-            // The cards give a row to the line that closes the ring. Once members change, they need
-            // it for their notes, and the band gives one instead.
-            if (has_grown || view.transfer.is_some()) && band == LOW_BAND_HEIGHT {
-                band -= 1;
-                budget.left += 1;
-                heights.cards += budget.take_up_to(4 - heights.cards);
-            } else {
-                heights.cards += budget.take_up_to(3 - heights.cards);
-            }
-            heights.ring += budget.take(1);
-        } else {
-            heights.cards += budget.take_up_to(4 - heights.cards);
-        }
+        let mut below = budget.take_up_to(LOW_HEIGHT_BELOW * row_if(has_wires));
+        heights.cards += budget.take_up_to(3 - heights.cards);
+        heights.ring += budget.take(row_if(heights.ring > 0));
+        heights.cards += budget.take(1);
         let mut clients = scene.snapshot.view.active_clients();
         if clients.any(|(_, client)| is_balanced(client)) {
             heights.balancer = budget.take(client_rows);
         }
-        heights.zones = budget.take(row_if(scene.has_zones()));
-        // The row of the stems matters for the bracket of a leaderless write, but less than block
+        heights.zones = budget.take(row_if(!self.zones.is_empty() && below == LOW_HEIGHT_BELOW));
+        // The row of the stems matters for the quorum of a leaderless write, but less than block
         // letters do if the balancer has taken a row.
         let prefers_stems = !scene.has_logs() && heights.balancer == 0;
         if prefers_stems {
             heights.stems = budget.take(client_rows);
         }
-        heights.ring_gap = budget.take(row_if(self.ring.is_some()));
-        band += budget.take(row_if(has_band));
+        below += budget.take(row_if(has_wires));
+        heights.cards += budget.take_up_to(SMALL_CARD_HEIGHT - heights.cards);
+        below += budget.take_up_to(ZONE_HEIGHT_BELOW * heights.zones + row_if(scene.has_logs()));
+        heights.ring_gap = budget.take(row_if(heights.ring > 0));
         let width = self.columns[0].area.width;
         let usual = if width < MIN_WIDTH_FOR_LETTERS {
-            NARROW_CARD_HEIGHT
-        } else {
             LOW_CARD_HEIGHT
+        } else {
+            CARD_HEIGHT
         };
         heights.cards += budget.take_up_to(usual - heights.cards);
 
-        budget.take_up_to(FULL_BAND_HEIGHT * row_if(has_band) - band);
+        budget.take_up_to((FULL_HEIGHT_BELOW * row_if(has_wires)).saturating_sub(below + 1));
         if !prefers_stems {
             heights.stems = budget.take(client_rows);
         }
-        if width >= 3 * DOUBLED_CARD_HEIGHT {
-            heights.cards += budget.take(DOUBLED_CARD_HEIGHT - heights.cards);
-        }
+        // A row is twice as high as a column is wide, so a card stays about square.
+        let tallest = (width / 2).clamp(usual, DOUBLED_CARD_HEIGHT);
+        heights.cards += budget.take_up_to(tallest - heights.cards);
         heights
     }
 
@@ -228,137 +275,172 @@ impl<'a> CardRow<'a> {
         self.columns.iter().map(place).collect()
     }
 
-    /// Returns the quorums whose brackets have room.
-    fn shown_quorums(&self, heights: Heights, band: Rect) -> Quorums<'a> {
-        let scene = self.scene;
-        let mut quorums = Quorums::of(scene);
-        // A read's bracket and a fork compete for the band. The bracket takes priority for a short
-        // time after the read.
-        let now = scene.snapshot.view.position.time;
-        let read_end = quorums.read.and_then(|read| read.returned);
-        let is_read_old = read_end.is_some_and(|end| now.since(end.time()) > READ_BEFORE_FORK);
-        if band.height < 3 || (scene.fork.is_some() && is_read_old) {
-            quorums.read = None;
-        }
-        if heights.stems == 0 {
-            quorums.write = None;
-        }
-        quorums
-    }
-
-    /// Draws the name of each replica. Marks the members of a quorum whose bracket is not drawn, and
-    /// those that are in both.
-    fn draw_names(&self, bracketed: &Quorums<'_>, row: Rect, buffer: &mut Buffer) {
-        let quorums = Quorums::of(self.scene);
-        let lacks_bracket = quorums.write.is_some() && bracketed.write.is_none();
-        for place in self.in_rows(row) {
-            let mut marks = quorums.marks(place.node, self.scene.styles);
-            marks.retain(|_| lacks_bracket || quorums.is_in_both(place.node));
-            self.scene.draw_name(place, marks, buffer);
-        }
-    }
-
-    /// Draws all parts. Returns the area of each replica.
+    /// Draws all layers. Returns the area of each replica.
     pub(super) fn draw(&self, buffer: &mut Buffer, layout: &mut NetworkLayout) -> Vec<Placement> {
         let scene = self.scene;
-        let heights = self.heights();
-        let (gap_above, gap_below) = if heights.ring > 0 {
-            (heights.ring_gap, 0)
-        } else {
-            (0, heights.ring_gap)
-        };
-        let [
-            ring,
-            _,
-            zones,
-            balancer,
-            clients,
-            strip,
-            _,
-            names,
-            cards,
-            band,
-        ] = self.area.layout(&Layout::vertical([
-            Constraint::Length(heights.ring),
-            Constraint::Length(gap_above),
-            Constraint::Length(heights.zones),
-            Constraint::Length(heights.balancer),
-            Constraint::Length(heights.clients + heights.stems),
-            Constraint::Length(heights.strip),
-            Constraint::Length(gap_below),
-            Constraint::Length(heights.names),
-            Constraint::Length(heights.cards),
-            Constraint::Fill(1),
-        ]));
-        let quorums = self.shown_quorums(heights, band);
-
-        if let Some(key_ring) = &self.ring
-            && !ring.is_empty()
+        let areas = self.heights().divide(self.area);
+        if let Some(ring) = &self.ring
+            && !areas.ring.is_empty()
         {
-            key_ring.draw(ring, buffer);
+            ring.draw(areas.ring, buffer);
         }
-        let mut places = self.draw_strip(strip, buffer);
+        let mut places = self.draw_strip(areas.strip, buffer);
 
-        let anchors = if places.is_empty() {
-            &self.columns
-        } else {
-            &places
+        let quorums = Quorums::of(scene);
+        let has_banners = !areas.stems.is_empty() && areas.below.height >= LOW_HEIGHT_BELOW;
+        let has_write_banner = has_banners && quorums.write.is_some();
+        let (anchors, client_rows) = match (places.is_empty(), has_write_banner) {
+            (true, false) => (&self.columns, areas.clients.union(areas.stems)),
+            (true, true) => (&self.columns, areas.clients),
+            (false, _) => (&places, areas.clients),
         };
-        // The walls end below a strip, which has the replicas of all sides.
-        let top = if heights.strip > 0 { names.y } else { zones.y };
-        let bottom = band.bottom().min(band.y + FULL_BAND_HEIGHT);
+        // The walls begin below a strip, which has the replicas of all sides.
+        let top = if places.is_empty() {
+            areas.clients
+        } else {
+            areas.stems
+        };
         let walls = Walls {
             columns: self.walls.clone(),
-            area: Rect::new(self.area.x, top, self.area.width, bottom - top),
+            area: Rect::new(
+                self.area.x,
+                top.y,
+                self.area.width,
+                areas.below.bottom() - top.y,
+            ),
         };
-        self.draw_zones(zones, buffer);
-        let client_rows = Rect {
-            height: clients.height - row_if(quorums.write.is_some()),
-            ..clients
-        };
-        let lines = draw_client_row(scene, anchors, &walls, client_rows, buffer);
-        self.draw_balancer(&lines, anchors, balancer, buffer);
-        self.draw_names(&quorums, names, buffer);
-        let fills = self.in_rows(cards);
-        scene.draw_keys(&fills, buffer);
+        let lines = draw_clients(scene, anchors, &walls, client_rows, buffer);
+        self.draw_balancer(&lines, anchors, areas.balancer, buffer);
 
-        let with_names = self.in_rows(names.union(cards));
-        let areas = with_names.iter().map(|place| place.area).collect();
-        let mut surface = Surface::new(self.area, areas, buffer);
-        quorums.draw_write(scene, anchors, &mut surface, client_rows.bottom());
-        let band = band.intersection(walls.area);
-        *layout = self.draw_band(&quorums, &fills, walls, band, &mut surface);
-        places.extend(with_names);
+        for place in self.in_rows(areas.names) {
+            let mut marks = quorums.marks(place.node, scene.styles);
+            marks.retain(|_| !has_banners);
+            scene.draw_name(place, marks, buffer);
+        }
+        let labels = self.card_labels(has_banners.then_some(&quorums));
+        scene.draw_keys(&self.in_rows(areas.cards), &labels, buffer);
+
+        let has_read_banner = has_banners && quorums.read.is_some();
+        *layout = self.draw_below(areas, walls, has_read_banner, buffer);
+        if has_banners {
+            quorums.draw_write(scene, &self.columns, areas.stems.y, buffer);
+            quorums.draw_read(scene, &self.columns, areas.below.y, buffer);
+        }
+        places.extend(self.in_rows(areas.names.union(areas.cards)));
         places
     }
 
-    fn draw_band(
+    /// Returns the labels of the replicas that are in both `quorums`, and of those that lead.
+    fn card_labels(&self, quorums: Option<&Quorums<'_>>) -> CardLabels {
+        let rivals = self.scene.snapshot.rival_primaries();
+        let mut labels = CardLabels::new();
+        for &Placement { node, area } in &self.columns {
+            if quorums.is_some_and(|quorums| quorums.is_in_both(node)) {
+                labels.insert(node, Banner::new(Tone::Strong, ["IN BOTH"]));
+            } else if !rivals.contains(&node) || self.scene.snapshot.has_question() {
+                labels.extend(
+                    self.scene
+                        .role_banner(node, area.width)
+                        .map(|role| (node, role)),
+                );
+            }
+        }
+        labels
+    }
+
+    /// Draws the boxes of the zones, the walls, and the layers below the cards.
+    fn draw_below(
         &self,
-        quorums: &Quorums<'_>,
-        cards: &[Placement],
-        walls: Walls,
-        area: Rect,
-        surface: &mut Surface<'_>,
+        areas: Areas,
+        mut walls: Walls,
+        has_read_quorum: bool,
+        buffer: &mut Buffer,
     ) -> NetworkLayout {
         let scene = self.scene;
+        let cards = self.in_rows(areas.cards);
         let nodes: Vec<NodeId> = cards.iter().map(|card| card.node).collect();
         let links = Link::between_all(scene, &nodes);
-        let fork = scene.fork.as_ref().filter(|_| quorums.read.is_none());
-        let mut band = Band::new(scene, fork, &links, cards, area);
-        let details = band.draw_details(surface);
+        let zones = if areas.zones.is_empty() {
+            &[]
+        } else {
+            &self.zones[..]
+        };
+        let above = Above {
+            scene,
+            cards: &cards,
+            zones,
+            links: &links,
+            has_read_quorum,
+        };
+        let mut below = BelowCards::new(above, areas.below);
+        let layers = below.layers;
+        draw_boxes(scene, zones, areas.zones.union(layers.box_end), buffer);
+        below.draw_details(scene, buffer);
+        if let Some(line) = first_fitting(below.remarks, layers.remarks.width) {
+            line.render(layers.remarks, buffer);
+        }
+        if !layers.sides.is_empty() {
+            self.draw_sides(layers.sides.y, buffer);
+        }
+
+        // A wall ends above the first layer that runs across all sides.
+        let wide_layers = [layers.fork, layers.remarks].into_iter();
+        let first_wide = wide_layers
+            .filter(|layer| !layer.is_empty())
+            .map(Rect::top)
+            .next();
+        walls.area.height = first_wide.unwrap_or(walls.area.bottom()) - walls.area.y;
+        let with_names = self.in_rows(areas.names.union(areas.cards));
+        let with_names = with_names.iter().map(|place| place.area).collect();
+        let mut surface = Surface::new(self.area, with_names, buffer);
+        let [above_wires, _] = split_top(
+            self.area,
+            areas.below.y - self.area.y + row_if(has_read_quorum),
+        );
+        let [_, below_wires] = split_top(
+            self.area,
+            walls.area.bottom().min(layers.sides.y) - self.area.y,
+        );
+        for taken in [above_wires, layers.details, layers.box_end, below_wires] {
+            surface.reserve(taken);
+        }
         let network = Network {
             scene,
-            wires: band.wires,
+            wires: below.wires,
+            wall_name_rows: areas.below.intersection(walls.area),
             walls,
-            cards,
+            cards: &cards,
         };
-        network.draw_lines(surface);
-        quorums.draw_read(scene, cards, surface, area.y);
-        let layout = network.draw_details(surface);
-        if details.is_empty() && area.height >= LOW_BAND_HEIGHT {
-            draw_convergence(scene, surface, area.bottom() - 1);
+        network.draw_lines(&mut surface);
+        let layers = [
+            (Layer::Clients, areas.clients),
+            (Layer::Names, areas.names),
+            (Layer::Cards, areas.cards),
+            (Layer::Wires, layers.wires),
+            (Layer::Details, layers.details),
+            (Layer::Wires, layers.trunk),
+            (Layer::Fork, layers.fork),
+            (Layer::Remarks, layers.remarks),
+            (Layer::Sides, layers.sides),
+        ];
+        NetworkLayout {
+            layers: layers
+                .into_iter()
+                .filter(|(_, area)| !area.is_empty())
+                .collect(),
+            ..network.draw_details(&mut surface)
         }
-        layout
+    }
+
+    /// Says in the row `y` what each side of a partition can do.
+    fn draw_sides(&self, y: u16, buffer: &mut Buffer) {
+        let scene = self.scene;
+        let are_together =
+            |left: &Placement, right: &Placement| !scene.has_wall_between(left.node, right.node);
+        for side in self.columns.chunk_by(are_together) {
+            let banner = scene.side_banner(side[0].node);
+            banner.draw(row_along(side, y), scene.styles, buffer);
+        }
     }
 
     /// Draws the strip of all replicas, or the ring in its place. Returns the area of each replica.
@@ -377,33 +459,6 @@ impl<'a> CardRow<'a> {
         }
         .render(area, buffer);
         strip_cells(scene, area)
-    }
-
-    fn draw_zones(&self, row: Rect, buffer: &mut Buffer) {
-        let scene = self.scene;
-        let mut canvas = Canvas::new(row, buffer);
-        for zone in self
-            .columns
-            .chunk_by(|left, right| self.share_zone_label(left, right))
-        {
-            let left = zone[0].area.left();
-            let width = usize::from(zone[zone.len() - 1].area.right() - left);
-            let name = clip(scene.zone_name(zone[0].node), width, "…");
-            let rule = format!(" {}", "─".repeat(width.saturating_sub(name.width() + 1)));
-            let name = scene.styles.span(name, ColourRole::Title);
-            canvas.put(
-                left,
-                row.y,
-                name + scene.styles.span(rule, ColourRole::Border),
-            );
-        }
-    }
-
-    /// Returns true if two neighbouring cards are in one zone, and no wall stands between them.
-    fn share_zone_label(&self, left: &Placement, right: &Placement) -> bool {
-        let between = left.area.x..right.area.x;
-        let has_wall = self.walls.iter().any(|x| between.contains(x));
-        !has_wall && self.scene.zone_name(left.node) == self.scene.zone_name(right.node)
     }
 
     /// Draws the load balancer, with a line to the replica that it chose last.
@@ -441,7 +496,7 @@ impl<'a> CardRow<'a> {
 /// Draws the clients of `cards`, each on its side of the walls. Returns the lines that had room.
 ///
 /// If the latest operation does not fit between two walls, it is drawn across them.
-pub(super) fn draw_client_row(
+fn draw_clients(
     scene: &Scene<'_>,
     cards: &[Placement],
     walls: &Walls,
@@ -481,44 +536,6 @@ pub(super) fn draw_client_row(
         drawn.extend(here[..count].iter().map(|anchored| anchored.line.clone()));
     }
     drawn
-}
-
-/// Says in the middle of the row `y` when the last write reached every replica, provided that
-/// nothing is going on.
-pub(super) fn draw_convergence(scene: &Scene<'_>, surface: &mut Surface<'_>, y: u16) {
-    let snapshot = scene.snapshot;
-    let ledger = snapshot.run.ledger();
-
-    let was_written = ledger.records(scene.focus().key()).next().is_some();
-    let Some(since) = ledger.converged_since else {
-        return;
-    };
-    if is_calm(scene) && was_written && !snapshot.has_question() && scene.replicas.len() > 1 {
-        let time = short_duration(since.since(SimTime::ZERO));
-        // The blanks keep the words apart from a client's line in the same row.
-        let text = format!("   converged at {time}   ");
-        let line = Line::from(scene.styles.span(text, ColourRole::Dim));
-        let area = surface.area();
-        for centre in [middle(area), area.right(), area.left()] {
-            let x = surface.canvas().centred_on(centre, line.width());
-            if surface.put_if_clear(Position::new(x, y), &line).is_some() {
-                return;
-            }
-        }
-    }
-}
-
-/// Returns true if nothing is in flight, open or broken.
-fn is_calm(scene: &Scene<'_>) -> bool {
-    let snapshot = scene.snapshot;
-    let is_idle = scene.chips.is_empty()
-        && snapshot.view.open.is_empty()
-        && snapshot.view.transfer.is_none()
-        && snapshot.dropped_messages.is_empty();
-    let is_healthy = snapshot.view.partitions.is_empty()
-        && !snapshot.is_cache_wrong(scene.focus().key())
-        && scene.replicas.iter().all(|node| snapshot.is_up(*node));
-    is_idle && is_healthy
 }
 
 fn anchor_of(places: &[Placement], node: NodeId) -> Option<u16> {

@@ -1,11 +1,13 @@
 //! Collects everything that the picture of the cluster shows, before it is arranged.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use laggard_explain::sentences::short_duration;
 use laggard_lab::Snapshot;
 use laggard_sim::{
-    KeyId, NodeId, SharedSort, SimDuration, net::PartitionShape, protocol::ReplicaRole,
+    KeyId, NodeId, SharedSort, SimDuration,
+    net::PartitionShape,
+    protocol::{RoleKind, chain::ChainPosition},
 };
 use laggard_term::{
     paint::cells,
@@ -35,6 +37,12 @@ use crate::{
 
 /// Cards up to this width have only one blank column between them.
 const NARROW_CARD_WIDTH: u16 = 15;
+
+/// In a narrower card, the role of a leader has no room beside the name.
+const MIN_WIDTH_FOR_ROLE: u16 = 20;
+
+/// The banner that some cards have besides their verdict.
+pub(super) type CardLabels = BTreeMap<NodeId, Banner>;
 
 /// The options that the caller of the picture has set.
 #[derive(Debug, Clone, Default)]
@@ -140,19 +148,25 @@ impl<'a> Scene<'a> {
     }
 
     /// Groups `nodes` by their side of the partition, and sorts each side by zone and then in ring
-    /// order. Empty sides are left out.
+    /// order. Empty sides are left out. The sides are sorted by the mean place of their cards, so that
+    /// a partition moves few cards, and none if each side already stands together.
     pub(super) fn sides(&self, nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
-        let mut sides = self.wall_sides.clone();
         let zones = &self.snapshot.view.zones;
-        for side in &mut sides {
-            side.retain(|node| nodes.binary_search(node).is_ok());
-            side.shared_sort_by_key(|node| {
-                let zone = zones.iter().position(|zone| *zone == zones[node.index()]);
-                (zone, self.ring_places[node.index()])
-            });
+        let mut order = nodes.to_vec();
+        order.shared_sort_by_key(|node| {
+            let zone = zones.iter().position(|zone| *zone == zones[node.index()]);
+            (zone, self.ring_places[node.index()])
+        });
+        let mut sides = Vec::new();
+        for side in &self.wall_sides {
+            let is_on_side = |place: &usize| side.binary_search(&order[*place]).is_ok();
+            sides.push((0..order.len()).filter(is_on_side).collect::<Vec<usize>>());
         }
-        sides.retain(|side| !side.is_empty());
-        sides
+        sides.retain(|places| !places.is_empty());
+        let scaled_sum = |one: &[usize], other: &[usize]| one.iter().sum::<usize>() * other.len();
+        sides.shared_sort_by(|one, other| scaled_sum(one, other).cmp(&scaled_sum(other, one)));
+        let nodes_at = |places: Vec<usize>| places.into_iter().map(|place| order[place]).collect();
+        sides.into_iter().map(nodes_at).collect()
     }
 
     /// Returns the rows of `area` without those that are reserved, unless too few would remain.
@@ -227,11 +241,12 @@ impl<'a> Scene<'a> {
         Some(verdict.banner.clone())
     }
 
-    /// Returns the card of a replica, with its verdict.
-    fn card(&self, view: &KeyView, node: NodeId) -> Card {
+    /// Returns the card of a replica, with its verdict and then its label.
+    fn card(&self, view: &KeyView, node: NodeId, labels: &CardLabels) -> Card {
         let mut card = view.card(node, self.styles);
         card.banners
             .extend(self.verdict_at(VerdictPlace::Replica(node), view.key()));
+        card.banners.extend(labels.get(&node).cloned());
         card
     }
 
@@ -250,27 +265,11 @@ impl<'a> Scene<'a> {
 
     /// Returns the forms of a wall's label, the longest first.
     pub(super) fn wall_labels(&self) -> Vec<Line<'static>> {
-        let word = self.styles.span("PARTITION", ColourRole::Trouble);
-        let mut labels = vec![Line::from(word.clone())];
-        if let Some(stopped) = self.stopped_count() {
-            let count = self
-                .styles
-                .span(format!(" × {stopped} stopped"), ColourRole::Dim);
-            labels.insert(0, word + count);
-        }
-        labels
+        vec![self.styles.span("PARTITION", ColourRole::Trouble).into()]
     }
 
-    /// Returns the number of messages that the only wall has stopped, unless it is zero.
-    pub(super) fn stopped_count(&self) -> Option<u64> {
-        let partitions = self.snapshot.view.partitions.iter();
-        let stopped: u64 = partitions.map(|partition| partition.dropped).sum();
-        let is_only_obstacle = self.wall_sides.len() == 2 && self.cut_links().is_empty();
-        (stopped > 0 && is_only_obstacle && !self.snapshot.has_question()).then_some(stopped)
-    }
-
-    /// Returns the ends of each link that is cut although no wall stands between them, the lower id
-    /// first. A link counts once, whether it is cut in one direction or in both.
+    /// Returns the ends of each single link that is cut, the lower id first. A link counts once,
+    /// whether it is cut in one direction or in both.
     pub(super) fn cut_links(&self) -> BTreeSet<[NodeId; 2]> {
         let mut links = BTreeSet::new();
         for partition in &self.snapshot.view.partitions {
@@ -278,7 +277,7 @@ impl<'a> Scene<'a> {
                 PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => (from, to),
                 PartitionShape::Groups(_) | PartitionShape::Isolate(_) => continue,
             };
-            if !self.has_wall_between(one, other) && self.is_drawn(one) && self.is_drawn(other) {
+            if self.is_drawn(one) && self.is_drawn(other) {
                 links.insert([one.min(other), one.max(other)]);
             }
         }
@@ -309,19 +308,29 @@ impl<'a> Scene<'a> {
     }
 
     /// Draws a card in each place. If several keys are shown, each gets a band of the card.
-    pub(super) fn draw_keys(&self, placements: &[Placement], buffer: &mut Buffer) {
+    pub(super) fn draw_keys(
+        &self,
+        placements: &[Placement],
+        labels: &CardLabels,
+        buffer: &mut Buffer,
+    ) {
         let height = placements.first().map_or(0, |place| place.area.height);
         let count = cells(self.views.len());
         if count == 1 || height < count {
-            return self.draw_cards(self.focus(), placements, buffer);
+            return self.draw_labelled_cards(self.focus(), placements, labels, buffer);
         }
         let spacing = row_if(height + 1 >= 3 * count || height + 1 == 2 * count);
         let pitch = (height + spacing) / count;
         for (index, view) in (0..).zip(&self.views) {
+            let labels = if index == 0 {
+                labels
+            } else {
+                &CardLabels::new()
+            };
             let mut cards = Vec::new();
             let mut areas = Vec::new();
             for Placement { node, area } in placements {
-                let card = self.card(view, *node);
+                let card = self.card(view, *node, labels);
                 cards.push(card.naming_key(self.snapshot.key_name(view.key())));
                 let y = area.y + index * pitch;
                 let is_last = index + 1 == count;
@@ -338,17 +347,27 @@ impl<'a> Scene<'a> {
 
     /// Draws the cards of one key, all with letters of one size.
     pub(super) fn draw_cards(&self, view: &KeyView, placements: &[Placement], buffer: &mut Buffer) {
+        self.draw_labelled_cards(view, placements, &CardLabels::new(), buffer);
+    }
+
+    fn draw_labelled_cards(
+        &self,
+        view: &KeyView,
+        placements: &[Placement],
+        labels: &CardLabels,
+        buffer: &mut Buffer,
+    ) {
         let placements = draw_bands(self.snapshot, &self.views, self.styles, placements, buffer);
         let cards: Vec<Card> = placements
             .iter()
-            .map(|placement| self.card(view, placement.node))
+            .map(|placement| self.card(view, placement.node, labels))
             .collect();
         let areas: Vec<Rect> = placements.iter().map(|placement| placement.area).collect();
         draw_cards(&cards, &areas, view.labels.words(), self.styles, buffer);
     }
 
     /// Draws a replica's number and name. To their right goes the first of these that fits: its
-    /// fault, its membership, one of `remarks`, its role.
+    /// fault, the error of its clock, its membership, one of `remarks`, its role.
     pub(super) fn draw_name(
         &self,
         placement: Placement,
@@ -360,12 +379,15 @@ impl<'a> Scene<'a> {
         forms.extend(self.skew(node));
         forms.extend(self.membership(node));
         forms.extend(remarks);
-        forms.extend(self.role(node));
+        let has_role_banner = self.role_banner(node, area.width).is_some();
+        if !has_role_banner {
+            forms.extend(self.role(node));
+        }
         let mut name = self.name(node, area.width);
-        // The name makes room for a fault, or else for the role of a leader.
-        let role = self.snapshot.replica(node).role;
+        // The name makes room for a fault, for the error of the clock, or else for a leading role.
         let mut vital = self.fault(node);
-        if vital.is_empty() && role.is_some_and(ReplicaRole::is_leader) {
+        vital.extend(self.skew(node).pop().filter(|_| vital.is_empty()));
+        if vital.is_empty() && !has_role_banner && self.leading_role(node).is_some() {
             vital = self.role(node);
         }
         let vital_width = vital.last().map_or(0, Line::width);
@@ -437,21 +459,38 @@ impl<'a> Scene<'a> {
             .collect()
     }
 
+    /// Returns the word for a running replica that takes the writes, or ends a chain.
+    fn leading_role(&self, node: NodeId) -> Option<String> {
+        let role = self.snapshot.replica(node).role?;
+        let is_tail = role.kind == RoleKind::InChain(ChainPosition::Tail);
+        (role.is_leader() || is_tail).then(|| RoleLabel::of(role).name.into_owned())
+    }
+
+    /// Returns the banner of a leading role that has no room beside the name on a card of `width`.
+    pub(super) fn role_banner(&self, node: NodeId, width: u16) -> Option<Banner> {
+        let word = self.leading_role(node)?;
+        let remarks = [self.fault(node), self.skew(node), self.membership(node)];
+        let has_room = width >= MIN_WIDTH_FOR_ROLE && remarks.iter().all(Vec::is_empty);
+        (!has_room).then(|| Banner::new(Tone::Strong, [word]))
+    }
+
     /// Returns the forms of a replica's role, or else the number of its siblings or hidden
-    /// revisions.
+    /// revisions. An ordinary follower needs no word.
     fn role(&self, node: NodeId) -> Vec<Line<'static>> {
         let dim = |text: &str| Line::from(self.styles.span(text, ColourRole::Dim));
-        if let Some(role) = self.snapshot.replica(node).role {
-            let colour = if role.is_leader() {
-                ColourRole::Title
-            } else {
-                ColourRole::Dim
-            };
-            let label = RoleLabel::of(role);
-            let forms = std::iter::once(&label.name).chain(&label.short);
-            return forms
-                .map(|form| Line::from(self.styles.span(&**form, colour)))
-                .collect();
+        if let Some(word) = self.leading_role(node) {
+            return vec![
+                self.styles
+                    .span(format!(" {word} "), ColourRole::Selected)
+                    .into(),
+            ];
+        }
+        match self.snapshot.replica(node).role {
+            Some(role) if matches!(role.kind, RoleKind::Replica | RoleKind::Standby) => {
+                return Vec::new();
+            }
+            Some(role) => return vec![dim(&RoleLabel::of(role).name)],
+            None => {}
         }
 
         if self.snapshot.hidden_replica() == Some(node) {

@@ -5,9 +5,13 @@ use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{buffer::Buffer, layout::Rect, style::Style, text::Line, widgets::Widget};
 
-use super::{canvas::Canvas, placement::Placement, quorum::Bracket, scene::Scene};
+use super::{
+    canvas::Canvas,
+    placement::{Placement, row_along},
+    scene::Scene,
+};
 
-/// The rows of the strip and of the bracket below the owners.
+/// The rows of the strip and of the marks below the owners.
 pub(super) const STRIP_HEIGHT: u16 = 2;
 
 pub(super) struct Strip<'a> {
@@ -48,16 +52,18 @@ impl Widget for Strip<'_> {
             Line::styled(text, style).centered().render(cell, buffer);
         }
 
-        let bracket = Bracket {
-            members: self.owners,
-            cards: &places,
-            corners: ["╰", "╯"],
-        };
         let mut canvas = Canvas::new(area, buffer);
-        bracket.draw(&mut canvas, area.y + 1, ColourRole::Dim, scene.styles);
-        let Some((left, right)) = bracket.span() else {
-            return;
-        };
+        places.retain(|place| self.owners.contains(&place.node));
+        for place in &places {
+            let mark = "▔".repeat(place.area.width.into());
+            canvas.put(
+                place.area.x,
+                area.y + 1,
+                scene.styles.span(mark, ColourRole::Dim),
+            );
+        }
+        let owned = row_along(&places, area.y + 1);
+        let (left, right) = (owned.left(), owned.right().saturating_sub(1));
 
         let label = Line::from(scene.styles.span("owners of the key", ColourRole::Dim));
         let width = cells(label.width());

@@ -8,7 +8,7 @@
 //! ```
 
 use laggard_term::{paint::wrap, theme::ColourRole};
-use ratatui::text::{Line, Span};
+use ratatui::text::Line;
 
 use super::Fork;
 
@@ -51,7 +51,6 @@ impl Fork<'_> {
         Line::from(vec![
             self.wire(wire),
             self.styles.chip(&write.value, write.label(value_width)),
-            Span::raw(" "),
             self.fates[index].clone(),
         ])
     }

@@ -21,7 +21,7 @@ pub(super) fn draw_fault(
         LinkState::Open | LinkState::Walled => return None,
         LinkState::Cut => {
             let forms = [" × cut ", "×"].map(str::to_owned);
-            (wire.route.clone(), wire.route.place_for_label(), forms)
+            (wire.route.clone(), wire.route.middle(), forms)
         }
         // The mark stands near the end that receives nothing, so that the messages which it stops
         // are seen to travel up to it.
@@ -61,9 +61,16 @@ pub(super) fn draw_remark(wire: &Wire<'_>, styles: Styles<'_>, surface: &mut Sur
             let loss = styles.span(format!("{loss} lost "), ColourRole::Trouble);
             forms.push(time.clone() + loss);
         }
+        if link.is_slow {
+            forms.push(
+                styles
+                    .span(format!(" slow: {latency} "), ColourRole::Title)
+                    .into(),
+            );
+        }
         forms.push(time.into());
     }
-    let aim = Aim::near(wire.route.place_for_label());
+    let aim = Aim::near(wire.route.middle());
     for form in &forms {
         if surface.put_along(&wire.route, form, aim).is_some() {
             return;
@@ -71,17 +78,20 @@ pub(super) fn draw_remark(wire: &Wire<'_>, styles: Styles<'_>, surface: &mut Sur
     }
 }
 
-/// Writes the latency in the middle of an ordinary link, if nothing else is there.
+/// Writes the latency in the middle of an ordinary link, if nothing else is there. That of a link
+/// between two zones is the point of their picture, so it stands wherever there is room.
 pub(super) fn draw_usual_latency(wire: &Wire<'_>, styles: Styles<'_>, surface: &mut Surface<'_>) {
     let link = wire.link;
-    let is_plain = link.state == LinkState::Open && link.is_idle();
-    let Some(latency) = wire.latency.filter(|_| is_plain) else {
+    let joins_zones = link.zones[0] != link.zones[1];
+    let is_idle = link.state == LinkState::Open && !link.has_traffic;
+    let is_shown = (is_idle || joins_zones) && !link.is_notable() && !link.is_cut();
+    let Some(latency) = wire.latency.filter(|_| is_shown) else {
         return;
     };
     let text = styles.span(format!(" {latency} "), ColourRole::Dim);
     let aim = Aim {
-        reach: Some(0),
-        ..Aim::near(wire.route.place_for_label())
+        reach: (!joins_zones).then_some(0),
+        ..Aim::near(wire.route.middle())
     };
     surface.put_along(&wire.route, &text.into(), aim);
 }

@@ -1,6 +1,6 @@
 //! The links between the replicas that have cards, and what is notable about each.
 
-use laggard_lab::Snapshot;
+use laggard_lab::{LinkCut, Snapshot};
 use laggard_sim::{NodeId, Probability, SimDuration, ZoneId, protocol::ReplicaRole};
 
 use crate::{cluster::scene::Scene, latency_range::LatencyRange};
@@ -18,7 +18,9 @@ pub(crate) struct Link {
     pub(super) zones: [Option<ZoneId>; 2],
     /// The share of messages that the link loses, unless it is zero or the same on all links.
     pub(super) loss: Option<Probability>,
-    pub(super) is_picked: bool,
+    /// True if the link is slower than most between the same zones.
+    pub(super) is_slow: bool,
+    pub(crate) is_picked: bool,
     pub(super) has_traffic: bool,
 }
 
@@ -40,7 +42,7 @@ pub(crate) enum LinkState {
         from: NodeId,
     },
     Cut,
-    /// A wall stands between the ends.
+    /// A wall stands between the ends, and the link itself is not cut.
     Walled,
 }
 
@@ -70,9 +72,10 @@ impl Link {
 
         let usual: Vec<SimDuration> = links.iter().map(|link| link.median_among(&links)).collect();
         for (link, SimDuration(usual)) in links.iter_mut().zip(usual) {
-            let is_slow = link.latency.slowest.as_nanos() / 2 > usual;
-            let is_fast = link.latency.fastest.as_nanos() < usual / 2;
-            if is_slow || is_fast {
+            link.is_slow = link.latency.slowest.as_nanos() > usual;
+            let is_very_slow = link.latency.slowest.as_nanos() / 2 > usual;
+            let is_very_fast = link.latency.fastest.as_nanos() < usual / 2;
+            if is_very_slow || is_very_fast {
                 link.distinction = link.distinction.max(Distinction::Unusual);
             }
         }
@@ -117,6 +120,7 @@ impl Link {
             distinction,
             purpose: purpose(snapshot, ends),
             loss,
+            is_slow: false,
             is_picked: false,
             has_traffic: false,
         };
@@ -129,18 +133,19 @@ impl Link {
     }
 
     /// Returns true if the link has a label that messages make way for.
-    pub(crate) fn is_notable(&self) -> bool {
+    pub(super) fn is_notable(&self) -> bool {
         self.is_picked || self.is_unusual() || matches!(self.purpose, Purpose::Keys { .. })
-    }
-
-    /// Returns true if there is nothing to see on the link.
-    pub(crate) fn is_idle(&self) -> bool {
-        !self.has_traffic && !self.is_notable() && !self.is_cut()
     }
 
     /// Returns true if the link must be told apart from the others.
     pub(crate) fn needs_own_line(&self) -> bool {
         self.is_picked || self.is_cut()
+    }
+
+    /// Returns true if the link's latency should be stated where it has no wire of its own.
+    pub(crate) fn is_worth_listing(&self) -> bool {
+        let is_used = self.purpose != Purpose::None || self.distinction == Distinction::Changed;
+        self.is_unusual() && is_used && self.state == LinkState::Open && !self.is_picked
     }
 
     pub(super) fn is_unusual(&self) -> bool {
@@ -160,19 +165,18 @@ impl Link {
     }
 
     /// Returns true if the link itself is cut, in one direction or in both.
-    pub(super) fn is_cut(&self) -> bool {
+    pub(crate) fn is_cut(&self) -> bool {
         matches!(self.state, LinkState::Cut | LinkState::OneWay { .. })
     }
 }
 
 fn state(scene: &Scene<'_>, [one, other]: [NodeId; 2]) -> LinkState {
-    let snapshot = scene.snapshot;
-    match (snapshot.blocks(one, other), snapshot.blocks(other, one)) {
-        (false, false) => LinkState::Open,
-        (false, true) => LinkState::OneWay { from: one },
-        (true, false) => LinkState::OneWay { from: other },
-        (true, true) if scene.has_wall_between(one, other) => LinkState::Walled,
-        (true, true) => LinkState::Cut,
+    match scene.snapshot.link_cut(one, other) {
+        LinkCut::Incoming => LinkState::OneWay { from: one },
+        LinkCut::Outgoing => LinkState::OneWay { from: other },
+        LinkCut::Both => LinkState::Cut,
+        LinkCut::Whole if scene.has_wall_between(one, other) => LinkState::Walled,
+        LinkCut::Whole => LinkState::Open,
     }
 }
 

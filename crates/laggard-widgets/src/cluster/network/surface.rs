@@ -9,11 +9,9 @@ use ratatui::{
     text::{Line, Span},
 };
 
-use super::route::{Heading, Route, Stroke};
+use super::route::Route;
 use crate::cluster::canvas::{Canvas, is_junction};
 
-/// The Braille character without dots.
-const BLANK_BRAILLE: u32 = 0x2800;
 /// A chip makes way for others by its own width and this many cells, before it gets shorter.
 const PUSH: usize = 6;
 /// Positions along a route are given in this many parts.
@@ -50,7 +48,7 @@ impl<'a> Surface<'a> {
     }
 
     /// Draws a text whatever is there. Returns its area.
-    pub(crate) fn put(&mut self, at: Position, text: &Line<'_>) -> Rect {
+    fn put(&mut self, at: Position, text: &Line<'_>) -> Rect {
         let spot = Rect::new(at.x, at.y, cells(text.width()), 1).intersection(self.area());
         for position in spot.positions() {
             self.canvas.buffer[position].reset();
@@ -76,31 +74,6 @@ impl<'a> Surface<'a> {
         }
         self.taken.push(spot);
         Some(spot)
-    }
-
-    /// Draws the first of `forms` that has room, as low as possible. If none has, the last one covers
-    /// the end of the last row, or of the first if the cards reach down to the last.
-    pub(super) fn put_anywhere(&mut self, forms: &[Line<'_>]) {
-        let area = self.area();
-        let start = |form: &Line<'_>| area.right().saturating_sub(cells(form.width())).max(area.x);
-        for form in forms {
-            for y in (area.top()..area.bottom()).rev() {
-                for x in [start(form), area.x] {
-                    if self.put_if_clear(Position::new(x, y), form).is_some() {
-                        return;
-                    }
-                }
-            }
-        }
-        let is_filled = self.cards.iter().any(|card| card.bottom() == area.bottom());
-        let y = if is_filled {
-            area.top()
-        } else {
-            area.bottom().saturating_sub(1)
-        };
-        if let Some(form) = forms.last() {
-            self.put(Position::new(start(form), y), form);
-        }
     }
 
     /// Draws a text at the free place of a route that is nearest to the cell `target`, and at most
@@ -134,31 +107,22 @@ impl<'a> Surface<'a> {
     }
 
     pub(crate) fn draw_route(&mut self, route: &Route, style: Style) {
-        match &route.stroke {
-            Stroke::Arc(corners) => {
-                // An arc in the row directly below the cards has no room for stems, so it begins
-                // inside the cards, where nothing is drawn.
-                let mut corners = *corners;
-                corners[0].y = corners[0].y.saturating_sub(1);
-                corners[3].y = corners[3].y.saturating_sub(1);
-                self.path(&corners, style);
-            }
-            Stroke::Dots(dots) => {
-                for (cell, bits) in route.track.iter().zip(dots) {
-                    self.add_dots(*cell, *bits, style);
-                }
-            }
-        }
+        // The stems begin one row higher, so that they join the card or the box above them.
+        let mut corners = route.corners;
+        corners[0].y = corners[0].y.saturating_sub(1);
+        corners[3].y = corners[3].y.saturating_sub(1);
+        self.path(&corners, style);
     }
 
     /// Draws an arrowhead at the end of a route.
     pub(crate) fn draw_tip(&mut self, route: &Route, style: Style) {
-        let (at, heading) = match (&route.stroke, route.track.last()) {
-            (Stroke::Arc([_, _, corner, end]), _) if corner != end => (*end, Heading::Up),
-            (_, Some(last)) => (*last, route.heading()),
-            (_, None) => return,
+        let [.., corner, end] = route.corners;
+        let (at, arrow) = match route.track.last() {
+            _ if corner != end => (end, "▲"),
+            Some(last) => (*last, route.heading().arrow()),
+            None => return,
         };
-        self.put_on_line(at, Span::styled(heading.arrow(), style));
+        self.put_on_line(at, Span::styled(arrow, style));
     }
 
     /// Draws the first of a chip's `forms` that finds room near its place on a route. The chip has
@@ -244,9 +208,16 @@ impl<'a> Surface<'a> {
         is_open
     }
 
-    /// Erases the line in a cell.
-    pub(super) fn erase_line(&mut self, at: Position) {
-        self.put_on_line(at, Span::raw(" "));
+    /// Erases a cell that has only a horizontal line.
+    pub(super) fn erase_wire(&mut self, at: Position) {
+        if self
+            .canvas
+            .buffer
+            .cell(at)
+            .is_some_and(|cell| cell.symbol() == "─")
+        {
+            self.put_on_line(at, Span::raw(" "));
+        }
     }
 
     /// Draws box-drawing lines through `corners`, except where they are inside a card.
@@ -256,19 +227,6 @@ impl<'a> Surface<'a> {
         let top = below_cards.unwrap_or(0).clamp(area.top(), area.bottom());
         let free = Rect::new(area.x, top, area.width, area.bottom() - top);
         Canvas::new(free, self.canvas.buffer).path(corners, style);
-    }
-
-    /// Adds Braille dots to a cell.
-    pub(super) fn add_dots(&mut self, at: Position, bits: u8, style: Style) {
-        if !self.is_open(at) {
-            return;
-        }
-        let cell = &mut self.canvas.buffer[at];
-        let bits = bits | dots_of(cell).unwrap_or(0);
-        if let Some(dots) = char::from_u32(BLANK_BRAILLE + u32::from(bits)) {
-            cell.reset();
-            cell.set_char(dots).set_style(style);
-        }
     }
 }
 
@@ -294,7 +252,7 @@ impl Aim {
 }
 
 /// Returns the background of a text, or `None` if it has none. Reverse video counts as one.
-fn fill_of(text: &Line<'_>) -> Option<Color> {
+pub(super) fn fill_of(text: &Line<'_>) -> Option<Color> {
     text.spans.iter().find_map(|span| {
         let is_reversed = span.style.add_modifier.contains(Modifier::REVERSED);
         span.style.bg.or(is_reversed.then_some(Color::Reset))
@@ -304,13 +262,7 @@ fn fill_of(text: &Line<'_>) -> Option<Color> {
 /// Returns true if a cell is blank or holds a line.
 fn is_background(cell: &Cell) -> bool {
     let is_filled = cell.bg != Color::Reset || cell.modifier.contains(Modifier::REVERSED);
-    let is_line = is_junction(cell.symbol()) || dots_of(cell).is_some();
-    is_line && !is_filled
-}
-
-fn dots_of(cell: &Cell) -> Option<u8> {
-    let sign = u32::from(cell.symbol().chars().next()?);
-    u8::try_from(sign.checked_sub(BLANK_BRAILLE)?).ok()
+    is_junction(cell.symbol()) && !is_filled
 }
 
 fn grown(area: Rect, columns: u16, rows: u16) -> Rect {

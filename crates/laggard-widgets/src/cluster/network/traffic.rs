@@ -18,7 +18,7 @@ use super::{
     Network, NetworkLayout,
     links::{Link, LinkState},
     route::{Heading, Route},
-    surface::{Aim, Surface, WHOLE_WAY},
+    surface::{Aim, Surface, WHOLE_WAY, fill_of},
 };
 use crate::cluster::{
     canvas::middle,
@@ -26,10 +26,13 @@ use crate::cluster::{
     scene::Scene,
 };
 
-/// With more chips than this, and in a mesh, chips have short forms.
+/// With more chips than this, chips have short forms.
 const MAX_LONG_CHIPS: usize = 3;
 /// A short form is so narrow that this many would fit into a row.
 const CROWDED_CHIPS_IN_A_ROW: usize = 10;
+
+/// A note on a card stands in one of this many rows below it.
+const ROWS_NEAR_CARD: u16 = 3;
 
 pub(super) struct Traffic<'a, 'b> {
     pub(super) network: &'a Network<'a>,
@@ -117,7 +120,11 @@ impl Traffic<'_, '_> {
             return;
         }
 
-        let forms = self.forms(chip, route);
+        let mut forms = self.forms(chip, route);
+        if self.has_drawn_copy_of(chip, route) {
+            // Where copies fan out on one wire, one chip stands for those that have no room yet.
+            forms.retain(|form| fill_of(form).is_some() || !scene.styles.has_fills());
+        }
         let progress = chip.covered(WHOLE_WAY, now);
         let Some(spot) = self
             .surface
@@ -129,6 +136,25 @@ impl Traffic<'_, '_> {
         if let Some(note) = chip.note.as_deref().filter(|note| !note.is_empty()) {
             self.draw_note(note, spot, route.heading());
         }
+    }
+
+    /// Returns true if a chip of the same content is on its way from the same sender in the same row.
+    fn has_drawn_copy_of(&self, chip: &Chip, route: &Route) -> bool {
+        let content = |chip: &Chip| (chip.message.from, chip.message.kind, chip.message.carries);
+        let mut copies = self
+            .network
+            .scene
+            .chips
+            .iter()
+            .filter(|other| content(other) == content(chip));
+        let row = route.corners[1].y;
+        let is_drawn = |copy: &Chip| {
+            self.layout
+                .chips
+                .iter()
+                .any(|(id, spot)| *id == copy.message.id && spot.y == row)
+        };
+        chip.cargo() != Cargo::Gossip && chip.note.is_none() && copies.any(is_drawn)
     }
 
     fn dot(&self, chip: &Chip) -> Span<'static> {
@@ -153,8 +179,7 @@ impl Traffic<'_, '_> {
             .map(|form| heading.attach(form))
             .collect();
         let width = usize::from(self.surface.area().width);
-        let is_crowded = !route.is_arc() || scene.chips.len() > MAX_LONG_CHIPS;
-        if is_crowded {
+        if scene.chips.len() > MAX_LONG_CHIPS {
             let room = width / CROWDED_CHIPS_IN_A_ROW;
             let fitting = label.forms.iter().position(|form| form.len() <= room);
             let shortest = if chip.cargo() == Cargo::Gossip { 2 } else { 1 };
@@ -184,7 +209,6 @@ impl Traffic<'_, '_> {
         let ahead = match heading {
             Heading::Right => Some(chip.right()),
             Heading::Left => chip.x.checked_sub(1),
-            Heading::Up | Heading::Down => None,
         };
         if let Some(x) = ahead {
             let bar = styles.span("┃", ColourRole::Trouble);
@@ -257,24 +281,18 @@ impl Traffic<'_, '_> {
         }
     }
 
-    /// Draws the first of `forms` that has room directly below or above a card.
+    /// Draws the first of `forms` that has room below a card.
     fn put_at_card(&mut self, node: NodeId, forms: &[Line<'_>]) {
         let Some(card) = self.network.cards.iter().find(|card| card.node == node) else {
             return;
         };
         let area = card.area;
-        let rows = [
-            area.bottom(),
-            area.y.saturating_sub(1),
-            area.bottom() + 1,
-            area.bottom() + 2,
-        ];
         for form in forms
             .iter()
             .filter(|form| cells(form.width()) <= area.width)
         {
             let x = self.surface.canvas().centred_on(middle(area), form.width());
-            for y in rows {
+            for y in area.bottom()..area.bottom() + ROWS_NEAR_CARD {
                 if self
                     .surface
                     .put_if_clear(Position::new(x, y), form)
