@@ -40,7 +40,6 @@ use ratatui::{
         Constraint::{Fill, Length},
         Layout, Rect,
     },
-    text::Line,
     widgets::{Paragraph, StatefulWidget, Widget, Wrap},
 };
 use unicode_width::UnicodeWidthStr;
@@ -347,7 +346,7 @@ fn draw_between_ribbons(scene: Scene<'_>, note: Option<String>, buffer: &mut Buf
         wires::label_walls(scene, &mut grid);
     }
     if let Some(note) = clocks.map(|clocks| clocks.note()).or(note) {
-        let note = Line::from(scene.styles.span(format!(" {note}"), ColourRole::Dim));
+        let note = grid::padded([scene.styles.span(note, ColourRole::Dim)]);
         let width = cells(note.width());
         let y = layout.area.y;
         let is_free = |x: &u16| grid.all(*x..x + width, y, |content| content == Content::Free);

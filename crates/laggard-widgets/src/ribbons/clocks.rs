@@ -15,10 +15,10 @@ use laggard_lab::{
 use laggard_sim::{data::CausalOrder, scenario::Drawing};
 use laggard_support::text::join;
 use laggard_term::{paint::cells, theme::ColourRole};
-use ratatui::text::{Line, Span};
+use ratatui::text::Span;
 
 use super::{
-    grid::{Content, Grid},
+    grid::{Content, Grid, padded},
     scene::Scene,
     wires::draw_some_wires,
 };
@@ -210,12 +210,4 @@ impl<'a> ClockLabels<'a> {
         }
         grid.text(start, row.y, label);
     }
-}
-
-/// Returns a form of a label with a space at each end.
-fn padded(form: Vec<Span<'static>>) -> Line<'static> {
-    let mut line = Line::from(" ");
-    line.extend(form);
-    line.push_span(" ");
-    line
 }

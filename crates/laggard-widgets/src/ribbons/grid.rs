@@ -7,7 +7,7 @@ use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
     style::Style,
-    text::Line,
+    text::{Line, Span},
 };
 
 use super::rows::Rows;
@@ -118,4 +118,13 @@ impl<'a> Grid<'a> {
         }
         self.buffer.set_line(x, y, text, width);
     }
+}
+
+/// Returns a label with a blank on each side. Every text between the ribbons gets them, so that no
+/// two run together.
+pub(super) fn padded(text: impl IntoIterator<Item = Span<'static>>) -> Line<'static> {
+    let mut line = Line::from(" ");
+    line.extend(text);
+    line.push_span(" ");
+    line
 }

@@ -15,7 +15,7 @@ use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::text::{Line, Span};
 
 use super::{
-    grid::{Content, Grid},
+    grid::{Content, Grid, padded},
     scene::Scene,
 };
 
@@ -262,7 +262,7 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
 
 /// Draws a text next to column `x`. Returns false if neither side has room.
 fn place_beside(x: u16, y: u16, text: &[Span<'static>], grid: &mut Grid<'_>) -> bool {
-    let line = padded(text);
+    let line = padded(text.iter().cloned());
     let width = cells(line.width());
     let has_room = |start: &u16| {
         grid.all(*start..start + width, y, |content| {
@@ -276,14 +276,6 @@ fn place_beside(x: u16, y: u16, text: &[Span<'static>], grid: &mut Grid<'_>) -> 
     start.is_some()
 }
 
-/// Adds a space on each side of a text, to keep it apart from its neighbours.
-fn padded(text: &[Span<'static>]) -> Line<'static> {
-    let mut line = Line::from(" ");
-    line.extend(text.iter().cloned());
-    line.push_span(" ");
-    line
-}
-
 /// Returns the ways to put a text beside an arrow in column `x`: to its right, or to its left. Each
 /// comes with its first column.
 fn arrangements(x: u16, arrow: Span<'static>, text: &[Span<'static>]) -> Vec<(u16, Line<'static>)> {
@@ -291,8 +283,8 @@ fn arrangements(x: u16, arrow: Span<'static>, text: &[Span<'static>]) -> Vec<(u1
         return vec![(x, Line::from(arrow))];
     }
     let mut right = Line::from(arrow.clone());
-    right.extend(padded(text));
-    let mut left = padded(text);
+    right.extend(padded(text.iter().cloned()));
+    let mut left = padded(text.iter().cloned());
     let left_start = x.checked_sub(cells(left.width()));
     left.push_span(arrow);
     let mut arrangements = vec![(x, right)];

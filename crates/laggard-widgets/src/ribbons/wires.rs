@@ -5,14 +5,10 @@ use std::ops::RangeInclusive;
 use laggard_lab::chart::{Cut, Wire};
 use laggard_sim::{DropReason, NodeId, SharedSort, net::PartitionShape};
 use laggard_term::{paint::cells, theme::ColourRole};
-use ratatui::{
-    layout::Position,
-    style::Style,
-    text::{Line, Span},
-};
+use ratatui::{layout::Position, style::Style, text::Span};
 
 use super::{
-    grid::{Content, Grid},
+    grid::{Content, Grid, padded},
     rows::Rows,
     scene::Scene,
 };
@@ -68,14 +64,14 @@ pub(super) fn label_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
     let name = |node: NodeId| scene.snapshot.replica_name(node);
     for cut in cuts(scene) {
         let text = match cut.shape {
-            PartitionShape::Link(from, to) => format!(" {} ↔ {} cut ", name(from), name(to)),
-            PartitionShape::OneWay { from, to } => format!(" {} → {} cut ", name(from), name(to)),
-            PartitionShape::Groups(_) | PartitionShape::Isolate(_) => " partition ".to_owned(),
+            PartitionShape::Link(from, to) => format!("{} ↔ {} cut", name(from), name(to)),
+            PartitionShape::OneWay { from, to } => format!("{} → {} cut", name(from), name(to)),
+            PartitionShape::Groups(_) | PartitionShape::Isolate(_) => "partition".to_owned(),
         };
         let (first, last) = cut_columns(scene, cut).into_inner();
         for upper in lanes_above(scene, cut) {
             let row = scene.layout.rows.wall_row(upper);
-            let label = Line::from(scene.styles.span(&text, ColourRole::Trouble));
+            let label = padded([scene.styles.span(&text, ColourRole::Trouble)]);
             let width = cells(label.width());
             let is_wall =
                 |x: &u16| grid.all(*x..x + width, row, |content| content == Content::Wall);
@@ -296,8 +292,7 @@ impl Route {
         }
         if self.tip.is_none() {
             if !self.destinations.is_empty() {
-                let names = format!(" {}", self.destinations.join(", "));
-                let label = Line::from(Span::styled(names, self.style));
+                let label = padded([Span::styled(self.destinations.join(", "), self.style)]);
                 let columns = last + 1..last + 1 + cells(label.width());
                 if grid.all(columns, track_row, |content| content == Content::Free) {
                     grid.text(last + 1, track_row, &label);
