@@ -9,7 +9,7 @@ mod rules;
 
 use laggard_explain::sentences::short_duration;
 use laggard_lab::{PauseKind, PlayheadCount, Snapshot, Speed};
-use laggard_sim::SimDuration;
+use laggard_sim::{SimDuration, SimTime};
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
@@ -125,6 +125,24 @@ impl<'a> Header<'a> {
 
     /// Returns the right part of the first row. An exported frame has only the time.
     fn clock(&self, width: u16) -> Line<'static> {
+        let mut line = self.time_and_state(width);
+        let Some(converged) = convergence_text(self.snapshot) else {
+            return line;
+        };
+        if self.snapshot.is_idle && !self.ui.is_export && self.snapshot.speed == Speed::NORMAL {
+            // It takes the place of the clock's state, which is last.
+            line.spans.pop();
+            return line + self.span(converged, ColourRole::Dim);
+        }
+        let converged = self.span(format!("{converged}  "), ColourRole::Dim);
+        let needed = self.title(u16::MAX).width() + converged.width() + line.width();
+        if needed + usize::from(GAP) <= usize::from(width) {
+            line.spans.insert(0, converged);
+        }
+        line
+    }
+
+    fn time_and_state(&self, width: u16) -> Line<'static> {
         let now = clock_text(SimDuration(self.snapshot.view.position.time.as_nanos()));
         if self.ui.is_export {
             return self.span(now, ColourRole::Title).into();
@@ -279,6 +297,28 @@ pub(crate) fn split_right(row: Rect, right: &Line<'_>) -> [Rect; 2] {
         Constraint::Length(cells(right.width())),
     ];
     Layout::horizontal(columns).spacing(GAP).areas(row)
+}
+
+/// Says when the replicas came to agree on a write. Returns `None` unless the cluster is healthy and
+/// no client waits.
+fn convergence_text(snapshot: &Snapshot) -> Option<String> {
+    let ledger = snapshot.run.ledger();
+    let since = ledger.converged_since?;
+    let view = &snapshot.view;
+    let is_calm = view.open.is_empty()
+        && view.transfer.is_none()
+        && view.partitions.is_empty()
+        && !snapshot.run.simulation().workload_running()
+        && !snapshot.is_cache_wrong(snapshot.focus)
+        && snapshot.node_ids().all(|node| snapshot.is_up(node));
+    let was_written = ledger.records(snapshot.focus).next().is_some();
+    let has_one_cluster = view.replicas.len() > 1 && snapshot.comparison.is_none();
+    (is_calm && was_written && has_one_cluster && !snapshot.has_question()).then(|| {
+        format!(
+            "converged at {}",
+            short_duration(since.since(SimTime::ZERO))
+        )
+    })
 }
 
 /// Returns the time of the clock. It keeps its tenths of a second, so that the row does not jump
