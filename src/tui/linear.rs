@@ -195,7 +195,10 @@ impl Repl {
             let status = &mut self.ui.status.line;
             status.take_if(|line| {
                 action != Action::Undo
-                    && matches!(line, StatusLine::Done(_) | StatusLine::Reported(_))
+                    && matches!(
+                        line,
+                        StatusLine::Done(_) | StatusLine::Executed(_) | StatusLine::Reported(_)
+                    )
             });
             let Headline { lead, rest } =
                 self.snapshot().caption_of_link(link.from, link.to).into();

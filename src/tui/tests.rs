@@ -27,6 +27,7 @@ mod help;
 mod hold;
 mod joining;
 mod keys;
+mod last_action;
 mod live;
 mod members;
 mod network_laws;

@@ -11,6 +11,8 @@
 //! | `anomalies` | stale reads, lost writes and broken guarantees |
 //! | `cluster` | convergence, conflicts, leaders, and replicas that fail, join or leave |
 //! | `network` | partitions and single links |
+//! | `commands` | changes of settings, clocks and links, and other commands |
+//! | `outlook` | what a wait is for, and how long it will take |
 //! | `cache` | events at the cache |
 //! | `busy` | the totals of a run with too many events to report each |
 //! | `words` | the names and values that all captions use |
@@ -19,9 +21,11 @@ mod anomalies;
 mod busy;
 mod cache;
 mod cluster;
+mod commands;
 mod latest;
 mod network;
 mod operations;
+mod outlook;
 mod words;
 
 use laggard_explain::sentences::CopyState;
@@ -134,6 +138,8 @@ pub enum CaptionKind {
     Membership(NodeId, MemberNews),
     /// The link between two replicas was picked, slowed, cut or restored.
     Link([NodeId; 2], LinkTopic),
+    /// A command has changed a setting or a clock, or has not had its effect yet.
+    Command,
     /// A partition divides the replicas into sides.
     Partitioned,
     /// A partition has healed, or the cuts of several links have ended.

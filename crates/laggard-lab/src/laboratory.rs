@@ -182,7 +182,9 @@ impl Laboratory {
         let run = &instant.run;
         self.update_judge(run);
         let explanation = self.diagnoses.explanation(&self.timeline, self.clock);
+        let awaited = self.run_until.as_ref().map(|run_until| &run_until.target);
         Snapshot {
+            forecast: self.forecaster.at(&self.timeline, awaited),
             focus_changes: self.focus_changes,
             explained: self.diagnoses.explained,
             explains_latest: self.diagnoses.explains_latest,

@@ -70,6 +70,7 @@ pub mod chart;
 pub mod class;
 mod comparison;
 pub mod drawings;
+mod forecast;
 mod goal;
 mod journal;
 mod laboratory;
@@ -116,6 +117,6 @@ pub use snapshot::{
     sides::LinkCut,
     step_focus::{Endpoints, StepFocus},
     suggested_values::{format_typed, next_value, offers},
-    wait::{AnswerCount, Wait},
+    wait::{AnswerCount, SlowRoundTrip, Wait, shortest_round_trip},
 };
 pub use speed::Speed;

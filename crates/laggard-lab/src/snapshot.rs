@@ -45,6 +45,7 @@ use laggard_sim::{
 
 use crate::{
     chart::{Detail, KeyChart},
+    forecast::Forecast,
     goal::GoalAttempt,
     notification::Notification,
     reload_report::ReloadReport,
@@ -138,6 +139,8 @@ pub struct Snapshot {
     pub goal_attempt: Option<GoalAttempt>,
     /// The awaited event or condition, in words.
     pub run_until: Option<String>,
+    /// What will happen if nobody gives a command.
+    pub(crate) forecast: Arc<Forecast>,
     /// A description of the replay in progress, with its percentage.
     pub replay_status: Option<String>,
     /// The outcome of the reload that produced this run, if one did.
@@ -430,6 +433,7 @@ impl Snapshot {
             script: ScriptView::default(),
             goal_attempt: None,
             run_until: None,
+            forecast: Arc::default(),
             replay_status: None,
             reload_report: None,
             restarts: RestartsView::default(),

@@ -18,7 +18,7 @@ impl Ui {
         }
         self.side_panel = SidePanel::Explanation;
         let problem = snapshot.shown_problem();
-        // A clock that runs until a condition holds may be about to reach the anomaly.
+        // A run until a condition holds may reach an anomaly once the user lets it go on.
         self.explanation.follows_latest = problem.is_some() || snapshot.run_until.is_some();
         let mut effects = Vec::new();
         if let Some(problem) = problem {
@@ -28,12 +28,9 @@ impl Ui {
             self.selection.choose_key(problem.key, snapshot);
             effects.push(Effect::Request(LaboratoryRequest::KeepProblem(problem)));
         }
-        // The laboratory tries the possible fixes only while the clock is paused. A clock that runs
-        // until a condition holds is not paused, because it stops by itself.
-        // A hold must not run out while the user reads the panel.
-        let has_anomaly = snapshot.anomaly_counts().so_far > 0;
-        let must_stop = has_anomaly && snapshot.is_running() && snapshot.run_until.is_none();
-        if must_stop || matches!(snapshot.pause(), Some(PauseKind::Hold { .. })) {
+        // The laboratory tries the possible fixes only while the clock is paused, and a hold must
+        // not run out while the user reads the panel.
+        if snapshot.is_running() || matches!(snapshot.pause(), Some(PauseKind::Hold { .. })) {
             effects.push(Effect::Request(LaboratoryRequest::Interrupt));
         }
         effects

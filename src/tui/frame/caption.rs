@@ -2,7 +2,7 @@
 //! next.
 //!
 //! The caption shows the sentence or the goal of a lesson, or else the latest event of the run. The
-//! response to a key is not a caption, but a notice below it.
+//! response to a key and the countdown of a wait take its second row.
 
 use std::slice::from_ref;
 
@@ -22,7 +22,7 @@ use ratatui::{
 };
 
 use super::{coach, notice};
-use crate::tui::state::Ui;
+use crate::tui::{keys::Action, state::Ui};
 
 /// The rows that are kept for a caption, even if it needs fewer.
 const MIN_HEIGHT: u16 = 2;
@@ -38,6 +38,9 @@ pub(crate) struct Caption<'a> {
     is_trouble: bool,
     /// What to try next. It is left out if it would need an extra row.
     pub(crate) advice: Option<String>,
+    /// The response to a key, or what the clock waits for. It replaces the advice, and also the
+    /// second sentence if that does not fit beside the lead.
+    status: Option<String>,
 }
 
 impl<'a> Caption<'a> {
@@ -63,6 +66,9 @@ impl<'a> Caption<'a> {
 
         let latest = snapshot.caption();
         let advice = advice(ui, snapshot, latest.kind);
+        // After an anomaly the caption needs its rows for the cause.
+        let wait = wait_text(ui, snapshot).filter(|_| !latest.kind.is_anomaly());
+        let status = notice::response_sentence(ui, snapshot).or(wait);
         let mut headline = Headline::from(latest);
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);
@@ -70,6 +76,7 @@ impl<'a> Caption<'a> {
 
         Self {
             advice,
+            status,
             ..Self::of_headline(styles, headline)
         }
     }
@@ -84,6 +91,7 @@ impl<'a> Caption<'a> {
         let has_choice = ui.awaits_link_end() && snapshot.view.replicas.len() > 2;
         Some(Self {
             advice: has_choice.then(|| "Press a replica's number to choose the other end.".into()),
+            status: notice::response_sentence(ui, snapshot).filter(|_| !is_from_script(snapshot)),
             ..Self::of_headline(ui.styles(), headline)
         })
     }
@@ -114,6 +122,7 @@ impl<'a> Caption<'a> {
             headline,
             is_trouble: false,
             advice: None,
+            status: None,
         }
     }
 
@@ -161,17 +170,19 @@ impl<'a> Caption<'a> {
 
         // The layouts in the order of preference. The first that fits is taken, or else the last.
         let mut layouts = Vec::new();
-        if let Some(advice) = &self.advice {
-            let advice = styles.span(advice, ColourRole::Text);
+        let last = self.status.as_ref().or(self.advice.as_ref());
+        let last = last.map(|text| styles.span(text, ColourRole::Text));
+        if let Some(last) = &last {
             layouts.push(paragraphs(&[
                 from_ref(&lead),
-                &[rest.clone(), advice.clone()],
+                &[rest.clone(), last.clone()],
             ]));
             layouts.push(paragraphs(&[
                 &[closed_lead.clone(), rest.clone()],
-                &[advice],
+                from_ref(last),
             ]));
         }
+        let rest = last.filter(|_| self.status.is_some()).unwrap_or(rest);
         layouts.push(paragraphs(&[from_ref(&lead), from_ref(&rest)]));
         let fitting = layouts.into_iter().find(|lines| lines.len() <= rows);
         fitting.unwrap_or_else(|| paragraphs(&[&[closed_lead, rest]]))
@@ -199,15 +210,29 @@ pub(crate) fn min_height(width: u16) -> u16 {
     }
 }
 
+/// Returns true if the caption shows a text of the preset, and not the latest event of the run.
+pub(crate) fn is_from_script(snapshot: &Snapshot) -> bool {
+    snapshot.goal_attempt.is_some() || snapshot.script.said.is_some()
+}
+
+/// Says what happens next and when, if the user can only wait for it.
+fn wait_text(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    if snapshot.is_busy() || !snapshot.is_running() {
+        return None;
+    }
+    snapshot.running_text().or_else(|| {
+        let text = snapshot.failover_text()?;
+        (coach::advised_action(ui, snapshot) == Some(Action::RunUntilConverged)).then_some(text)
+    })
+}
+
 /// Returns the sentence that suggests what to try next.
 fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
     if let Some(server) = &ui.options.server {
         return Some(format!("Serving {}", server.join_url(0)));
     }
-    if let Some(condition) = &snapshot.run_until
-        && snapshot.is_running()
-    {
-        return Some(format!("Running until {condition}."));
+    if let Some(running) = snapshot.running_text() {
+        return Some(running);
     }
     // After an anomaly the caption needs its rows for the cause, and the key line offers the
     // explanation.

@@ -83,7 +83,16 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         .unwrap_or_else(|| about_agreement(ui, snapshot));
     // Do not ask the user to select a replica that is already selected.
     advice.select.take_if(|node| *node == ui.selection.replica);
-    (!is_under_way(&advice, ui, snapshot)).then_some(advice)
+    let is_premature = is_under_way(&advice, ui, snapshot)
+        || matches!(advice.action, Action::Heal | Action::RunUntilConverged)
+            && awaits_success(snapshot);
+    (!is_premature).then_some(advice)
+}
+
+/// Returns true if the last operation still waits, and will succeed without any help.
+fn awaits_success(snapshot: &Snapshot) -> bool {
+    let last = snapshot.operations.operations.last();
+    last.is_some_and(|operation| snapshot.time_until_success(operation.op).is_some())
 }
 
 /// Returns true if the advice asks the selected client for an operation, while that client still
@@ -142,12 +151,16 @@ fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     })
 }
 
-/// Suggests bringing a replica back up if the last operation has failed, because the next one would
-/// fail too.
+/// Suggests removing the cause if the last operation has failed, because the next one would fail
+/// too.
 fn about_failure(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    let answer = snapshot.operations.operations.last()?.answer.as_ref()?;
-    if answer.is_ok() {
+    let last = snapshot.operations.operations.last()?;
+    if last.answer.as_ref()?.is_ok() {
         return None;
+    }
+    let slow = snapshot.slow_round_trip(last);
+    if slow.is_some_and(|slow| slow.round_trip > snapshot.view.settings.timeout) {
+        return Some(Advice::new(Action::Settings, "set a longer timeout"));
     }
     let simulation = snapshot.run.simulation();
     let mut replicas = present_replicas(snapshot).into_iter();
@@ -188,14 +201,14 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         .view
         .messages
         .iter()
-        .any(|message| message.held_since().is_none())
+        .any(|message| message.blocked_by.is_none())
         || is_applying(snapshot);
     let stale = std::iter::once(ui.selection.replica)
         .chain(snapshot.node_ids())
         .find(is_stale);
     if is_moving
         && snapshot.tally.reads == 0
-        && let Some(node) = stale
+        && let Some(node) = stale.filter(|node| !has_lost_copy(snapshot, *node))
     {
         let purpose = format!("read at {} before it catches up", name(snapshot, node));
         return Some(Advice::new(Action::Read, purpose).at(node));
@@ -206,6 +219,14 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return Some(Advice::new(Action::Write, purpose));
     }
     Some(run_until_converged())
+}
+
+/// Returns true if a link has lost a write for `node`, so that it may not catch up soon.
+fn has_lost_copy(snapshot: &Snapshot, node: NodeId) -> bool {
+    let mut in_flight = snapshot.view.messages.iter();
+    let mut dropped = snapshot.dropped_messages.iter();
+    in_flight.any(|message| message.to == node && message.is_lost())
+        || dropped.any(|message| message.to == node && message.carries.is_some())
 }
 
 /// Returns the advice for a cluster in which all replicas agree and there is no partition.

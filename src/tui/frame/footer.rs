@@ -30,7 +30,7 @@ use ratatui::{
 
 use super::{
     caption::{self, Caption},
-    notice::{self, Notice},
+    notice::Notice,
     tab_bar::TabBar,
 };
 use crate::tui::{
@@ -121,10 +121,7 @@ impl<'a> Footer<'a> {
         }
         let notice = Notice::of(self.ui, self.snapshot);
         let is_redundant = match &self.subject {
-            Subject::Caption(_) => {
-                self.snapshot.script.said.is_none()
-                    && notice::finding(self.ui, self.snapshot).is_some()
-            }
+            Subject::Caption(_) => !caption::is_from_script(self.snapshot),
             // The marks and the votes say the same as the response to the end of the vote.
             Subject::Question(_) => {
                 !self.ui.question.is_open() && self.ui.previous_action != Some(Action::SaveVotes)

@@ -1,11 +1,12 @@
-//! The notice in the status row: the response to the last key, the reason why it was refused, or a
-//! warning. It is never bold, because the caption above it tells what happens in the run.
+//! The notice in the status row: the reason why the last key was refused, or a warning. The response
+//! to a key stands there only while a panel or the text of a script takes the place of the caption.
 
 use laggard_lab::{
     Snapshot, StatusMessage,
     caption::CaptionKind,
     sentences::{Headline, RUNS_DIFFER},
 };
+use laggard_support::text::capitalize;
 use laggard_term::{
     paint::wrap_words,
     theme::{ColourRole, Styles},
@@ -65,13 +66,21 @@ pub(crate) fn finding(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
     }
 }
 
+/// Returns the response to the last key as a sentence, unless the caption of the run says it.
+pub(crate) fn response_sentence(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    match response(ui, snapshot)? {
+        StatusLine::Executed(_) => None,
+        line => Some(format!("{}.", capitalize(&line.to_string()))),
+    }
+}
+
 /// Returns the response to the last key press, unless the latest event of the run is newer or says
 /// the same.
 fn response<'a>(ui: &'a Ui, snapshot: &Snapshot) -> Option<&'a StatusLine> {
     let line = ui.status.line.as_ref()?;
     let is_superseded = match line {
         StatusLine::Refused(_) => return None,
-        StatusLine::Done(_) => {
+        StatusLine::Done(_) | StatusLine::Executed(_) => {
             ui.status.is_outdated(snapshot) || ui.status.has_newer_event(snapshot)
         }
         StatusLine::Reported(message) => match message {

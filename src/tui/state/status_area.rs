@@ -1,4 +1,4 @@
-//! The response to the last key press, and warnings. The status row shows both.
+//! The response to the last key press, and warnings.
 
 use std::{
     fmt::{self, Display},
@@ -12,6 +12,8 @@ use laggard_sim::RunPosition;
 pub(crate) enum StatusLine {
     /// A confirmation by the screen itself.
     Done(String),
+    /// The confirmation of a command, which the caption of the run names too.
+    Executed(String),
     /// A message of the laboratory that is no error.
     Reported(StatusMessage),
     Refused(Refusal),
@@ -121,7 +123,8 @@ impl StatusArea {
             .pending
             .take_if(|pending| pending.commands != snapshot.commands)
         {
-            self.show(done.text);
+            self.line = Some(StatusLine::Executed(done.text));
+            self.shown_at = None;
         }
         self.shown_at.get_or_insert(self.position);
     }
@@ -130,7 +133,7 @@ impl StatusArea {
 impl Display for StatusLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Done(text) => f.write_str(text),
+            Self::Done(text) | Self::Executed(text) => f.write_str(text),
             Self::Reported(message) => message.fmt(f),
             Self::Refused(why) => why.fmt(f),
         }

@@ -33,7 +33,7 @@ use crate::{
 /// The width of a caption on a screen of 80 columns.
 const WIDTH: u16 = 78;
 
-fn caption(stage: &Stage) -> String {
+pub(super) fn caption(stage: &Stage) -> String {
     let lines = Caption::new(&stage.ui, &stage.snapshot()).lines(WIDTH);
     lines
         .iter()
@@ -140,7 +140,7 @@ fn a_standby_that_has_received_a_write_is_distinguished_from_one_that_has_applie
 }
 
 #[test]
-fn two_primaries_are_split_brain_only_once_both_have_taken_a_write() {
+fn two_primaries_are_split_brain_and_an_anomaly_once_both_have_taken_a_write() {
     let mut stage = Stage::new(super::pictures::monitored());
     stage.keys("p||||||||||");
     assert!(
@@ -156,7 +156,7 @@ fn two_primaries_are_split_brain_only_once_both_have_taken_a_write() {
         caption(&stage)
     );
     assert!(
-        caption(&stage).contains("This is split brain."),
+        caption(&stage).contains("Both have taken writes"),
         "{}",
         caption(&stage)
     );
@@ -259,6 +259,10 @@ impl Judge<'_> {
             "The cache has no entry." => simulation.cached(key).is_none(),
             rest if rest.starts_with("The cache is down") => self.snapshot.is_cache_down(),
             rest if rest.starts_with("Reads get") => serves(false),
+            rest if rest.starts_with("The cache answers") => {
+                simulation.cached(key).is_some_and(KeyState::shows_nothing)
+                    && self.snapshot.is_cache_wrong(key)
+            }
             rest if rest.starts_with("The cache serves the old") => serves(true),
             _ => !self.snapshot.cache_messages().is_empty(),
         }
@@ -487,7 +491,7 @@ impl Judge<'_> {
         let snapshot = self.snapshot;
         match kind {
             CaptionKind::Start => self.is_true_of_start(),
-            CaptionKind::LostUpdate(None) => true,
+            CaptionKind::LostUpdate(None) | CaptionKind::Command => true,
             CaptionKind::Waiting(op) => self.is_true_of_wait(self.operation(op)),
             CaptionKind::Saved { write, lagging } => {
                 self.is_acknowledged(write)
@@ -722,5 +726,5 @@ fn advice_and_undo_do_not_call_a_cut_link_a_partition() {
     stage.keys("2l3x1w|·");
     stage.assert_shows(&["restore every cut link"]);
     stage.keys("uu");
-    stage.assert_shows(&["undone: cut of a link"]);
+    stage.assert_shows(&["Undone: cut of a link"]);
 }

@@ -183,7 +183,7 @@ fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
 fn a_lost_write_stops_the_clock_and_is_explained_however_fast_the_keys_come() {
     let wait = "|".repeat(20);
     let sessions = [
-        format!("2pw|3wPge{wait}"),
+        format!("2pw|3wPge {wait}"),
         format!("|2p|w||3|w|||||P|g{wait}e"),
         // Neither a later read nor another selection hides the loss.
         format!("2pw|3wPg{wait}1re"),

@@ -3,7 +3,7 @@
 use laggard_run::script::LessonPrompt;
 use laggard_sim::scenario::Drawing;
 use laggard_testkit::sample;
-use ratatui::{layout::Rect, style::Modifier};
+use ratatui::layout::Rect;
 
 use super::stage::{Stage, rows};
 use crate::presets::builtin_presets;
@@ -136,15 +136,17 @@ script:
 }
 
 #[test]
-fn the_response_to_a_key_is_a_quiet_notice_below_the_caption() {
-    for (keys, notice) in [("+", " latency "), ("P", " × "), ("w|,w", " a new branch")] {
+fn only_a_refusal_takes_the_row_below_the_caption() {
+    for (keys, row, start) in [
+        ("+", 20, " The latency is now "),
+        ("w|,w", 21, " A new branch"),
+        ("P", 22, " × "),
+    ] {
         let mut stage = Stage::after(3, keys);
-        let buffer = stage.buffer(80, 24);
-        let rows = rows(&buffer);
+        let rows = rows(&stage.buffer(80, 24));
         let text = rows.join("\n");
-        assert!(rows[22].starts_with(notice), "{text}");
-        assert!(!rows[20].contains(notice), "{text}");
-        assert!(!buffer[(3, 22)].modifier.contains(Modifier::BOLD), "{text}");
+        assert!(rows[row].starts_with(start), "{text}");
+        assert_eq!(rows[22].is_empty(), row != 22, "{text}");
         assert_eq!(stage.ui.frame.views[0].0.height, 16, "{text}");
     }
 }

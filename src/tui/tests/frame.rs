@@ -92,6 +92,8 @@ fn the_header_shows_a_level_that_one_operation_asks_for() {
 #[test]
 fn clicks_change_the_tab_and_the_latency() {
     let mut stage = Stage::after(3, "");
+    click(&mut stage, 23, "Tab views");
+    assert_eq!(stage.ui.view, View::Timeline);
     for view in View::VARIANTS.iter().copied().rev() {
         click(&mut stage, 22, view.title());
         assert_eq!(stage.ui.view, view);

@@ -156,7 +156,7 @@ fn a_database_can_be_down_while_its_host_is_up() {
     );
     card_shows(&mut stage, 1, &["DB DOWN"]);
     details_show(&mut stage, &["was primary"]);
-    advises(&mut stage, "|2", "Type :promote to promote it");
+    advises(&mut stage, "|2", "Type :promote to fail over");
     stage.keys("1f⏎|");
     card_shows(&mut stage, 1, &["PRIMARY"]);
     stage.keys("zf");

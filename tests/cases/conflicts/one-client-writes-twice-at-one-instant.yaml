@@ -7,5 +7,3 @@ script:
   - until: converged
   - {read: {by: bob, key: x}, claim: {read: last, returns: 2}}
 expect: [{not: {history: linearizable}}, {not: {history: pram}}]
-# wrong: It says that Bob wrote 1 "unaware of 2", although he had written 2 himself.
-# right: Only replica b was unaware of 2.

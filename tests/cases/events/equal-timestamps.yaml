@@ -1,6 +1,4 @@
 # says: c took jam (v2), dropped fig (v3): concurrent; equal timestamps, so the value decides
-# wrong: The first caption says "The later timestamp will win", but the timestamps are equal.
-# right: The timestamps are equal, so the larger value will win.
 title: A replica says that the value decides between equal timestamps
 data: {x: tea}
 script:

@@ -9,5 +9,3 @@ script:
   - write: {at: a, key: x, value: new}
   - until: {write: last, outcome: error}
 expect: [{available: {at_most: 0%}}]
-# wrong: The second sentence of the caption begins with a small letter, "the primary stepped down".
-# right: "The primary stepped down".

@@ -69,7 +69,7 @@ fn a_recording_ended_by_a_full_disk_has_only_whole_frames() {
     let home = Home::new();
     let mut pty = start(home.limited_command("ulimit -f 16", &["--cast", "v3"]));
     pty.send(" :record\r");
-    pty.wait_text("recording laggard-favorite-color.cast");
+    pty.wait_text("Recording laggard-favorite-color.cast");
     // Each Ctrl-L adds a whole frame.
     pty.send("\x0c".repeat(15));
     dismiss_warning(
@@ -86,7 +86,7 @@ fn a_recording_ended_by_a_full_disk_has_only_whole_frames() {
     assert!(frames.expect("whole lines").len() > 1);
     // The command starts a new recording.
     pty.send(":record\r");
-    pty.wait_text("recording laggard-favorite-color-2.cast");
+    pty.wait_text("Recording laggard-favorite-color-2.cast");
 }
 
 /// Runs a command that opens no screen, with a file size limit of `blocks` blocks.

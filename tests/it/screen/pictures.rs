@@ -24,7 +24,7 @@ fn screenshots_and_recordings_are_saved_without_overwriting() {
     let home = Home::new();
     let mut pty = home.start(&[]);
     pty.send(" :screenshot\r");
-    pty.wait_text("saved laggard-favorite-color-");
+    pty.wait_text("Saved laggard-favorite-color-");
     pty.send(":screenshot\r");
     pty.wait_text("-2.svg");
     let pictures = home.files("");
@@ -36,7 +36,7 @@ fn screenshots_and_recordings_are_saved_without_overwriting() {
     );
 
     pty.send(":record\r");
-    pty.wait_text("recording laggard-favorite-color.cast");
+    pty.wait_text("Recording laggard-favorite-color.cast");
     pty.send("w");
     // A frame is recorded right after it is shown, so it is in the file once later keys are
     // handled.
@@ -51,6 +51,6 @@ fn screenshots_and_recordings_are_saved_without_overwriting() {
     assert!(last_frame.contains("behind"), "{last_frame}");
 
     pty.send(":record\r");
-    pty.wait_text("recorded laggard-favorite-color.cast");
+    pty.wait_text("Recorded laggard-favorite-color.cast");
     quit(&mut pty);
 }

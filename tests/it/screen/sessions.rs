@@ -11,7 +11,7 @@ fn save_writes_a_preset_that_does_it_all_again_and_writes_over_nothing() {
     let mut pty = home.start(&[]);
     // Writes, starts a partition, writes a new key at the third replica, and steps to an event.
     pty.send(" wp3Wdotted key=line\r.:save\r");
-    pty.wait_text("saved laggard-");
+    pty.wait_text("Saved laggard-");
     pty.send(":save\r");
     pty.wait_text("-2.yaml");
     quit(&mut pty);
@@ -31,7 +31,7 @@ fn save_writes_a_preset_that_does_it_all_again_and_writes_over_nothing() {
     }
 
     let mut pty = home.start(&[&saved[0]]);
-    pty.wait_text("this saved session");
+    pty.wait_text("This saved session");
     pty.send("\x1b[F");
     pty.wait_text("version 2");
     quit(&mut pty);

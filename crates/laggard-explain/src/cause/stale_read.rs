@@ -64,7 +64,9 @@ pub(super) fn of_replica(run: RunWords<'_>, node: NodeId) -> Option<Draft> {
     }
 
     let held = simulation.held(node, run.key);
-    let staleness = run.ledger().staleness(run.key, held, simulation)?;
+    let Some(staleness) = run.ledger().staleness(run.key, held, simulation) else {
+        return tiebreak::of_half_decided_conflict(run, node);
+    };
     let write = run.write(run.key, *staleness.missing.first()?)?;
     let missing = MissingWrite {
         run,

@@ -10,7 +10,7 @@ use laggard_sim::{
 use laggard_support::text::capitalize;
 
 use super::{
-    CauseKind, CauseStep, RunWords, StepKind,
+    CauseKind, CauseStep, Conflict, RunWords, StepKind,
     draft::{Draft, Role},
     failover,
     faults::{Episode, last_command, obstacles},
@@ -26,6 +26,8 @@ use crate::sentences::{
 /// A timestamp that is at most this far ahead of the true time needs no wrong clock. A replica adds
 /// nanoseconds to keep its own timestamps apart.
 const STAMP_TOLERANCE: i64 = 1_000_000;
+
+const DISAGREEMENT: &str = "Why do the replicas disagree?";
 
 /// What decided between two writes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -144,6 +146,27 @@ pub(super) fn of_preference(run: RunWords<'_>, winner: &Write<'_>, loser: &Write
     draft
 }
 
+/// Explains a conflict that some replicas have decided, while others still show the loser. Returns
+/// `None` unless `node` shows the winner.
+pub(super) fn of_half_decided_conflict(run: RunWords<'_>, node: NodeId) -> Option<Draft> {
+    let conflict = Conflict::latest(run.timeline, run.key)?;
+    let winner = run.write(run.key, conflict.winner.version.id)?;
+    let loser = run.write(run.key, conflict.loser.version.id)?;
+    let simulation = run.simulation();
+    let shows = |node, write: &Write<'_>| simulation.held(node, run.key).shows(write.version);
+    let mut holders: Vec<NodeId> = simulation.owners(run.key).collect();
+    holders.retain(|holder| shows(*holder, &loser));
+    if !conflict.rule.uses_timestamps() || holders.is_empty() || !shows(node, &winner) {
+        return None;
+    }
+    let mut draft = of_preference(run, &winner, &loser);
+    let verb = if holders.len() == 1 { "has" } else { "have" };
+    let sentence = Sentence::new(format!("{} still {verb}", run.replicas(&holders)));
+    draft.add(Role::Trouble, run.now(), sentence.write(&loser.words));
+    draft.question = DISAGREEMENT.into();
+    Some(draft)
+}
+
 /// Explains two concurrent writes that have not met yet.
 pub(super) fn of_conflict(run: RunWords<'_>, one: &Write<'_>, other: &Write<'_>) -> Draft {
     let rivals = Rivals {
@@ -158,12 +181,15 @@ pub(super) fn of_conflict(run: RunWords<'_>, one: &Write<'_>, other: &Write<'_>)
         draft.kinds = vec![CauseKind::TwoPrimaries, CauseKind::Failover];
         failover::add_second_primary(run, rivals.in_order(), &mut draft);
     }
-    let text = format!("The two writes conflict. {}", rule.text());
+    let text = format!(
+        "The two writes conflict. {}",
+        rule.text(one.version, other.version)
+    );
     draft.add_step(
         Role::Trouble,
         CauseStep::plain(None, StepKind::Future, text),
     );
-    draft.question = "Why do the replicas disagree?".into();
+    draft.question = DISAGREEMENT.into();
     draft
 }
 
@@ -467,7 +493,14 @@ fn write_step(write: &Write<'_>, stamp: Option<String>, unseen: Option<&Write<'_
     }
     let mut clauses = vec![format!("at {}", words.replica)];
     clauses.extend(stamp.map(|stamp| format!("timestamp {stamp}")));
-    clauses.extend(unseen.map(|unseen| format!("unaware of {}", unseen.words.noun())));
+    clauses.extend(unseen.map(|unseen| {
+        // A client knows its own write, although the replica does not.
+        if unseen.words.client == words.client {
+            format!("before {} had {}", words.replica, unseen.words.noun())
+        } else {
+            format!("unaware of {}", unseen.words.noun())
+        }
+    }));
     Sentence::new(format!("{} wrote", words.client))
         .write(words)
         .text(format!("{}.", clauses.join(", ")))

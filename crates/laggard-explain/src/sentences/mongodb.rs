@@ -35,12 +35,14 @@ pub(super) fn mongo_error_text(
             "stepped down",
             "the primary stepped down before it could answer".into(),
             unknown_outcome_advice(operation),
-        ),
+        )
+        .without_name(),
         MongoError::NoPrimaryFound => text(
             "no primary",
             "the driver found no primary in time (ServerSelectionTimeoutError)".into(),
             "Wait until there is a primary.",
-        ),
+        )
+        .without_name(),
     }
 }
 
@@ -60,11 +62,14 @@ pub(super) fn add_error_code(
         (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Write) => (64, label),
         (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Read) => {
             let reason = "the member could not tell in time what a majority has (50)";
-            return text("50 TIMEOUT", reason.into(), &general.advice);
+            return text("50 TIMEOUT", reason.into(), &general.advice).without_name();
         }
         (OperationOutcome::NotFresh(_), OperationKind::Read) => (50, label),
         _ => return general,
     };
     let reason = format!("{} ({code})", general.reason);
-    text(&format!("{code} {label}"), reason, &general.advice)
+    OutcomeText {
+        begins_with_name: general.begins_with_name,
+        ..text(&format!("{code} {label}"), reason, &general.advice)
+    }
 }

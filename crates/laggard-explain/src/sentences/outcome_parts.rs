@@ -1,6 +1,7 @@
 //! The parts of the description of an outcome, which all systems share.
 
 use laggard_sim::action::OperationKind::{self, Read, Write};
+use laggard_support::text::capitalize;
 
 /// The name of an outcome, its reason, and what the client can do about it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -9,13 +10,32 @@ pub struct OutcomeText {
     pub label: String,
     /// The word in capitals with which the label begins, if the real system has one for the error.
     pub code: Option<&'static str>,
-    /// A clause that begins with a name or a number.
+    /// A clause that begins with a name, a number or a small letter.
     pub reason: String,
+    /// True if the reason begins with a name, which keeps its spelling at the start of a sentence.
+    pub(super) begins_with_name: bool,
     /// Advice for an HTTP client. It may name query parameters.
     pub advice: String,
 }
 
 impl OutcomeText {
+    /// Returns the reason as a sentence.
+    pub fn sentence(&self) -> String {
+        if self.begins_with_name {
+            format!("{}.", self.reason)
+        } else {
+            format!("{}.", capitalize(&self.reason))
+        }
+    }
+
+    /// Notes that the reason begins with an ordinary word.
+    pub(super) fn without_name(self) -> Self {
+        Self {
+            begins_with_name: false,
+            ..self
+        }
+    }
+
     /// Returns the reason, preceded by the real system's error code if there is one.
     pub(crate) fn with_code(&self) -> String {
         match self.code {
@@ -30,6 +50,7 @@ pub(super) fn text(label: &str, reason: String, advice: &str) -> OutcomeText {
         label: label.into(),
         code: None,
         reason,
+        begins_with_name: true,
         advice: advice.into(),
     }
 }

@@ -66,7 +66,8 @@ fn general_outcome_text(
             "ok",
             format!("replicas that have it: {replicas} of {wanted}"),
             "",
-        ),
+        )
+        .without_name(),
         Found(held) => text(
             "ok",
             format!("{replica} returned {}", versions_text(held, names)),
@@ -122,7 +123,8 @@ fn general_outcome_text(
                 None => "the key holds nothing, which the condition does not allow".to_owned(),
             },
             "Read it again at the same replica (?at=NAME), and send its ETag with If-Match.",
-        ),
+        )
+        .without_name(),
         NotFound => text(
             "not found",
             format!("{replica} has no value to delete"),
@@ -132,7 +134,8 @@ fn general_outcome_text(
             "409 conflict",
             format!("the write does not name a current revision at {replica}"),
             "Read it again at the same replica (?at=NAME), and send its ETag with If-Match.",
-        ),
+        )
+        .without_name(),
         Throttled { region } => {
             let region = names
                 .scenario()
@@ -265,13 +268,17 @@ fn sql_error_text(error: SqlError, server: &str, names: &DisplayNames) -> Outcom
             "Ask again, or name a server (?at=NAME).",
         ),
     };
-    match sql_dialect(names).and_then(|dialect| error.code(dialect)) {
+    let described = match sql_dialect(names).and_then(|dialect| error.code(dialect)) {
         Some(code) => text(
             &format!("{code} {label}"),
             format!("{reason} ({code})"),
             advice,
         ),
         None => text(label, reason, advice),
+    };
+    OutcomeText {
+        begins_with_name: error != SqlError::NoServer,
+        ..described
     }
 }
 

@@ -2,7 +2,7 @@
 //! is.
 
 use laggard_run::check::AbsenceCause;
-use laggard_sim::{DropReason, SimDuration, SimTime, scenario::DEFAULT_CLIENT};
+use laggard_sim::{DropReason, SimDuration, SimTime, data::Version, scenario::DEFAULT_CLIENT};
 use laggard_support::text::capitalize;
 
 use super::{
@@ -207,8 +207,13 @@ pub enum ConflictRule {
 
 impl ConflictRule {
     /// Says what the rule will do with two writes.
-    pub fn text(self) -> &'static str {
+    pub fn text(self, one: &Version, other: &Version) -> &'static str {
         match self {
+            Self::LastWriteWins
+                if (one.stamp.time, one.stamp.count) == (other.stamp.time, other.stamp.count) =>
+            {
+                "The timestamps are equal, so the value decides."
+            }
             Self::LastWriteWins => "The later timestamp will win.",
             Self::Siblings => "Both are kept, as siblings.",
             Self::Winner => "One will show, and the other is kept hidden.",

@@ -154,7 +154,9 @@ impl Snapshot {
         let copy = self.steady_copy_state(version, node);
         let had_write =
             matches!(copy, CopyState::CaughtUp(Some(time)) if time < anomaly.position.time);
-        let rest = if self.whole_quorum_lacked(read, found, version) {
+        let rest = if let Some(fill) = self.stale_fill_text(read) {
+            fill
+        } else if self.whole_quorum_lacked(read, found, version) {
             format!(
                 "The read missed it: {} answered without {}.",
                 self.replica_list(words.quorum_of(read)),
@@ -167,6 +169,7 @@ impl Snapshot {
             });
         } else {
             stale_replica_text(&missed, &replica, copy)
+                .unwrap_or_else(|| self.copy_text(copy, &missed, &replica))
         };
         let lead = match relation {
             MissedWrite::Own => format!("{client} {} and then read {value}.", missed.saved()),
@@ -252,9 +255,10 @@ pub(super) fn unknown_write_caption(
     )
 }
 
-/// Describes the replica that gave a stale answer, and says where the missed write is.
-fn stale_replica_text(missed: &WriteWords, replica: &str, copy: CopyState) -> String {
-    match copy {
+/// Describes the replica that gave a stale answer, and says when the missed write arrives. Returns
+/// `None` unless that write is on its way.
+fn stale_replica_text(missed: &WriteWords, replica: &str, copy: CopyState) -> Option<String> {
+    Some(match copy {
         CopyState::InFlight(left) if missed.kind == WriteKind::Update => format!(
             "{replica} lacks the update. It arrives there in {}.",
             short_duration(left)
@@ -269,6 +273,6 @@ fn stale_replica_text(missed: &WriteWords, replica: &str, copy: CopyState) -> St
             missed.version(),
             short_duration(left)
         ),
-        _ => copy.text(missed, replica),
-    }
+        _ => return None,
+    })
 }

@@ -7,7 +7,7 @@ use laggard_run::check::AnomalyKind;
 use laggard_sim::{SimDuration, SimTime};
 use laggard_support::text::pluralize;
 
-use super::{Caption, CaptionKind};
+use super::{Caption, CaptionKind, latest::Event};
 use crate::{
     sentences::Headline,
     snapshot::{
@@ -51,7 +51,7 @@ impl Snapshot {
         let key = BusyCaptionKey {
             generation: self.run.generation(),
             focus: self.focus,
-            last_fault: self.latest_fault().map(|fault| fault.position.position),
+            last_fault: self.latest_change().map(Event::position),
         };
         let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(cached) = &answers.busy_caption
@@ -104,12 +104,12 @@ impl Snapshot {
         Caption::new(kind, self.busy_lead(now), totals)
     }
 
-    /// Returns the lead of a recent fault, or else that of the latest anomaly.
+    /// Returns the lead of a recent fault or command, or else that of the latest anomaly.
     fn busy_lead(&self, now: SimTime) -> String {
-        if let Some(fault) = self.latest_fault()
-            && now.since(fault.position.time()) <= FAULT_LEAD_TIME
+        if let Some(change) = self.latest_change()
+            && now.since(change.position().time) <= FAULT_LEAD_TIME
         {
-            return self.fault_caption(fault).lead;
+            return self.event_caption(change).lead;
         }
         match self.latest_reported_anomaly() {
             Some(anomaly) => self.anomaly_caption(anomaly).lead,

@@ -5,7 +5,7 @@ use laggard_run::check::{Anomaly, CacheStep, run_history::RunOperation};
 use laggard_sim::{
     ClientId, KeyId, OperationOutcome, SimTime,
     action::MessageFault,
-    cache::{CacheEvent, CacheEventKind, CacheMessage, FillRule, WriteRule},
+    cache::{CacheEvent, CacheEventKind, CacheMessage, CacheMessageKind, FillRule, WriteRule},
     data::KeyState,
 };
 use laggard_support::text::clip;
@@ -35,6 +35,7 @@ impl Snapshot {
         }
         let latest = self.latest_cache_event();
         if let Some(operation) = self.operation_before_cache()
+            && operation.invoked.position.step >= store_step
             && latest.is_none_or(|latest| latest.position.step < operation.invoked.position.step)
         {
             let client = self.cache_client_name(operation.client);
@@ -247,7 +248,43 @@ impl Snapshot {
             }
             None => "until the next write, or an eviction".to_owned(),
         };
+        if entry.value.shows_nothing() {
+            return format!("The cache answers \"not found\" {until}.");
+        }
         format!("The cache serves the old {value} {until}.")
+    }
+
+    /// Says that the answer of a stale read is on its way into the cache. Returns `None` if
+    /// the fill may be refused or deleted.
+    pub(super) fn stale_fill_text(&self, read: &RunOperation) -> Option<String> {
+        let policy = self.view.settings.cache.as_ref()?;
+        let mut messages = self.cache_messages().iter();
+        let fill = messages.find(|message| {
+            message.kind == CacheMessageKind::Fill && message.op == Some(read.op)
+        })?;
+        let is_alone = self.view.open.is_empty()
+            && self
+                .cache_messages()
+                .iter()
+                .all(|other| other == fill || other.key != fill.key);
+        let stays = is_alone
+            && policy.fill == FillRule::Always
+            && policy.watch.is_none()
+            && !fill.is_held
+            && !self.is_cache_down();
+        let value = fill.value.as_ref().filter(|_| stays)?;
+        let subject = if value.shows_nothing() {
+            "\"Not found\"".to_owned()
+        } else {
+            format!("The old {}", self.words().held_text(fill.key, value))
+        };
+        let how_long = match policy.ttl {
+            Some(ttl) => format!(" for up to {}", short_duration(ttl)),
+            None => String::new(),
+        };
+        Some(format!(
+            "{subject} is filling the cache, and will stay there{how_long}."
+        ))
     }
 
     fn cache_message_text(&self, message: &CacheMessage) -> String {

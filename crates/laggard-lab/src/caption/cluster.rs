@@ -18,8 +18,7 @@ use laggard_sim::{
 use laggard_support::text::capitalize;
 
 use super::{
-    Caption, CaptionKind, LinkTopic,
-    network::slowed_link,
+    Caption, CaptionKind,
     words::{MAX_LOOKBACK, first_fitting, is_acknowledged_write, written_version},
 };
 use crate::snapshot::{Snapshot, freshness::ReplicaFreshness};
@@ -82,10 +81,7 @@ impl Snapshot {
                 member_headline(&self.short_replica_name(*node), *change),
                 member_consequence(*change, self.view.settings.protocol.has_no_leader()),
             ),
-            FaultKind::Turned(command) => match slowed_link(command) {
-                Some([from, to]) => self.link_caption(from, to, LinkTopic::Latency),
-                None => self.start_caption(),
-            },
+            FaultKind::Turned(command) => self.command_caption(command),
         }
     }
 
@@ -120,12 +116,12 @@ impl Snapshot {
         let leaders = self.rival_leaders()?;
         let [first, second] = leaders.map(|node| self.short_replica_name(node));
         let role = self.words().leader_role();
-        let lead = format!("{first} and {second} both believe that they are the {role}.");
+        let lead = format!("Split brain: {first} and {second} both act as the {role}.");
         Some(if self.has_split_brain_since_promotion() {
-            let rest = "Both have taken writes. This is split brain.";
+            let rest = "Both have taken writes, so their logs have diverged.";
             Caption::new(CaptionKind::SplitBrain(leaders), lead, rest)
         } else {
-            let rest = "If both take writes, that is split brain.";
+            let rest = "If both take writes, their logs diverge.";
             Caption::new(CaptionKind::TwoLeaders(leaders), lead, rest)
         })
     }
@@ -200,7 +196,10 @@ impl Snapshot {
         } else {
             "Neither write saw the other."
         };
-        let rest = format!("{extent} {}", words.conflict_rule(self.focus).text());
+        let rest = format!(
+            "{extent} {}",
+            words.conflict_rule(self.focus).text(pair[0], pair[1])
+        );
         Some(Caption::new(
             CaptionKind::Conflict([first.op, second.op]),
             lead,

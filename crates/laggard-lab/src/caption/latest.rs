@@ -1,40 +1,48 @@
 //! Chooses the event that the caption reports.
 //!
-//! The event is the newest of the last anomaly, operation, fault and promotion. If it has led to a
-//! notable state, such as a conflict or convergence, that state is reported instead.
+//! The event is the newest of the last anomaly, operation, command, fault and promotion. If it has
+//! led to a notable state, such as a conflict or convergence, that state is reported instead.
 
 use std::sync::Arc;
 
 use laggard_explain::cause::{Promotion, promotions};
-use laggard_run::check::{
-    Anomaly, AnomalyKind,
-    run_history::{Fault, FaultKind, RunOperation},
+use laggard_run::{
+    LoggedCommand,
+    check::{
+        Anomaly, AnomalyKind,
+        run_history::{Fault, FaultKind, RunOperation},
+    },
 };
 use laggard_sim::{NodeId, RunPosition};
 
 use super::{
     Caption, CaptionKind, LinkTopic,
-    network::slowed_link,
+    commands::needs_own_caption,
     words::{MAX_LOOKBACK, is_acknowledged_write},
 };
 use crate::snapshot::Snapshot;
 
 #[derive(Clone, Copy)]
-enum Event<'a> {
+pub(super) enum Event<'a> {
     Anomaly(&'a Anomaly),
     Operation(&'a RunOperation),
+    Command(&'a LoggedCommand),
     Fault(&'a Fault),
     Promotion(Promotion),
 }
 
 impl Event<'_> {
-    fn position(self) -> RunPosition {
+    pub(super) fn position(self) -> RunPosition {
         match self {
             Self::Anomaly(anomaly) => anomaly.position,
             Self::Operation(operation) => match (operation.returned, &operation.attempts) {
                 (Some(returned), _) => returned.position,
                 (None, Some(attempts)) => attempts.changed,
                 (None, None) => operation.invoked.position,
+            },
+            Self::Command(logged) => RunPosition {
+                step: logged.position.step + 1,
+                ..logged.position
             },
             Self::Fault(fault) => fault.position.position,
             Self::Promotion(promotion) => promotion.position,
@@ -86,8 +94,9 @@ impl Snapshot {
             .filter(|promotion| self.is_leader(promotion.node));
         // If several events share a step, the last one in this list is reported.
         let events = [
+            self.latest_command(),
             operation,
-            self.latest_fault().map(Event::Fault),
+            self.latest_fault(),
             promotion.map(Event::Promotion),
             self.latest_reported_anomaly().map(Event::Anomaly),
         ];
@@ -97,12 +106,28 @@ impl Snapshot {
             .max_by_key(|event| event.position().step)
     }
 
-    pub(super) fn latest_fault(&self) -> Option<&Fault> {
+    fn latest_command(&self) -> Option<Event<'_>> {
+        let applied = &self.run.log()[..self.run.applied_commands()];
+        let mut recent = applied.iter().rev().take(MAX_LOOKBACK);
+        recent
+            .find(|logged| needs_own_caption(logged))
+            .map(Event::Command)
+    }
+
+    fn latest_fault(&self) -> Option<Event<'_>> {
         let mut faults = self.operations.faults.iter().rev().take(MAX_LOOKBACK);
-        faults.find(|fault| match &fault.kind {
-            FaultKind::Turned(command) => slowed_link(command).is_some(),
-            _ => true,
-        })
+        faults
+            .find(|fault| !matches!(fault.kind, FaultKind::Turned(_)))
+            .map(Event::Fault)
+    }
+
+    /// Returns the latest fault, or the latest command that has a caption of its own.
+    pub(super) fn latest_change(&self) -> Option<Event<'_>> {
+        let changes = [self.latest_command(), self.latest_fault()];
+        changes
+            .into_iter()
+            .flatten()
+            .max_by_key(|event| event.position().step)
     }
 
     /// Returns the latest anomaly to report. Of several in one step, a lost write or a stale read
@@ -162,6 +187,8 @@ impl Snapshot {
                 _ => converged(),
             },
             Event::Operation(operation) if operation.answer.is_none() => None,
+            // Every further operation would time out too, whether or not the replicas agree.
+            Event::Operation(operation) if self.slow_round_trip(operation).is_some() => None,
             Event::Operation(operation) if self.retry_caption(operation).is_some() => None,
             Event::Operation(operation) if is_acknowledged_write(operation) => self
                 .two_leaders_caption()
@@ -173,14 +200,15 @@ impl Snapshot {
                 ..
             }) if self.view.transfer.is_some() => None,
             Event::Promotion(_) => self.two_leaders_caption().or_else(converged),
-            Event::Operation(_) | Event::Fault(_) => converged(),
+            Event::Operation(_) | Event::Command(_) | Event::Fault(_) => converged(),
         }
     }
 
-    fn event_caption(&self, event: Event<'_>) -> Caption {
+    pub(super) fn event_caption(&self, event: Event<'_>) -> Caption {
         match event {
             Event::Anomaly(anomaly) => self.anomaly_caption(anomaly),
             Event::Operation(operation) => self.operation_caption(operation),
+            Event::Command(logged) => self.command_caption(&logged.command),
             Event::Fault(fault) => self.fault_caption(fault),
             Event::Promotion(promotion) => self.promotion_caption(promotion),
         }

@@ -3,20 +3,19 @@
 
 use laggard_explain::{
     cause::copy_state,
-    sentences::{CopyState, count_word, name_list, short_duration},
+    sentences::{CopyState, WriteWords, count_word, name_list, short_duration},
 };
 use laggard_run::check::run_history::{Fault, FaultKind};
 use laggard_sim::{
     DropReason, NodeId, PartitionId,
-    action::Command,
     data::Version,
-    net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
+    net::{LatencyDistribution, PartitionShape},
 };
 use laggard_support::{distinct, text::capitalize};
 
 use super::{
     Caption, CaptionKind, LinkTopic,
-    words::{first_fitting, is_acknowledged_write, join_sentences},
+    words::{first_fitting, is_acknowledged_write, join_sentences, written_version},
 };
 use crate::snapshot::{
     Snapshot,
@@ -29,17 +28,7 @@ const MAX_JUDGED_SIDES: usize = 4;
 const MAX_NAMES: usize = 3;
 
 const NOTHING_CROSSES: &str = "No message crosses it.";
-
-/// Returns the ends of the one link whose latency a command sets.
-pub(super) fn slowed_link(command: &Command) -> Option<[NodeId; 2]> {
-    match command {
-        Command::SetLink {
-            scope: LinkSelector::Between(from, to) | LinkSelector::OneWay { from, to },
-            change: LinkChange::Delay(_),
-        } => Some([*from, *to]),
-        _ => None,
-    }
-}
+const WALL_BETWEEN: &str = "A partition separates the two.";
 
 impl Snapshot {
     pub(super) fn link_caption(&self, from: NodeId, to: NodeId, topic: LinkTopic) -> Caption {
@@ -60,7 +49,12 @@ impl Snapshot {
         let other_cuts = self.other_cuts_text(cut);
         let rest = match cut {
             _ if self.has_wall(from, to) => {
-                join_sentences("A partition separates the two.", &other_cuts)
+                let wall = match cut {
+                    LinkCut::Outgoing => format!("The cut is {one} → {other}. {WALL_BETWEEN}"),
+                    LinkCut::Incoming => format!("The cut is {other} → {one}. {WALL_BETWEEN}"),
+                    LinkCut::Whole | LinkCut::Both => WALL_BETWEEN.into(),
+                };
+                first_fitting(join_sentences(&wall, &other_cuts), wall)
             }
             LinkCut::Whole => first_fitting(
                 join_sentences(&self.round_trip_warning(from, to), &other_cuts),
@@ -273,9 +267,9 @@ impl Snapshot {
     fn divergence_text(&self) -> String {
         let conflict =
             self.conflicting_writes_where(|writes| writes.into_iter().all(is_acknowledged_write));
-        if conflict.is_some() {
+        if let Some([Some(one), Some(other)]) = conflict.map(|writes| writes.map(written_version)) {
             let rule = self.words().conflict_rule(self.focus);
-            format!("Two writes conflict. {}", rule.text())
+            format!("Two writes conflict. {}", rule.text(one, other))
         } else if self.convergence.converged() {
             String::new()
         } else {
@@ -291,6 +285,30 @@ impl Snapshot {
             _ => None,
         });
         single_link(shape?)
+    }
+
+    /// Says where the copy of `write` for `replica` is. If the link drops it, also says what tries
+    /// again.
+    pub(super) fn copy_text(&self, copy: CopyState, write: &WriteWords, replica: &str) -> String {
+        if !matches!(
+            copy,
+            CopyState::WillBeLost | CopyState::Dropped(DropReason::Lost, _)
+        ) {
+            return copy.text(write, replica);
+        }
+        let settings = &self.view.settings;
+        let resent = settings.leaderless().and_then(|policy| policy.retransmit);
+        let repair = match (resent, &settings.anti_entropy) {
+            (Some(span), _) => format!("It is sent again every {}.", short_duration(span)),
+            (None, Some(gossip)) => {
+                format!(
+                    "Gossip tries to repair that every {}.",
+                    short_duration(gossip.every)
+                )
+            }
+            (None, None) => String::new(),
+        };
+        join_sentences(&format!("The copy for {replica} is dropped."), &repair)
     }
 
     /// Like [`copy_state`], but it stays the same while a cut drops one copy after another, and it

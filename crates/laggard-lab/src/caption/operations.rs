@@ -1,8 +1,8 @@
 //! The captions for a read or a write that waits, succeeds, fails or is retried.
 
-use laggard_explain::sentences::{outcome_text, possessive};
+use laggard_explain::sentences::{outcome_text, possessive, short_duration};
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
-use laggard_sim::{NodeId, OperationOutcome, SimTime, data::KeyState};
+use laggard_sim::{NodeId, OperationOutcome, SimDuration, SimTime, data::KeyState};
 
 use super::{
     Caption, CaptionKind, LaggingReplica,
@@ -11,7 +11,10 @@ use super::{
 };
 use crate::{
     sentences::countdown_text,
-    snapshot::{Snapshot, wait::AnswerCount},
+    snapshot::{
+        Snapshot,
+        wait::{AnswerCount, SlowRoundTrip},
+    },
 };
 
 /// If a key has more copies than this, a caption counts the replicas instead of naming one.
@@ -59,6 +62,10 @@ impl Snapshot {
             );
         }
 
+        if let Some(left) = self.time_until_success(operation.op) {
+            return self.hopeful_wait_caption(operation, wait.answers, left);
+        }
+
         let progress = wait.answers.map_or_else(String::new, |count| {
             format!(
                 "It needs {} replicas, and has {} so far.",
@@ -73,6 +80,36 @@ impl Snapshot {
             format!("{subject} at {replica} waits for an answer."),
             self.with_missing_acknowledgement(rest, operation),
         )
+    }
+
+    /// Returns the caption of an operation that will succeed after the time `left`.
+    fn hopeful_wait_caption(
+        &self,
+        operation: &RunOperation,
+        answers: Option<AnswerCount>,
+        left: SimDuration,
+    ) -> Caption {
+        let subject = self.operation_subject(operation);
+        let replica = self.words().contact(operation);
+        let left = countdown_text(left);
+        let lead = match answers {
+            Some(AnswerCount {
+                received, required, ..
+            }) => first_fitting(
+                format!(
+                    "{subject} at {replica} has {received} of {required} answers, and gets enough in {left}."
+                ),
+                format!(
+                    "{subject} has {received} of {required} answers, and gets enough in {left}."
+                ),
+            ),
+            None => format!("{subject} at {replica} gets its answer in {left}."),
+        };
+        let sides = self
+            .writable_sides_text()
+            .filter(|_| !operation.act.is_read());
+        let rest = self.with_missing_acknowledgement(sides.unwrap_or_default(), operation);
+        Caption::new(CaptionKind::Waiting(operation.op), lead, rest)
     }
 
     fn read_caption(&self, read: &RunOperation, found: &KeyState) -> Caption {
@@ -108,7 +145,7 @@ impl Snapshot {
     }
 
     /// Returns `None` if no replica has accepted the write.
-    fn write_caption(&self, operation: &RunOperation) -> Option<Caption> {
+    pub(super) fn write_caption(&self, operation: &RunOperation) -> Option<Caption> {
         let version = written_version(operation)?;
         let write = self.words().write_words(operation)?;
         let simulation = self.run.simulation();
@@ -156,7 +193,7 @@ impl Snapshot {
             ));
         }
         let copy = self.steady_copy_state(version, node);
-        let rest = copy.text(&write, &self.short_replica_name(node));
+        let rest = self.copy_text(copy, &write, &self.short_replica_name(node));
         Some(saved(Some(LaggingReplica { node, copy }), rest))
     }
 
@@ -171,7 +208,17 @@ impl Snapshot {
         };
         let replica = self.words().contact(operation);
         let text = outcome_text(outcome, &replica, operation.act.kind(), &self.view.names);
-        let reason = format!("{}.", text.reason);
+        let reason = match self.slow_round_trip(operation) {
+            Some(SlowRoundTrip {
+                timeout,
+                round_trip,
+            }) => format!(
+                "The timeout of {} is shorter than the round trip of {}.",
+                short_duration(timeout),
+                short_duration(round_trip)
+            ),
+            None => text.sentence(),
+        };
         let rest = self.with_missing_acknowledgement(reason, operation);
         Caption::new(CaptionKind::Failed(operation.op), lead, rest)
     }

@@ -17,6 +17,7 @@ use super::diagnoses::ActiveDiagnoses;
 use crate::{
     class::copy::ClassCopy,
     comparison::ComparisonRun,
+    forecast::Forecaster,
     goal::GoalAttempt,
     journal::record::SavedRun,
     laboratory::request::LaboratoryRequest,
@@ -196,6 +197,7 @@ pub struct Laboratory {
     pub(super) focus_changes: u64,
     pub(super) notification: Notification,
     pub(super) diagnoses: ActiveDiagnoses,
+    pub(super) forecaster: Forecaster,
     pub(super) comparison: Option<ComparisonRun>,
     pub(super) judge: ConsistencyChecker,
     /// The number of operations that the run had when `judge` last checked it.
@@ -268,6 +270,7 @@ impl Laboratory {
             said_at: RunPosition::default(),
             step_result: None,
             run_until: None,
+            forecaster: Forecaster::default(),
             goal_attempt: None,
             class_copy: ClassCopy::default(),
             restarts: Restarts::default(),

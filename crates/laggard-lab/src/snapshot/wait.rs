@@ -3,7 +3,7 @@
 use laggard_explain::cause::RunWords;
 use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::{
-    MessageView, NodeId, SimDuration,
+    KeyId, MessageView, NodeId, OperationOutcome, SimDuration, Simulation,
     action::{Command, ConsistencyLevel, SettingChange},
 };
 
@@ -33,7 +33,53 @@ pub struct AnswerCount {
     pub too_few: Option<usize>,
 }
 
+/// A timeout that ends before the answers that an operation needs can be back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SlowRoundTrip {
+    /// The time that the client has waited.
+    pub timeout: SimDuration,
+    /// The typical time that the answers need.
+    pub round_trip: SimDuration,
+}
+
+/// Returns the typical time in which `coordinator` can collect answers from this many replicas of
+/// `key`, itself included. Returns `None` if the key has fewer replicas.
+pub fn shortest_round_trip(
+    simulation: &Simulation,
+    coordinator: NodeId,
+    key: KeyId,
+    answers: usize,
+) -> Option<SimDuration> {
+    let network = simulation.network();
+    let round_trip = |owner| {
+        if owner == coordinator {
+            return SimDuration::ZERO;
+        }
+        network.typical(coordinator, owner) + network.typical(owner, coordinator)
+    };
+    let mut round_trips: Vec<_> = simulation.owners(key).map(round_trip).collect();
+    round_trips.sort();
+    round_trips.get(answers.checked_sub(1)?).copied()
+}
+
 impl Snapshot {
+    /// Returns `None` unless the operation has timed out, and the links are too slow for it even
+    /// without a fault.
+    pub fn slow_round_trip(&self, operation: &RunOperation) -> Option<SlowRoundTrip> {
+        let Some(OperationOutcome::TimedOut { required, .. }) = operation.answer else {
+            return None;
+        };
+        let timeout = operation.returned?.time().since(operation.invoked.time());
+        let simulation = self.run.simulation();
+        let coordinator = operation.coordinator?;
+        let round_trip =
+            shortest_round_trip(simulation, coordinator, operation.key, required.into())?;
+        (timeout < round_trip).then_some(SlowRoundTrip {
+            timeout,
+            round_trip,
+        })
+    }
+
     /// Returns the state of an operation that has no answer yet.
     pub fn wait_of(&self, operation: &RunOperation) -> Wait {
         let received = RunWords::new(&self.run, self.focus)

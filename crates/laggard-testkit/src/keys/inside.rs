@@ -53,8 +53,7 @@ pub(super) const SCENES: &[Scene] = &[
             lead("d", &["► oslo→lima", "color:v2"]),
             shows(Choice, "accept", "Enter", &["What becomes of the message?"]),
             lead("drop", &["► drop"]),
-            shows(Choice, "accept", "Enter", &["done; u undoes it"]),
-            close("⎋", &["done; u undoes it"]),
+            shows(Choice, "accept", "Enter", &["A message was dropped"]),
         ],
     },
     Scene {
@@ -63,7 +62,7 @@ pub(super) const SCENES: &[Scene] = &[
         rows: &[
             PAUSE,
             lead(":theme light", &["► theme"]),
-            shows(Choice, "accept", "Enter", &["theme: light"]),
+            shows(Choice, "accept", "Enter", &["Theme: light"]),
             lead(":view metrics", &["► view"]),
             shows(Choice, "accept", "Enter", &["Time to consistency"]),
             lead(":isolate", &["► isolate"]),

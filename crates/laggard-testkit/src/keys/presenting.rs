@@ -16,9 +16,9 @@ pub(super) const SCENES: &[Scene] = &[
         rows: &[
             PAUSE,
             shows(Main, "copy-command", ":copy-command", &["Share this run"]),
-            lead("⏎", &["copied the command that begins this run again"]),
+            lead("⏎", &["Copied the command that begins this run again"]),
             copies(Main, ":copy"),
-            lead("2:copy⏎", &["copied the line of lima"]),
+            lead("2:copy⏎", &["Copied the line of lima"]),
         ],
     },
     Scene {

@@ -47,12 +47,17 @@ impl Advice {
     pub(super) fn text(&self, snapshot: &Snapshot) -> String {
         let key = main_key(self.action);
         let purpose = &self.purpose;
+        let is_typed = key.starts_with(':');
         match self.select {
             Some(node) if node.index() < NUMBERED_REPLICAS => {
-                format!("Press {}, then {key} to {purpose}.", node.index() + 1)
+                let verb = if is_typed { "type " } else { "" };
+                format!("Press {}, then {verb}{key} to {purpose}.", node.index() + 1)
             }
-            Some(node) => format!("At {}, press {key} to {purpose}.", name(snapshot, node)),
-            None if key.starts_with(':') => format!("Type {key} to {purpose}."),
+            Some(node) => {
+                let verb = if is_typed { "type" } else { "press" };
+                format!("At {}, {verb} {key} to {purpose}.", name(snapshot, node))
+            }
+            None if is_typed => format!("Type {key} to {purpose}."),
             None => format!("Press {key} to {purpose}."),
         }
     }
@@ -84,13 +89,13 @@ pub(super) fn run_until_converged() -> Advice {
 }
 
 pub(super) fn promote(node: NodeId) -> Advice {
-    Advice::new(Action::Promote, "promote it, because no primary is up").at(node)
+    Advice::new(Action::Promote, "fail over, because no primary is up").at(node)
 }
 
 /// Suggests promoting `node` while `primary` is cut off.
 pub(super) fn promote_beyond(node: NodeId, primary: NodeId, snapshot: &Snapshot) -> Advice {
     let primary = name(snapshot, primary);
-    let purpose = format!("promote it; {primary} is cut off, and will not know");
+    let purpose = format!("fail over; {primary} will not know");
     Advice::new(Action::Promote, purpose).at(node)
 }
 
@@ -123,7 +128,7 @@ pub(super) fn repair(command: &Command, snapshot: &Snapshot) -> Advice {
             Advice::new(Action::RepairNow, purpose).at(node)
         }
         Command::Members(MemberChange::Replace(node)) => {
-            let purpose = format!("put a new machine in the place of {}", name(snapshot, node));
+            let purpose = format!("give {} a new machine", name(snapshot, node));
             Advice::new(Action::ReplaceReplica, purpose).at(node)
         }
         Command::Promote(node, _) => promote(node),
@@ -211,13 +216,13 @@ mod tests {
         let lines = advice.map(|advice| advice.text(&snapshot));
         insta::assert_snapshot!(lines.join("\n"), @r"
         Press P to heal the partition.
-        Press 2, then :promote to promote it, because no primary is up.
-        Press 2, then :promote to promote it; ams is cut off, and will not know.
+        Press 2, then type :promote to fail over, because no primary is up.
+        Press 2, then type :promote to fail over; ams will not know.
         Press 1, then w to write at ams; nyc will miss it.
         Press 2, then w to write at lon, then wait for a failover.
         Press 3, then Z to thaw nyc.
         At rio, press f to repair rio, which will not catch up by itself.
-        Press 3, then :replace-replica to put a new machine in the place of nyc.
+        Press 3, then type :replace-replica to give nyc a new machine.
         Type :link-faults to stop the links from losing messages.
         ");
     }

@@ -57,7 +57,7 @@ fn the_first_minute_shows_staleness_a_lost_write_and_every_moment_again() {
 
     press_until(&mut program, ",", [1, 1, 1]);
     program.send("1w");
-    program.assert_shows(&["a new branch starts here"]);
+    program.assert_shows(&["A new branch starts here"]);
     program.send(":branches\r");
     program.assert_shows(&["Branches", "parted at", "went on to"]);
     program.send("\r");
@@ -67,7 +67,7 @@ fn the_first_minute_shows_staleness_a_lost_write_and_every_moment_again() {
 #[test]
 fn a_lost_write_is_explained_even_if_all_keys_come_at_once() {
     let mut program = open_paused();
-    program.send("2pw3wPge");
+    program.send("2pw3wPge ");
     program.advance_until("lost?");
     program.assert_shows(&["at lima, timestamp", "at tokyo, timestamp", "Siblings"]);
 }

@@ -63,7 +63,7 @@ fn the_palette_gives_the_mouse_back_and_takes_it_again() {
 fn a_copied_line_is_handed_to_the_terminal() {
     let mut program = open_paused();
     program.send(":copy-command\r\r");
-    program.assert_shows(&["copied the command"]);
+    program.assert_shows(&["Copied the command"]);
     // The text is "laggard favorite-color --seed " in Base64.
     assert!(program.has_written("\x1b]52;c;bGFnZ2FyZCBmYXZvcml0ZS1jb2xvciAtLXNlZWQg"));
 }

@@ -1,0 +1,238 @@
+//! The captions for commands that cause no event of their own, such as a change of a setting, a
+//! clock or a link.
+
+use laggard_explain::sentences::{commands_text, config_text, ratio, setting_text, short_duration};
+use laggard_run::LoggedCommand;
+use laggard_sim::{
+    NodeId, SimDuration,
+    action::{
+        Command, MemberChange, MessageFault, ReplicationFactor, SettingChange, WorkloadSwitch,
+    },
+    cache::{CachePolicy, CacheStrategy},
+    data::ClockKind,
+    net::{DeliveryOrder, LinkChange, LinkSelector},
+};
+use laggard_support::text::capitalize;
+
+use super::{
+    Caption, CaptionKind, LinkTopic,
+    words::{MAX_LOOKBACK, first_fitting, is_acknowledged_write},
+};
+use crate::{
+    sentences::{Setting, cache_strategy_meaning, option_meaning, overlap_text, setting_meaning},
+    snapshot::Snapshot,
+};
+
+const FROM_NOW_ON: &str = "That holds for messages sent from now on.";
+
+/// Returns true if no operation, fault or event of the cache stands for the command, or none yet.
+pub(super) fn needs_own_caption(logged: &LoggedCommand) -> bool {
+    match logged.command {
+        Command::Submit(_)
+        | Command::AddKey(_)
+        | Command::Partition { .. }
+        | Command::Heal(_)
+        | Command::Fault(..)
+        | Command::Leave(_) => false,
+        // A client that joins for a side of a partition is a detail of that action.
+        Command::Join(_) => !logged.continues_action,
+        Command::Skew { .. }
+        | Command::SetLink { .. }
+        | Command::Set(_)
+        | Command::SetClient { .. }
+        | Command::Promote(..)
+        | Command::Workload(_)
+        | Command::Repair(_)
+        | Command::Message { .. }
+        | Command::Admin(..)
+        | Command::Cache(_)
+        | Command::Members(_) => true,
+    }
+}
+
+impl Snapshot {
+    pub(super) fn command_caption(&self, command: &Command) -> Caption {
+        if let Command::SetLink {
+            scope: LinkSelector::Between(from, to) | LinkSelector::OneWay { from, to },
+            change: LinkChange::Delay(_),
+        } = *command
+        {
+            return self.link_caption(from, to, LinkTopic::Latency);
+        }
+        let rest = match command {
+            Command::Skew { .. } => self.timestamp_rule_text().to_owned(),
+            Command::SetLink { .. } | Command::Set(SettingChange::LatencyPercent(_)) => {
+                FROM_NOW_ON.to_owned()
+            }
+            Command::Set(change) => self
+                .meaning_of(change)
+                .map_or_else(String::new, |meaning| format!("{}.", capitalize(&meaning))),
+            Command::Message { .. } => self.last_write_outlook().unwrap_or_default(),
+            Command::SetClient { .. } => {
+                format!("{}.", capitalize(&config_text(command, &self.view.names)))
+            }
+            _ => String::new(),
+        };
+        let lead = first_fitting(
+            self.command_text(command),
+            "The cluster has changed.".into(),
+        );
+        let rest = first_fitting(rest, String::new());
+        Caption::new(CaptionKind::Command, lead, rest)
+    }
+
+    fn command_text(&self, command: &Command) -> String {
+        let name = |node: &NodeId| self.short_replica_name(*node);
+        match command {
+            Command::Skew { node, offset } => {
+                let error = short_duration(SimDuration(offset.unsigned_abs()));
+                let state = match offset {
+                    0 => "right".to_owned(),
+                    1.. => format!("{error} ahead"),
+                    ..0 => format!("{error} behind"),
+                };
+                format!("The clock of {} is now {state}.", name(node))
+            }
+            Command::SetLink { scope, change } => self.link_change_text(*scope, change),
+            Command::Set(change) => self.setting_change_text(change),
+            Command::Join(client) => format!(
+                "{} has joined as a client at {}.",
+                capitalize(&client.name),
+                name(&client.node)
+            ),
+            Command::SetClient { .. } => "The rules of a client's session have changed.".into(),
+            Command::Promote(node, _) => {
+                let role = self.words().leader_role();
+                format!("{} was asked to take over as the {role}.", name(node))
+            }
+            Command::Workload(WorkloadSwitch::Start) => "The workload has started.".into(),
+            Command::Workload(WorkloadSwitch::Stop) => "The workload has stopped.".into(),
+            Command::Repair(Some(node)) => {
+                format!(
+                    "{} was told to exchange its keys with the others.",
+                    name(node)
+                )
+            }
+            Command::Repair(None) => "All replicas were told to exchange their keys.".into(),
+            Command::Message { fault, .. } => message_fault_text(*fault),
+            Command::Cache(_) => "The cache was changed by hand.".into(),
+            Command::Members(MemberChange::Cleanup(_)) => {
+                "A cleanup drops the keys that a replica no longer owns.".into()
+            }
+            Command::Members(_) => "A change of the members has begun.".into(),
+            other => format!(
+                "An order was given: {}.",
+                commands_text(std::slice::from_ref(other), &self.view.names)
+            ),
+        }
+    }
+
+    fn link_change_text(&self, scope: LinkSelector, change: &LinkChange) -> String {
+        let name = |node| self.short_replica_name(node);
+        let link = match scope {
+            LinkSelector::All => "Every link".to_owned(),
+            LinkSelector::Between(one, other) => format!("The link {}–{}", name(one), name(other)),
+            LinkSelector::OneWay { from, to } => format!("The link {} → {}", name(from), name(to)),
+        };
+        match change {
+            LinkChange::Delay(delay) => format!("{link} now takes {delay}."),
+            LinkChange::Loss(share) => format!("{link} now loses {share} of its messages."),
+            LinkChange::Duplicate(share) => {
+                format!("{link} now delivers {share} of its messages twice.")
+            }
+            LinkChange::Order(DeliveryOrder::Fifo) => {
+                format!("{link} now keeps its messages in order.")
+            }
+            LinkChange::Order(DeliveryOrder::Unordered) => {
+                format!("{link} may now reorder its messages.")
+            }
+        }
+    }
+
+    fn setting_change_text(&self, change: &SettingChange) -> String {
+        match change {
+            SettingChange::LatencyPercent(100) => "The latency is as it was at first.".into(),
+            SettingChange::LatencyPercent(percent) => {
+                format!(
+                    "The latency is now {} times what it was at first.",
+                    ratio(*percent)
+                )
+            }
+            SettingChange::WriteLevel(level) => format!("The write level is now {level}."),
+            SettingChange::ReadLevel(level) => format!("The read level is now {level}."),
+            SettingChange::Timeout(span) => {
+                format!("The timeout is now {}.", short_duration(*span))
+            }
+            SettingChange::Copies(ReplicationFactor::InAll(count)) => {
+                format!("The replication factor is now {count}.")
+            }
+            SettingChange::Cache(None) => "The cache is now off.".into(),
+            SettingChange::Cache(Some(_)) => "Reads go through a cache with new rules.".into(),
+            other => format!(
+                "A setting has changed: {}.",
+                setting_text(other, &self.view.names)
+            ),
+        }
+    }
+
+    /// Returns a clause that says what follows from a new setting.
+    fn meaning_of(&self, change: &SettingChange) -> Option<String> {
+        let settings = &self.view.settings;
+        let setting = match change {
+            SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_) => {
+                let zone = self.zone_of(NodeId::at(0));
+                return settings.leaderless().map(|_| overlap_text(settings, zone));
+            }
+            SettingChange::Protocol(option) => return Some(option_meaning(*option).into()),
+            SettingChange::Cache(Some(change)) if change.on_write.is_none() => {
+                Setting::CacheTtl(change.ttl?)
+            }
+            SettingChange::Cache(Some(_)) => {
+                let strategy = CacheStrategy::of(&CachePolicy {
+                    ttl: None,
+                    ..CachePolicy::clone(settings.cache.as_ref()?)
+                })?;
+                return Some(cache_strategy_meaning(strategy).into());
+            }
+            SettingChange::Timeout(span) => Setting::Timeout(*span),
+            SettingChange::MinReplicas(count) => Setting::MinReplicas(*count),
+            SettingChange::MaxLag(lag) => Setting::MaxLag(*lag),
+            SettingChange::Hints(rules) => Setting::Hints(rules.as_ref().map(|rules| rules.window)),
+            SettingChange::AntiEntropy(rules) => {
+                Setting::AntiEntropy(rules.as_ref().map(|rules| (rules.every, rules.fan_out)))
+            }
+            _ => return None,
+        };
+        Some(setting_meaning(setting))
+    }
+
+    /// Says where the copies of the last acknowledged write are.
+    fn last_write_outlook(&self) -> Option<String> {
+        let mut recent = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
+        let caption = self.write_caption(recent.find(|write| is_acknowledged_write(write))?)?;
+        matches!(caption.kind, CaptionKind::Saved { .. }).then_some(caption.rest)
+    }
+
+    /// Says why a wrong clock matters. The text is empty if clocks decide no conflict.
+    fn timestamp_rule_text(&self) -> &'static str {
+        let settings = &self.view.settings;
+        let clocks_decide = settings.conflict_resolution(self.focus).uses_timestamps()
+            && settings.clocks != ClockKind::Lamport
+            && !settings.is_crdt(self.focus);
+        if clocks_decide {
+            "Of two writes, the later timestamp wins."
+        } else {
+            ""
+        }
+    }
+}
+
+fn message_fault_text(fault: MessageFault) -> String {
+    match fault {
+        MessageFault::Deliver => "A message was sent on by hand.".into(),
+        MessageFault::Drop => "A message was dropped by hand.".into(),
+        MessageFault::Duplicate => "A message was duplicated by hand.".into(),
+        MessageFault::Delay(by) => format!("A message was delayed by {}.", short_duration(by)),
+        MessageFault::Hold => "A message was held back by hand.".into(),
+    }
+}

@@ -1,0 +1,66 @@
+//! Says what a wait is for, and how long it will take.
+
+use laggard_sim::{OperationId, SimDuration, SimTime};
+
+use super::words::{first_fitting, join_sentences};
+use crate::{
+    forecast::{FailoverStep, Milestone},
+    sentences::countdown_text,
+    snapshot::Snapshot,
+};
+
+impl Snapshot {
+    /// Says until what the clock runs, and when that will be. Returns `None` unless the clock runs
+    /// until something happens.
+    pub fn running_text(&self) -> Option<String> {
+        let awaited = self.run_until.as_ref().filter(|_| self.is_running())?;
+        let endless = format!("Running until {awaited}.");
+        // The forecast does not know the other run of a comparison, which must converge too.
+        let due = self.forecast.awaited_at;
+        let left = due.filter(|_| self.comparison.is_none());
+        let running = match left.and_then(|time| self.time_until(time)) {
+            Some(left) => first_fitting(
+                format!("Running until {awaited}, in {}.", countdown_text(left)),
+                endless,
+            ),
+            None => endless,
+        };
+        let next = self.failover_text().unwrap_or_default();
+        Some(first_fitting(join_sentences(&running, &next), running))
+    }
+
+    /// Names the next step of a failover with its countdown, if one will happen by itself.
+    pub fn failover_text(&self) -> Option<String> {
+        let now = self.run.position();
+        let is_news = |milestone: &&Milestone| {
+            milestone.position.step > now.step
+                && (milestone.step != FailoverStep::BecomesReplica
+                    || self.is_leader(milestone.node))
+        };
+        let next = self.forecast.milestones.iter().find(is_news)?;
+        let left = countdown_text(self.time_until(next.position.time)?);
+        let replica = self.short_replica_name(next.node);
+        let has_monitors = self.view.settings.primary()?.monitors().is_some();
+        Some(match next.step {
+            FailoverStep::BecomesPrimary => format!("{replica} takes over in {left}."),
+            FailoverStep::BecomesReplica if has_monitors => {
+                format!("A monitor demotes {replica} in {left}.")
+            }
+            FailoverStep::BecomesReplica => format!("{replica} steps down in {left}."),
+            FailoverStep::Resyncs => format!("{replica} resyncs in {left}."),
+        })
+    }
+
+    /// Returns the time until a waiting operation succeeds, or `None` if it is not known to succeed.
+    pub fn time_until_success(&self, op: OperationId) -> Option<SimDuration> {
+        let mut answers = self.forecast.answers.iter();
+        let (_, time) = answers.find(|(answered, _)| *answered == op)?;
+        self.time_until(*time)
+    }
+
+    /// Returns `None` once the time has come, and while it could give away the answer to a question.
+    fn time_until(&self, time: SimTime) -> Option<SimDuration> {
+        let now = self.run.position().time;
+        (time > now && !self.has_question()).then(|| time.since(now))
+    }
+}

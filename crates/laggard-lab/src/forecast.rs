@@ -1,0 +1,151 @@
+//! What a run will do if nobody gives a command, so that a wait can say how long it takes.
+//!
+//! The simulation is deterministic, so a copy that runs ahead gives exact times. The copy runs once
+//! for each command or wait, and never for each frame.
+
+use std::sync::Arc;
+
+use laggard_explain::is_quiescent;
+use laggard_run::{
+    CommandSource, Timeline,
+    script::{RunTarget, TargetState},
+};
+use laggard_sim::{
+    EventKind, Fact, NodeId, OperationId, RunPosition, SimDuration, SimTime,
+    protocol::primary::ReplicationEvent,
+};
+
+/// The copy performs at most this many steps, because the user waits for the next frame.
+const MAX_STEPS: usize = 4_000;
+/// How far the copy looks ahead if nothing is awaited.
+const HORIZON: SimDuration = SimDuration::secs(60);
+
+/// A step of a failover.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum FailoverStep {
+    BecomesPrimary,
+    BecomesReplica,
+    Resyncs,
+}
+
+/// A step of a failover that is still to come.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Milestone {
+    pub(crate) position: RunPosition,
+    pub(crate) node: NodeId,
+    pub(crate) step: FailoverStep,
+}
+
+/// The near future of a run.
+#[derive(Debug, Default)]
+pub(crate) struct Forecast {
+    /// The time at which the awaited event happens.
+    pub(crate) awaited_at: Option<SimTime>,
+    /// The operations that succeed, each with the time of its answer.
+    pub(crate) answers: Vec<(OperationId, SimTime)>,
+    /// The steps of failovers, in the order of time.
+    pub(crate) milestones: Vec<Milestone>,
+}
+
+impl Forecast {
+    fn of(timeline: &Timeline, awaited: Option<&RunTarget>) -> Self {
+        let limit = awaited.map_or(timeline.position().time + HORIZON, RunTarget::limit);
+        let mut forecast = Self::default();
+        let mut copy = timeline.copy(None);
+        for _ in 0..MAX_STEPS {
+            let before = copy.position().step;
+            if awaited.is_none() && !is_eventful(&copy) || !copy.step_within(limit) {
+                break;
+            }
+            copy.fact_log()
+                .visit_after(before, |fact| forecast.note(fact));
+            if awaited.is_some_and(|target| target.state(&copy) == TargetState::Reached) {
+                forecast.awaited_at = Some(copy.position().time);
+                break;
+            }
+        }
+        forecast
+    }
+
+    fn note(&mut self, fact: &Fact) {
+        let position = fact.position;
+        match &fact.kind {
+            EventKind::Answered { op, outcome } if outcome.is_ok() => {
+                self.answers.push((*op, position.time));
+            }
+            EventKind::Replication { node, news } => {
+                let step = match news {
+                    ReplicationEvent::BecamePrimary { .. } => FailoverStep::BecomesPrimary,
+                    ReplicationEvent::BecameReplica { .. } => FailoverStep::BecomesReplica,
+                    ReplicationEvent::Resynced { .. } => FailoverStep::Resyncs,
+                    _ => return,
+                };
+                self.milestones.push(Milestone {
+                    position,
+                    node: *node,
+                    step,
+                });
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Returns true while a client waits or a failover may be under way.
+fn is_eventful(timeline: &Timeline) -> bool {
+    let simulation = timeline.simulation();
+    simulation.open_operations() > 0
+        || simulation.settings().primary().is_some() && !is_quiescent(timeline)
+}
+
+/// What a forecast depends on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Premises {
+    generation: u64,
+    commands: usize,
+    /// The limit of the wait, which tells one wait from the next.
+    deadline: Option<SimTime>,
+}
+
+/// Keeps a forecast for as long as it holds.
+#[derive(Debug, Default)]
+pub(crate) struct Forecaster {
+    premises: Option<Premises>,
+    made_at: RunPosition,
+    forecast: Arc<Forecast>,
+}
+
+impl Forecaster {
+    /// Returns the forecast for the playhead. It is empty under a workload, and after the command
+    /// of a program, because the next command is then due at any moment.
+    pub(crate) fn at(&mut self, timeline: &Timeline, awaited: Option<&RunTarget>) -> Arc<Forecast> {
+        // A search for an anomaly must not tell in advance whether there is one.
+        let awaited = awaited.filter(|target| {
+            matches!(
+                target,
+                RunTarget::Condition { .. } | RunTarget::Event { .. }
+            )
+        });
+        let premises = Some(Premises {
+            generation: timeline.generation(),
+            commands: timeline.pruned_commands() + timeline.applied_commands(),
+            deadline: awaited.map(RunTarget::limit),
+        });
+        if premises != self.premises || timeline.position() < self.made_at {
+            let last = timeline.log()[..timeline.applied_commands()].last();
+            let is_typed = last.is_some_and(|last| matches!(last.cause, CommandSource::Key(_)));
+            let is_by_program = last.is_some_and(|last| last.cause == CommandSource::Program);
+            let is_wanted = !timeline.simulation().workload_running()
+                && !is_by_program
+                && (awaited.is_some() || is_typed && is_eventful(timeline));
+            self.premises = premises;
+            self.made_at = timeline.position();
+            self.forecast = if is_wanted {
+                Arc::new(Forecast::of(timeline, awaited))
+            } else {
+                Arc::default()
+            };
+        }
+        Arc::clone(&self.forecast)
+    }
+}

@@ -1,0 +1,225 @@
+//! The caption names the user's last action, its advice is true, and a wait says how long it takes.
+
+use laggard_lab::caption::CaptionKind;
+use laggard_testkit::sample;
+
+use super::{captions::caption, stage::Stage};
+use crate::{presets::builtin_presets, tui::frame::caption::is_from_script};
+
+/// Actions that change the run. The law adds turns of the first few settings.
+const ACTIONS: [&str; 24] = [
+    "w",
+    "2w",
+    "r",
+    "p",
+    "3p",
+    "P",
+    "c",
+    "C",
+    "z",
+    "Z",
+    "+",
+    "-",
+    "f",
+    "i",
+    "lx",
+    "lo",
+    "l+",
+    ":skew-clock⏎+10s⏎",
+    ":promote⏎⏎",
+    ":write-level⏎",
+    ":read-level⏎",
+    ":add-replica⏎",
+    ":cleanup⏎",
+    ":messages⏎⏎▼⏎",
+];
+
+fn of_yaml(preset: &str) -> Stage {
+    Stage::new(laggard_preset::parse("test", preset.as_bytes()).expect("valid"))
+}
+
+#[test]
+fn every_action_that_changes_the_run_is_named_by_the_next_caption() {
+    for (index, (name, _)) in sample((0_u64..).zip(builtin_presets()), 6) {
+        let mut stage = Stage::built_in(name);
+        let mut random = index;
+        let mut pressed = String::new();
+        for _ in 0..40 {
+            random = random
+                .wrapping_mul(6_364_136_223_846_793_005)
+                .wrapping_add(1_442_695_040_888_963_407);
+            let choice = usize::try_from(random >> 40).expect("24 bits") % (2 * ACTIONS.len());
+            let keys = match ACTIONS.get(choice) {
+                Some(keys) => format!("{keys}⎋⎋"),
+                None => format!("K{}►⎋⎋", "▼".repeat(choice % 5)),
+            };
+            let before = stage.snapshot();
+            stage.keys(&keys);
+            pressed += &keys;
+
+            let after = stage.snapshot();
+            let is_same_run = std::sync::Arc::ptr_eq(&before.scenario, &after.scenario);
+            if is_same_run && after.commands.so_far > before.commands.so_far {
+                let (latest, shown) = (after.caption(), caption(&stage));
+                let context = format!("{name} after {pressed:?}: {shown}");
+                let began = after.run.log()[before.run.applied_commands()].position;
+                assert!(after.caption_step() > began.step, "{context}");
+                assert_ne!(latest.kind, CaptionKind::Start, "{context}");
+                if !is_from_script(&after) {
+                    assert!(shown.starts_with(&latest.lead), "{context}");
+                    assert!(shown.lines().count() <= 2, "{context}");
+                }
+            }
+            stage.wait(700);
+        }
+    }
+}
+
+#[test]
+fn the_captions_of_settings_and_faults() {
+    let captions = [
+        ":skew-clock⏎+10s⏎",
+        "+",
+        ":write-level⏎",
+        "wu",
+        "2p1l2+",
+        "2p1l2x",
+        "2p1l2o",
+        "2p1l2oo",
+    ]
+    .map(|keys| {
+        let mut stage = Stage::built_in("favorite-color");
+        stage.keys(keys);
+        caption(&stage)
+    });
+    insta::assert_snapshot!(captions.join("\n\n"), @r"
+    The clock of oslo is now 10 s ahead.
+    Of two writes, the later timestamp wins. Press w to write green at oslo.
+
+    The latency is now 1.5 times what it was at first.
+    That holds for messages sent from now on. Press w to write green at oslo.
+
+    The write level is now QUORUM.
+    W2 + R1 <= N3: a read may miss the latest write.
+
+    All three replicas hold blue.
+    Undone: write by ann.
+
+    The link between oslo and lima now takes 4 s.
+    A partition separates the two.
+
+    The link between oslo and lima is cut.
+    A partition separates the two.
+
+    The link between oslo and lima is cut one way.
+    The cut is oslo → lima. A partition separates the two.
+
+    The link between oslo and lima is cut one way.
+    The cut is lima → oslo. A partition separates the two.
+    ");
+}
+
+#[test]
+fn the_captions_that_name_a_mechanism() {
+    let five = "title: T
+cluster:
+  replicas: [a, b, c, d, e]
+  replication: {leaderless: {n: 5, write: quorum, read: quorum, timeout: TIMEOUT}}
+network: {latency: 3s}
+data: {x: tea}
+";
+    let lossy = "title: T
+cluster: {replication: {leaderless: {anti_entropy: {every: 5s}}}}
+network: {latency: 2s, loss: 100%}
+data: {x: tea}
+";
+    let cached = "title: T
+cluster: {replication: {leaderless: {timeout: 15s}}}
+network: {latency: 9s}
+cache: {latency: 1s}
+data: {x: tea}
+";
+    let captions = [
+        (five.replace("TIMEOUT", "2s"), "w||||||||"),
+        (five.replace("TIMEOUT", "20s"), "1p2p1w3w||·"),
+        (lossy.to_owned(), "w"),
+        (cached.to_owned(), "w|||2r|||"),
+    ]
+    .map(|(preset, keys)| {
+        let mut stage = of_yaml(&preset);
+        stage.keys(keys);
+        caption(&stage)
+    });
+    insta::assert_snapshot!(captions.join("\n\n"), @r"
+    Your write ended in an error, but it may have happened.
+    The timeout of 2 s is shorter than the round trip of 6 s.
+
+    Your write at c has 1 of 3 answers, and gets enough in 4 s.
+    Only the side with three replicas can acknowledge a write.
+
+    You saved jam at a.
+    The copy for b is dropped. Gossip tries to repair that every 5 s.
+
+    You saved jam and then read tea.
+    The old tea is filling the cache, and will stay there.
+    ");
+}
+
+#[test]
+fn a_wait_for_a_failover_names_each_step_and_counts_down() {
+    let mut stage = Stage::built_in("redis-failover");
+    let captions = ["pw|·", "|||||·", "2wPg·", "|||||·", "|||||·"].map(|keys| {
+        stage.keys(keys);
+        caption(&stage)
+    });
+    insta::assert_snapshot!(captions.join("\n\n"), @r"
+    Alice saved alice at redis1.
+    A partition blocks the copy for redis2. redis2 takes over in 4 s.
+
+    Split brain: redis1 and redis2 both act as the primary.
+    If both take writes, their logs diverge. Press P to heal the partition.
+
+    The partition has healed. Two writes conflict. Only one log can stay.
+    Running until all replicas agree, in 16 s. redis3 resyncs in 480 ms.
+
+    The partition has healed. Two writes conflict. Only one log can stay.
+    Running until all replicas agree, in 11 s. A monitor demotes redis1 in 6 s.
+
+    The partition has healed. Two writes conflict. Only one log can stay.
+    Running until all replicas agree, in 6 s. A monitor demotes redis1 in 480 ms.
+    ");
+}
+
+#[test]
+fn asking_why_stops_the_clock_and_explains_a_conflict_at_every_moment() {
+    for seconds in 0..4 {
+        let mut stage = Stage::built_in("favorite-color");
+        stage.keys(&format!("1pw2w||||Pg{}e", "|".repeat(seconds)));
+        let snapshot = stage.snapshot();
+        assert!(!snapshot.is_running());
+        assert!(snapshot.explanation.cause.is_some(), "after {seconds} s");
+    }
+}
+
+#[test]
+fn the_header_says_when_the_replicas_converged() {
+    let mut stage = Stage::built_in("favorite-color");
+    for (keys, has_converged) in [("", false), ("w|", false), ("|||", true), ("p", false)] {
+        stage.keys(keys);
+        let text = stage.text(80, 24);
+        let header = text.lines().next().expect("a row");
+        assert_eq!(header.contains("converged at 3 s"), has_converged, "{text}");
+    }
+}
+
+#[test]
+fn the_note_above_the_ribbons_touches_no_mark() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys("w");
+    for _ in 0..12 {
+        stage.wait(200);
+        stage.frame();
+        let text = stage.text(120, 36);
+        assert!(!text.contains("s▼"), "{text}");
+    }
+}
