@@ -1,8 +1,10 @@
-//! The warnings of `laggard check`: parts of a script that are valid, but probably not what their
+//! The warnings of `laggard check`: parts of a preset that are valid, but probably not what their
 //! author meant. They do not change the exit status.
 
+use laggard_lab::shortest_round_trip;
 use laggard_run::{RunReport, script::step_command};
 use laggard_sim::{
+    Simulation,
     action::{Command, HealTarget, KeyOperation, NodeFault},
     cache::CacheCommand,
     scenario::{Scenario, ScriptStep, StepAction},
@@ -14,10 +16,35 @@ const SENTENCES_PER_ASIDE: usize = 5;
 /// Returns the warnings about the script of a finished run.
 pub(super) fn script_warnings(scenario: &Scenario, report: &RunReport) -> Vec<String> {
     let mut warnings = instant_faults(&scenario.script, report);
+    warnings.extend(short_timeout(report.timeline.restarted().simulation()));
     if scenario.lesson.is_some() {
         warnings.extend(missing_claims(&scenario.script));
     }
     warnings
+}
+
+/// Returns a warning if no replica can collect the answers of a level before the timeout.
+fn short_timeout(simulation: &Simulation) -> Option<String> {
+    let settings = simulation.settings();
+    settings.leaderless()?;
+    let key = simulation.key_ids().next()?;
+    let levels = [
+        ("write", settings.write_level),
+        ("read", settings.read_level),
+    ];
+    levels.into_iter().find_map(|(operation, level)| {
+        let round_trips = simulation.node_ids().filter_map(|node| {
+            let zone = simulation.topology().zone_of(node);
+            let answers = settings.block_for(level, zone).count;
+            shortest_round_trip(simulation, node, key, answers.into())
+        });
+        let round_trip = round_trips.min().filter(|time| *time > settings.timeout)?;
+        Some(format!(
+            "the timeout of {} is shorter than the round trip of {round_trip} that a {operation} at \
+             {level} needs; set a longer `timeout`, or a shorter `latency`",
+            settings.timeout
+        ))
+    })
 }
 
 fn missing_claims(script: &[ScriptStep]) -> Option<String> {
@@ -146,6 +173,26 @@ mod tests {
             let steps = steps.replace("WRITE", "{write: {key: x, value: 1}}");
             let found = warnings(&format!("title: T\nscript: [{steps}]\n"));
             assert_eq!(found.contains("begins and ends"), warns, "{steps}: {found}");
+        }
+    }
+
+    #[test]
+    fn a_timeout_that_is_shorter_than_the_round_trip_gets_a_warning() {
+        for (rules, warns) in [
+            ("write: quorum", true),
+            ("read: all", true),
+            ("write: quorum, timeout: 7s", false),
+            ("write: one, read: one", false),
+        ] {
+            let found = warnings(&format!(
+                "title: T\ncluster: {{replication: {{leaderless: {{{rules}}}}}}}\n\
+                 network: {{latency: 3s}}\ndata: {{x: 0}}\n"
+            ));
+            assert_eq!(
+                found.contains("round trip of 6s"),
+                warns,
+                "{rules}: {found}"
+            );
         }
     }
 
