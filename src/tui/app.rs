@@ -93,7 +93,6 @@ impl Application for App {
     async fn show(&mut self, screen: &mut Screen) -> Result<(), TerminalGone> {
         self.shown = self.take_snapshot().await;
         self.size = screen.area().as_size();
-        self.is_outdated = false;
         let lesson = OpenLesson {
             preset: self.ui.preset.as_deref(),
             course: &self.ui.options.course,
@@ -105,6 +104,13 @@ impl Application for App {
         }
         let ui = &mut self.ui;
         let snapshot = &self.shown;
+        if ui.options.motion == Motion::Full {
+            ui.card_slide
+                .update(&snapshot.view.sides, &ui.frame.cards, now());
+        } else {
+            ui.card_slide.stop();
+        }
+        self.is_outdated = ui.card_slide.current().is_some();
         let bytes = screen.show(|buffer| present(ui, snapshot, buffer))?;
         if !bytes.is_empty() {
             record(&mut self.recording, ui, |recording| {
@@ -156,7 +162,7 @@ impl Application for App {
     }
 
     async fn changed(&mut self) {
-        if self.is_moving() {
+        if self.is_moving() || self.is_sliding() {
             return;
         }
         let next_poll = self.watched.as_ref().map(|file| file.next_poll);
@@ -188,7 +194,7 @@ impl Application for App {
     fn frame_interval(&self) -> Duration {
         let motion = self.ui.options.motion;
         let interval = motion.frame_interval().unwrap_or(FRAME_INTERVAL);
-        if self.is_moving() && !is_animated(&self.shown) {
+        if self.is_moving() && !is_animated(&self.shown) && !self.is_sliding() {
             interval.max(CLOCK_INTERVAL)
         } else {
             interval
@@ -228,6 +234,10 @@ impl App {
     fn is_moving(&self) -> bool {
         let is_clock_moving = self.shown.is_running() && !self.shown.is_idle;
         self.ui.options.motion != Motion::Off && (is_clock_moving || is_animated(&self.shown))
+    }
+
+    fn is_sliding(&self) -> bool {
+        self.ui.card_slide.current().is_some()
     }
 
     /// Returns the newest snapshot. If the explanation panel is open, waits for its explanation

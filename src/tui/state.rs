@@ -27,6 +27,7 @@
 mod admin_list;
 mod cache_messages;
 mod calm_picture;
+mod card_slide;
 mod command_plan;
 mod effect;
 mod exercise;
@@ -63,6 +64,7 @@ pub use super::keys::View;
 pub(super) use admin_list::admin_entries;
 pub(super) use cache_messages::cache_fault_entries;
 use calm_picture::CalmPicture;
+use card_slide::CardSlide;
 pub(super) use command_plan::{CommandPlan, next_removal, next_write};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, key_source, refusal, request_from_key};
@@ -146,6 +148,7 @@ pub struct Ui {
     pub(crate) glyphs: &'static Glyphs,
     pub(crate) colours: ColourAssignment,
     pub(crate) calm_picture: CalmPicture,
+    pub(crate) card_slide: CardSlide,
     pub(crate) options: UiOptions,
     /// True while a frame is drawn for a file or a web page. Such a frame has no key hints and no
     /// advice.

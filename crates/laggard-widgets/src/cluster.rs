@@ -41,6 +41,7 @@ mod ring;
 mod row;
 mod scene;
 mod sides;
+mod slide;
 mod stack;
 mod strip;
 mod transfer;
@@ -65,6 +66,7 @@ pub use network::{Layer, NetworkLayout};
 use placement::Placement;
 use row::CardRow;
 use scene::{Scene, SceneOptions};
+pub use slide::Slide;
 use stack::CardStack;
 use transfer::Transfer;
 
@@ -140,6 +142,13 @@ impl<'a> ClusterPicture<'a> {
     #[must_use]
     pub fn picked_link(mut self, from: NodeId, to: NodeId) -> Self {
         self.options.picked_link = Some([from, to]);
+        self
+    }
+
+    /// Draws a row of cards on their way to their places.
+    #[must_use]
+    pub fn sliding(mut self, slide: Option<Slide>) -> Self {
+        self.options.slide = slide;
         self
     }
 

@@ -276,7 +276,9 @@ impl Canvas<'_> {
     /// Draws the cluster with cards that keep their size when the last `reserved` rows are taken.
     fn draw_cluster_above(&mut self, reserved: u16, area: Rect) {
         let snapshot = self.ui.calm_picture.shown(self.snapshot);
-        let mut picture = ClusterPicture::new(snapshot, self.ui.styles()).reserving(reserved);
+        let mut picture = ClusterPicture::new(snapshot, self.ui.styles())
+            .reserving(reserved)
+            .sliding(self.ui.card_slide.current().cloned());
         if !self.ui.is_export {
             picture = picture.selected(self.ui.selection.replica);
         }

@@ -17,7 +17,8 @@ use proptest::prelude::*;
 
 use super::stage::{Stage, favourite_colour};
 
-const PRESETS: [&str; 14] = [
+const PRESETS: [&str; 15] = [
+    "chain",
     "favorite-color",
     "quorum",
     "cassandra-multi-dc",

@@ -44,6 +44,8 @@ enum Basis {
     Primary,
     /// The side has no running primary.
     NoPrimary,
+    /// A partition divides a chain.
+    Chain,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -83,7 +85,7 @@ impl SideAvailability {
                 (None, abilities)
             }
             Basis::Quorum(count) | Basis::Copies(count) => (Some(counted(count)), abilities),
-            Basis::Primary => (None, abilities),
+            Basis::Primary | Basis::Chain => (None, abilities),
             Basis::NoPrimary => (Some("no primary".to_owned()), abilities),
         };
         let longest = subject.map(|subject| format!("{subject}: {}", abilities[0]));
@@ -112,7 +114,7 @@ impl Snapshot {
             Protocol::Leaderless(_) => self.leaderless_availability(&running),
             Protocol::Primary(policy) => self.replica_set_availability(policy, &running),
             Protocol::Sql(policy) => self.sql_availability(policy, &running),
-            Protocol::Chain(_) => None,
+            Protocol::Chain(_) => self.chain_availability(&running),
         }
     }
 
@@ -294,6 +296,21 @@ impl Snapshot {
         let is_sure = online.iter().filter(is_good).count() >= min_replicas
             && 1 + online.iter().filter(acknowledges).count() >= needed;
         is_sure.then_some(true)
+    }
+
+    /// A write must pass the whole chain, and a read must reach its tail. The master removes no
+    /// replica for a partition, so a chain whose members all run stays as it is.
+    fn chain_availability(&self, running: &[NodeId]) -> Option<SideAvailability> {
+        let chain = self.run.simulation().chain();
+        let is_intact = self
+            .node_ids()
+            .all(|node| chain.contains(&node) && self.is_up(node));
+        let is_divided = chain.windows(2).any(|pair| self.has_wall(pair[0], pair[1]));
+        (is_intact && is_divided).then(|| SideAvailability {
+            can_write: false,
+            can_read: chain.last().is_some_and(|tail| running.contains(tail)),
+            basis: Basis::Chain,
+        })
     }
 
     fn sql_availability(&self, policy: &SqlPolicy, running: &[NodeId]) -> Option<SideAvailability> {

@@ -10,7 +10,7 @@ use ratatui::{
     layout::{Constraint, Layout, Margin, Rect, Size},
     style::{Modifier, Style},
     text::{Line, Span},
-    widgets::{Block, BorderType, Paragraph, Widget},
+    widgets::{Block, BorderType, Clear, Paragraph, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 
@@ -318,6 +318,8 @@ impl Widget for CardWidget<'_> {
         if area.is_empty() {
             return;
         }
+        // A sliding card passes in front of others.
+        Clear.render(area, buffer);
         let badge_rows = self.card.badge_rows(area.height);
         let [face, badges, footer] = area.layout(&Layout::vertical([
             Constraint::Fill(1),

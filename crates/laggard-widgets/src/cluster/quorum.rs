@@ -7,8 +7,7 @@ use std::cmp::Reverse;
 use laggard_explain::sentences::possessive;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{NodeId, OperationOutcome, SharedSort};
-use laggard_term::theme::{ColourRole, Styles};
-use ratatui::{buffer::Buffer, layout::Rect, text::Line};
+use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
     banner::{Banner, Tone},
@@ -89,32 +88,6 @@ impl<'a> Quorums<'a> {
             && !write.answered.iter().any(is_shared)
     }
 
-    /// Returns the forms of the mark of a replica that has confirmed the write or answered the read,
-    /// the longest first. They are for arrangements without banners. Other replicas have none.
-    pub(super) fn marks(&self, node: NodeId, styles: Styles<'_>) -> Vec<Line<'static>> {
-        let has_answered = |operation: Option<&RunOperation>| {
-            operation.is_some_and(|operation| operation.answered.contains(&node))
-        };
-        let (forms, role): (&[&str], _) = match (has_answered(self.write), has_answered(self.read))
-        {
-            _ if self.is_in_both(node) => (
-                &["write + read", "write+read", "W&R", "WR", "&"],
-                ColourRole::Title,
-            ),
-            (true, true) => (
-                &["wrote, answered", "wrote, read", "WR", "&"],
-                ColourRole::Text,
-            ),
-            (true, false) => (&["wrote", "W"], ColourRole::Text),
-            (false, true) => (&["answered", "read", "R"], ColourRole::Text),
-            (false, false) => return Vec::new(),
-        };
-        let line = |form: &&str| Line::from(styles.span(*form, role));
-        forms.iter().map(line).collect()
-    }
-}
-
-impl Quorums<'_> {
     /// Draws the banner of the write in the row `y`, above the cards.
     pub(super) fn draw_write(
         &self,

@@ -19,7 +19,7 @@ use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Position, Rect},
-    widgets::Widget,
+    widgets::{Clear, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 
@@ -275,6 +275,18 @@ impl<'a> CardRow<'a> {
         self.columns.iter().map(place).collect()
     }
 
+    /// Like [`Self::in_rows`], but cards that are sliding have not reached their columns yet.
+    fn sliding(&self, rows: Rect) -> Vec<Placement> {
+        let Some(slide) = &self.scene.slide else {
+            return self.in_rows(rows);
+        };
+        let mut places = slide.places(self.in_rows(rows));
+        for place in &mut places {
+            place.area = place.area.clamp(rows);
+        }
+        places
+    }
+
     /// Draws all layers. Returns the area of each replica.
     pub(super) fn draw(&self, buffer: &mut Buffer, layout: &mut NetworkLayout) -> Vec<Placement> {
         let scene = self.scene;
@@ -312,13 +324,12 @@ impl<'a> CardRow<'a> {
         let lines = draw_clients(scene, anchors, &walls, client_rows, buffer);
         self.draw_balancer(&lines, anchors, areas.balancer, buffer);
 
-        for place in self.in_rows(areas.names) {
-            let mut marks = quorums.marks(place.node, scene.styles);
-            marks.retain(|_| !has_banners);
-            scene.draw_name(place, marks, buffer);
+        for place in self.sliding(areas.names) {
+            Clear.render(place.area, buffer);
+            scene.draw_name(place, Vec::new(), buffer);
         }
-        let labels = self.card_labels(has_banners.then_some(&quorums));
-        scene.draw_keys(&self.in_rows(areas.cards), &labels, buffer);
+        let labels = self.card_labels(&quorums);
+        scene.draw_keys(&self.sliding(areas.cards), &labels, buffer);
 
         let has_read_banner = has_banners && quorums.read.is_some();
         *layout = self.draw_below(areas, walls, has_read_banner, buffer);
@@ -331,11 +342,11 @@ impl<'a> CardRow<'a> {
     }
 
     /// Returns the labels of the replicas that are in both `quorums`, and of those that lead.
-    fn card_labels(&self, quorums: Option<&Quorums<'_>>) -> CardLabels {
+    fn card_labels(&self, quorums: &Quorums<'_>) -> CardLabels {
         let rivals = self.scene.snapshot.rival_primaries();
         let mut labels = CardLabels::new();
         for &Placement { node, area } in &self.columns {
-            if quorums.is_some_and(|quorums| quorums.is_in_both(node)) {
+            if quorums.is_in_both(node) {
                 labels.insert(node, Banner::new(Tone::Strong, ["IN BOTH"]));
             } else if !rivals.contains(&node) || self.scene.snapshot.has_question() {
                 labels.extend(

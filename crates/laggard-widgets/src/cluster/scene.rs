@@ -26,6 +26,7 @@ use super::{
     logs::ReplicaLogs,
     other_keys::draw_bands,
     placement::Placement,
+    slide::Slide,
     verdict::{Verdict, VerdictPlace, verdicts},
 };
 use crate::{
@@ -53,6 +54,7 @@ pub(super) struct SceneOptions {
     pub(super) note: Option<MessageNote>,
     pub(super) picked_link: Option<[NodeId; 2]>,
     pub(super) reserved_rows: u16,
+    pub(super) slide: Option<Slide>,
 }
 
 pub(super) struct Scene<'a> {
@@ -61,6 +63,7 @@ pub(super) struct Scene<'a> {
     pub(super) selected: Option<NodeId>,
     /// The ends of the link that the user is changing.
     pub(super) picked_link: Option<[NodeId; 2]>,
+    pub(super) slide: Option<Slide>,
     /// The rows at the bottom of the area that the cards must do without.
     reserved_rows: u16,
     /// The groups of replicas between which walls stand.
@@ -91,6 +94,7 @@ impl<'a> Scene<'a> {
             styles,
             selected: options.selected,
             picked_link: options.picked_link,
+            slide: options.slide,
             reserved_rows: options.reserved_rows,
             wall_sides: snapshot.divide_by_walls(&replicas),
             replicas,
