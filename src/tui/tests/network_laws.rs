@@ -1,4 +1,4 @@
-//! Laws of the picture while a teacher improvises: random keys, on clusters of 1 to 64 replicas.
+//! Laws of the picture while a teacher improvises: random keys and clicks, on clusters of 1 to 64 replicas.
 //!
 //! What the picture must show is worked out from the simulation, and not by the code that draws it.
 //! A failure prints the shortest key sequence that was found, and the frame.
@@ -8,8 +8,11 @@ use std::collections::BTreeSet;
 use laggard_lab::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{MessageView, NodeId, OperationOutcome, net::PartitionShape, scenario::Scenario};
-use laggard_term::theme::{ColourDepth, ColourRole, ThemeKind};
-use laggard_widgets::cluster::NetworkLayout;
+use laggard_term::{
+    platform::events::{MouseButton, MouseEventKind},
+    theme::ColourRole,
+};
+use laggard_widgets::cluster::{Layer, NetworkLayout};
 use proptest::prelude::*;
 use ratatui::{
     buffer::Buffer,
@@ -17,37 +20,65 @@ use ratatui::{
     style::Color,
 };
 
-use super::stage::{Stage, rows};
+use super::{
+    contrast::{MEASURABLE_THEMES, check_contrast},
+    stage::{Stage, rows},
+};
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 36), (200, 55)];
 /// The settings of `replication`. `N` stands for the number of replicas, and `M` for at most three.
-const SYSTEMS: [&str; 5] = [
+const SYSTEMS: [&str; 6] = [
     "leaderless: {n: M, write: quorum, read: one, timeout: 8s}",
     "leaderless: {n: N, write: one, read: one, timeout: 8s, anti_entropy: {every: 5s}}",
     "leaderless: {n: N, write: quorum, read: quorum, timeout: 8s}",
     "primary: {}",
     "postgres: {}",
+    "chain: {}",
 ];
+
+/// The cells of the smallest band, which is one row of the narrowest card.
+const MIN_BAND_CELLS: usize = 9;
 
 type Verdict = Result<(), String>;
 
-fn scenario(replicas: usize, system: &str) -> Scenario {
+/// What a cluster has besides its replicas.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Extra {
+    Nothing,
+    Zones(usize),
+    Cache,
+}
+
+fn scenario(replicas: usize, system: &str, extra: Extra) -> Scenario {
     let replication = system
         .replace('N', &replicas.to_string())
         .replace('M', &replicas.min(3).to_string());
-    let names: Vec<String> = (1..=replicas).map(|number| format!("r{number}")).collect();
+    let replica = |index: usize| match extra {
+        Extra::Zones(count) => {
+            let zone = index * count / replicas;
+            format!("{{name: r{}, zone: z{zone}}}", index + 1)
+        }
+        Extra::Nothing | Extra::Cache => format!("r{}", index + 1),
+    };
+    let names: Vec<String> = (0..replicas).map(replica).collect();
+    let cache = if extra == Extra::Cache {
+        "cache: {latency: 500ms}"
+    } else {
+        ""
+    };
     let text = format!(
         "title: Improvised\n\
          cluster: {{replicas: [{}], replication: {{{replication}}}}}\n\
          network: {{latency: 900ms}}\n\
          clients: [{{name: ann, at: r1}}, {{name: ben, at: r{replicas}}}]\n\
-         data: {{color: blue}}\n",
+         data: {{color: blue}}\n{cache}",
         names.join(", ")
     );
     laggard_preset::parse("improvised", text.as_bytes()).expect("a valid preset")
 }
 
-/// Returns a few keys that belong together. `|` waits for a second, and `·` draws a frame.
+/// Returns a few keys that belong together. `|` waits for a second, and `·` draws a frame. For
+/// the mouse, see [`press`].
 fn phrase() -> impl Strategy<Value = String> {
     let digit = || prop_oneof![4 => 1..=5_u8, 1 => 6..=9_u8];
     let one_of = |keys: &[&'static str]| prop::sample::select(keys.to_vec());
@@ -58,9 +89,36 @@ fn phrase() -> impl Strategy<Value = String> {
             .prop_map(|(from, to, keys)| format!("{from}l{to}{keys}")),
         2 => one_of(&["w", "r", "P", "P", "c", "C", "z", "Z", "u", "▼▼►w", "▼►►r", " ", ".", ","])
             .prop_map(str::to_owned),
+        2 => (digit(), one_of(&["┃", "┃", "⇨", "┴x", "┴+⎋", "●⎋"]))
+            .prop_map(|(digit, keys)| format!("{digit}{keys}")),
         1 => one_of(&["W7 key=size⏎", "Wred key=color⏎"]).prop_map(str::to_owned),
         4 => one_of(&["|·", "|·", "||·", "|||||·"]).prop_map(str::to_owned),
     ]
+}
+
+/// Presses a key, or uses the mouse. `┃` clicks beside the selected card, and `⇨` drags that card to
+/// the first. `┴` clicks on the end of a wire, and `●` on a message.
+fn press(stage: &mut Stage, key: char) {
+    let frame = &stage.ui.frame;
+    let card = frame.cards[stage.ui.selection.replica.index()];
+    let wire_end = frame.network.links.last().map(|(_, cells)| cells[0]);
+    let chip = frame
+        .network
+        .chips
+        .first()
+        .map(|(_, chip)| chip.as_position());
+    let click = |at: Position| [at, at];
+    let path = match key {
+        '┃' => Some(click(Position::new(card.right(), card.y))),
+        '⇨' => Some([card.as_position(), frame.cards[0].as_position()]),
+        '┴' => wire_end.map(click),
+        '●' => chip.map(click),
+        _ => return stage.keys(&key.to_string()),
+    };
+    if let Some([from, to]) = path {
+        stage.mouse(MouseEventKind::Down(MouseButton::Left), from.x, from.y);
+        stage.mouse(MouseEventKind::Up(MouseButton::Left), to.x, to.y);
+    }
 }
 
 /// One frame, with the truth that it must show.
@@ -72,7 +130,10 @@ struct Frame<'a> {
     cards: Vec<Rect>,
     network: NetworkLayout,
     amber: Option<Color>,
+    /// The fill of a band that announces trouble.
+    alarm: Option<Color>,
     grey: Option<Color>,
+    body: Rect,
 }
 
 impl<'a> Frame<'a> {
@@ -88,6 +149,8 @@ impl<'a> Frame<'a> {
             cards: stage.ui.frame.cards.clone(),
             network: stage.ui.frame.network.clone(),
             amber: styles.style(ColourRole::Trouble).fg,
+            alarm: styles.alarm().bg,
+            body,
             grey: styles.fill("").bg,
         }
     }
@@ -138,15 +201,17 @@ impl<'a> Frame<'a> {
                 if is_drawn && self.has_wall_between(from, to) != is_walled {
                     return Err(format!("the wall between {one} and {other} is wrong"));
                 }
-                if !is_walled && (self.blocks(one, other) || self.blocks(other, one)) {
+                if self.is_cut(one, other) || self.is_cut(other, one) {
                     cuts.insert([one, other]);
                 }
             }
         }
         let has_wall = sides.iter().any(|side| *side != sides[0]);
-        require(self.picture.contains("PARTITION") == has_wall, || {
-            "the word PARTITION is wrong".to_owned()
-        })?;
+        let has_sides = self.layer(Layer::Sides).is_some();
+        require(
+            (has_sides || self.picture.contains("PARTITION")) == has_wall,
+            || "the partition is announced wrongly".to_owned(),
+        )?;
 
         let mut marked = BTreeSet::new();
         for (ends @ [one, other], mark) in &self.network.cuts {
@@ -155,7 +220,7 @@ impl<'a> Frame<'a> {
                 .positions()
                 .map(|at| self.buffer[at].symbol())
                 .collect();
-            let is_both_ways = self.blocks(*one, *other) && self.blocks(*other, *one);
+            let is_both_ways = self.is_cut(*one, *other) && self.is_cut(*other, *one);
             let is_right = mark.positions().all(is_amber) && text.contains('×') == is_both_ways;
             require(is_right && cuts.contains(ends), || {
                 format!("the mark {text:?} is wrong")
@@ -221,7 +286,8 @@ impl<'a> Frame<'a> {
             });
             for (inside, outside) in sideways.chain(upright) {
                 let fill = self.buffer[inside].bg;
-                let is_value = fill != Color::Reset && Some(fill) != self.grey;
+                let is_value =
+                    fill != Color::Reset && Some(fill) != self.grey && !self.is_band(fill);
                 let is_card = |card: &Rect| card.contains(Position::from(outside));
                 let touches = self
                     .buffer
@@ -233,6 +299,107 @@ impl<'a> Frame<'a> {
             }
         }
         Ok(())
+    }
+
+    /// The layers of a row of cards share no row, and each holds only what belongs to it.
+    fn keeps_the_layers_apart(&self) -> Verdict {
+        let layers = &self.network.layers;
+        let are_in_order = layers.is_sorted_by(|(_, upper), (_, lower)| upper.bottom() <= lower.y);
+        require(are_in_order, || format!("layers overlap: {layers:?}"))?;
+        let is_on_wires = |at: Position| {
+            let mut wires = layers.iter().filter(|(layer, _)| *layer == Layer::Wires);
+            wires.any(|(_, area)| area.contains(at))
+        };
+        let chips = self.network.chips.iter().map(|(_, chip)| chip);
+        let marks = self.network.cuts.iter().map(|(_, mark)| mark);
+        let lines = self
+            .network
+            .links
+            .iter()
+            .flat_map(|(_, cells)| cells)
+            .copied();
+        let mut network = chips
+            .chain(marks)
+            .flat_map(|area| area.positions())
+            .chain(lines);
+        if let Some(at) = network.find(|at| !is_on_wires(*at)) {
+            return Err(format!("the network leaves its layer at {at}"));
+        }
+        for (layer, area) in layers {
+            let foreign = match layer {
+                Layer::Wires => continue,
+                Layer::Fork => "┃┬┴┼",
+                Layer::Remarks => "┃─│",
+                Layer::Details => "►◄┬┴┼",
+                Layer::Clients | Layer::Names | Layer::Sides => "─┬┴┼◄",
+                Layer::Cards => "┬┴┼►◄▲",
+            };
+            let is_foreign = |at: &Position| foreign.contains(self.buffer[*at].symbol());
+            if let Some(at) = area.positions().find(is_foreign) {
+                return Err(format!("{layer:?} has a foreign sign at {at}"));
+            }
+        }
+        Ok(())
+    }
+
+    /// An amber band announces a stale read, a failure or a loss that the last key has brought about.
+    fn has_a_band_for_the_latest_anomaly(&self, before: &Snapshot) -> Verdict {
+        let snapshot = self.snapshot;
+        let is_new_here = |operation: &&RunOperation| {
+            let was_open = before
+                .operations
+                .operation(operation.op)
+                .is_none_or(|then| then.answer.is_none());
+            was_open && operation.key == snapshot.focus && before.end == before.view.position
+        };
+        let latest = snapshot.operations.operations.last().filter(is_new_here);
+        let has_gone_wrong = |operation: &RunOperation| match &operation.answer {
+            Some(OperationOutcome::Found(found)) => {
+                let held = |node: &NodeId| snapshot.run.simulation().held(*node, operation.key);
+                let is_current = operation.contacted().last().map(held) == Some(found);
+                operation.staleness.is_some() && is_current
+            }
+            Some(answer) => !answer.is_ok(),
+            None => false,
+        };
+        let losses = |snapshot: &Snapshot| {
+            let losses = snapshot.losses.iter();
+            losses
+                .filter(|loss| loss.key == self.snapshot.focus)
+                .count()
+        };
+        let is_loss_new = losses(snapshot) > losses(before) && before.end == before.view.position;
+        let is_due = latest.is_some_and(has_gone_wrong) || is_loss_new;
+        let sides = self.layer(Layer::Sides).unwrap_or_default();
+        let amber_cells = self
+            .body
+            .positions()
+            .filter(|at| Some(self.buffer[*at].bg) == self.alarm && !sides.contains(*at));
+        require(!is_due || amber_cells.count() >= MIN_BAND_CELLS, || {
+            "the latest anomaly has no band".to_owned()
+        })
+    }
+
+    fn is_band(&self, fill: Color) -> bool {
+        Some(fill) == self.alarm
+    }
+
+    fn layer(&self, wanted: Layer) -> Option<Rect> {
+        let mut layers = self.network.layers.iter();
+        layers
+            .find(|(layer, _)| *layer == wanted)
+            .map(|(_, area)| *area)
+    }
+
+    /// Returns true if the single link is cut in this direction, whatever the walls do.
+    fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
+        self.snapshot.view.partitions.iter().any(|partition| {
+            let shape = &partition.shape;
+            matches!(
+                shape,
+                PartitionShape::Link(..) | PartitionShape::OneWay { .. }
+            ) && shape.blocks(from, to)
+        })
     }
 
     fn has_wire(&self, node: NodeId) -> bool {
@@ -319,14 +486,14 @@ fn no_client_has_crossed(before: &Snapshot, after: &Snapshot) -> Verdict {
 }
 
 /// Presses `keys`, and checks every law after each of them.
-fn check(replicas: usize, system: &str, size: (u16, u16), keys: &str) -> Verdict {
-    let mut stage = Stage::new(scenario(replicas, system));
-    stage.theme(ThemeKind::Dark, ColourDepth::True);
+fn check(scenario: Scenario, size: (u16, u16), keys: &str) -> Verdict {
+    let mut stage = Stage::new(scenario);
+    stage.ui.theme = MEASURABLE_THEMES[keys.len() % MEASURABLE_THEMES.len()];
     let mut before = stage.snapshot();
     stage.buffer(size.0, size.1);
     let mut cards = stage.ui.frame.cards.clone();
     for (index, key) in keys.char_indices() {
-        stage.keys(&key.to_string());
+        press(&mut stage, key);
         // A digit only selects, the frame after a wait follows at once, and a prompt is a panel.
         if key.is_ascii_digit() || key == '|' || stage.ui.overlay.is_open() {
             before = stage.snapshot();
@@ -340,6 +507,9 @@ fn check(replicas: usize, system: &str, size: (u16, u16), keys: &str) -> Verdict
             frame.shows_exactly_the_cuts(),
             frame.shows_no_message_past_a_cut(),
             frame.has_no_chip_at_a_card_of_its_colour(),
+            frame.keeps_the_layers_apart(),
+            frame.has_a_band_for_the_latest_anomaly(&before),
+            check_contrast(&frame.buffer, stage.ui.theme),
             no_client_has_crossed(&before, &snapshot),
             require(may_move || frame.cards == cards, || {
                 "a card has moved".to_owned()
@@ -365,7 +535,7 @@ fn the_laws_hold_around_a_fork_and_between_many_walls() {
         (4, quorum, "1w1w▼▼►w|·1p"),
         (6, quorum, "1p3pp2ppw"),
     ] {
-        if let Err(why) = check(replicas, system, SIZES[0], keys) {
+        if let Err(why) = check(scenario(replicas, system, Extra::Nothing), SIZES[0], keys) {
             panic!("{why}");
         }
     }
@@ -383,9 +553,11 @@ proptest! {
     fn the_picture_is_true_and_still_whatever_is_pressed(
         replicas in prop_oneof![6 => 1..=6_usize, 3 => 7..=16_usize, 1 => 17..=64_usize],
         system in prop::sample::select(&SYSTEMS[..]),
+        extra in prop_oneof![3 => Just(Extra::Nothing), 1 => (2..=3_usize).prop_map(Extra::Zones), 1 => Just(Extra::Cache)],
         size in prop_oneof![3 => Just(SIZES[0]), 1 => Just(SIZES[1]), 1 => Just(SIZES[2])],
         phrases in prop::collection::vec(phrase(), 0..16),
     ) {
-        check(replicas, system, size, &phrases.concat()).map_err(TestCaseError::fail)?;
+        let scenario = scenario(replicas, system, extra);
+        check(scenario, size, &phrases.concat()).map_err(TestCaseError::fail)?;
     }
 }

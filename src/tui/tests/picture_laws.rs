@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_sim::{NodeId, RunPosition, SimTime, data::Value};
-use laggard_term::theme::{ColourDepth, ColourRole, Theme, ThemeKind, UNICODE};
+use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use laggard_testkit::sample;
 use laggard_widgets::{absence::absence_word, cluster::ClusterPicture};
 use ratatui::{
@@ -73,12 +73,17 @@ impl<'a> Picture<'a> {
                 && is_shown
                 && card.height > 1
             {
-                // The name stands above the card, or below it in the lower tier of a mesh.
-                let corner = |y| self.buffer[(card.right() - 1, y)].bg;
-                let is_name_below = corner(card.bottom() - 1) == Color::Reset;
-                let has_name = is_name_below || corner(card.y) == Color::Reset;
-                let top = card.y + u16::from(has_name && !is_name_below);
-                let body = Rect::new(card.x, top, card.width, card.height - u16::from(has_name));
+                // The name and the banners stand above the value.
+                let fill = self.ui.styles().fill(&version.value.to_string()).bg;
+                let banner = self.ui.styles().alarm().bg;
+                let is_value = |y: &u16| {
+                    let bg = self.buffer[(card.right() - 1, *y)].bg;
+                    Some(bg) == fill || (bg != Color::Reset && Some(bg) != banner && *y > card.y)
+                };
+                let top = (card.top()..card.bottom())
+                    .find(is_value)
+                    .unwrap_or(card.y + 1);
+                let body = Rect::new(card.x, top, card.width, card.bottom() - top);
                 cards.push((node, &version.value, body));
             }
         }
@@ -97,7 +102,7 @@ impl<'a> Picture<'a> {
     }
 
     /// Two cards have the same colour exactly if they hold the same value. Grey is allowed only when
-    /// the palette has run out, and the colour of trouble never fills a cell.
+    /// the palette has run out.
     fn check_colours(&self) {
         let styles = self.ui.styles();
         let mut cards = self.plain_cards();
@@ -118,15 +123,6 @@ impl<'a> Picture<'a> {
                     self.fail(&format!("the colours of {value} and {other} mislead"));
                 }
             }
-        }
-        let amber = styles.style(ColourRole::Trouble).fg;
-        if self
-            .buffer
-            .content
-            .iter()
-            .any(|cell| Some(cell.bg) == amber)
-        {
-            self.fail("something is filled with amber");
         }
     }
 
@@ -360,13 +356,13 @@ fn a_wall_stands_between_the_sides_from_the_clients_to_the_wires() {
 }
 
 #[test]
-fn brackets_show_whether_a_read_overlaps_the_write() {
+fn bands_show_whether_a_read_overlaps_the_write() {
     let mut seen = Vec::new();
     for name in ["lesson-quorum", "lesson-timeouts", "cassandra-multi-dc"] {
         let ui = Ui::new(Theme::default(), &UNICODE);
         for_each_moment(name, |snapshot| {
             let text = rows(&Picture::draw(snapshot, &ui, SIZES[0]).buffer).join("\n");
-            let overlaps = text.contains("write + read") || text.contains("W&R");
+            let overlaps = text.contains("IN BOTH");
             let misses = text.contains("no overlap");
             let is_stale = text
                 .lines()

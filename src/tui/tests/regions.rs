@@ -35,7 +35,16 @@ fn advises(stage: &mut Stage, keys: &str, expected: &str) {
 /// one.
 fn is_called_leader(screen: &str, name: &str) -> bool {
     let mut rests = screen.split(name).skip(1);
+    let lines: Vec<&str> = screen.lines().collect();
+    let is_below = |pair: &[&str]| {
+        let column = pair[0]
+            .split_once(name)
+            .map(|(left, _)| left.chars().count());
+        let below = column.map(|x| pair[1].chars().skip(x.saturating_sub(4)).take(16));
+        below.is_some_and(|below| below.collect::<String>().contains("LEADER"))
+    };
     rests.any(|rest| rest.trim_start().starts_with("LEAD"))
+        || lines.windows(2).any(is_below)
         || screen.contains(&format!("LEADER {name}"))
 }
 

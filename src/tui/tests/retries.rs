@@ -21,7 +21,7 @@ fn assert_shows(stage: &mut Stage, parts: &[&str]) {
 fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
     let mut stage = Stage::built_in("lesson-retries");
     let expected: [(&str, &[&str]); 5] = [
-        ("which is a retry", &["TIMEOUT · retries"]),
+        ("which is a retry", &["will retry after", "TIMEOUT"]),
         (
             "looked like a new like",
             &["OK but TWICE", "attempt 2, no key"],

@@ -36,6 +36,7 @@ use super::{
     ring::{KeyRing, MIN_RING_HEIGHT},
     scene::{CardLabels, Scene},
     strip::{STRIP_HEIGHT, Strip, strip_cells},
+    verdict::VerdictPlace,
     zones::draw_boxes,
 };
 use crate::spacing::{RowBudget, row_if, split_top};
@@ -239,10 +240,10 @@ impl<'a> CardRow<'a> {
         }
         heights.zones = budget.take(row_if(!self.zones.is_empty() && below == LOW_HEIGHT_BELOW));
         // The row of the stems matters for the quorum of a leaderless write, but less than block
-        // letters do if the balancer has taken a row.
-        let prefers_stems = !scene.has_logs() && heights.balancer == 0;
+        // letters do if the balancer has taken a row. Below a strip it also holds verdicts.
+        let prefers_stems = self.has_strip() || (!scene.has_logs() && heights.balancer == 0);
         if prefers_stems {
-            heights.stems = budget.take(client_rows);
+            heights.stems = budget.take(client_rows.max(row_if(self.has_strip())));
         }
         below += budget.take(row_if(has_wires));
         heights.cards += budget.take_up_to(SMALL_CARD_HEIGHT - heights.cards);
@@ -299,7 +300,10 @@ impl<'a> CardRow<'a> {
         let mut places = self.draw_strip(areas.strip, buffer);
 
         let quorums = Quorums::of(scene);
-        let has_banners = !areas.stems.is_empty() && areas.below.height >= LOW_HEIGHT_BELOW;
+        let stray_verdict = self.verdict_without_card();
+        let has_banners = !areas.stems.is_empty()
+            && areas.below.height >= LOW_HEIGHT_BELOW
+            && stray_verdict.is_none();
         let has_write_banner = has_banners && quorums.write.is_some();
         let (anchors, client_rows) = match (places.is_empty(), has_write_banner) {
             (true, false) => (&self.columns, areas.clients.union(areas.stems)),
@@ -337,8 +341,29 @@ impl<'a> CardRow<'a> {
             quorums.draw_write(scene, &self.columns, areas.stems.y, buffer);
             quorums.draw_read(scene, &self.columns, areas.below.y, buffer);
         }
+        if let Some(banner) = stray_verdict {
+            banner.draw(areas.stems, scene.styles, buffer);
+        }
         places.extend(self.in_rows(areas.names.union(areas.cards)));
         places
+    }
+
+    /// Returns the banner of the newest verdict if its replica has no card, because it is only in the
+    /// strip.
+    fn verdict_without_card(&self) -> Option<Banner> {
+        let verdict = self.scene.verdicts.first()?;
+        let VerdictPlace::Replica(node) = verdict.place else {
+            return None;
+        };
+        if self.columns.iter().any(|column| column.node == node) {
+            return None;
+        }
+        let name = self.scene.snapshot.replica_name(node);
+        let mut banner = verdict.banner.clone();
+        banner
+            .forms
+            .insert(0, format!("{} at {name}", banner.forms[0]));
+        Some(banner)
     }
 
     /// Returns the labels of the replicas that are in both `quorums`, and of those that lead.

@@ -79,9 +79,10 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
     if is_outdated(view, operation, contact) {
         return None;
     }
+    let will_retry = operation.answer.is_none();
     let place = match operation.cached {
         Some(_) => VerdictPlace::Cache,
-        None => VerdictPlace::Replica(card_for(view, contact, operation.source)),
+        None => VerdictPlace::Replica(contact),
     };
     Some(DatedVerdict {
         step: operation
@@ -92,7 +93,13 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
         verdict: Verdict {
             key: view.key(),
             place,
-            banner: Banner::new(Tone::Alarm, [word]),
+            banner: Banner {
+                subject: will_retry
+                    .then(|| "will retry after".to_owned())
+                    .into_iter()
+                    .collect(),
+                ..Banner::new(Tone::Alarm, [word])
+            },
         },
     })
 }
@@ -138,24 +145,11 @@ fn of_lost_write(view: &KeyView) -> Option<DatedVerdict> {
         step: anomaly.position.step,
         verdict: Verdict {
             key: view.key(),
-            place: VerdictPlace::Replica(card_for(view, record.coordinator, None)),
+            place: VerdictPlace::Replica(record.coordinator),
             banner: Banner {
                 subject: with_owner.into_iter().chain([value]).collect(),
                 ..Banner::new(Tone::Alarm, ["LOST"])
             },
         },
     })
-}
-
-/// Returns the replica on whose card a verdict stands. That is `contact`, unless it has no copy of
-/// the key, and so may have no card. It is then the `source` of the answer, or an owner that
-/// `contact` can reach.
-fn card_for(view: &KeyView, contact: NodeId, source: Option<NodeId>) -> NodeId {
-    if view.takes_writes(contact) || !view.held(contact).is_empty() {
-        return contact;
-    }
-    let snapshot = &view.snapshot;
-    let owners = snapshot.run.simulation().owners(view.key());
-    let nearest = || owners.min_by_key(|owner| snapshot.has_wall(contact, *owner));
-    source.or_else(nearest).unwrap_or(contact)
 }

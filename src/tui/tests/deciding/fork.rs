@@ -39,19 +39,19 @@ fn the_later_stamp_wins() {
     assert_rows(
         &picture(&moment, 78, 5),
         &[
-            "            ╭─►  green v2    stamped 2.0 s   [oslo 0, lima 1, tokyo 0]   LOST",
+            "            ╭─►  green v2    stamped 2.0 s   Ann, at lima     LOST",
             "            │",
             " blue v1  ──┤    neither saw the other; later timestamp wins",
             "            │",
-            "            ╰─►  red v3      stamped 2.5 s   [oslo 0, lima 0, tokyo 1]   kept",
+            "            ╰─►  red v3      stamped 2.5 s   Ben, at tokyo    kept",
         ],
     );
     assert_rows(
         &picture(&moment, 38, 3),
         &[
-            "          ╭─►  green v2  2.0 s LOST",
+            "          ╭─►  green v2  2.0 s  LOST",
             " blue v1 ─┤ neither saw the other",
-            "          ╰─►  red v3    2.5 s kept",
+            "          ╰─►  red v3    2.5 s  kept",
         ],
     );
 }
@@ -99,10 +99,10 @@ fn a_write_on_top_of_a_fast_clock_is_no_concurrent_write() {
     assert_rows(
         &picture(&moment, 78, 5),
         &[
-            " blue v1  ────►  green v2    stamped 5.0 s   Ann, at lima    kept",
+            " blue v1  ────►  green v2    stamped 5.0 s   Ann, at lima     kept",
             "                 │",
             "                 ▼ written on top of v2, but the clock of lima was 5 s ahead",
-            "                 red v3      stamped 1.0 s   Ben, at tokyo   LOST",
+            "                 red v3      stamped 1.0 s   Ben, at tokyo    LOST",
         ],
     );
 }
@@ -113,9 +113,9 @@ fn a_hybrid_clock_lets_the_earlier_of_two_concurrent_writes_win() {
     assert_rows(
         &picture(&Moment::after(&preset, &RACE), 78, 3),
         &[
-            "            ╭─►  green v2    stamped 7.0 s   Ann, at lima    kept",
+            "            ╭─►  green v2    stamped 7.0 s   Ann, at lima     kept",
             " blue v1  ──┤    neither saw the other, and the clock of lima was 5 s ahead",
-            "            ╰─►  red v3      stamped 2.5 s   Ben, at tokyo   LOST",
+            "            ╰─►  red v3      stamped 2.5 s   Ben, at tokyo    LOST",
         ],
     );
 }
@@ -126,9 +126,9 @@ fn equal_stamps_leave_the_decision_to_the_values() {
     assert_rows(
         &picture(&moment, 78, 3),
         &[
-            "            ╭─►  green v2    stamped 1.0 s   [oslo 0, lima 1, tokyo 0]   LOST",
+            "            ╭─►  green v2    stamped 1.0 s   Ann, at lima     LOST",
             " blue v1  ──┤    neither saw the other; at equal stamps the larger value wins",
-            "            ╰─►  red v3      stamped 1.0 s   [oslo 0, lima 0, tokyo 1]   kept",
+            "            ╰─►  red v3      stamped 1.0 s   Ben, at tokyo    kept",
         ],
     );
 }
@@ -139,9 +139,9 @@ fn siblings_are_both_kept_and_have_no_stamps() {
     assert_rows(
         &picture(&moment, 78, 3),
         &[
-            "            ╭─►  green v2    [oslo 0, lima 1, tokyo 0]   Ann, at lima    kept",
-            " blue v1  ──┤    neither saw the other, so both are kept",
-            "            ╰─►  red v3      [oslo 0, lima 0, tokyo 1]   Ben, at tokyo   kept",
+            "            ╭─►  green v2    [oslo 0, lima 1, tokyo 0]   Ann, at lima     kept",
+            " blue v1  ──┤    neither saw the other, so both are  kept",
+            "            ╰─►  red v3      [oslo 0, lima 0, tokyo 1]   Ben, at tokyo    kept",
         ],
     );
 }
@@ -154,9 +154,9 @@ fn the_longer_history_of_revisions_is_shown() {
     assert_rows(
         &picture(&moment, 78, 3),
         &[
-            "            ╭─►  lilac v3    revision 3   Ann, at lima    shown",
+            "            ╭─►  lilac v3    revision 3   Ann, at lima     shown",
             " blue v1  ──┤    neither saw the other; the longer history wins",
-            "            ╰─►  red v4      revision 2   Ben, at tokyo   hidden",
+            "            ╰─►  red v4      revision 2   Ben, at tokyo    hidden",
         ],
     );
 }
