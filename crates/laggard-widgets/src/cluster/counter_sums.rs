@@ -24,7 +24,8 @@ pub(super) struct CounterSums<'a> {
     updates: BTreeMap<NodeId, Vec<&'a Version>>,
 }
 
-fn is_counter(scene: &Scene<'_>) -> bool {
+/// Returns true if the only shown key is a counter.
+pub(super) fn is_counter(scene: &Scene<'_>) -> bool {
     let kind = scene.snapshot.view.settings.kind(scene.focus().key());
     matches!(kind, ValueKind::Counter | ValueKind::GrowCounter) && scene.views.len() == 1
 }

@@ -28,6 +28,7 @@ use super::{
     below_cards::{Above, BelowCards},
     canvas::{Canvas, first_fitting, middle},
     clients::{AnchoredLine, ClientLine, draw_lines, is_balanced},
+    counter_sums::is_counter,
     network::{
         Layer, Network, NetworkLayout, arcs::Stop, links::Link, surface::Surface, walls::Walls,
     },
@@ -226,6 +227,7 @@ impl<'a> CardRow<'a> {
             (None, false) => {}
         }
 
+        let has_details = scene.has_logs() || is_counter(scene);
         let has_wires = self.columns.len() > 1 || scene.has_logs();
         if height < MIN_HEIGHT_FOR_WIRES && !scene.has_cache() {
             heights.cards += budget.take(1);
@@ -247,7 +249,7 @@ impl<'a> CardRow<'a> {
         }
         below += budget.take(row_if(has_wires));
         heights.cards += budget.take_up_to(SMALL_CARD_HEIGHT - heights.cards);
-        below += budget.take_up_to(ZONE_HEIGHT_BELOW * heights.zones + row_if(scene.has_logs()));
+        below += budget.take_up_to(ZONE_HEIGHT_BELOW * heights.zones + row_if(has_details));
         heights.ring_gap = budget.take(row_if(heights.ring > 0));
         let width = self.columns[0].area.width;
         let usual = if width < MIN_WIDTH_FOR_LETTERS {

@@ -140,7 +140,7 @@ fn siblings_are_both_kept_and_have_no_stamps() {
         &picture(&moment, 78, 3),
         &[
             "            ╭─►  green v2    [oslo 0, lima 1, tokyo 0]   Ann, at lima     kept",
-            " blue v1  ──┤    neither saw the other, so both are  kept",
+            " blue v1  ──┤    neither saw the other, so both are kept",
             "            ╰─►  red v3      [oslo 0, lima 0, tokyo 1]   Ben, at tokyo    kept",
         ],
     );

@@ -99,6 +99,7 @@ fn a_wall_parts_the_sides_and_a_crashed_replica_is_a_cross() {
             " v1    v1    v1    v1    v1    v1",
             "",
             "",
+            "",
             "You wrote  new  OK at n1   PARTITION",
             "each side can write and read",
             " new v2  2    old v1  28   × 1 down",
