@@ -94,7 +94,7 @@ pub(super) use question_panel::{
     QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
 };
 pub(super) use selection::{PickedLink, Selection};
-pub(super) use session_editor::{badges, session_entries};
+pub(super) use session_editor::{describe_tally, session_entries};
 pub(super) use settings_state::{SettingRow, SettingsState};
 pub(super) use side_clients::newcomer;
 pub(super) use status_area::{StatusArea, StatusLine};

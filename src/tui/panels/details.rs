@@ -15,7 +15,7 @@ use ratatui::{
         Rect,
     },
     style::Color,
-    text::{Line, Span, Text},
+    text::{Line, Text},
     widgets::{Block, Borders, Row, StatefulWidget, Table, Widget},
 };
 
@@ -26,6 +26,8 @@ use crate::tui::{
 
 /// The width of a field's name, without the space after it.
 const NAME_WIDTH: u16 = 9;
+/// The column at which the results of a table begin.
+const RESULT_COLUMN: usize = 21;
 /// A longer value is wrapped as text, after an empty chip that shows its colour.
 const MAX_CHIP_WIDTH: usize = 20;
 
@@ -57,7 +59,7 @@ impl<'a> DetailsPanel<'a> {
         let mut rows = Vec::new();
         for field in &self.fields {
             let mut name = field.name;
-            for line in flow(&self.spans(field), width.saturating_sub(NAME_WIDTH + 1)) {
+            for line in self.lines(field, width.saturating_sub(NAME_WIDTH + 1)) {
                 rows.push(Row::new([
                     Text::from(self.styles.span(name, ColourRole::Dim)),
                     Text::from(line),
@@ -68,12 +70,23 @@ impl<'a> DetailsPanel<'a> {
         rows
     }
 
-    fn spans(&self, field: &Field) -> Vec<Span<'static>> {
+    /// Returns the lines of a field. A result has its own column, or its own line if that is too wide.
+    fn lines(&self, field: &Field, width: u16) -> Vec<Line<'static>> {
         let role = if field.is_trouble {
             ColourRole::Trouble
         } else {
             ColourRole::Text
         };
+        if let Some(result) = &field.result {
+            let row = format!("{:<RESULT_COLUMN$}{result}", field.text);
+            let texts = if row.chars().count() <= usize::from(width) {
+                vec![row]
+            } else {
+                vec![field.text.clone(), format!("  {result}")]
+            };
+            let spans = texts.into_iter().map(|text| self.styles.span(text, role));
+            return spans.map(Line::from).collect();
+        }
         let mut spans = Vec::new();
         if let Some(value) = &field.value {
             if clip(value, MAX_CHIP_WIDTH, "…") == *value {
@@ -84,7 +97,7 @@ impl<'a> DetailsPanel<'a> {
             }
         }
         spans.push(self.styles.span(&field.text, role));
-        spans
+        flow(&spans, width)
     }
 }
 

@@ -21,7 +21,7 @@ use laggard_widgets::{
     sql_status::SqlStatus,
 };
 
-use crate::tui::state::{Effect, SidePanel, Ui, badges};
+use crate::tui::state::{Effect, SidePanel, Ui, describe_tally};
 
 #[derive(Debug)]
 pub(crate) struct Field {
@@ -30,6 +30,8 @@ pub(crate) struct Field {
     /// A stored value, which is drawn in its colour before the text.
     pub(crate) value: Option<String>,
     pub(crate) text: String,
+    /// The second column, if the field is a row of a table.
+    pub(crate) result: Option<String>,
     pub(crate) is_trouble: bool,
 }
 
@@ -39,6 +41,7 @@ impl Field {
             name,
             value: None,
             text: text.to_owned(),
+            result: None,
             is_trouble: false,
         }
     }
@@ -99,13 +102,15 @@ pub(crate) fn replica_fields(ui: &Ui, snapshot: &Snapshot) -> Vec<Field> {
             &join(side.iter().map(|node| snapshot.replica_name(*node)), " "),
         );
     }
-    fields.add("clock", &describe_skew(view.skew));
+    if view.skew != 0 {
+        fields.add("clock", &describe_skew(view.skew));
+    }
     fields.add("messages", &traffic_text(node, snapshot));
     fields.add("run", &run_text(snapshot));
     fields.0
 }
 
-/// Adds each version with its timestamp and its dot, and the version vector.
+/// Adds each version with its timestamp and its origin, and the version vector.
 fn add_contents(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
     if snapshot.hidden_replica() == Some(node) {
         fields.add("value", "?");
@@ -174,9 +179,9 @@ fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
 
     parts.push(format!("timestamp {stamp}"));
     parts.push(format!(
-        "dot {}·{}",
-        snapshot.actor_name(version.dot.node),
-        version.dot.counter
+        "write {} of {}",
+        version.dot.counter,
+        snapshot.actor_name(version.dot.node)
     ));
     if snapshot.convergence.unconfirmed.contains(&version.id) {
         parts.push("unacknowledged: its client got an error".into());
@@ -505,10 +510,17 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
         return;
     };
     let policy = &client.policy;
-    let checks = snapshot.run.ledger().guarantee_tallies(ui.selection.client);
-    if checks.iter().any(|badge| badge.checks > 0) {
-        let badges = badges(ui.selection.client, ui.glyphs, snapshot);
-        fields.add("verdicts", &format!("{}: {badges}", client.name));
+    let tallies = snapshot.run.ledger().guarantee_tallies(ui.selection.client);
+    if tallies.iter().any(|tally| tally.checks > 0) {
+        fields.add(
+            "session",
+            &format!("of {}", snapshot.client_name(ui.selection.client)),
+        );
+        fields.0.extend(tallies.iter().map(|tally| Field {
+            result: Some(describe_tally(Some(tally), ui.glyphs)),
+            is_trouble: tally.violations > 0,
+            ..Field::plain("", &guarantee_text(tally.guarantee))
+        }));
     }
 
     if policy.guarantees.is_empty() {
@@ -556,7 +568,12 @@ pub(crate) fn copy_selected_replica(ui: &Ui, snapshot: &Snapshot) -> Effect {
                 Some(value) => format!("{value} {}", field.text),
                 None => field.text,
             };
-            lines.push(format!("{:<9} {text}", field.name));
+            let result = field.result.map(|result| format!(": {result}"));
+            lines.push(format!(
+                "{:<9} {text}{}",
+                field.name,
+                result.unwrap_or_default()
+            ));
         }
         return Effect::Copy {
             what: format!("all about {name}"),

@@ -4,7 +4,7 @@ use laggard_explain::sentences::{guarantee_text, timeout_handling_text};
 use laggard_lab::{Snapshot, sentences::Refusal};
 use laggard_run::check::GuaranteeTally;
 use laggard_sim::{
-    ClientId, NodeId,
+    NodeId,
     action::{
         ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionGuarantee,
         SessionMechanism, TimeoutHandling, WriteRetries,
@@ -256,41 +256,18 @@ fn next<T: PartialEq + Copy>(choices: &Choices<T>, value: T) -> T {
     choice
 }
 
-/// Returns how often a guarantee held or was broken, such as `✓ held 4×`.
-fn describe_tally(tally: Option<&GuaranteeTally>, glyphs: &Glyphs) -> String {
+/// Returns how often a guarantee held or was broken, such as `✓ held 4 times`.
+pub(crate) fn describe_tally(tally: Option<&GuaranteeTally>, glyphs: &Glyphs) -> String {
     let Glyphs { held, broken } = glyphs;
+    let times = |count| match count {
+        1 => "once".to_owned(),
+        _ => format!("{count} times"),
+    };
     match tally {
-        Some(tally) if tally.violations > 0 => format!("{broken} broken {}×", tally.violations),
-        Some(tally) if tally.checks > 0 => format!("{held} held {}×", tally.checks),
+        Some(tally) if tally.violations > 0 => {
+            format!("{broken} broken {}", times(tally.violations))
+        }
+        Some(tally) if tally.checks > 0 => format!("{held} held {}", times(tally.checks)),
         _ => "? not tested yet".into(),
-    }
-}
-
-/// Returns the guarantees of a client in one line, such as `[read your writes ✓ 1]  monotonic reads
-/// ?`. Brackets mark the guarantees that the client's policy provides.
-pub(crate) fn badges(client: ClientId, glyphs: &Glyphs, snapshot: &Snapshot) -> String {
-    let Some(view) = snapshot.view.clients.get(client.index()) else {
-        return String::new();
-    };
-    let tallies = snapshot.run.ledger().guarantee_tallies(client);
-    let badges = tallies
-        .iter()
-        .map(|tally| badge(tally, glyphs, view.policy.promises(tally.guarantee)));
-    badges.collect::<Vec<_>>().join(" · ")
-}
-
-fn badge(tally: &GuaranteeTally, glyphs: &Glyphs, is_provided: bool) -> String {
-    let result = if tally.violations > 0 {
-        format!("{} broken ×{}", glyphs.broken, tally.violations)
-    } else if tally.checks > 0 {
-        format!("{} {}", glyphs.held, tally.checks)
-    } else {
-        "?".to_owned()
-    };
-    let text = format!("{} {result}", guarantee_text(tally.guarantee));
-    if is_provided {
-        format!("[{text}]")
-    } else {
-        text
     }
 }

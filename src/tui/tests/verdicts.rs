@@ -111,23 +111,24 @@ fn enter_on_what_would_have_prevented_it_shows_both_runs() {
 }
 
 #[test]
-fn badges_say_what_held_what_broke_and_what_nobody_tested() {
+fn the_details_say_what_held_what_broke_and_what_nobody_tested() {
     let mut stage = stale_read();
     stage.keys("⏎");
     let text = stage.text(120, 36);
     assert!(
-        text.contains("read your writes ✗ broken ×1") && text.contains("monotonic writes ?"),
+        text.contains("read your writes     ✗ broken once")
+            && text.contains("monotonic writes     ? not tested yet"),
         "{text}"
     );
     stage.glyphs(&ASCII);
     let text = stage.text(120, 36);
     assert!(
-        text.contains("read your writes x broken x1") && text.is_ascii(),
+        text.contains("read your writes     x broken once") && text.is_ascii(),
         "{text}"
     );
     stage.keys(":session⏎");
     let text = stage.text(120, 36);
-    assert!(text.contains("x broken 1x"), "{text}");
+    assert!(text.contains("x broken once"), "{text}");
 }
 
 #[test]
