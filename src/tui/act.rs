@@ -200,7 +200,7 @@ impl Ui {
                 ListKind::Session,
                 session_entries(selection, self.glyphs, snapshot),
             ),
-            Palette => self.open_list(ListKind::Palette, palette_entries(&self.options)),
+            Palette => self.open_list(ListKind::Palette, palette_entries(&self.options, snapshot)),
             OpenPreset => self.open_list(ListKind::Preset, preset_entries()),
             Close => self.close(),
             Accept => self.accept(snapshot)?,

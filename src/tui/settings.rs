@@ -3,6 +3,7 @@
 //! typed value.
 
 mod cache;
+mod design;
 mod dial;
 mod error;
 mod fixed;
@@ -12,6 +13,7 @@ mod requests;
 mod restart;
 mod sql;
 
+pub(super) use design::{ConflictRule, DesignSetting, MAX_REPLICAS, Replication, Restart};
 use dial::rule_state;
 pub(super) use dial::{SettingParser, SettingResult, SettingState, TurnDirection, parse_duration};
 pub(super) use error::{MissingSetting, ValueError};
@@ -24,10 +26,7 @@ use laggard_sim::{
 };
 pub(super) use links::parse_probability;
 pub(super) use requests::parse_level;
-pub(super) use restart::{
-    CONFLICT_RULES, MAX_REPLICAS, Restart, conflict_rule, conflict_rule_name, new_name,
-    parse_replica_count,
-};
+pub(super) use restart::new_name;
 
 /// Defines [`SettingId`] from rows of the form `Variant "name" state_function, parser;`.
 macro_rules! settings {

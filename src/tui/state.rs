@@ -52,6 +52,7 @@ mod side_clients;
 mod status_area;
 mod stop_list;
 mod timeline_mark;
+mod topics;
 mod value_colours;
 mod verdict_list;
 mod view_states;

@@ -47,6 +47,7 @@ mod settings;
 mod sizes;
 mod sql;
 pub(crate) mod stage;
+mod topics;
 mod tour;
 mod travel;
 mod truth;

@@ -16,7 +16,7 @@ use crate::presets::{builtin_keywords, builtin_presets};
 /// How well an entry matches a search. The best rank comes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum MatchRank {
-    /// The search is exactly the name of an action.
+    /// The search is exactly the name of an action, a setting or a term.
     Exact,
     /// The entry's name contains all words.
     Name,
@@ -24,7 +24,7 @@ pub(crate) enum MatchRank {
     Phrase,
     /// Each word is in the entry's name or in its text.
     Words,
-    /// Each word is in the sentences of a preset.
+    /// Each word is in the sentences of a preset, or in its entry in a list of other things.
     Sentences,
 }
 

@@ -29,7 +29,7 @@ impl Ui {
     /// Opens help, which lists the keys and the glossary. In a lesson the glossary comes first.
     pub(super) fn open_help(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let keys = action_entries();
-        let terms = glossary_entries(&visible_text(self, snapshot));
+        let terms = glossary_entries(&visible_text(self, snapshot), snapshot);
         let parts = if snapshot.scenario.lesson.is_some() {
             [terms, keys]
         } else {

@@ -1,11 +1,11 @@
 //! Keys while the settings panel is open.
 
-use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
+use laggard_lab::{LaboratoryRequest, Snapshot};
 use laggard_widgets::members::staying_replicas;
 
 use crate::tui::{
     keys::Action,
-    settings::{CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, TurnDirection, conflict_rule},
+    settings::{DesignSetting, MAX_REPLICAS, Restart, SettingId, TurnDirection},
     state::{
         ActionResult, CommandPlan, Effect, PromptKind, SettingRow, SidePanel, Ui, key_source,
         refusal, request_from_key,
@@ -45,43 +45,42 @@ impl Ui {
         self.settings.chosen = rows.get(index).or(rows.last()).copied().unwrap_or_default();
     }
 
-    /// Handles Enter. Opens a prompt if the setting takes a typed value, and otherwise steps to the
-    /// next value.
+    /// Opens the settings panel at a row.
+    pub(super) fn show_setting(&mut self, row: SettingRow) {
+        self.settings.chosen = row;
+        self.side_panel = SidePanel::Settings;
+        self.views.join.is_open = false;
+    }
+
+    /// Handles Enter. Opens a prompt if the setting takes a typed value, and otherwise closes the
+    /// panel.
     fn enter_setting(&mut self, snapshot: &Snapshot) -> ActionResult {
-        match self.settings.chosen {
-            SettingRow::Replicas => {
-                check_restart(Restart::Replicas(1), snapshot)?;
-                Ok(self.open_prompt(PromptKind::Replicas, ""))
-            }
-            SettingRow::Live(setting) if setting.parser().is_some() => {
-                Ok(self.open_prompt(PromptKind::Setting(setting), ""))
-            }
-            _ => self.turn_setting(TurnDirection::Cycle, snapshot),
-        }
+        let kind = match self.settings.chosen {
+            row if !row.can_be_typed() => return Ok(self.toggle_settings()),
+            SettingRow::Live(setting) => PromptKind::Setting(setting),
+            SettingRow::Design(setting) => match setting.obstacle(snapshot) {
+                Some(why) => return Err(refusal(format!("this cannot change: {why}"))),
+                None => PromptKind::Replicas,
+            },
+        };
+        Ok(self.open_prompt(kind, ""))
     }
 
     fn turn_setting(&mut self, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
-        let (current, choices): (Restart, Vec<Restart>) = match self.settings.chosen {
+        let setting = match self.settings.chosen {
             SettingRow::Live(setting) => return turn_live(setting, direction, snapshot),
-            SettingRow::Replicas => return self.turn_replicas(direction, snapshot),
-            SettingRow::Conflicts => (
-                Restart::Conflicts(conflict_rule(snapshot).unwrap_or_default()),
-                CONFLICT_RULES.map(Restart::Conflicts).into(),
-            ),
+            SettingRow::Design(DesignSetting::Replicas) => {
+                return self.turn_replicas(direction, snapshot);
+            }
+            SettingRow::Design(setting) => setting,
         };
-        check_restart(current, snapshot)?;
-        let index = choices
-            .iter()
-            .position(|choice| *choice == current)
-            .unwrap_or(0);
-        let next = match direction {
-            TurnDirection::Down => index.checked_sub(1),
-            TurnDirection::Up => Some(index + 1),
-            TurnDirection::Cycle => Some((index + 1) % choices.len()),
-        };
-        let next = next.and_then(|next| choices.get(next).copied());
-        let next = next.ok_or_else(|| refusal("this is its limit"))?;
-        self.restart(next, snapshot)
+        let mut choices = setting.choices(snapshot);
+        if direction == TurnDirection::Down {
+            choices.reverse();
+        }
+        let current = setting.current(snapshot);
+        let next = choices.iter().skip_while(|value| **value != current).nth(1);
+        self.restart(*next.ok_or_else(|| refusal("this is its limit"))?, snapshot)
     }
 
     /// Begins a new run with one replica more or less. If this run cannot be restarted, lets a
@@ -96,7 +95,7 @@ impl Ui {
             return Err(refusal("this is its limit"));
         }
         let restart = Restart::Replicas(count);
-        if restart.obstacle(&snapshot.scenario).is_none() {
+        if restart.is_offered(snapshot) {
             return self.restart(restart, snapshot);
         }
         let plan = match replicas.get(count) {
@@ -106,25 +105,15 @@ impl Ui {
         Ok(self.execute(Action::Settings, plan, snapshot))
     }
 
-    /// Begins a new run. The settings panel stays open.
+    /// Begins a new run, and shows the row of the changed setting.
     pub(super) fn restart(&mut self, restart: Restart, snapshot: &Snapshot) -> ActionResult {
         let source = key_source(Action::Settings);
-        let run = restart.plan(snapshot, source).map_err(refusal)?;
-        let chosen = self.settings.chosen;
+        let plan = restart.plan(snapshot, source).map_err(refusal)?;
         // This also forgets the name of the preset, which no longer opens this run.
         self.reset();
-        self.settings.chosen = chosen;
-        self.side_panel = SidePanel::Settings;
-        self.status
-            .show(format!("a new run with {}; u goes back", run.change));
-        Ok(vec![Effect::Request(LaboratoryRequest::Restart(run))])
-    }
-}
-
-fn check_restart(restart: Restart, snapshot: &Snapshot) -> Result<(), Refusal> {
-    match restart.obstacle(&snapshot.scenario) {
-        Some(why) => Err(refusal(format!("this cannot change: {why}"))),
-        None => Ok(()),
+        self.show_setting(SettingRow::Design(restart.setting()));
+        self.status.show(plan.confirmation);
+        Ok(vec![Effect::Request(LaboratoryRequest::Restart(plan.run))])
     }
 }
 
@@ -135,7 +124,6 @@ fn turn_live(setting: SettingId, direction: TurnDirection, snapshot: &Snapshot) 
         Err(why) => format!("{name}: {why}"),
         Ok(state) => match state.command_for(direction) {
             Some(command) => return Ok(request_from_key(Action::Settings, vec![command.clone()])),
-            None if state.is_fixed() => format!("{name}: it cannot change in this run"),
             None => format!("{name}: this is its limit"),
         },
     };

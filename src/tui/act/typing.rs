@@ -9,7 +9,7 @@ use laggard_widgets::members::numbered_replica;
 
 use crate::tui::{
     keys::Action,
-    settings::{Restart, parse_replica_count},
+    settings::DesignSetting,
     state::{
         ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, Prompt, PromptKind,
         Toggle, Ui, refusal, request_from_key, stop_request,
@@ -118,8 +118,8 @@ impl Ui {
 
     fn accept_prompt(&mut self, prompt: &Prompt, snapshot: &Snapshot) -> ActionResult {
         if prompt.kind == PromptKind::Replicas {
-            let count = parse_replica_count(prompt.text()).map_err(refusal)?;
-            return self.restart(Restart::Replicas(count), snapshot);
+            let count = DesignSetting::Replicas.parse(prompt.text(), snapshot);
+            return self.restart(count.map_err(refusal)?, snapshot);
         }
         let effects = prompt.effects(&self.selection, snapshot).map_err(refusal)?;
         // The picture shows the latest operation, so it follows that to its key.
@@ -180,6 +180,14 @@ impl Ui {
                 text,
             }],
             ListChoice::Name(name) => vec![Effect::OpenPreset(name)],
+            ListChoice::Preset(name) => vec![Effect::OpenPreset(name.into())],
+            ListChoice::Restart(restart) => self.restart(restart, snapshot)?,
+            ListChoice::Setting(row, command) => {
+                self.show_setting(row);
+                command.map_or_else(Vec::new, |command| {
+                    request_from_key(Action::Settings, vec![command])
+                })
+            }
             ListChoice::ResumeLesson(lesson, key_offset) => {
                 vec![
                     Effect::OpenPreset(lesson),
@@ -187,7 +195,7 @@ impl Ui {
                 ]
             }
             ListChoice::Refused(why) => return Err(why),
-            ListChoice::Term(_) | ListChoice::Heading => return Err(Refusal::NoMatch),
+            ListChoice::Heading => return Err(Refusal::NoMatch),
             option => self.set_option(&option),
         })
     }

@@ -324,7 +324,7 @@ actions! {
         "Show the previous view.",
     JoinPage "join" Views Hidden "join" =>
         "How a class joins by phone, and its participants.",
-    Settings "settings" Views Shown "settings" also "knobs replicas copies level conflict", Main: key('K') =>
+    Settings "settings" Views Shown "settings" also "knobs", Main: key('K') =>
         "Show the settings below the cards"
         ": Up and Down choose one, Left and Right change it, Enter types a value.",
     Compare "compare" Views Hidden "compare" also "versus", Main: key('V') =>
@@ -347,7 +347,7 @@ actions! {
         ", or a command line that opens the run again.",
     Palette "palette" Program Hidden "palette", Main Question: key(':') =>
         "Run any action by its name, also one without a key"
-        ", or change a setting of the screen.",
+        ", or find a setting or a preset.",
     OpenPreset "open-preset" Program Hidden "presets" also "load", Main Help: Control('o') =>
         "List the presets and lessons with a preview, and open one.",
     Save "save" Program Hidden "save" =>

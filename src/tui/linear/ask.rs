@@ -15,12 +15,17 @@ use laggard_lab::{
 };
 use laggard_run::{CommandSource, check::Verdict};
 
-use super::{output::LineOutput, state::Repl, words::parse_setting_change};
+use super::{
+    output::LineOutput,
+    state::Repl,
+    words::{parse_restart, parse_setting_change},
+};
 use crate::{
     presets::find_preset,
     tui::{
         files::save,
         keys::Action,
+        settings::Restart,
         state::{
             Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, SidePanel,
             SummaryPage, stop_entries, stop_request,
@@ -249,10 +254,26 @@ impl Repl {
 
     /// Changes a setting. `words` is the line after `set`, such as `loss 5%` or `read repair next`.
     pub(super) fn change_setting(&mut self, words: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
+        match parse_restart(words, snapshot) {
+            Some(Ok(restart)) => return self.restart(restart, snapshot, say),
+            Some(Err(error)) => return say(&error.to_string()),
+            None => {}
+        }
         match parse_setting_change(words, snapshot) {
             Ok(command) => {
                 let request = LaboratoryRequest::Execute(vec![command], CommandSource::Program);
                 self.handle_request(request, say);
+            }
+            Err(error) => say(&error.to_string()),
+        }
+    }
+
+    fn restart(&mut self, restart: Restart, snapshot: &Snapshot, say: LineOutput<'_>) {
+        match restart.plan(snapshot, CommandSource::Program) {
+            Ok(plan) => {
+                self.ui.reset();
+                self.handle_request(LaboratoryRequest::Restart(plan.run), say);
+                say(&plan.confirmation);
             }
             Err(error) => say(&error.to_string()),
         }

@@ -22,7 +22,10 @@ use super::{
     contents::{describe_contents, kept_losers},
     output::LineOutput,
 };
-use crate::tui::{settings::SettingId, state::Ui};
+use crate::tui::{
+    settings::{DesignSetting, SettingId},
+    state::Ui,
+};
 
 /// A session in which typed lines are answered with sentences.
 #[derive(Debug)]
@@ -76,6 +79,13 @@ pub(super) fn describe_attempt(snapshot: &Snapshot) -> Option<String> {
 }
 
 pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
+    for setting in DesignSetting::ALL {
+        if setting.obstacle(snapshot).is_none() {
+            let value = setting.current(snapshot);
+            let (name, label) = (setting.name(), value.label());
+            say(&format!("{name}: {label}. {}", value.meaning()));
+        }
+    }
     for (setting, state) in SettingId::all_with_state(snapshot) {
         if let Ok(state) = state {
             say(&format!(

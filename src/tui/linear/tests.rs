@@ -70,6 +70,26 @@ fn the_first_minute_in_lines() {
 }
 
 #[test]
+fn a_setting_of_the_design_begins_a_new_run() {
+    let scenario = find("favorite-color").expect("built in");
+    let lines =
+        "w\nset replication ring\nset replication primary\nw\nsettings\nundo\nundo\nsettings";
+    let text = transcript(scenario, lines);
+    let mut rest = text.as_str();
+    for expected in [
+        "type one of these: leaderless, primary, chain",
+        "a new run with a primary",
+        "green",
+        "replication: primary.",
+        "replication: leaderless.",
+    ] {
+        (_, rest) = rest
+            .split_once(expected)
+            .unwrap_or_else(|| panic!("{expected}\n{text}"));
+    }
+}
+
+#[test]
 fn the_same_lines_have_the_same_answers() {
     let output = || transcript(favourite_colour(3), FIRST_MINUTE);
     assert_eq!(output(), output());

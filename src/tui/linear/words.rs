@@ -9,7 +9,10 @@ use thiserror::Error;
 use super::{output::LineOutput, state::describe_replicas};
 use crate::tui::{
     keys::{self, Action, ActionGroup, KeymapLayer, TABLE},
-    settings::{MissingSetting, SettingId, TurnDirection, ValueError, parse_duration},
+    settings::{
+        DesignSetting, MissingSetting, Restart, SettingId, TurnDirection, ValueError,
+        parse_duration,
+    },
     state::find_replica,
 };
 
@@ -94,7 +97,7 @@ const COMMANDS: [(&str, &str); 8] = [
     ("settings", "every setting and its value"),
     (
         "set SETTING VALUE",
-        "change one: set loss 5%, set read repair next",
+        "change one: set loss 5%, set read repair next, set replication primary",
     ),
     ("quit", "end the program, as the end of the input does"),
 ];
@@ -188,6 +191,17 @@ pub(super) fn replica_named(snapshot: &Snapshot, name: &str) -> Result<NodeId, L
             name: name.into(),
             replicas: describe_replicas(snapshot),
         },
+    })
+}
+
+/// Parses the words after `set`. Returns `None` if they name no setting that needs a new run.
+pub(super) fn parse_restart(
+    words: &str,
+    snapshot: &Snapshot,
+) -> Option<Result<Restart, ValueError>> {
+    DesignSetting::ALL.into_iter().find_map(|setting| {
+        let value = words.strip_prefix(setting.name())?;
+        Some(setting.parse(value, snapshot))
     })
 }
 

@@ -1,7 +1,7 @@
-//! The settings panel. It shows six settings at a time, and explains the chosen one.
+//! The settings panel. It shows eight settings at a time, and explains the chosen one.
 //!
 //! ```text
-//!   Replicas            1   2  [3]  4   5   6   …       restarts the run
+//!   Replicas            1   2  [3]  4   5   6   …                new run
 //! ► Write level (W)     ONE  [QUORUM]  ALL              waits for 2 of 3
 //!   Latency             1 ms ━━━━━━━━━━━━━━━━●───── 10 s     2–3 s
 //! ```
@@ -15,7 +15,7 @@ use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
-use laggard_widgets::{latency_range::LatencyRange, members::staying_replicas, spacing::row_if};
+use laggard_widgets::{latency_range::LatencyRange, spacing::row_if};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -23,23 +23,19 @@ use ratatui::{
         Layout, Rect,
     },
     text::{Line, Span},
-    widgets::{HighlightSpacing, Paragraph, Row, StatefulWidget, Table, TableState, Widget},
+    widgets::{Paragraph, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 
 use super::parts::{MARK, titled_rule, wrapped};
 use crate::tui::{
-    settings::{
-        CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, SettingState, TurnDirection,
-        conflict_rule, conflict_rule_name,
-    },
+    settings::{DesignSetting, Restart, SettingId, SettingState, TurnDirection},
     state::{SettingRow, SettingsState, Ui},
 };
 
 /// The number of settings that are shown at once.
-const VISIBLE_ROWS: u16 = 6;
-const NAME_WIDTH: u16 = 16;
-const NOTE_WIDTH: u16 = 20;
+const VISIBLE_ROWS: u16 = 8;
+const NAME_WIDTH: usize = 16;
 /// The maximum width of the table. In a wider table, a note would be too far from its setting.
 const MAX_TABLE_WIDTH: u16 = 84;
 /// Below this width the rows have no notes.
@@ -88,74 +84,64 @@ impl<'a> SettingsPanel<'a> {
 
     /// Returns the number of rows that the panel needs. It does not depend on the chosen setting.
     pub(crate) fn height(width: u16) -> u16 {
-        // The four other rows are the title, the line "14 more …" and two blank rows.
-        VISIBLE_ROWS + 4 + meaning_height(width)
+        // The two other rows are the title and a blank row.
+        VISIBLE_ROWS + 2 + meaning_height(width)
     }
 
-    /// Returns the table row of a setting. `width` is the room for its value.
-    fn row(&self, row: SettingRow, focus: Focus, width: u16) -> Row<'static> {
-        let (name, value, note) = match row {
-            SettingRow::Replicas => {
-                let count = staying_replicas(self.snapshot).len();
-                let choices = Choices {
-                    labels: (1..=MAX_REPLICAS).map(|count| count.to_string()).collect(),
-                    current: count.to_string(),
-                    marked: (focus == Focus::Chosen).then(|| count.to_string()),
-                };
-                let note = match Restart::Replicas(count).obstacle(&self.snapshot.scenario) {
-                    Some(_) => "join and leave".to_owned(),
-                    None => "restarts the run".to_owned(),
-                };
-                ("Replicas".to_owned(), self.choices(&choices, width), note)
-            }
-            SettingRow::Conflicts => {
-                let rule = conflict_rule(self.snapshot).unwrap_or_default();
-                let name = |rule| conflict_rule_name(rule).to_owned();
-                let choices = Choices {
-                    labels: CONFLICT_RULES.map(name).into(),
-                    current: name(rule),
-                    marked: (focus == Focus::Chosen).then(|| name(rule)),
-                };
-                let note = self.restart_note(Restart::Conflicts(rule));
-                let value = self.choices(&choices, width);
-                ("Conflict rule".to_owned(), value, note)
-            }
-            SettingRow::Live(setting) => {
-                let Ok(state) = setting.state(self.snapshot) else {
-                    return Row::default();
-                };
-                let value = self.live_value(setting, &state, focus, width);
-                (live_name(setting), value, self.live_note(setting, &state))
-            }
+    /// Draws the name of a setting, its value, and a note at the right end if there is room.
+    fn render_row(&self, row: SettingRow, focus: Focus, area: Rect, buffer: &mut Buffer) {
+        let note = match row {
+            _ if area.width < MIN_WIDTH_FOR_NOTES => String::new(),
+            SettingRow::Live(setting) => self.live_note(setting),
+            SettingRow::Design(setting) => match setting.obstacle(self.snapshot) {
+                Some(_) => "join and leave".to_owned(),
+                None => "new run".to_owned(),
+            },
         };
+        let widths = [MARK.width(), NAME_WIDTH, note.width()].map(|width| Length(cells(width)));
+        let [mark, name, value, end] =
+            Layout::horizontal([widths[0], widths[1], Fill(1), widths[2]]).areas(area);
         let (name_role, note_role) = match focus {
             Focus::Chosen => (ColourRole::Title, ColourRole::Text),
             Focus::Other => (ColourRole::Text, ColourRole::Dim),
         };
-        Row::new([
-            self.styles.span(name, name_role).into(),
-            value,
-            self.styles.span(note, note_role).into(),
-        ])
+        if focus == Focus::Chosen {
+            self.styles
+                .span(MARK, ColourRole::Accent)
+                .render(mark, buffer);
+        }
+        self.styles
+            .span(row_name(row), name_role)
+            .render(name, buffer);
+        let line = match row {
+            SettingRow::Design(setting) => {
+                self.design_value(setting, focus, value.width.saturating_sub(2))
+            }
+            // Without its note, the slider would have no figure beside it.
+            SettingRow::Live(SettingId::Latency) if note.is_empty() => self.latency(focus, 0),
+            SettingRow::Live(SettingId::Latency) => self.latency(focus, value.width),
+            SettingRow::Live(setting) => match setting.state(self.snapshot) {
+                Ok(state) => self.live_value(&state, focus, value.width),
+                Err(_) => Line::default(),
+            },
+        };
+        line.render(value, buffer);
+        self.styles.span(note, note_role).render(end, buffer);
     }
 
-    fn restart_note(&self, restart: Restart) -> String {
-        match restart.obstacle(&self.snapshot.scenario) {
-            Some(_) => "set by the preset".to_owned(),
-            None => "restarts the run".to_owned(),
-        }
+    fn design_value(&self, setting: DesignSetting, focus: Focus, width: u16) -> Line<'static> {
+        let current = SettingRow::Design(setting).current_value(self.snapshot);
+        let current = current.unwrap_or_default();
+        let values = setting.choices(self.snapshot).into_iter();
+        let choices = Choices {
+            labels: values.map(Restart::label).collect(),
+            marked: (focus == Focus::Chosen).then(|| current.clone()),
+            current,
+        };
+        self.choices(&choices, width)
     }
 
-    fn live_value(
-        &self,
-        setting: SettingId,
-        state: &SettingState,
-        focus: Focus,
-        width: u16,
-    ) -> Line<'static> {
-        if setting == SettingId::Latency {
-            return self.latency(focus, width);
-        }
+    fn live_value(&self, state: &SettingState, focus: Focus, width: u16) -> Line<'static> {
         let is_chosen = focus == Focus::Chosen;
         if state.choices.contains(&state.value) {
             let choices = Choices {
@@ -170,7 +156,6 @@ impl<'a> SettingsPanel<'a> {
             _ => Span::raw(" "),
         };
         let role = match focus {
-            _ if state.is_fixed() => ColourRole::Text,
             Focus::Chosen => ColourRole::Selected,
             Focus::Other => ColourRole::Title,
         };
@@ -181,14 +166,13 @@ impl<'a> SettingsPanel<'a> {
         ])
     }
 
-    fn live_note(&self, setting: SettingId, state: &SettingState) -> String {
+    fn live_note(&self, setting: SettingId) -> String {
         let settings = &self.snapshot.view.settings;
 
         match setting {
             SettingId::WriteLevel => self.replicas_awaited(settings.write_level),
             SettingId::ReadLevel => self.replicas_awaited(settings.read_level),
             SettingId::Latency => LatencyRange::of(self.snapshot).to_string(),
-            _ if state.is_fixed() => "set by the preset".to_owned(),
             _ => String::new(),
         }
     }
@@ -272,49 +256,25 @@ impl<'a> SettingsPanel<'a> {
         ])
     }
 
-    fn render_table(&self, rows: &[SettingRow], area: Rect, buffer: &mut Buffer) {
+    /// Draws the rows around the chosen one. Returns a note on those that have no room.
+    fn render_table(&self, rows: &[SettingRow], area: Rect, buffer: &mut Buffer) -> String {
         let [area] = Layout::horizontal([Length(MAX_TABLE_WIDTH)]).areas(area);
-        let [table, more] = Layout::vertical([Fill(1), Length(1)]).areas(area);
         let chosen = self.state.index_in(rows);
-        let height = usize::from(table.height.max(1));
+        let height = usize::from(area.height.max(1));
         let first = (chosen + 1).saturating_sub(height);
-
-        let note_width = if area.width >= MIN_WIDTH_FOR_NOTES {
-            NOTE_WIDTH
-        } else {
-            0
-        };
-        let mut value_width = area
-            .width
-            .saturating_sub(cells(MARK.width()) + NAME_WIDTH + note_width);
-        if note_width == 0 {
-            // Without notes, the slider would have no figure beside it. Leave too little room for
-            // the slider, so that the latency is shown as text.
-            value_width = value_width.min(31);
-        }
-        let visible = rows.iter().enumerate().skip(first).take(height);
-        let visible = visible.map(|(index, row)| {
+        for ((index, row), line) in rows.iter().enumerate().skip(first).zip(area.rows()) {
             let focus = if index == chosen {
                 Focus::Chosen
             } else {
                 Focus::Other
             };
-            self.row(*row, focus, value_width)
-        });
-        let widths = [Length(NAME_WIDTH), Fill(1), Length(note_width)];
-        let widget = Table::new(visible, widths)
-            .column_spacing(0)
-            .highlight_symbol(self.styles.span(MARK, ColourRole::Accent))
-            .highlight_spacing(HighlightSpacing::Always);
-        let mut state = TableState::new().with_selected(chosen - first);
-        StatefulWidget::render(widget, table, buffer, &mut state);
-
-        let text = match rows.len().saturating_sub(first + height) {
+            self.render_row(*row, focus, line, buffer);
+        }
+        match rows.len().saturating_sub(first + height) {
             0 if first == 0 => String::new(),
-            0 => format!("  {first} more above"),
-            below => format!("  {below} more …"),
-        };
-        self.styles.span(text, ColourRole::Dim).render(more, buffer);
+            0 => format!("{first} more above"),
+            below => format!("{below} more below"),
+        }
     }
 
     /// Explains a setting. The first sentence is bold, and the others are drawn if they fit.
@@ -352,17 +312,15 @@ fn choices_fit(labels: &[String], first: usize, end: usize, width: u16) -> bool 
 impl Widget for SettingsPanel<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let rows = SettingRow::all(self.snapshot);
-        let spare = (area.height + 2).saturating_sub(Self::height(area.width));
-        let [rule, _, table, _, meaning] = Layout::vertical([
+        let [rule, table, _, meaning] = Layout::vertical([
             Length(1),
-            Length(row_if(spare >= 2)),
             Fill(1),
-            Length(row_if(spare >= 1)),
+            Length(row_if(area.height >= Self::height(area.width))),
             Length(meaning_height(area.width).min(area.height / 3)),
         ])
         .areas(area);
-        titled_rule("Settings", "", area.width, self.styles).render(rule, buffer);
-        self.render_table(&rows, table, buffer);
+        let more = self.render_table(&rows, table, buffer);
+        titled_rule("Settings", &more, area.width, self.styles).render(rule, buffer);
         if let Some(row) = rows.get(self.state.index_in(&rows)) {
             self.render_meaning(*row, meaning, buffer);
         }
@@ -377,11 +335,11 @@ fn meaning_height(width: u16) -> u16 {
     }
 }
 
-fn live_name(setting: SettingId) -> String {
-    match setting {
-        SettingId::WriteLevel => "Write level (W)".to_owned(),
-        SettingId::ReadLevel => "Read level (R)".to_owned(),
-        _ if setting.is_detail() => format!("  {}", setting.name()),
-        _ => capitalize(setting.name()),
+fn row_name(row: SettingRow) -> String {
+    match row {
+        SettingRow::Live(SettingId::WriteLevel) => "Write level (W)".to_owned(),
+        SettingRow::Live(SettingId::ReadLevel) => "Read level (R)".to_owned(),
+        SettingRow::Live(setting) if setting.is_detail() => format!("  {}", row.name()),
+        _ => capitalize(row.name()),
     }
 }

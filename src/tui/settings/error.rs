@@ -67,6 +67,8 @@ pub(crate) enum ValueError {
     UnknownZone { name: String, zones: Vec<String> },
     #[error("type a number from 1 to {}", super::MAX_REPLICAS)]
     ReplicaCount,
+    #[error("type one of these: {}", .known.join(", "))]
+    UnknownChoice { known: Vec<String> },
 }
 
 fn describe_share_error(error: &UnitError) -> String {

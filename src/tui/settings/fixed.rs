@@ -1,4 +1,4 @@
-//! The settings that only a preset sets. The panel shows them, but no key changes them.
+//! The settings that only a preset sets. A search and `--linear` show them, but no key changes them.
 
 use laggard_lab::{
     Snapshot,

@@ -1,36 +1,27 @@
-//! The changes that a running simulation cannot make: another number of replicas, and the conflict
-//! rule. Each rewrites the preset and begins a new run.
+//! Rewrites the preset for another design of the cluster, and plans the new run.
 //!
 //! The new preset has no script and no expectations, because their sentences and claims describe
 //! the old cluster.
 
 use std::{mem::discriminant, sync::Arc};
 
+use laggard_explain::sentences::setting_text;
 use laggard_lab::{NewRun, Snapshot};
 use laggard_run::CommandSource;
 use laggard_sim::{
-    NodeId, Simulation,
+    NodeId, SimDuration, Simulation,
     action::{Command, ReplicationFactor, SettingChange},
-    data::{ConflictResolution, ValueKind},
+    data,
     net::LinkSelector,
     scenario::Scenario,
     units::{parse_duration, write_duration},
 };
 use laggard_widgets::members::staying_replicas;
-use serde_yaml::Value;
+use serde_json::json;
+use serde_yaml::{Value, to_value};
 use thiserror::Error;
 
-use super::ValueError;
-
-/// The largest number of replicas that the settings panel offers.
-pub(crate) const MAX_REPLICAS: usize = 1_000;
-
-/// The conflict rules that a preset can name, from left to right.
-pub(crate) const CONFLICT_RULES: [ConflictResolution; 3] = [
-    ConflictResolution::LastWriteWins,
-    ConflictResolution::Siblings,
-    ConflictResolution::Winner,
-];
+use super::design::{ConflictRule, Design, Replication, Restart, RestartObstacle, opened_preset};
 
 /// The names for new replicas, if the names of the others do not end in numbers.
 const CITIES: [&str; 9] = [
@@ -41,22 +32,11 @@ const CITIES: [&str; 9] = [
 /// cluster they would be holes in the wave of a write.
 const MAX_REPLICAS_WITH_NAMED_LATENCY: usize = 6;
 
-/// A change that begins a new run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Restart {
-    Replicas(usize),
-    Conflicts(ConflictResolution),
-}
-
-/// The reason why a run allows no [`Restart`] of some kind, whatever the new value is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
-pub(crate) enum RestartObstacle {
-    #[error("the script of a lesson needs it as it is")]
-    Lesson,
-    #[error("this run has no preset to change")]
-    NoPreset,
-    #[error("the preset puts each replica into a zone, so change it in the file")]
-    Zones,
+/// A new run, and the sentence that confirms it. The sentence names what the run does not keep.
+#[derive(Debug)]
+pub(crate) struct RestartPlan {
+    pub(crate) run: NewRun,
+    pub(crate) confirmation: String,
 }
 
 /// A [`Restart`] that was refused.
@@ -73,64 +53,20 @@ enum RestartFailure {
     Obstacle(#[from] RestartObstacle),
     #[error(transparent)]
     Yaml(#[from] serde_yaml::Error),
+    #[error("each zone needs a replica")]
+    EmptyZone,
     /// The changed preset has mistakes.
     #[error("{first_problem}")]
     InvalidPreset { first_problem: String },
 }
 
-/// Returns the cluster's conflict rule, or `None` if it decides nothing for the shown key.
-pub(crate) fn conflict_rule(snapshot: &Snapshot) -> Option<ConflictResolution> {
-    let settings = &snapshot.view.settings;
-    if settings.protocol.conflicts().is_some() || settings.kind(snapshot.focus) != ValueKind::Value
-    {
-        return None;
-    }
-    Some(match settings.conflicts {
-        ConflictResolution::VectorSiblings => ConflictResolution::Siblings,
-        rule => rule,
-    })
-}
-
-/// Returns a conflict rule in words.
-pub(crate) fn conflict_rule_name(rule: ConflictResolution) -> &'static str {
-    match rule {
-        ConflictResolution::LastWriteWins => "last write wins",
-        ConflictResolution::Siblings | ConflictResolution::VectorSiblings => "siblings",
-        ConflictResolution::Winner => "winner",
-        ConflictResolution::LogOrder => "log order",
-    }
-}
-
 impl Restart {
-    /// Describes the new value, such as `4 replicas` or `the rule "siblings"`.
-    pub(crate) fn describe(self) -> String {
-        match self {
-            Self::Replicas(1) => "1 replica".to_owned(),
-            Self::Replicas(count) => format!("{count} replicas"),
-            Self::Conflicts(rule) => format!("the rule \"{}\"", conflict_rule_name(rule)),
-        }
-    }
-
-    /// Returns the reason why this run allows no change of this kind, whatever the new value is.
-    pub(crate) fn obstacle(self, scenario: &Scenario) -> Option<RestartObstacle> {
-        let has_zones = scenario.replicas.iter().any(|spec| spec.zone.is_some());
-        if scenario.lesson.is_some() || scenario.goal.is_some() {
-            Some(RestartObstacle::Lesson)
-        } else if scenario.text.is_empty() {
-            Some(RestartObstacle::NoPreset)
-        } else if has_zones && matches!(self, Self::Replicas(_)) {
-            Some(RestartObstacle::Zones)
-        } else {
-            None
-        }
-    }
-
     /// Returns the new run, or an error if the preset does not work with the change.
     pub(crate) fn plan(
         self,
         snapshot: &Snapshot,
         source: CommandSource,
-    ) -> Result<NewRun, RestartError> {
+    ) -> Result<RestartPlan, RestartError> {
         let mut scenario = self
             .rewrite_preset(snapshot)
             .map_err(|cause| RestartError {
@@ -139,41 +75,93 @@ impl Restart {
             })?;
         scenario.seed = snapshot.run.seed();
         let scenario = Arc::new(scenario);
-        Ok(NewRun {
-            commands: kept_settings(snapshot, &scenario),
+
+        let mut trial = Simulation::new(Arc::clone(&scenario), scenario.seed);
+        let (commands, rejected): (Vec<Command>, Vec<Command>) = chain_timeout(&scenario)
+            .into_iter()
+            .chain(changed_settings(snapshot, &scenario))
+            .partition(|change| self.keeps(change) && trial.apply(change, &mut Vec::new()).is_ok());
+
+        let change = self.describe();
+        let dropped = self.dropped(&rejected, &scenario, snapshot);
+        let confirmation = if dropped.is_empty() {
+            format!("a new run with {change}; u goes back")
+        } else {
+            let dropped = dropped.join(", ");
+            format!("a new run with {change}, without {dropped}")
+        };
+        let run = NewRun {
             scenario,
+            commands,
             source,
-            change: self.describe(),
-        })
+            change,
+        };
+        Ok(RestartPlan { run, confirmation })
+    }
+
+    /// Returns false for the levels of a cluster that gets a leader. The simulation would take
+    /// them, but they would count no replicas.
+    fn keeps(self, change: &Command) -> bool {
+        use SettingChange::{ReadLevel, WriteLevel};
+        let is_level = matches!(change, Command::Set(ReadLevel(_) | WriteLevel(_)));
+        !is_level
+            || !matches!(
+                self,
+                Self::Replication(Replication::Primary | Replication::Chain)
+            )
+    }
+
+    /// Names what the user has chosen or begun in this run, and what `new` does not keep.
+    fn dropped(self, rejected: &[Command], new: &Scenario, snapshot: &Snapshot) -> Vec<String> {
+        let mut dropped = Vec::new();
+        let rule = Design::of(&snapshot.scenario).conflicts;
+        if matches!(self, Self::Replication(_))
+            && matches!(rule, ConflictRule::Siblings | ConflictRule::Winner)
+            && Design::of(new).conflicts != rule
+        {
+            dropped.push(Self::Conflicts(rule).describe());
+        }
+        dropped.extend(rejected.iter().map(|command| match command {
+            Command::Set(setting) => setting_text(setting, &snapshot.view.names),
+            _ => "the change of a link".to_owned(),
+        }));
+        if snapshot.script.next > 0 {
+            dropped.push("the script".to_owned());
+        }
+        dropped.dedup();
+        dropped
     }
 
     /// Applies this change and the earlier ones to the YAML of the preset that the user opened, and
-    /// parses the result. So a cluster is the same whichever sizes it had before.
+    /// parses the result. So a cluster is the same whichever designs it had before.
     fn rewrite_preset(self, snapshot: &Snapshot) -> Result<Scenario, RestartFailure> {
-        let present = &snapshot.scenario;
-        if let Some(obstacle) = self.obstacle(present) {
+        if let Some(obstacle) = self.setting().obstacle(snapshot) {
             return Err(obstacle.into());
         }
-        let first = snapshot.restarts.first_scenario.as_ref().unwrap_or(present);
-        let (count, rule) = match self {
-            Self::Replicas(count) => (count, present.settings.conflicts),
-            Self::Conflicts(rule) => (present.replicas.len(), rule),
-        };
+        let first = opened_preset(snapshot);
+        let old = Design::of(first);
+        let new = Design::of(&snapshot.scenario).with(self);
+        if new.zones > new.replicas {
+            return Err(RestartFailure::EmptyZone);
+        }
 
         let mut yaml: Value = serde_yaml::from_str(&first.text)?;
         for key in ["about", "script", "expect", "play"] {
             remove(&mut yaml, key);
         }
-        if count != first.replicas.len() {
-            resize(&mut yaml, count, first);
+        if new.replicas != old.replicas {
+            resize(&mut yaml, new.replicas, first);
         }
-        if count > first.replicas.len().max(3) {
-            spread_out(&mut yaml["network"], count, first);
+        if new.replication != old.replication {
+            set_replication(&mut yaml["cluster"], new.replication, first)?;
         }
-        if rule != first.settings.conflicts {
-            let cluster = &mut yaml["cluster"];
-            cluster["conflicts"] = conflict_rule_name(rule).replace(' ', "_").into();
-            remove(cluster, "versions");
+        if new.conflicts != old.conflicts {
+            set_conflict_rule(&mut yaml, new.conflicts, first)?;
+        }
+        if new.zones != old.zones {
+            divide_into_zones(&mut yaml, new, first)?;
+        } else if new.replicas > old.replicas.max(3) {
+            spread_out(&mut yaml["network"], new.replicas, first);
         }
 
         let text = serde_yaml::to_string(&yaml)?;
@@ -184,12 +172,138 @@ impl Restart {
     }
 }
 
-/// Parses a typed number of replicas.
-pub(crate) fn parse_replica_count(text: &str) -> Result<usize, ValueError> {
-    match text.trim().parse() {
-        Ok(count @ 1..=MAX_REPLICAS) => Ok(count),
-        _ => Err(ValueError::ReplicaCount),
+/// Returns the command that lets clients wait until a write has passed through a whole chain. The
+/// section `chain` of a preset has no timeout for clients.
+fn chain_timeout(scenario: &Scenario) -> Option<Command> {
+    if Design::of(scenario).replication != Replication::Chain {
+        return None;
     }
+    // A request may first travel to the head, and its answer back from the tail.
+    let nodes = (0..scenario.replicas.len()).map(NodeId::at);
+    let slowest = nodes
+        .map(|node| scenario.network.typical(NodeId(0), node))
+        .max()?;
+    let nanos = slowest
+        .as_nanos()
+        .saturating_mul(scenario.replicas.len() as u64 + 2);
+    let needed = SimDuration::secs(nanos.div_ceil(SimDuration::secs(1).as_nanos()));
+    let command = Command::Set(SettingChange::Timeout(needed));
+    (needed > scenario.settings.timeout).then_some(command)
+}
+
+fn set_replication(
+    cluster: &mut Value,
+    replication: Replication,
+    old: &Scenario,
+) -> serde_yaml::Result<()> {
+    let timeout = write_duration(old.settings.timeout.as_nanos());
+    cluster["replication"] = to_value(match replication {
+        Replication::Leaderless => {
+            json!({"leaderless": {"n": "all", "timeout": timeout, "anti_entropy": {"every": "5s"}}})
+        }
+        // Monitors would split their votes for ever on links that are slow enough to watch.
+        Replication::Primary => json!({"primary": {"timeout": timeout}}),
+        Replication::Chain => json!({"chain": {}}),
+    })?;
+    remove(cluster, "conflicts");
+    remove(cluster, "versions");
+    Ok(())
+}
+
+/// Gives the preset's first key a rule. A key that holds no number cannot count, so the key `likes`
+/// takes its place as a counter.
+fn set_conflict_rule(
+    preset: &mut Value,
+    rule: ConflictRule,
+    old: &Scenario,
+) -> serde_yaml::Result<()> {
+    let mut key = old.keys.get(old.focus.index()).map_or("x", |name| &**name);
+    let initial = old.initial.iter().filter(|(id, _)| *id == old.focus);
+    let elements: Vec<Value> = initial
+        .flat_map(|(_, value)| value.elements())
+        .filter(|element| !element.is_tombstone())
+        .map(|element| match element {
+            data::Value::Number(number) => (*number).into(),
+            text => text.to_string().into(),
+        })
+        .collect();
+    let count = elements.first().and_then(Value::as_u64);
+
+    remove(&mut preset["data"], key);
+    if rule == ConflictRule::Counter && count.is_none() {
+        key = "likes";
+        preset["title"] = "Counting likes".into();
+    }
+    preset["key"] = key.into();
+    preset["data"][key] = to_value(match (rule, elements.first()) {
+        (ConflictRule::Counter, _) => json!({"counter": count.unwrap_or(0)}),
+        (ConflictRule::Set, _) => json!({"set": elements}),
+        (_, Some(value)) => json!(value),
+        (_, None) => json!("empty"),
+    })?;
+
+    if !rule.is_crdt() && rule != ConflictRule::LogOrder {
+        let cluster = &mut preset["cluster"];
+        cluster["conflicts"] = rule.name().replace(' ', "_").into();
+        remove(cluster, "versions");
+    }
+    Ok(())
+}
+
+/// Puts neighbouring replicas into the same zone. A link within a zone takes a quarter of the
+/// preset's latency, and a link between zones takes one and a half times that latency.
+fn divide_into_zones(preset: &mut Value, design: Design, old: &Scenario) -> serde_yaml::Result<()> {
+    let zones: Vec<String> = (1..=design.zones).map(|zone| format!("dc{zone}")).collect();
+    let zone_of = |index: usize| index * design.zones / design.replicas;
+
+    let cluster = &mut preset["cluster"];
+    if !cluster["replicas"].is_sequence() {
+        let names = old.replicas.iter().map(|replica| &*replica.name);
+        cluster["replicas"] = names.collect();
+    }
+    let replicas = cluster["replicas"].as_sequence_mut().into_iter().flatten();
+    for (index, replica) in replicas.enumerate() {
+        if !replica.is_mapping() {
+            *replica = to_value(json!({"name": replica}))?;
+        }
+        replica["zone"] = zones[zone_of(index)].as_str().into();
+    }
+    if design.replication == Replication::Leaderless {
+        let copies = usize::from(old.settings.copies);
+        let had_all = copies == old.replicas.len();
+        let n = &mut cluster["replication"]["leaderless"]["n"];
+        *n = Value::Null;
+        for (zone, name) in zones.iter().enumerate() {
+            let members = (0..design.replicas).filter(|index| zone_of(*index) == zone);
+            let size = members.count();
+            n[name] = if had_all { size } else { copies.min(size) }.into();
+        }
+    }
+
+    let usual = old.network.typical(NodeId(0), NodeId(0)).as_nanos();
+    let network = &mut preset["network"];
+    remove(network, "by_distance");
+    network["latency"] = write_duration(usual / 4).into();
+    let far = write_duration(usual + usual / 2);
+    let mut links = faulty_links(network);
+    for (index, one) in zones.iter().enumerate() {
+        for other in &zones[index + 1..] {
+            links.push(to_value(json!({"between": [one, other], "latency": far}))?);
+        }
+    }
+    network["links"] = links.into();
+    Ok(())
+}
+
+/// Returns the links of the preset that have a fault, without their latencies.
+fn faulty_links(network: &Value) -> Vec<Value> {
+    let mut links = network["links"].as_sequence().cloned().unwrap_or_default();
+    for link in &mut links {
+        remove(link, "latency");
+    }
+    let faults = ["loss", "duplicate", "reorder"];
+    links.retain(|link| faults.iter().any(|fault| link.get(fault).is_some()));
+    links
 }
 
 fn remove(map: &mut Value, key: &str) {
@@ -269,14 +383,7 @@ fn spread_out(network: &mut Value, count: usize, old: &Scenario) {
         _ => 10,
     };
     divide_durations(&mut network["latency"], divisor);
-
-    if let Some(links) = network.get_mut("links").and_then(Value::as_sequence_mut) {
-        for link in links.iter_mut() {
-            remove(link, "latency");
-        }
-        let faults = ["loss", "duplicate", "reorder"];
-        links.retain(|link| faults.iter().any(|fault| link.get(fault).is_some()));
-    }
+    network["links"] = faulty_links(network).into();
 }
 
 /// Divides every duration in `value`, which is a latency or a distribution of latencies.
@@ -330,9 +437,8 @@ pub(crate) fn new_name(names: &[String]) -> String {
     format!("{stem}{number}")
 }
 
-/// Returns the latest command for each setting that has been changed so far, without the commands
-/// that the new cluster rejects.
-fn kept_settings(snapshot: &Snapshot, scenario: &Arc<Scenario>) -> Vec<Command> {
+/// Returns the latest command for each setting that has been changed so far.
+fn changed_settings(snapshot: &Snapshot, scenario: &Scenario) -> Vec<Command> {
     let mut changes: Vec<Command> = Vec::new();
     let applied = snapshot.run.applied_commands();
     for logged in snapshot.run.log().iter().take(applied) {
@@ -352,8 +458,9 @@ fn kept_settings(snapshot: &Snapshot, scenario: &Arc<Scenario>) -> Vec<Command> 
         }
     }
 
-    let mut trial = Simulation::new(Arc::clone(scenario), scenario.seed);
-    changes.retain(|change| trial.apply(change, &mut Vec::new()).is_ok());
+    // The timeout that came with a chain is not the user's choice.
+    let automatic = chain_timeout(&snapshot.scenario);
+    changes.retain(|change| Some(change) != automatic.as_ref());
     changes
 }
 

@@ -135,38 +135,6 @@ fn a_setting_changes_only_itself_and_explains_each_value() {
 }
 
 #[test]
-fn enter_cycles_a_setting_back_to_its_first_value() {
-    for mut stage in laggard_testkit::sample(stages(), 2) {
-        stage.keys("K");
-        for setting in SettingId::ALL
-            .iter()
-            .filter(|setting| setting.parser().is_none())
-        {
-            stage.ui.settings.chosen = SettingRow::Live(*setting);
-            match setting.state(&stage.snapshot()) {
-                Ok(state) if !state.is_fixed() => {}
-                Ok(_) | Err(_) => continue,
-            }
-            let first = value(&stage, *setting);
-            let mut seen = vec![first.clone()];
-            loop {
-                stage.keys("⏎");
-                let now = value(&stage, *setting);
-                if now == first {
-                    break;
-                }
-                assert!(
-                    !seen.contains(&now) && seen.len() < 20,
-                    "{setting:?}: {seen:?} then {now}"
-                );
-                seen.push(now);
-            }
-            assert!(seen.len() > 1, "{setting:?}");
-        }
-    }
-}
-
-#[test]
 fn what_is_typed_is_what_the_setting_shows() {
     for (setting, typed, shows) in [
         (SettingId::WriteLevel, "quorum", "QUORUM"),

@@ -8,7 +8,10 @@ use laggard_support::text::pluralize;
 use laggard_term::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind};
 use strum::VariantArray;
 
-use super::{ListChoice, ListEntry, Motion, UiOptions};
+use super::{
+    ListChoice, ListEntry, Motion, UiOptions,
+    topics::{rare, term_entry, topic_entries},
+};
 use crate::{
     course::parts::Part,
     presets::{builtin_presets, find_preset},
@@ -28,21 +31,29 @@ pub(crate) fn action_entries() -> Vec<ListEntry> {
     entries
 }
 
-/// Returns the glossary. The terms that occur in `screen_text` come first.
-pub(crate) fn glossary_entries(screen_text: &str) -> Vec<ListEntry> {
+/// Returns the glossary. The terms that occur in `screen_text` come first. A search also finds the
+/// settings and the presets.
+pub(crate) fn glossary_entries(screen_text: &str, snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut on_screen = Vec::new();
     let mut others = Vec::new();
     for term in TERMS.iter() {
-        let entry = ListEntry::new(ListChoice::Term(term), term.name, term.meaning);
+        let entry = term_entry(term, snapshot);
         if term.is_in(screen_text) {
             on_screen.push(entry);
         } else {
             others.push(entry);
         }
     }
+    let mut topics = topic_entries(snapshot);
+    // A term that starts a value stands for that value's entry.
+    topics.retain(|topic| {
+        let is_same = |term: &ListEntry| term.label == topic.label && term.choice == topic.choice;
+        !on_screen.iter().chain(&others).any(is_same)
+    });
     [
         with_heading("Words on the screen", on_screen),
         with_heading("Other words", others),
+        topics.into_iter().map(rare).collect(),
     ]
     .concat()
 }
@@ -115,9 +126,13 @@ fn preset_preview(name: &str, scenario: &Scenario) -> Vec<String> {
     vec![about, facts.join(" · ")]
 }
 
-/// Returns the entries of the palette: the actions, and the settings of the screen.
-pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
+/// Returns the entries of the palette: the actions, and the settings of the cluster and of the screen.
+pub(crate) fn palette_entries(options: &UiOptions, snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = palette_actions();
+    entries.extend(with_heading(
+        "Settings of the cluster",
+        topic_entries(snapshot),
+    ));
     entries.extend(with_heading(
         "Settings of the screen",
         palette_options(options),

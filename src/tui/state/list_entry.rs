@@ -5,17 +5,17 @@ use laggard_preset::terms::GlossaryTerm;
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{
     MessageId, NodeId, RunPosition,
-    action::{AdminOrder, ClientChange, Condition, PromotionMethod},
+    action::{AdminOrder, ClientChange, Command, Condition, PromotionMethod},
     cache::CacheMessage,
 };
 use laggard_term::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind};
 
-use super::{CommandPlan, Motion, Toggle};
+use super::{CommandPlan, Motion, SettingRow, Toggle};
 use crate::{
     course::lessons::lesson_name,
     tui::{
         keys::{self, Action, View},
-        settings::SettingId,
+        settings::{Restart, SettingId},
         word_search::{MatchRank, PRESETS, match_rank},
     },
 };
@@ -33,6 +33,10 @@ pub(crate) struct ListEntry {
     pub(crate) preview: Vec<String>,
     /// True if the entry is listed only when a search finds it.
     pub(crate) is_rare: bool,
+    /// Words that a search finds, and that the list does not show.
+    pub(crate) synonyms: &'static str,
+    /// The term of the glossary that the entry defines.
+    pub(crate) term: Option<&'static GlossaryTerm>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -74,19 +78,19 @@ pub(crate) enum ListChoice {
     Compare(CompareWith, Option<SettingId>),
     /// A description of what is copied, and the text for the clipboard.
     Copy(&'static str, String),
-    /// A term of the glossary: choosing it does nothing.
-    Term(&'static GlossaryTerm),
+    /// A built-in preset to open. Unlike [`Self::Name`], a search looks only at its entry.
+    Preset(&'static str),
+    /// A row of the settings panel to go to, and a command that changes its setting.
+    Setting(SettingRow, Option<Command>),
+    Restart(Restart),
     /// A heading, which cannot be selected.
     Heading,
 }
 
 impl ListChoice {
     pub(crate) fn keeps_list_open(&self) -> bool {
-        use ListChoice::{Heading, Refused, Session, Term, ToggleRouting};
-        matches!(
-            self,
-            Session(_) | ToggleRouting | Refused(_) | Term(_) | Heading
-        )
+        use ListChoice::{Heading, Refused, Session, ToggleRouting};
+        matches!(self, Session(_) | ToggleRouting | Refused(_) | Heading)
     }
 }
 
@@ -103,6 +107,8 @@ impl ListEntry {
             short_texts: Vec::new(),
             preview: Vec::new(),
             is_rare: false,
+            synonyms: "",
+            term: None,
         }
     }
 
@@ -123,12 +129,26 @@ impl ListEntry {
         self.choice == ListChoice::Heading
     }
 
+    /// Returns true if `wanted` is the name of the entry's term, setting or value. The last word is
+    /// enough for a setting, as in "loss".
+    fn is_topic_named(&self, wanted: &str) -> bool {
+        match self.choice {
+            _ if self.term.is_some() => self.label == wanted,
+            ListChoice::Setting(..) if self.label.rsplit(' ').next() == Some(wanted) => true,
+            ListChoice::Setting(..) | ListChoice::Restart(_) => self.label == wanted,
+            _ => false,
+        }
+    }
+
     /// Returns how well the entry matches a filter. Actions and presets also match words that the
     /// list does not show.
     pub(crate) fn match_rank(&self, wanted: &str) -> Option<MatchRank> {
         let text = format!("{} {}", self.label, self.text);
         match &self.choice {
-            ListChoice::Action(action) => {
+            _ if self.is_topic_named(wanted.trim()) => Some(MatchRank::Exact),
+            // `N3` and `ryw` are other spellings of terms.
+            _ if self.term.is_some_and(|term| term.is_spelled(wanted)) => Some(MatchRank::Name),
+            ListChoice::Action(action) if self.term.is_none() => {
                 let entry = keys::entry(*action)?;
                 if wanted.trim().trim_start_matches(':') == entry.name {
                     return Some(MatchRank::Exact);
@@ -146,9 +166,9 @@ impl ListEntry {
                     None => match_rank(wanted, name, &text),
                 }
             }
-            // `N3` and `ryw` are other spellings of terms.
-            ListChoice::Term(term) if term.is_spelled(wanted) => Some(MatchRank::Name),
-            _ => match_rank(wanted, &self.label, &text),
+            // Opening a preset ends the run, so a preset never comes before a setting.
+            ListChoice::Preset(_) => match_rank(wanted, "", &text).map(|_| MatchRank::Sentences),
+            _ => match_rank(wanted, &self.label, &format!("{text} {}", self.synonyms)),
         }
     }
 }

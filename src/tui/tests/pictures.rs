@@ -156,7 +156,7 @@ pub(super) fn states() -> Vec<State> {
             Stage::played(monitored(), "1pw||||||||2w|⏎·")
         }),
         state("settings-primary", || Stage::played(monitored(), "K►")),
-        state("settings", || Stage::after(3, "wK▼►►|")),
+        state("settings", || Stage::after(3, "wK▼▼►|")),
         state("timeline", || Stage::after(3, "w|2r ||2pw1w|P||3r⇥")),
         state("metrics", || Stage::after(3, "w|2r |||w1r||3pw|3r ||⇥⇥⇥")),
         state("cause-and-effect", || {

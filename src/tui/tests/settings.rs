@@ -9,7 +9,7 @@ use crate::{
     presets::builtin_presets,
     tui::{
         keys::KeymapLayer,
-        settings::{Restart, SettingId},
+        settings::{DesignSetting, Restart, SettingId},
         state::SettingRow,
     },
 };
@@ -27,7 +27,7 @@ fn replica_names(stage: &Stage) -> Vec<String> {
 }
 
 #[test]
-fn six_settings_come_first_and_the_cards_stay_in_sight() {
+fn the_settings_of_a_lecture_come_first_and_the_cards_stay_in_sight() {
     let mut stage = opened("favorite-color", "K");
     for (width, height) in [(80, 24), (40, 28), (120, 36)] {
         let text = stage.text(width, height);
@@ -36,14 +36,15 @@ fn six_settings_come_first_and_the_cards_stay_in_sight() {
             "oslo",
             "tokyo",
             "Settings",
+            "more below",
             "Replicas",
-            "Copies (N)",
+            "Replication",
             "Write level",
             "Read level",
-            "Latency",
-            "2–3 s",
             "Conflict rule",
-            "more …",
+            "Zones",
+            "Cache",
+            "Message loss",
         ] {
             let Some((_, after)) = rest.split_once(word) else {
                 panic!("{word} is missing or out of order:\n{text}");
@@ -59,7 +60,9 @@ fn settings_that_do_not_apply_are_hidden() {
     let rows = SettingRow::all(&stage.snapshot());
     assert!(rows.contains(&SettingRow::Live(SettingId::SynchronousCommit)));
     for row in [
-        SettingRow::Conflicts,
+        SettingRow::Design(DesignSetting::Conflicts),
+        SettingRow::Design(DesignSetting::Replication),
+        SettingRow::Live(SettingId::Failover),
         SettingRow::Live(SettingId::WriteLevel),
         SettingRow::Live(SettingId::Hints),
     ] {
@@ -78,13 +81,13 @@ fn the_sentence_about_the_levels_follows_them() {
     assert!(text.contains("W 2 + R 2 is more than N 3"), "{text}");
 
     // With a sloppy quorum, W + R > N does not guarantee an overlap.
-    let text = opened("dynamo-sloppy", "K▼▼").text(80, 24);
+    let text = opened("dynamo-sloppy", "K▼").text(80, 24);
     assert!(text.contains("a read may miss a write"), "{text}");
 }
 
 #[test]
 fn the_latency_is_typed_in_milliseconds() {
-    let mut stage = opened("favorite-color", "+K▼▼▼▼⏎300⏎");
+    let mut stage = opened("favorite-color", "+:latency⏎⏎300⏎");
     let delay = stage.snapshot().view.links.delay;
     assert_eq!(delay, Some(SimDuration::millis(300)));
     assert!(stage.text(80, 24).contains("typically takes 300 ms"));
@@ -194,7 +197,7 @@ fn the_default_preset_runs_with_any_number_of_replicas() {
 
 #[test]
 fn another_conflict_rule_keeps_both_writes() {
-    let mut stage = opened("favorite-color", "K▼▼▼▼▼►⎋");
+    let mut stage = opened("favorite-color", "K▼▼▼▼►⎋");
     let rule = stage.snapshot().view.settings.conflicts;
     assert_eq!(rule, ConflictResolution::Siblings);
     stage.keys("w3iw||||||");
@@ -219,11 +222,11 @@ fn every_preset_takes_one_more_replica_unless_the_panel_says_that_it_is_fixed() 
         let snapshot = opened(name, "").snapshot();
         let count = snapshot.view.replicas.len();
         let restart = Restart::Replicas(count + 1);
-        if restart.obstacle(&snapshot.scenario).is_some() {
+        if !restart.is_offered(&snapshot) {
             continue;
         }
         let run = restart.plan(&snapshot, CommandSource::Program);
-        let run = run.unwrap_or_else(|why| panic!("{name}: {why}"));
+        let run = run.unwrap_or_else(|why| panic!("{name}: {why}")).run;
         assert_eq!(run.scenario.replicas.len(), count + 1, "{name}");
         if let Err(why) = Restart::Replicas(1).plan(&snapshot, CommandSource::Program) {
             assert!(
@@ -239,7 +242,7 @@ fn an_arrow_changes_the_conflict_rule_at_once_and_undo_returns() {
     let mut stage = Stage::built_in("favorite-color");
     let rule = |stage: &Stage| stage.snapshot().view.settings.conflicts;
     let before = rule(&stage);
-    stage.keys("K▼▼▼▼▼►⎋");
+    stage.keys("K▼▼▼▼►⎋");
     assert!(rule(&stage).keeps_siblings());
     stage.keys("u");
     assert_eq!(rule(&stage), before);

@@ -34,14 +34,14 @@ pub(super) const SCENES: &[Scene] = &[
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" K", &["► Replicas"]),
-            shows(Main, "down", "Down", &["► Copies (N)"]),
+            shows(Main, "down", "Down", &["► Replication"]),
             lead("↓↓", &["► Read level"]),
             shows(Main, "up", "Up", &["► Write level", "[ONE]"]),
             shows(Main, "right", "Right", &["► Write level", "[QUORUM]"]),
             shows(Main, "left", "Left", &["► Write level", "[ONE]"]),
             shows(Main, "inspect", "Enter", &["write level:"]),
             lead("all⏎", &["► Write level", "[ALL]"]),
-            hides(Main, "settings", "K", &["Copies (N)"]),
+            hides(Main, "settings", "K", &["Replication"]),
         ],
     },
     Scene {

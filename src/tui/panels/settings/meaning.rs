@@ -4,51 +4,32 @@ use laggard_lab::Snapshot;
 use laggard_sim::{
     NodeId, SimDuration,
     action::{ClusterSettings, ConsistencyLevel, CountedReplicas, WritePropagation},
-    data::ConflictResolution,
 };
 use laggard_support::text::capitalize;
 use laggard_widgets::{latency_range::LatencyRange, scale::format_per_mille};
 
 use crate::tui::{
-    settings::{Restart, SettingId, conflict_rule},
+    settings::{DesignSetting, SettingId},
     state::SettingRow,
 };
 
 /// Returns the sentences about a row, the most important first.
 pub(super) fn sentences(row: SettingRow, coordinator: NodeId, snapshot: &Snapshot) -> Vec<String> {
-    let current = match row {
+    let setting = match row {
         SettingRow::Live(setting) => return live_sentences(setting, coordinator, snapshot),
-        SettingRow::Replicas => return replica_sentences(snapshot),
-        SettingRow::Conflicts => conflict_rule(snapshot).unwrap_or_default(),
+        SettingRow::Design(setting) => setting,
     };
-    let how = match Restart::Conflicts(current).obstacle(&snapshot.scenario) {
-        Some(why) => sentence(&format!("it is fixed: {why}")),
-        None => "← and → begin a new run with another rule.".to_owned(),
-    };
-    vec![conflict_meaning(current).to_owned(), how]
-}
-
-fn replica_sentences(snapshot: &Snapshot) -> Vec<String> {
-    let how = match Restart::Replicas(1).obstacle(&snapshot.scenario) {
-        None => "← and → begin a new run with one fewer or one more. Enter types any number.",
-        Some(_) => "→ lets one join this run, and ← lets the newest leave.",
-    };
-    vec![
-        "A replica is a machine that can hold a copy of the data.".to_owned(),
-        how.to_owned(),
-    ]
-}
-
-fn conflict_meaning(rule: ConflictResolution) -> &'static str {
-    match rule {
-        ConflictResolution::LastWriteWins => {
-            "Of two concurrent writes the later timestamp wins, and the other is lost."
+    let how = match setting {
+        _ if setting.obstacle(snapshot).is_some() => {
+            "→ lets one join this run, and ← lets the newest leave."
         }
-        ConflictResolution::Winner => {
-            "Replicas keep concurrent writes, and all show the same one (as CouchDB)."
+        DesignSetting::Replicas => {
+            "← and → begin a new run with one fewer or one more. Enter types any number."
         }
-        _ => "Replicas keep concurrent writes until a later write replaces them.",
-    }
+        _ => "← and → begin a new run without the script. u returns to this run.",
+    };
+    let meaning = setting.current(snapshot).meaning();
+    vec![meaning.to_owned(), how.to_owned()]
 }
 
 fn live_sentences(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Vec<String> {

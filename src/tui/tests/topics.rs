@@ -1,0 +1,254 @@
+//! Every topic can be started from the first screen: in the settings, by `:`, and from its term in
+//! help.
+
+use laggard_lab::encode_session;
+use laggard_preset::terms::{GlossaryTerm, TERMS};
+use laggard_sim::{
+    Probability,
+    action::Protocol,
+    data::{ConflictResolution, ValueKind},
+};
+use proptest::prelude::*;
+
+use super::stage::Stage;
+use crate::{
+    presets::{builtin_presets, find},
+    tui::{
+        keys,
+        settings::{DesignSetting, SettingId},
+        state::{Effect, ListChoice, ListEntry, ListKind, Overlay, SettingRow, SidePanel},
+    },
+};
+
+fn plain(keys: &str) -> Stage {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys(keys);
+    stage
+}
+
+/// Searches for a term in the open help, and selects its entry. An action of that name may come first.
+fn select_term(stage: &mut Stage, term: &GlossaryTerm) -> ListEntry {
+    let list = stage.ui.overlay.list_of(ListKind::Help).expect("help");
+    list.type_text(term.name);
+    if list.filtered()[0].term.is_none() && keys::named(term.name).is_some() {
+        list.move_selection(1);
+    }
+    list.filtered()[list.selected].clone()
+}
+
+#[test]
+fn each_topic_of_a_lecture_takes_at_most_eight_keys() {
+    type IsSetUp = fn(&laggard_lab::Snapshot) -> bool;
+    let topics: [(&[&str], IsSetUp); 6] = [
+        (
+            &["K ▼ ► ⎋", ": primary ⏎ ⎋", "? primary ⏎ ⎋"],
+            |run| matches!(run.view.settings.protocol, Protocol::Primary(_)),
+        ),
+        (
+            &["K ▼ ▼ ▼ ▼ ▼ ► ⎋", ": zones ⏎ ► ⎋", "? zone ⏎ ► ⎋"],
+            |run| run.scenario.topology().zones().len() == 2,
+        ),
+        (&[": cache ⏎ ► ⏎", "? cache ⏎ ⎋"], |run| {
+            run.view.settings.cache.is_some()
+        }),
+        (
+            &["K ▼ ▼ ▼ ▼ ► ⎋", ": siblings ⏎ ⎋", "? siblings ⏎ ⎋"],
+            |run| run.view.settings.conflicts == ConflictResolution::Siblings,
+        ),
+        (
+            &["K ▼ ▼ ▼ ▼ ► ► ⎋", ": counter ⏎ ⎋", "? CRDT ⏎ ⎋"],
+            |run| run.view.settings.kind(run.focus) == ValueKind::Counter,
+        ),
+        (&[": loss ⏎ ⏎ 50% ⏎ ⎋"], |run| {
+            run.view.links.loss == Some(Probability::percent(50))
+        }),
+    ];
+    for (ways, is_set_up) in topics {
+        for keys in ways {
+            assert!(keys.split(' ').count() <= 8, "{keys}");
+            let stage = plain(&keys.replace(' ', ""));
+            assert!(is_set_up(&stage.snapshot()), "{keys}: {}", stage.status());
+            assert_eq!(stage.ui.side_panel, SidePanel::Closed, "{keys}");
+        }
+    }
+}
+
+#[test]
+fn the_palette_and_help_find_each_setting_by_its_name_and_its_synonyms() {
+    for preset in ["favorite-color", "redis-failover", "postgres-price"] {
+        let mut stage = Stage::built_in(preset);
+        for opener in [":", "?"] {
+            stage.keys(opener);
+            let Overlay::Choice(_, mut list) = std::mem::take(&mut stage.ui.overlay) else {
+                panic!("{opener} opens a list");
+            };
+            for row in SettingRow::every() {
+                for word in row.synonyms().split_whitespace().chain([row.name()]) {
+                    list.filter = word.to_owned();
+                    let found = list.filtered();
+                    assert!(
+                        found.iter().any(|entry| entry.label == row.name()),
+                        "{word}"
+                    );
+                }
+            }
+        }
+        for row in SettingRow::all(&stage.snapshot()) {
+            stage.keys(&format!(":{}⏎", row.name()));
+            assert_eq!(stage.ui.settings.chosen, row, "{preset}");
+            assert_eq!(stage.ui.side_panel, SidePanel::Settings, "{row:?}");
+            stage.keys("⎋");
+        }
+    }
+}
+
+#[test]
+fn each_term_says_what_enter_does_and_enter_does_it() {
+    for preset in ["favorite-color", "postgres-price", "lesson-quorum"] {
+        let mut stage = Stage::built_in(preset);
+        for term in TERMS.iter() {
+            stage.keys("?");
+            let entry = select_term(&mut stage, term);
+            assert_eq!(entry.term, Some(term), "{preset}");
+            assert!(entry.preview[0].starts_with("Enter "), "{}", term.name);
+            stage.keys("⏎");
+            assert_eq!(stage.refusal(), None, "{preset}: {}", term.name);
+            let snapshot = stage.snapshot();
+            match entry.choice {
+                ListChoice::Preset(name) => {
+                    let opened = stage.effects.pop();
+                    assert!(matches!(opened, Some(Effect::OpenPreset(other)) if other == name));
+                    assert!(find(name).is_ok(), "{name}");
+                }
+                ListChoice::Restart(value) => assert_eq!(value.setting().current(&snapshot), value),
+                ListChoice::Setting(row, _) => {
+                    assert_eq!(stage.ui.settings.chosen, row);
+                    assert!(SettingRow::all(&snapshot).contains(&row), "{row:?}");
+                }
+                ListChoice::Action(_) => {}
+                other => panic!("{}: {other:?}", term.name),
+            }
+            stage.keys("⎋");
+        }
+    }
+}
+
+#[test]
+fn enter_never_changes_a_setting_and_each_row_can_be_changed() {
+    for preset in ["favorite-color", "redis-failover", "cassandra-multi-dc"] {
+        let mut stage = Stage::built_in(preset);
+        for row in SettingRow::all(&stage.snapshot()) {
+            let value = |stage: &Stage| row.current_value(&stage.snapshot());
+            let before = value(&stage);
+            stage.ui.settings.chosen = row;
+            stage.keys("K⏎⎋⎋");
+            assert_eq!(value(&stage), before, "{preset}: {row:?}");
+
+            stage.keys("K►");
+            if value(&stage) == before {
+                stage.keys("◄");
+            }
+            assert_ne!(value(&stage), before, "{preset}: {}", stage.status());
+            stage.keys("u⎋");
+        }
+    }
+}
+
+#[test]
+fn a_new_run_names_the_settings_that_it_does_not_keep() {
+    let stage = plain(":siblings⏎▲▲►▲►");
+    assert_eq!(
+        stage.status(),
+        "a new run with a primary, without the rule \"siblings\", write level QUORUM"
+    );
+}
+
+#[test]
+fn a_chain_does_not_leave_its_timeout_behind() {
+    let stage = plain("K▼►►◄◄");
+    assert_eq!(
+        stage.snapshot().view.settings,
+        plain("").snapshot().view.settings
+    );
+}
+
+/// The rows that the law turns.
+const ROWS: [SettingRow; 7] = [
+    SettingRow::Design(DesignSetting::Replicas),
+    SettingRow::Design(DesignSetting::Replication),
+    SettingRow::Design(DesignSetting::Conflicts),
+    SettingRow::Design(DesignSetting::Zones),
+    SettingRow::Live(SettingId::WriteLevel),
+    SettingRow::Live(SettingId::ReadLevel),
+    SettingRow::Live(SettingId::Cache),
+];
+
+/// Presses an arrow key on each row. Each key must change its setting, or say why it does not.
+fn turn_rows(stage: &mut Stage, turns: &[(SettingRow, &str)]) -> Vec<String> {
+    let mut refusals = Vec::new();
+    for (row, key) in turns {
+        let Ok(before) = row.current_value(&stage.snapshot()) else {
+            continue;
+        };
+        stage.ui.settings.chosen = *row;
+        stage.keys(key);
+        if row.current_value(&stage.snapshot()) == Ok(before) {
+            assert!(!stage.status().is_empty(), "{row:?}");
+            refusals.push(stage.status());
+        }
+        stage.text(80, 24);
+    }
+    refusals
+}
+
+fn is_clear(refusal: &str) -> bool {
+    refusal.ends_with("this is its limit") || refusal.ends_with("each zone needs a replica")
+}
+
+fn turns() -> impl Strategy<Value = Vec<(SettingRow, &'static str)>> {
+    let key = prop::sample::select(&["►", "►", "►", "◄"][..]);
+    prop::collection::vec((prop::sample::select(&ROWS[..]), key), 1..16)
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: laggard_testkit::runs(16, 200),
+        rng_seed: proptest::test_runner::RngSeed::Fixed(5),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
+
+    #[test]
+    fn any_combination_of_the_first_rows_takes_writes_and_can_be_saved(turns in turns()) {
+        let mut stage = plain("K");
+        for refusal in turn_rows(&mut stage, &turns) {
+            prop_assert!(is_clear(&refusal), "{refusal}");
+        }
+        let before = stage.values();
+        stage.keys("⎋w");
+        for _ in 0..4 {
+            stage.wait(15_000);
+            stage.keys("r");
+        }
+        let run = stage.snapshot();
+        prop_assert_eq!(run.tally.refused + run.tally.timed_out, 0);
+        prop_assert!(run.convergence.converged());
+        prop_assert_ne!(stage.values(), before);
+
+        let saved = encode_session(&run.scenario, run.seed, run.run.log(), run.view.position);
+        let saved = saved.expect("a preset");
+        prop_assert!(laggard_preset::parse("saved", saved.as_bytes()).is_ok(), "{saved}");
+    }
+
+    #[test]
+    fn any_preset_takes_a_combination_or_says_why_not(
+        preset in prop::sample::select(builtin_presets().map(|(name, _)| name).collect::<Vec<_>>()),
+        turns in turns(),
+    ) {
+        let mut stage = Stage::built_in(preset);
+        stage.keys("K");
+        turn_rows(&mut stage, &turns);
+        stage.keys("⎋w|r|");
+        stage.text(80, 24);
+    }
+}
