@@ -1,6 +1,7 @@
 //! Laws of the grid, the stack and the picture with a cache, over random keys.
 
 use laggard_lab::{Snapshot, TraceSide, TraceStep};
+use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::scenario::Scenario;
 use laggard_term::theme::{ColourDepth, ColourRole, ThemeKind};
 use proptest::prelude::*;
@@ -22,6 +23,7 @@ const SYSTEMS: [&str; 3] = [
     "primary: {}",
 ];
 const CACHES: [&str; 3] = ["", "fill: lease", "on_write: set"];
+const MIN_BAND_WIDTH: usize = 11;
 const WALL_SIGNS: &str = "┃━┛┓┫┗┏┣┻┳╋";
 const WIRE_SIGNS: &str = "─│╭╮╰╯▼◄";
 
@@ -64,6 +66,7 @@ struct Frame<'a> {
     body: Rect,
     cards: &'a [Rect],
     amber: Option<Color>,
+    alarm: Option<Color>,
 }
 
 impl Frame<'_> {
@@ -128,6 +131,44 @@ impl Frame<'_> {
         Ok(())
     }
 
+    /// An operation that has just gone wrong, with no fault since, has a band, as have two primaries. The band of a stale
+    /// hit lies on the cache.
+    fn has_a_band_for_the_anomaly(&self) -> Verdict {
+        let snapshot = self.snapshot;
+        let latest = snapshot.operations.operations.last().filter(|operation| {
+            operation.returned.map(Point::time) == Some(snapshot.view.position.time)
+        });
+        let has_gone_wrong = |operation: &&RunOperation| {
+            operation.staleness.is_some()
+                || operation
+                    .answer
+                    .as_ref()
+                    .is_some_and(|answer| !answer.is_ok())
+        };
+        let last_fault = snapshot
+            .operations
+            .faults
+            .last()
+            .map(|fault| fault.position);
+        let anomaly = latest
+            .filter(has_gone_wrong)
+            .filter(|operation| operation.returned >= last_fault);
+        if anomaly.is_none() && snapshot.rival_primaries().is_empty() {
+            return Ok(());
+        }
+        let is_amber = |at: Position| Some(self.buffer[at].bg) == self.alarm;
+        if anomaly.is_some_and(|read| read.cached.is_some()) {
+            let name = self.find("cache").ok_or("no cache")?;
+            let is_on_cache = is_amber(Position::new(name.x, name.y + 1));
+            require(is_on_cache, || "the cache has no band".to_owned())?;
+        }
+        let is_band =
+            |row: Rect| row.positions().filter(|at| is_amber(*at)).count() >= MIN_BAND_WIDTH;
+        require(self.body.rows().any(is_band), || {
+            "the anomaly has no band".to_owned()
+        })
+    }
+
     /// Returns the first row in which a step's number is followed by its word or by its client.
     fn row_of_step(&self, step: &TraceStep) -> Option<u16> {
         let client = step.client.map(|client| self.snapshot.client_name(client));
@@ -170,7 +211,8 @@ impl Frame<'_> {
     }
 }
 
-/// Presses the keys of each phrase, and then checks the contrast and each of `laws`.
+/// Presses the keys of each phrase, and then checks the contrast, the versions, the band and each of
+/// `laws`.
 fn check(scenario: Scenario, size: (u16, u16), phrases: &[String], laws: &[Law]) -> Verdict {
     let mut stage = Stage::new(scenario);
     stage.theme(ThemeKind::Dark, ColourDepth::True);
@@ -186,9 +228,14 @@ fn check(scenario: Scenario, size: (u16, u16), phrases: &[String], laws: &[Law])
             body: stage.ui.frame.views[0].0,
             cards: &stage.ui.frame.cards,
             amber: stage.ui.styles().style(ColourRole::Trouble).fg,
+            alarm: stage.ui.styles().alarm().bg,
         };
         check_contrast(&buffer, stage.ui.theme)?;
-        if let Some(why) = laws.iter().find_map(|law| law(&frame).err()) {
+        let always: [Law; 2] = [
+            |frame| frame.hides_no_version(),
+            |frame| frame.has_a_band_for_the_anomaly(),
+        ];
+        if let Some(why) = laws.iter().chain(&always).find_map(|law| law(&frame).err()) {
             let pressed = phrases[..=index].concat();
             return Err(format!(
                 "after {pressed:?}: {why}\n{}\n",
@@ -214,10 +261,7 @@ proptest! {
         size in prop::sample::select(&[(80, 24), (80, 24), (120, 36), (60, 18), (40, 28)][..]),
         phrases in phrases(),
     ) {
-        let laws: &[Law] = &[
-            |frame| frame.keeps_cards_walls_and_flights_apart(),
-            |frame| frame.hides_no_version(),
-        ];
+        let laws: &[Law] = &[|frame| frame.keeps_cards_walls_and_flights_apart()];
         check(scenario(replicas, system, ""), size, &phrases, laws).map_err(TestCaseError::fail)?;
     }
 
@@ -227,8 +271,7 @@ proptest! {
         system in prop::sample::select(&SYSTEMS[..]),
         phrases in phrases(),
     ) {
-        let laws: &[Law] = &[|frame| frame.hides_no_version()];
-        check(scenario(replicas, system, ""), (40, 28), &phrases, laws).map_err(TestCaseError::fail)?;
+        check(scenario(replicas, system, ""), (40, 28), &phrases, &[]).map_err(TestCaseError::fail)?;
     }
 
     #[test]
@@ -242,7 +285,6 @@ proptest! {
         let laws: &[Law] = &[
             |frame| frame.has_steps_that_run_downwards(),
             |frame| frame.keeps_wires_off_the_cards(),
-            |frame| frame.hides_no_version(),
         ];
         let cache = format!("cache: {{latency: 1s, {cache}}}");
         check(scenario(replicas, system, &cache), size, &phrases, laws).map_err(TestCaseError::fail)?;

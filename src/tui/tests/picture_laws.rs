@@ -143,7 +143,10 @@ impl<'a> Picture<'a> {
             self.fail("the cache is not drawn");
         };
         let fill = self.ui.styles().fill(&version.value.to_string()).bg;
-        if Some(self.buffer[(name.x, name.y + 1)].bg) != fill {
+        let below = (name.y + 1..self.buffer.area.bottom()).map(|y| self.buffer[(name.x, y)].bg);
+        let mut below_band =
+            below.skip_while(|colour| Some(*colour) == self.ui.styles().alarm().bg);
+        if below_band.next() != fill {
             self.fail(&format!("the cache lacks the colour of {}", version.value));
         }
         let footer = self.footer_below(name);

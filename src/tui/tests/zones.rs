@@ -32,7 +32,7 @@ pub(super) fn three_zones() -> Stage {
 
 #[test]
 fn each_zone_has_a_row_with_its_name_and_the_marks_of_the_quorums() {
-    let text = three_zones().text(80, 24);
+    let text = three_zones().text(120, 36);
     let row_of = |word: &str| {
         let row = text.lines().position(|line| line.contains(word));
         row.unwrap_or_else(|| panic!("no {word:?} in\n{text}"))
@@ -41,12 +41,8 @@ fn each_zone_has_a_row_with_its_name_and_the_marks_of_the_quorums() {
     for (zone, card) in first_cards {
         assert_eq!(row_of(zone), row_of(card), "{text}");
     }
-    assert_eq!(
-        row_of("Ann wrote  15  OK") + 1,
-        row_of("  at ams"),
-        "{text}"
-    );
-    assert_eq!(row_of("Ben read  12 ") + 1, row_of("  at hkg"), "{text}");
+    assert_eq!(row_of("Ann wrote  15  OK"), row_of(" at ams"), "{text}");
+    assert_eq!(row_of("Ben read  12 "), row_of(" at hkg"), "{text}");
     let names = |card| text.lines().nth(row_of(card)).expect("a row");
     assert_eq!(names("1 ams").matches(" W ").count(), 2, "{text}");
     assert_eq!(names("7 hkg").matches(" R A ").count(), 2, "{text}");

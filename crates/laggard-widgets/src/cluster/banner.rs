@@ -117,7 +117,7 @@ impl Banner {
         LetterSize::largest(self.forms.get(..1)?, room)
     }
 
-    fn style(&self, styles: Styles<'_>) -> Style {
+    pub(super) fn style(&self, styles: Styles<'_>) -> Style {
         match self.tone {
             Tone::Alarm => styles.alarm(),
             Tone::Strong => styles.style(ColourRole::Selected),

@@ -41,6 +41,7 @@ use super::{
     placement::Placement,
     row::CARD_HEIGHT,
     scene::Scene,
+    verdict::VerdictPlace,
 };
 use crate::spacing::{RowBudget, row_if, split_top};
 use rails::Rails;
@@ -269,7 +270,12 @@ impl<'a> CacheAndStore<'a> {
             remark.right_aligned().render(top, buffer);
         }
         let words = self.scene.focus().labels.words();
-        draw_cards(&[self.card()], &[card], words, styles, buffer);
+        let mut content = self.card();
+        let verdict = self
+            .scene
+            .verdict_at(VerdictPlace::Cache, self.scene.focus().key());
+        content.banners.extend(verdict);
+        draw_cards(&[content], &[card], words, styles, buffer);
     }
 
     /// Returns the forms of the text beside the name of the cache, the longest first.

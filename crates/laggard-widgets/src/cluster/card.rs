@@ -23,6 +23,8 @@ use super::{
 
 /// At most this many siblings get a band of their own.
 const MAX_BANDS: usize = 3;
+/// In a picture of more cards, block letters would hide the pattern of the colours.
+pub(super) const MAX_LETTERED_CARDS: usize = 12;
 /// A card shows at most this many badges.
 const MAX_BADGES: usize = 2;
 /// A name that is clipped to fewer columns is hard to recognise.
@@ -247,7 +249,8 @@ pub(super) fn draw_cards(
     words.push("?".to_owned());
     // Block letters cannot be drawn in ASCII, which has no half blocks, or in a low card whose
     // outline takes up a row.
-    if (!styles.has_fills() && room.height < 6) || styles.glyphs.is_ascii() {
+    let lacks_blocks = (!styles.has_fills() && room.height < 6) || styles.glyphs.is_ascii();
+    if lacks_blocks || cards.len() > MAX_LETTERED_CARDS {
         room = Size::ZERO;
     }
     let letters = LetterSize::largest(&words, room);

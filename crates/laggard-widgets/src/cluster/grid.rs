@@ -27,7 +27,7 @@ use super::{
     scene::Scene, sides::Sides,
 };
 use crate::spacing::row_if;
-use cell::Cells;
+use cell::{Cells, is_card};
 use square::{MAX_ZONE_WIDTH, Square};
 
 /// From this width on, the legend is beside the square. Otherwise it is below.
@@ -61,6 +61,7 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
         census: &census,
         quorums: &quorums,
         sides: &sides,
+        are_cards: square.cells.iter().any(|cell| is_card(cell.area)),
         cut_links: scene.cut_links(),
     };
     cells.draw(&square, buffer);
@@ -76,6 +77,7 @@ pub(super) fn draw_grid(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> V
     let legend = Legend::new(scene, &clients, &quorums, &sides);
     legend
         .with_counts(&census, square.members)
+        .with_verdict(true)
         .touching_cards(legend_area.y == room.bottom())
         .draw(legend_area, buffer);
     square.placements()

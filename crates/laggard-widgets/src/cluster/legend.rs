@@ -1,17 +1,18 @@
 //! Says in words what a grid or a stack of cards has no room to draw.
 //!
 //! Each line has a [`Topic`]. If rows are short, the least important lines are dropped, so the
-//! latest operation and its verdict are the last to go.
+//! latest operation and its verdict are the last to go. The banner of the latest anomaly stands above
+//! them all.
 
 mod curve;
 
 use laggard_explain::sentences::short_duration;
 use laggard_sim::{NodeId, NodeStatus, SharedSort};
-use laggard_support::text::{clip, join};
+use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
-    layout::Rect,
+    layout::{Rect, Size},
     symbols::block,
     text::{Line, Span},
     widgets::{Paragraph, Widget},
@@ -20,6 +21,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{
     ClusterPicture,
+    banner::{Banner, Tone},
     canvas::first_fitting,
     census::{Census, Class},
     clients::ClientLine,
@@ -30,12 +32,16 @@ use super::{
     scene::Scene,
     sides::Sides,
     transfer::Transfer,
+    verdict::VerdictPlace,
 };
-use crate::{flow::wrap_spans, role_label::RoleLabel};
+use crate::{flow::wrap_spans, role_label::RoleLabel, spacing::split_top};
 use curve::SpreadCurve;
 
 /// From this height on, each entry has a row of its own, and the counts are bars.
 const MIN_COLUMN_HEIGHT: u16 = 9;
+const MAX_BANNER_HEIGHT: u16 = 8;
+/// The blank rows of a column that matter more than its least important topic.
+const PARAGRAPH_GAPS: usize = 3;
 const MIN_CURVE_HEIGHT: u16 = 6;
 const MAX_CURVE_HEIGHT: u16 = 16;
 /// The counts of this many values are more important than a fork.
@@ -43,8 +49,6 @@ const MAIN_VALUES: usize = 3;
 const MAX_NAME_WIDTH: usize = 12;
 /// The ends of a bar, by their eighths of a column.
 const BAR_ENDS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
-/// A side with at most this many replicas may be described by their names.
-const MAX_NAMED_REPLICAS: usize = 3;
 
 /// The subject of an entry, the most important first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -87,6 +91,8 @@ pub(super) struct Legend<'a> {
     counts: Option<GridCounts<'a>>,
     /// True if cards stand directly above the first row, which therefore has no chips.
     touches_cards: bool,
+    /// The banner of the latest anomaly at a replica.
+    verdict: Option<&'a Banner>,
 }
 
 #[derive(Clone, Copy)]
@@ -138,6 +144,7 @@ impl<'a> Legend<'a> {
             sides,
             counts: None,
             touches_cards: false,
+            verdict: None,
         }
     }
 
@@ -152,11 +159,34 @@ impl<'a> Legend<'a> {
         self
     }
 
+    /// Adds the banner of the latest anomaly, if the cards are too small to announce it.
+    pub(super) fn with_verdict(mut self, is_needed: bool) -> Self {
+        let newest = self.scene.verdicts.first();
+        let verdict = newest.filter(|verdict| is_needed && verdict.place != VerdictPlace::Cache);
+        self.verdict = verdict.map(|verdict| &verdict.banner);
+        self
+    }
+
     pub(super) fn draw(&self, area: Rect, buffer: &mut Buffer) {
+        let is_column = area.height >= MIN_COLUMN_HEIGHT;
+        // The only row of a legend goes to the operation, which names its verdict.
+        let Some(banner) = self.verdict.filter(|_| area.height > 1) else {
+            return self.draw_entries(area, is_column, self.touches_cards, buffer);
+        };
+        let styles = self.scene.styles;
+        let room = Size::new(
+            area.width,
+            (area.height / 5 * 2).clamp(1, MAX_BANNER_HEIGHT),
+        );
+        let [top, rest] = split_top(area, banner.height(room, styles));
+        banner.draw(top, styles, buffer);
+        self.draw_entries(rest, is_column, false, buffer);
+    }
+
+    fn draw_entries(&self, area: Rect, is_column: bool, touches_cards: bool, buffer: &mut Buffer) {
         if area.is_empty() {
             return;
         }
-        let is_column = area.height >= MIN_COLUMN_HEIGHT;
         let entries = self.entries(area.width, is_column);
         let height = usize::from(area.height);
 
@@ -182,9 +212,7 @@ impl<'a> Legend<'a> {
             lines.push(Line::default());
         }
         lines.extend(fork);
-        if self.touches_cards
-            && let Some(first) = lines.first_mut()
-        {
+        if touches_cards && let Some(first) = lines.first_mut() {
             *first = without_fills(first.clone(), self.scene.styles);
         }
 
@@ -208,7 +236,7 @@ impl<'a> Legend<'a> {
         };
         self.add_operations(&mut entries, is_column);
         self.add_links(&mut entries);
-        self.add_sides(&mut entries);
+        self.add_sides(&mut entries, is_column);
         self.add_quorums(&mut entries);
         if let Some(GridCounts { census, members }) = self.counts {
             self.add_counts(census, members, is_column, &mut entries);
@@ -269,55 +297,81 @@ impl<'a> Legend<'a> {
             let forms = texts.map(|text| self.span(text, ColourRole::Accent).into());
             entries.add(Topic::PickedLink, forms.into());
         }
-        if self.sides.has_wall() && self.counts.is_some() {
-            entries.add(Topic::Cuts, scene.wall_labels());
-        }
     }
 
-    /// Adds a line for each side of a partition, with what its clients can do. Sides that can do
-    /// the same share a line.
-    fn add_sides(&self, entries: &mut Entries) {
+    /// Adds a band for each side of a partition, with what its clients can do. If all sides can do
+    /// the same, they share one.
+    fn add_sides(&self, entries: &mut Entries, is_column: bool) {
         if !self.sides.has_wall() {
             return;
         }
-        let (largest, others) = self.sides.groups.split_at(1);
-        let sides = others.iter().chain(largest);
-        let abilities: Vec<_> = sides
-            .clone()
-            .map(|side| self.scene.availability(side[0]))
-            .collect();
-        if !abilities[0].is_empty() && abilities.iter().all(|forms| *forms == abilities[0]) {
-            let lead = self.span("each side", ColourRole::Title);
-            return entries.add(Topic::Sides, with_lead(&lead, abilities[0].clone()));
-        }
-        for (side, mut forms) in sides.zip(abilities) {
-            // A stack has its sides between walls, so it has no letters and needs no list of them.
-            let lead = match (self.counts, self.sides.letter_of(side[0])) {
-                (Some(_), Some(letter)) => format!("side {letter}"),
-                (Some(_), None) => "the rest".to_owned(),
-                (None, _) if forms.is_empty() => continue,
-                (None, _) => format!("{}'s side", self.name(side[0])),
+        // A stack writes the word on its walls.
+        if self.counts.is_some() {
+            let topic = if is_column {
+                Topic::Cuts
+            } else {
+                Topic::Quorums
             };
-            if forms.is_empty() {
-                forms = self
-                    .side_members(side)
-                    .into_iter()
-                    .map(Line::from)
-                    .collect();
-            }
-            let lead = self.span(lead, ColourRole::Title);
-            entries.add(Topic::Sides, with_lead(&lead, forms));
+            entries.add(topic, self.scene.wall_labels());
+        }
+        let (largest, others) = self.sides.groups.split_at(1);
+        let firsts = others.iter().chain(largest).map(|side| side[0]);
+        let banners: Vec<Banner> = firsts
+            .clone()
+            .map(|node| self.scene.side_banner(node))
+            .collect();
+        if banners
+            .iter()
+            .all(|banner| banner.forms == banners[0].forms)
+        {
+            return self.add_side("each side", &banners[0], entries, is_column);
+        }
+        for (node, banner) in firsts.zip(&banners) {
+            // A stack has its sides between walls, so it has no letters.
+            let name = match (self.counts, self.sides.letter_of(node)) {
+                (Some(_), Some(letter)) => format!("side {letter}:"),
+                (Some(_), None) => "the rest:".to_owned(),
+                (None, _) => format!("{}'s side:", self.name(node)),
+            };
+            self.add_side(&name, banner, entries, is_column);
         }
     }
 
-    /// Returns the forms of the replicas of a side: their names, or their number.
-    fn side_members(&self, side: &[NodeId]) -> Vec<String> {
-        let mut forms = Vec::new();
-        if side.len() <= MAX_NAMED_REPLICAS {
-            forms.push(join(side.iter().map(|node| self.name(*node)), ", "));
-        }
-        forms.push(format!("{} of {}", side.len(), self.scene.replicas.len()));
-        forms
+    /// Adds the band of one side. A column rather takes a second row than a shorter form.
+    fn add_side(&self, name: &str, banner: &Banner, entries: &mut Entries, is_column: bool) {
+        let width = usize::from(entries.width);
+        let fits = |text: &String| text.width() <= width;
+        let tried = if is_column { 1 } else { banner.forms.len() };
+        let mut named = banner
+            .forms
+            .iter()
+            .take(tried)
+            .map(|form| format!("{name} {form}"));
+        let texts = named.find(fits).map_or_else(
+            || {
+                std::iter::once(name.to_owned())
+                    .chain(banner.forms.iter().find(|form| fits(form)).cloned())
+                    .collect()
+            },
+            |text| vec![text],
+        );
+        let style = banner.style(self.scene.styles);
+        let row = |text: String| {
+            if is_column || banner.tone == Tone::Alarm {
+                let margin = width.saturating_sub(text.width());
+                let blanks = |count| " ".repeat(count);
+                Line::from(Span::styled(
+                    blanks(margin / 2) + &text + &blanks(margin.div_ceil(2)),
+                    style,
+                ))
+            } else {
+                Line::from(text)
+            }
+        };
+        entries.list.push(Entry {
+            topic: Topic::Sides,
+            rows: texts.into_iter().map(row).collect(),
+        });
     }
 
     /// Explains the marks of the quorums, and says whether the quorums overlap.
@@ -473,6 +527,9 @@ fn column(entries: Vec<Entry>, rows: usize) -> Vec<Line<'static>> {
         let Some(rest) = blanks.checked_sub(entry.rows.len()) else {
             break;
         };
+        if entry.topic == Topic::Selection && rest < PARAGRAPH_GAPS {
+            break;
+        }
         blanks = rest;
         kept.push(entry);
     }

@@ -205,22 +205,6 @@ impl<'a> Scene<'a> {
         side.map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the forms of the words for what clients can do on the side of `node`, the longest
-    /// first. The list is empty if that is uncertain.
-    pub(super) fn availability(&self, node: NodeId) -> Vec<Line<'static>> {
-        let snapshot = &self.focus().snapshot;
-        let Some(availability) = snapshot.side_availability(self.side_of(node)) else {
-            return Vec::new();
-        };
-        let role = if availability.can_write && availability.can_read {
-            ColourRole::Text
-        } else {
-            ColourRole::Trouble
-        };
-        let line = |text| Line::from(self.styles.span(text, role));
-        availability.forms().into_iter().map(line).collect()
-    }
-
     /// Returns the banner that says what clients can do on the side of `node`. If that is uncertain,
     /// it only counts the side's replicas.
     pub(super) fn side_banner(&self, node: NodeId) -> Banner {

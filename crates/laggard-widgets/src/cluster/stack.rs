@@ -140,6 +140,7 @@ impl<'a> CardStack<'a> {
             .iter()
             .any(|card| card.area.bottom() == self.legend.y);
         Legend::new(scene, &left_over, &quorums, &sides)
+            .with_verdict(bodies.iter().any(|body| body.area.height < 2))
             .touching_cards(touches_cards)
             .draw(self.legend, buffer);
         self.cards

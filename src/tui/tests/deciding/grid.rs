@@ -99,10 +99,10 @@ fn a_wall_parts_the_sides_and_a_crashed_replica_is_a_cross() {
             " v1    v1    v1    v1    v1    v1",
             "",
             "",
-            "",
-            "You wrote  new  OK at n1   PARTITION",
+            "You wrote  new  OK at n1",
             "each side can write and read",
-            " new v2  2    old v1  28   × 1 down",
+            " new v2  2    old v1  28   PARTITION",
+            "× 1 down   z 1 frozen",
         ],
     );
 }
@@ -248,6 +248,18 @@ fn exactly_the_members_of_the_quorums_are_marked() {
         assert_eq!(marks, expected, "{name}");
     }
     stage.assert_shows(&["W 5 acknowledged", "R 5 answered", " in both"]);
+}
+
+#[test]
+fn only_a_grid_of_few_cards_has_block_letters() {
+    for (replicas, has_letters) in [(9, true), (25, false)] {
+        let (buffer, places) = picture(&gossip(replicas, &["pause: 1s"]), 194, 46);
+        let card: String = places[0]
+            .positions()
+            .map(|at| buffer[at].symbol())
+            .collect();
+        assert_eq!(card.contains("old"), !has_letters, "{}", text(&buffer));
+    }
 }
 
 #[test]

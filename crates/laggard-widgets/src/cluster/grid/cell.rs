@@ -19,13 +19,14 @@ use super::square::{Cell, Square};
 use crate::{
     cluster::{
         canvas::middle,
-        card::Face,
+        card::{Face, MAX_LETTERED_CARDS},
         census::Census,
         marks::{self, Mark},
         placement::Placement,
         quorum::Quorums,
         scene::Scene,
         sides::Sides,
+        verdict::VerdictPlace,
     },
     members::{membership_words, waits_for_copy},
     outage_label::OutageLabel,
@@ -51,6 +52,8 @@ pub(super) struct Cells<'a> {
     pub(super) census: &'a Census,
     pub(super) quorums: &'a Quorums<'a>,
     pub(super) sides: &'a Sides,
+    /// True if the cells have room for cards.
+    pub(super) are_cards: bool,
     /// The ends of the links that are cut without a wall.
     pub(super) cut_links: BTreeSet<[NodeId; 2]>,
 }
@@ -77,9 +80,10 @@ impl Cells<'_> {
 
     /// Draws cards whose first row has the name.
     fn draw_cards(&self, cards: &[Placement], buffer: &mut Buffer) {
-        let (whole, mut below_names): (Vec<Placement>, Vec<Placement>) = cards
-            .iter()
-            .partition(|card| self.shares_row_with_name(**card));
+        let (whole, mut below_names): (Vec<Placement>, Vec<Placement>) =
+            cards.iter().partition(|card| {
+                cards.len() <= MAX_LETTERED_CARDS && self.shares_row_with_name(**card)
+            });
         for card in &mut below_names {
             card.area.y += 1;
             card.area.height -= 1;
@@ -101,8 +105,16 @@ impl Cells<'_> {
     fn shares_row_with_name(&self, Placement { node, area }: Placement) -> bool {
         let face = || self.scene.focus().card(node, self.scene.styles).face;
         area.height == LETTERS_CARD_HEIGHT
+            && !self.has_verdict(node)
             && self.card_fill(node).bg.is_some()
             && matches!(face(), Face::Value(_) | Face::Unknown)
+    }
+
+    fn has_verdict(&self, node: NodeId) -> bool {
+        let key = self.scene.focus().key();
+        self.scene
+            .verdict_at(VerdictPlace::Replica(node), key)
+            .is_some()
     }
 
     fn is_crashed(&self, node: NodeId) -> bool {
@@ -154,6 +166,9 @@ impl Cells<'_> {
         let name = self.scene.snapshot.replica_name(node);
         let room = usize::from(area.width) - 1;
         let name = format!(" {}", clip(name, room, "…"));
+        if self.has_verdict(node) {
+            buffer.set_style(first_row, self.scene.styles.alarm());
+        }
         Span::raw(name).render(first_row, buffer);
         let last_row = Rect::new(area.x, area.bottom() - 1, area.width, 1);
         self.draw_row(node, label, last_row, buffer);
@@ -212,6 +227,10 @@ impl Cells<'_> {
         let mark =
             |forms: &[&str], role: Option<_>| Mark::new(forms, role.map(|role| styles.style(role)));
         let mut marks = Vec::new();
+        // A card has a banner instead.
+        if !self.are_cards && self.has_verdict(node) {
+            marks.push(Mark::new(&[" ! ", "!"], Some(styles.alarm())));
+        }
         if let Some(outage) = OutageLabel::of_replica(replica)
             && !(snapshot.is_up(node) && waits_for_copy(snapshot, node))
         {
