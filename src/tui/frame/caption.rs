@@ -66,8 +66,9 @@ impl<'a> Caption<'a> {
 
         let latest = snapshot.caption();
         let advice = advice(ui, snapshot, latest.kind);
-        // After an anomaly the caption needs its rows for the cause.
-        let wait = wait_text(ui, snapshot).filter(|_| !latest.kind.is_anomaly());
+        // An anomaly that has happened since the last key needs the second row for its cause.
+        let is_new_anomaly = latest.kind.is_anomaly() && ui.status.has_newer_event(snapshot);
+        let wait = wait_text(ui, snapshot).filter(|_| !is_new_anomaly);
         let status = notice::response_sentence(ui, snapshot).or(wait);
         let mut headline = Headline::from(latest);
         if snapshot.comparison.is_some() {
@@ -215,14 +216,15 @@ pub(crate) fn is_from_script(snapshot: &Snapshot) -> bool {
     snapshot.goal_attempt.is_some() || snapshot.script.said.is_some()
 }
 
-/// Says what happens next and when, if the user can only wait for it.
+/// Says what happens next and when, unless the user is advised to write or read meanwhile.
 fn wait_text(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     if snapshot.is_busy() || !snapshot.is_running() {
         return None;
     }
     snapshot.running_text().or_else(|| {
         let text = snapshot.failover_text()?;
-        (coach::advised_action(ui, snapshot) == Some(Action::RunUntilConverged)).then_some(text)
+        let advised = coach::advised_action(ui, snapshot);
+        (!matches!(advised, Some(Action::Write | Action::Read))).then_some(text)
     })
 }
 

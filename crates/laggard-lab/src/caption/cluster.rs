@@ -96,6 +96,11 @@ impl Snapshot {
             NodeFault::Thaw => ("has thawed", ""),
         };
         let lead = format!("{} {event}.", self.short_replica_name(node));
+        // An old primary that comes back has not heard of its successor.
+        let rest = match self.two_leaders_caption() {
+            Some(split_brain) if rest.is_empty() => split_brain.lead,
+            _ => rest.to_owned(),
+        };
         Caption::new(CaptionKind::Fault(node, fault), lead, rest)
     }
 
@@ -127,16 +132,14 @@ impl Snapshot {
     }
 
     /// Returns two leaders of the same group. Leaders of different regions are normal.
-    fn rival_leaders(&self) -> Option<[NodeId; 2]> {
+    pub(super) fn rival_leaders(&self) -> Option<[NodeId; 2]> {
         let policy = self.view.settings.primary();
-        let leaders = || self.node_ids().filter(|node| self.is_leader(*node));
-        leaders().find_map(|first| {
-            let group = policy.and_then(|policy| policy.group_of(first));
-            let second = leaders().find(|second| {
-                *second > first && group.is_none_or(|group| group.members.contains(second))
-            })?;
-            Some([first, second])
-        })
+        let group_of = |node| policy.and_then(|policy| policy.group_of(node));
+        let rivals = self.rival_primaries().into_iter();
+        let mut rivals = rivals.filter(|node| self.is_leader(*node));
+        let first = rivals.next()?;
+        let second = rivals.find(|second| group_of(*second) == group_of(first))?;
+        Some([first, second])
     }
 
     fn has_split_brain_since_promotion(&self) -> bool {
@@ -193,6 +196,8 @@ impl Snapshot {
         let pair = [written_version(first)?, written_version(second)?];
         let extent = if self.has_third_concurrent_write(pair) {
             "A third write conflicts too."
+        } else if self.rival_leaders().is_some() {
+            "This is split brain."
         } else {
             "Neither write saw the other."
         };

@@ -256,6 +256,7 @@ impl Snapshot {
             links => format!("The {} links are no longer cut.", count_word(links.len())),
         };
         let rest = match self.view.partitions.len() {
+            0 if self.rival_leaders().is_some() => "The split brain is not over yet.".into(),
             0 => self.divergence_text(),
             1 => "One other cut remains.".into(),
             count => format!("{} other cuts remain.", capitalize(&count_word(count))),
