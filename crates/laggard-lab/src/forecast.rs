@@ -43,6 +43,8 @@ pub(crate) struct Forecast {
     pub(crate) awaited_at: Option<SimTime>,
     /// The operations that succeed, each with the time of its answer.
     pub(crate) answers: Vec<(OperationId, SimTime)>,
+    /// The operations that fail.
+    pub(crate) failures: Vec<OperationId>,
     /// The steps of failovers, in the order of time.
     pub(crate) milestones: Vec<Milestone>,
 }
@@ -73,6 +75,7 @@ impl Forecast {
             EventKind::Answered { op, outcome } if outcome.is_ok() => {
                 self.answers.push((*op, position.time));
             }
+            EventKind::Answered { op, .. } => self.failures.push(*op),
             EventKind::Replication { node, news } => {
                 let step = match news {
                     ReplicationEvent::BecamePrimary { .. } => FailoverStep::BecomesPrimary,

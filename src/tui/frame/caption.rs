@@ -216,7 +216,7 @@ pub(crate) fn is_from_script(snapshot: &Snapshot) -> bool {
     snapshot.goal_attempt.is_some() || snapshot.script.said.is_some()
 }
 
-/// Says what happens next and when, unless the user is advised to write or read meanwhile.
+/// Says what happens next and when, unless the user is advised to write, read or heal.
 fn wait_text(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     if snapshot.is_busy() || !snapshot.is_running() {
         return None;
@@ -224,7 +224,7 @@ fn wait_text(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     snapshot.running_text().or_else(|| {
         let text = snapshot.failover_text()?;
         let advised = coach::advised_action(ui, snapshot);
-        (!matches!(advised, Some(Action::Write | Action::Read))).then_some(text)
+        (!matches!(advised, Some(Action::Write | Action::Read | Action::Heal))).then_some(text)
     })
 }
 

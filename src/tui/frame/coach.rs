@@ -84,8 +84,10 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     // Do not ask the user to select a replica that is already selected.
     advice.select.take_if(|node| *node == ui.selection.replica);
     let is_premature = is_under_way(&advice, ui, snapshot)
-        || matches!(advice.action, Action::Heal | Action::RunUntilConverged)
-            && awaits_success(snapshot);
+        || matches!(
+            advice.action,
+            Action::Heal | Action::Isolate | Action::RunUntilConverged
+        ) && awaits_success(snapshot);
     (!is_premature).then_some(advice)
 }
 

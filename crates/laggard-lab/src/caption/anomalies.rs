@@ -154,7 +154,7 @@ impl Snapshot {
         let copy = self.steady_copy_state(version, node);
         let had_write =
             matches!(copy, CopyState::CaughtUp(Some(time)) if time < anomaly.position.time);
-        let rest = if let Some(fill) = self.stale_fill_text(read) {
+        let rest = if let Some(fill) = self.stale_fill_text(read.key) {
             fill
         } else if self.whole_quorum_lacked(read, found, version) {
             format!(

@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 
-use super::{Caption, CaptionKind};
+use super::{Caption, CaptionKind, words::MAX_LOOKBACK};
 use crate::snapshot::Snapshot;
 
 /// The most columns of a client's name.
@@ -219,7 +219,9 @@ impl Snapshot {
             .iter()
             .filter(|message| message.key == key);
         if let Some(next) = messages.min_by_key(|message| (message.is_held, message.arrives)) {
-            return self.cache_message_text(next);
+            return self
+                .stale_fill_text(key)
+                .unwrap_or_else(|| self.cache_message_text(next));
         }
         let (Some(entry), Some(policy)) = (self.cache_entry(key), &self.view.settings.cache) else {
             return "The cache has no entry.".to_owned();
@@ -254,29 +256,32 @@ impl Snapshot {
         format!("The cache serves the old {value} {until}.")
     }
 
-    /// Says that the answer of a stale read is on its way into the cache. Returns `None` if
-    /// the fill may be refused or deleted.
-    pub(super) fn stale_fill_text(&self, read: &RunOperation) -> Option<String> {
+    /// Says that an old value of `key` is on its way into the cache. Returns `None` if the fill may
+    /// be refused or deleted.
+    pub(super) fn stale_fill_text(&self, key: KeyId) -> Option<String> {
         let policy = self.view.settings.cache.as_ref()?;
-        let mut messages = self.cache_messages().iter();
-        let fill = messages.find(|message| {
-            message.kind == CacheMessageKind::Fill && message.op == Some(read.op)
-        })?;
-        let is_alone = self.view.open.is_empty()
-            && self
-                .cache_messages()
-                .iter()
-                .all(|other| other == fill || other.key != fill.key);
-        let stays = is_alone
+        let mut messages = self
+            .cache_messages()
+            .iter()
+            .filter(|message| message.key == key);
+        let (Some(fill), None) = (messages.next(), messages.next()) else {
+            return None;
+        };
+        let mut recent = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
+        let stays = fill.kind == CacheMessageKind::Fill
+            && !fill.is_held
             && policy.fill == FillRule::Always
             && policy.watch.is_none()
-            && !fill.is_held
-            && !self.is_cache_down();
+            && !self.is_cache_down()
+            && recent.all(|other| other.answer.is_some() || Some(other.op) == fill.op);
         let value = fill.value.as_ref().filter(|_| stays)?;
+        self.run
+            .ledger()
+            .staleness(key, value, self.run.simulation())?;
         let subject = if value.shows_nothing() {
             "\"Not found\"".to_owned()
         } else {
-            format!("The old {}", self.words().held_text(fill.key, value))
+            format!("The old {}", self.words().held_text(key, value))
         };
         let how_long = match policy.ttl {
             Some(ttl) => format!(" for up to {}", short_duration(ttl)),

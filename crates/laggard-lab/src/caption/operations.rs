@@ -2,7 +2,7 @@
 
 use laggard_explain::sentences::{outcome_text, possessive, short_duration};
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
-use laggard_sim::{NodeId, OperationOutcome, SimDuration, SimTime, data::KeyState};
+use laggard_sim::{NodeId, OperationOutcome, Probability, SimDuration, SimTime, data::KeyState};
 
 use super::{
     Caption, CaptionKind, LaggingReplica,
@@ -217,7 +217,7 @@ impl Snapshot {
                 short_duration(timeout),
                 short_duration(round_trip)
             ),
-            None => text.sentence(),
+            None => self.with_message_loss(text.sentence(), outcome),
         };
         let rest = self.with_missing_acknowledgement(reason, operation);
         Caption::new(CaptionKind::Failed(operation.op), lead, rest)
@@ -261,6 +261,19 @@ impl Snapshot {
                 ))
             }
             Some(_) => None,
+        }
+    }
+
+    /// Returns `text`, followed by the rate of message loss if that may have caused a timeout.
+    fn with_message_loss(&self, text: String, outcome: &OperationOutcome) -> String {
+        match (outcome, self.view.links.loss) {
+            (OperationOutcome::TimedOut { .. }, Some(share)) if share != Probability::NEVER => {
+                first_fitting(
+                    format!("{text} The links lose {share} of all messages."),
+                    text,
+                )
+            }
+            _ => text,
         }
     }
 

@@ -50,16 +50,18 @@ pub fn shortest_round_trip(
     key: KeyId,
     answers: usize,
 ) -> Option<SimDuration> {
-    let network = simulation.network();
-    let round_trip = |owner| {
-        if owner == coordinator {
-            return SimDuration::ZERO;
-        }
-        network.typical(coordinator, owner) + network.typical(owner, coordinator)
-    };
+    let round_trip = |owner| round_trip_between(simulation, coordinator, owner);
     let mut round_trips: Vec<_> = simulation.owners(key).map(round_trip).collect();
     round_trips.sort();
     round_trips.get(answers.checked_sub(1)?).copied()
+}
+
+fn round_trip_between(simulation: &Simulation, one: NodeId, other: NodeId) -> SimDuration {
+    if one == other {
+        return SimDuration::ZERO;
+    }
+    let network = simulation.network();
+    network.typical(one, other) + network.typical(other, one)
 }
 
 impl Snapshot {
@@ -74,6 +76,9 @@ impl Snapshot {
         let coordinator = operation.coordinator?;
         let round_trip =
             shortest_round_trip(simulation, coordinator, operation.key, required.into())?;
+        // A replica that passes the operation on to the coordinator adds a round trip of its own.
+        let round_trip =
+            round_trip + round_trip_between(simulation, *operation.contacts.last()?, coordinator);
         (timeout < round_trip).then_some(SlowRoundTrip {
             timeout,
             round_trip,
@@ -101,6 +106,7 @@ impl Snapshot {
         let may_help =
             |message: &MessageView| message.blocked_by.is_none() && !message.kind.is_gossip();
         let is_stuck = answers.is_some_and(|answers| answers.too_few.is_some())
+            || self.forecast.failures.contains(&operation.op)
             || !self.view.messages.iter().any(may_help);
         let time_left = self
             .timeout_of(operation)
