@@ -17,7 +17,9 @@ use proptest::prelude::*;
 
 use super::stage::{Stage, favourite_colour};
 
-const PRESETS: [&str; 15] = [
+const PRESETS: [&str; 17] = [
+    "dynamodb-stale-read",
+    "lesson-consensus",
     "chain",
     "favorite-color",
     "quorum",

@@ -234,7 +234,13 @@ impl Snapshot {
         running: &[NodeId],
     ) -> Option<SideAvailability> {
         let has_plain_reads = self.view.settings.read_level.required(u16::MAX) == 1;
-        if policy.regions.is_some() || policy.groups.len() > 1 || !has_plain_reads {
+        if policy.groups.len() > 1 {
+            return None;
+        }
+        if policy.regions.is_some() {
+            return self.region_availability(policy, running, has_plain_reads);
+        }
+        if !has_plain_reads {
             return None;
         }
         let primaries = self.leaders_among(running);
@@ -259,6 +265,41 @@ impl Snapshot {
             can_write: false,
             can_read,
             basis: Basis::NoPrimary,
+        })
+    }
+
+    /// In a single region, a write needs a leader with a majority, and so does every read but a plain
+    /// one. A majority that has no leader yet gets no answer, because it may elect one in time.
+    fn region_availability(
+        &self,
+        policy: &PrimaryPolicy,
+        running: &[NodeId],
+        has_plain_reads: bool,
+    ) -> Option<SideAvailability> {
+        let count = CopyCount {
+            here: running.len(),
+            total: self.view.replicas.len(),
+        };
+        let has_data = |node: &NodeId| has_loaded_data(self.replica(*node), policy);
+        let is_sure_follower = |leader: NodeId, node: NodeId| {
+            is_caught_up(self.replica(node)) && self.reach(leader, node, 2) == Reach::Surely
+        };
+        let is_followed = |leader: &NodeId| {
+            let followers = running
+                .iter()
+                .filter(|node| *node != leader && is_sure_follower(*leader, **node));
+            (1 + followers.count()) * 2 > count.total
+        };
+        let is_minority = count.here * 2 <= count.total;
+        let can_write = self.leaders_among(running).iter().any(is_followed);
+        (running.iter().all(has_data) && (can_write || is_minority)).then_some(SideAvailability {
+            can_write,
+            can_read: can_write || has_plain_reads,
+            basis: if has_plain_reads {
+                Basis::Copies(count)
+            } else {
+                Basis::Quorum(count)
+            },
         })
     }
 

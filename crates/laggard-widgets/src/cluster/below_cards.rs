@@ -151,7 +151,11 @@ impl<'a> BelowCards<'a> {
         let [_, remarks, sides] = [budget.left, remarks, sides].map(next);
         let mut all_wires = arcs.wires(wires);
         all_wires.extend(trunks.wires(trunk));
-        let is_listed = |link: &&Link| !arcs.has_own_arc(link);
+        // Without any wires, no latency is shown, so an unusual one needs no remark.
+        let is_listed = |link: &&Link| {
+            !arcs.has_own_arc(link) && (!all_wires.is_empty() || link.needs_own_line())
+        };
+        let remark_forms = link_remarks(scene, above.cards, above.links.iter().filter(is_listed));
         Self {
             layers: Layers {
                 wires,
@@ -163,7 +167,7 @@ impl<'a> BelowCards<'a> {
                 sides,
             },
             wires: all_wires,
-            remarks: link_remarks(scene, above.cards, above.links.iter().filter(is_listed)),
+            remarks: remark_forms,
             details,
         }
     }

@@ -66,8 +66,11 @@ pub(super) enum CardVersion {
         seen: usize,
         total: usize,
     },
-    /// The name of the key and the short form of the version.
-    WithKey(String),
+    /// The name of the key, and the short form of the version, which is empty if there is none.
+    WithKey {
+        key: String,
+        version: String,
+    },
 }
 
 impl CardVersion {
@@ -85,7 +88,8 @@ impl CardVersion {
                     format!("{seen}/{total}"),
                 ]
             }
-            Self::WithKey(text) => vec![text.clone()],
+            Self::WithKey { key, version } if version.is_empty() => vec![key.clone()],
+            Self::WithKey { key, version } => vec![format!("{key} {version}")],
         }
     }
 
@@ -177,10 +181,11 @@ impl Card {
                 sibling.version = format!("{key} {}", sibling.version);
             }
         }
-        self.version = CardVersion::WithKey(match self.version {
-            CardVersion::Unstated | CardVersion::Missing => key.trim_end().to_owned(),
-            _ => format!("{key} {}", self.short_version()),
-        });
+        let version = match self.version {
+            CardVersion::Unstated | CardVersion::Missing => String::new(),
+            _ => self.short_version(),
+        };
+        self.version = CardVersion::WithKey { key, version };
         self
     }
 
@@ -368,7 +373,13 @@ impl CardWidget<'_> {
             let free = area.height.saturating_sub(kept);
             // Each later banner keeps a row.
             let later = cells(self.card.banners.len() - index - 1).min(free.saturating_sub(1));
-            let height = banner.height(Size::new(area.width, free - later), self.styles);
+            // Only the first banner is large.
+            let room = if index == 0 {
+                free - later
+            } else {
+                free.min(1)
+            };
+            let height = banner.height(Size::new(area.width, room), self.styles);
             banner.draw(Rect { height, ..area }, self.styles, buffer);
             area.y += height;
             area.height -= height;
@@ -481,9 +492,17 @@ impl CardWidget<'_> {
     }
 
     fn render_one_row(&self, area: Rect, buffer: &mut Buffer) {
+        let text = self.card.summary();
+        let mut version = self.card.short_version();
+        // The name of the key gives way to the value.
+        if let CardVersion::WithKey { version: own, .. } = &self.card.version
+            && cells(text.width() + version.width()) + 3 > area.width
+        {
+            version.clone_from(own);
+        }
         let row = LabelledRow {
-            text: &self.card.summary(),
-            version: &self.card.short_version(),
+            text: &text,
+            version: &version,
             style: self.fill(),
             is_filled: self.is_filled(),
         };
@@ -578,7 +597,7 @@ impl CardWidget<'_> {
         let has_version = match self.card.face {
             Face::Absent(_) => matches!(
                 self.card.version,
-                CardVersion::Number(_) | CardVersion::WithKey(_)
+                CardVersion::Number(_) | CardVersion::WithKey { .. }
             ),
             Face::Siblings(_) => false,
             _ => true,

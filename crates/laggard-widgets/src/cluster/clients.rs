@@ -296,7 +296,12 @@ impl OperationWords<'_> {
             let name = clip(&name, MAX_NAME_WIDTH, "…");
             parts.push(self.styles.span(name, role(ColourRole::Title)));
         }
-        let outcome = self.outcome(detail);
+        let mut outcome = self.outcome(detail);
+        let is_waiting = self.operation.answer.is_none() && self.operation.attempts.is_none();
+        if detail == Detail::Verdict && is_waiting && !self.operation.act.is_read() {
+            // What a client writes matters more than how long it may still wait.
+            outcome.clear();
+        }
         let chips = self.chips(detail);
         let is_terse = detail >= Detail::Verdict && !outcome.is_empty();
         if detail != Detail::Least || (chips.is_empty() && !is_terse) {

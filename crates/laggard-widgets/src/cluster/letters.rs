@@ -190,7 +190,7 @@ impl Widget for BlockLetters<'_> {
         };
         let scale = self.size.scale;
         let spare_rows = usize::from(area.height.saturating_sub(self.size.capital_rows()));
-        let top = 2 * (spare_rows / 2).max(1);
+        let top = 2 * spare_rows.div_ceil(2).max(1);
         let is_set = |bits: u16, pixel: usize| {
             let y = pixel.checked_sub(top).map(|below_top| below_top / scale);
             y.is_some_and(|y| y < FULL_HEIGHT && bits & (1 << y) != 0)

@@ -101,12 +101,8 @@ impl<'a> Quorums<'a> {
         };
         let count = format!("{} acknowledged", answer_count(write));
         let owner = possessive(&scene.snapshot.client_name(write.client));
-        let forms = [
-            format!("{owner} write: {count}"),
-            format!("write: {count}"),
-            format!("{owner} write"),
-            "write".to_owned(),
-        ];
+        let mut forms = vec![format!("{owner} write: {count}"), format!("write: {count}")];
+        forms.extend(short_forms(write, &owner, "write"));
         draw_members(
             scene,
             &Banner::new(Tone::Strong, forms),
@@ -140,7 +136,7 @@ impl<'a> Quorums<'a> {
         } else {
             vec![format!("{owner} read: {count}"), format!("read: {count}")]
         };
-        forms.extend([format!("{owner} read"), "read".to_owned()]);
+        forms.extend(short_forms(read, &owner, "read"));
         draw_members(
             scene,
             &Banner::new(Tone::Accent, forms),
@@ -174,6 +170,16 @@ fn draw_members(
         let banner = if index == 0 { banner } else { &short };
         banner.draw(piece, scene.styles, buffer);
     }
+}
+
+/// Returns the forms for a narrow banner. That answers are missing matters more than the client.
+fn short_forms(operation: &RunOperation, owner: &str, noun: &str) -> [String; 2] {
+    let longer = if operation.answered.len() < operation.required.into() {
+        format!("{noun}: {}", answer_count(operation))
+    } else {
+        format!("{owner} {noun}")
+    };
+    [longer, noun.to_owned()]
 }
 
 /// Returns the number of replicas that have answered, with the number needed if they are too few.

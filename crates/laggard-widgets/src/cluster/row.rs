@@ -233,14 +233,14 @@ impl<'a> CardRow<'a> {
             heights.cards += budget.take(1);
         }
         let mut below = budget.take_up_to(LOW_HEIGHT_BELOW * row_if(has_wires));
-        heights.cards += budget.take_up_to(3 - heights.cards);
-        heights.ring += budget.take(row_if(heights.ring > 0));
-        heights.cards += budget.take(1);
+        heights.cards += budget.take_up_to(4 - heights.cards);
         let mut clients = scene.snapshot.view.active_clients();
         if clients.any(|(_, client)| is_balanced(client)) {
             heights.balancer = budget.take(client_rows);
         }
         heights.zones = budget.take(row_if(!self.zones.is_empty() && below == LOW_HEIGHT_BELOW));
+        // This row has the line that closes the ring.
+        heights.ring += budget.take(row_if(heights.ring > 0));
         // The row of the stems matters for the quorum of a leaderless write, but less than block
         // letters do if the balancer has taken a row. Below a strip it also holds verdicts.
         let prefers_stems = self.has_strip() || (!scene.has_logs() && heights.balancer == 0);
@@ -334,7 +334,7 @@ impl<'a> CardRow<'a> {
             Clear.render(place.area, buffer);
             scene.draw_name(place, Vec::new(), buffer);
         }
-        let labels = self.card_labels(&quorums);
+        let labels = self.card_labels(has_banners.then_some(&quorums));
         scene.draw_keys(&self.sliding(areas.cards), &labels, buffer);
 
         let has_read_banner = has_banners && quorums.read.is_some();
@@ -369,11 +369,11 @@ impl<'a> CardRow<'a> {
     }
 
     /// Returns the labels of the replicas that are in both `quorums`, and of those that lead.
-    fn card_labels(&self, quorums: &Quorums<'_>) -> CardLabels {
+    fn card_labels(&self, quorums: Option<&Quorums<'_>>) -> CardLabels {
         let rivals = self.scene.snapshot.rival_primaries();
         let mut labels = CardLabels::new();
         for &Placement { node, area } in &self.columns {
-            if quorums.is_in_both(node) {
+            if quorums.is_some_and(|quorums| quorums.is_in_both(node)) {
                 labels.insert(node, Banner::new(Tone::Strong, ["IN BOTH"]));
             } else if !rivals.contains(&node) || self.scene.snapshot.has_question() {
                 labels.extend(

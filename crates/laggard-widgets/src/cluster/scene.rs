@@ -232,8 +232,11 @@ impl<'a> Scene<'a> {
     /// Returns the card of a replica, with its verdict and then its label.
     fn card(&self, view: &KeyView, node: NodeId, labels: &CardLabels) -> Card {
         let mut card = view.card(node, self.styles);
+        let place = VerdictPlace::Replica(node);
+        let is_here = |verdict: &&Verdict| verdict.place == place && verdict.key == view.key();
+        let verdicts = self.verdicts.iter().filter(is_here);
         card.banners
-            .extend(self.verdict_at(VerdictPlace::Replica(node), view.key()));
+            .extend(verdicts.map(|verdict| verdict.banner.clone()));
         card.banners.extend(labels.get(&node).cloned());
         card
     }

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use laggard_explain::sentences::possessive;
 use laggard_lab::Snapshot;
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
-use laggard_sim::{KeyId, NodeId, OperationOutcome, SharedSort, action::quorum};
+use laggard_sim::{ClientId, KeyId, NodeId, OperationOutcome, SharedSort, action::quorum};
 
 use super::{
     banner::{Banner, Tone},
@@ -15,7 +15,7 @@ use super::{
 
 /// The number of recent anomalies that are searched for a lost write.
 const SEARCHED_ANOMALIES: usize = 64;
-/// A lost value is clipped to this width.
+/// A value in a subject is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 11;
 
 /// An anomaly that the picture announces.
@@ -36,34 +36,58 @@ pub(super) enum VerdictPlace {
 /// Returns the verdicts on the shown keys, the newest first. Two primaries come last, because they
 /// are a state and not an event.
 ///
-/// The verdict on an operation stands until its client goes on or its answer is outdated. That on a
-/// lost write stands until the next write of its key.
+/// The verdict on an operation stands until the next operation begins or its answer is outdated. That
+/// on a lost write stands until the next write of its key.
 pub(super) fn verdicts(views: &[KeyView]) -> Vec<Verdict> {
     let snapshot = &views[0].snapshot;
     let mut dated = Vec::new();
     // Under a running workload, banners would flash faster than anybody can read them.
     let is_busy = snapshot.is_running() && snapshot.run.simulation().workload_running();
-    if !is_busy {
-        let mut clients = Vec::new();
-        for (view, operation) in recent_operations(views) {
-            if !clients.contains(&operation.client) {
-                clients.push(operation.client);
-                dated.extend(of_operation(view, operation));
-            }
-        }
+    if !is_busy && let Some(latest) = snapshot.operations.operations.last() {
+        let is_current = |operation: &RunOperation| {
+            operation.op == latest.op || operation.returned.is_none_or(|end| end > latest.invoked)
+        };
+        let current = recent_operations(views).filter(|(_, operation)| is_current(operation));
+        dated.extend(current.filter_map(|(view, operation)| of_operation(view, operation)));
         dated.extend(views.iter().filter_map(of_lost_write));
     }
     dated.shared_sort_by_key(|dated| Reverse(dated.step));
 
-    let mut verdicts: Vec<Verdict> = dated.into_iter().map(|dated| dated.verdict).collect();
-    if !snapshot.has_question() {
-        verdicts.extend(snapshot.rival_primaries().into_iter().map(|node| Verdict {
-            key: views[0].key(),
-            place: VerdictPlace::Replica(node),
-            banner: Banner::new(Tone::Alarm, ["TWO PRIMARIES", "2 PRIMARIES", "PRIMARY"]),
-        }));
+    let mut verdicts: Vec<Verdict> = Vec::new();
+    for DatedVerdict { verdict, .. } in dated {
+        let is_hidden = |newer: &Verdict| (newer.place, newer.key) == (verdict.place, verdict.key);
+        if !verdicts.iter().any(is_hidden) {
+            verdicts.push(verdict);
+        }
     }
+    verdicts.extend(of_rival_primaries(&views[0]));
     verdicts
+}
+
+fn of_rival_primaries(view: &KeyView) -> Vec<Verdict> {
+    let snapshot = &view.snapshot;
+    let mut rivals = snapshot.rival_primaries();
+    if snapshot.has_question() {
+        rivals.clear();
+    }
+    let count = rivals.len();
+    // Under consensus, an old leader can commit nothing, so the data does not split.
+    let banner = match snapshot.view.settings.regions() {
+        Some(_) => Banner::new(Tone::Alarm, [format!("{count} LEADERS")]),
+        None => Banner {
+            subject: vec!["split brain:".to_owned(), "split brain".to_owned()],
+            ..Banner::new(
+                Tone::Alarm,
+                [format!("{count} PRIMARIES"), "PRIMARY".to_owned()],
+            )
+        },
+    };
+    let verdict = |node| Verdict {
+        key: view.key(),
+        place: VerdictPlace::Replica(node),
+        banner: banner.clone(),
+    };
+    rivals.into_iter().map(verdict).collect()
 }
 
 /// A verdict with the step of the run in which it was reached.
@@ -79,7 +103,6 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
     if is_outdated(view, operation, contact) {
         return None;
     }
-    let will_retry = operation.answer.is_none();
     let place = match operation.cached {
         Some(_) => VerdictPlace::Cache,
         None => VerdictPlace::Replica(contact),
@@ -94,14 +117,38 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
             key: view.key(),
             place,
             banner: Banner {
-                subject: will_retry
-                    .then(|| "will retry after".to_owned())
-                    .into_iter()
-                    .collect(),
+                subject: subject(view, operation, contact),
                 ..Banner::new(Tone::Alarm, [word])
             },
         },
     })
+}
+
+/// Returns the forms of the words above the verdict on an operation at `contact`. A stale answer is
+/// named if the card shows something else.
+fn subject(view: &KeyView, operation: &RunOperation, contact: NodeId) -> Vec<String> {
+    match &operation.answer {
+        None => vec!["will retry after".to_owned()],
+        Some(OperationOutcome::Found(found))
+            if operation.cached.is_none() && found != view.held(contact) =>
+        {
+            let text = match found.versions() {
+                [version] if !version.value.is_tombstone() => {
+                    view.labels.short(&version.value, MAX_VALUE_WIDTH)
+                }
+                _ => "answer".to_owned(),
+            };
+            owned_by(&view.snapshot, Some(operation.client), text)
+        }
+        Some(_) => Vec::new(),
+    }
+}
+
+/// Returns `text` with its client, and without: `Ann's green` and `green`.
+fn owned_by(snapshot: &Snapshot, client: Option<ClientId>, text: String) -> Vec<String> {
+    let owner = client.map(|client| possessive(&snapshot.client_name(client)));
+    let with_owner = owner.map(|owner| format!("{owner} {text}"));
+    with_owner.into_iter().chain([text]).collect()
 }
 
 /// Returns the word for what went wrong with an operation, apart from the loss of its write.
@@ -136,18 +183,17 @@ fn of_lost_write(view: &KeyView) -> Option<DatedVerdict> {
         return None;
     }
 
-    let value = view.labels.short(&record.version.value, MAX_VALUE_WIDTH);
-    let owner = record
-        .writer()
-        .map(|client| possessive(&snapshot.client_name(client)));
-    let with_owner = owner.map(|owner| format!("{owner} {value}"));
+    let value = match &record.version.value {
+        value if value.is_tombstone() => "delete".to_owned(),
+        value => view.labels.short(value, MAX_VALUE_WIDTH),
+    };
     Some(DatedVerdict {
         step: anomaly.position.step,
         verdict: Verdict {
             key: view.key(),
             place: VerdictPlace::Replica(record.coordinator),
             banner: Banner {
-                subject: with_owner.into_iter().chain([value]).collect(),
+                subject: owned_by(snapshot, record.writer(), value),
                 ..Banner::new(Tone::Alarm, ["LOST"])
             },
         },

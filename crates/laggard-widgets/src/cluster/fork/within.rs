@@ -8,14 +8,14 @@
 //! ```
 
 use laggard_term::{paint::wrap, theme::ColourRole};
-use ratatui::text::Line;
+use ratatui::text::{Line, Span};
 
 use super::Fork;
 
 /// From this width on, a fork has its usual form.
 const MIN_WIDE_FORK: u16 = 38;
 /// The columns of a narrow row beside its value: the wire, the version and the fate.
-const NARROW_ROW_OVERHEAD: usize = 13;
+const NARROW_ROW_OVERHEAD: usize = 15;
 
 impl Fork<'_> {
     /// Returns the fullest form that fits into `width` columns and `rows` rows. It is empty if not
@@ -51,6 +51,7 @@ impl Fork<'_> {
         Line::from(vec![
             self.wire(wire),
             self.styles.chip(&write.value, write.label(value_width)),
+            Span::raw(" "),
             self.fates[index].clone(),
         ])
     }

@@ -71,11 +71,14 @@ impl Link {
         links.sort_unstable_by_key(|link| link.ends);
 
         let usual: Vec<SimDuration> = links.iter().map(|link| link.median_among(&links)).collect();
+        let is_very_slow = |link: &Self, usual| link.latency.slowest.as_nanos() / 2 > usual;
+        let mut with_usual = links.iter().zip(&usual);
+        // Beside links that are much slower than most, the fast ones are not what matters.
+        let has_slow_links = with_usual.any(|(link, usual)| is_very_slow(link, usual.as_nanos()));
         for (link, SimDuration(usual)) in links.iter_mut().zip(usual) {
             link.is_slow = link.latency.slowest.as_nanos() > usual;
-            let is_very_slow = link.latency.slowest.as_nanos() / 2 > usual;
             let is_very_fast = link.latency.fastest.as_nanos() < usual / 2;
-            if is_very_slow || is_very_fast {
+            if is_very_slow(link, usual) || (is_very_fast && !has_slow_links) {
                 link.distinction = link.distinction.max(Distinction::Unusual);
             }
         }
