@@ -7,8 +7,8 @@ use laggard_sim::{
     NodeId, ReplicaView, SimDuration,
     action::{
         ConsistencyLevel, CountedReplicas, DisconnectedReads, Membership, OperationKind,
-        PrimaryAccess, PrimaryPolicy, Protocol, ReadPreference, ReadTargets, SemiSyncMode,
-        SqlDialect, SqlPolicy, SynchronousCommit, WritePropagation, quorum,
+        PrimaryAccess, PrimaryPolicy, Protocol, ReadConsistency, ReadPreference, ReadTargets,
+        SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit, WritePropagation, quorum,
     },
     protocol::{
         ReplicaRole,
@@ -238,7 +238,7 @@ impl Snapshot {
             return None;
         }
         if policy.regions.is_some() {
-            return self.region_availability(policy, running, has_plain_reads);
+            return self.region_availability(policy, running);
         }
         if !has_plain_reads {
             return None;
@@ -268,14 +268,18 @@ impl Snapshot {
         })
     }
 
-    /// In a single region, a write needs a leader with a majority, and so does every read but a plain
-    /// one. A majority that has no leader yet gets no answer, because it may elect one in time.
+    /// In a single region, a write needs a leader with a majority, and so does a strong
+    /// read. A majority that has no leader yet gets no answer, because it may elect one in time.
     fn region_availability(
         &self,
         policy: &PrimaryPolicy,
         running: &[NodeId],
-        has_plain_reads: bool,
     ) -> Option<SideAvailability> {
+        let has_plain_reads = match self.view.settings.read_level.freshness()? {
+            ReadConsistency::Eventual => true,
+            ReadConsistency::Strong => false,
+            _ => return None,
+        };
         let count = CopyCount {
             here: running.len(),
             total: self.view.replicas.len(),
@@ -292,6 +296,9 @@ impl Snapshot {
         };
         let is_minority = count.here * 2 <= count.total;
         let can_write = self.leaders_among(running).iter().any(is_followed);
+        if can_write && policy.min_replicas > 0 {
+            return None;
+        }
         (running.iter().all(has_data) && (can_write || is_minority)).then_some(SideAvailability {
             can_write,
             can_read: can_write || has_plain_reads,
