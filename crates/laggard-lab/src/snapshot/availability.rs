@@ -3,6 +3,7 @@
 //! The answers follow from the settings and the network alone, because every frame asks for them.
 //! Where the outcome depends on chance, on timing or on a replica's beliefs, there is no answer.
 
+use laggard_run::check::run_history::FaultKind;
 use laggard_sim::{
     NodeId, ReplicaView, SimDuration,
     action::{
@@ -21,6 +22,9 @@ use crate::snapshot::Snapshot;
 
 /// The work grows with the square of the number of copies, so larger clusters get no answer.
 const MAX_COPIES: usize = 128;
+/// A connection has recovered from a partition after this time, which is TCP's longest wait before
+/// it sends again.
+const RECOVERY_TIME: SimDuration = SimDuration::secs(120);
 
 /// What the clients on one side of a partition can do with the focused key, at the levels that are
 /// set.
@@ -423,8 +427,19 @@ impl Snapshot {
         let waits_for_apply = policy.synchronous_commit == SynchronousCommit::RemoteApply;
         let is_sure = !waits_for_apply
             && server.waiting_commits == 0
+            && !self.has_healed_lately()
             && server.synchronous.iter().filter(acknowledges).count() >= needed;
         is_sure.then_some(true)
+    }
+
+    /// Returns true if a connection may look sound although it still waits to send again what a
+    /// partition has stopped.
+    fn has_healed_lately(&self) -> bool {
+        let now = self.view.position.time;
+        let faults = self.operations.faults.iter().rev();
+        let mut recent =
+            faults.take_while(|fault| now.since(fault.position.time()) < RECOVERY_TIME);
+        recent.any(|fault| matches!(fault.kind, FaultKind::Healed { .. }))
     }
 
     /// Returns the running replicas that each believe to be the primary of the same replicas, which
