@@ -276,7 +276,7 @@ proptest! {
 
     #[test]
     fn a_cache_keeps_its_layers_apart_and_shows_the_anomaly(
-        replicas in 1..=5_usize,
+        replicas in 1..=9_usize,
         system in prop::sample::select(&SYSTEMS[..]),
         cache in prop::sample::select(&CACHES[..]),
         size in prop::sample::select(&[(80, 24), (120, 36)][..]),

@@ -8,7 +8,7 @@ use ratatui::{
     text::{Line, Span},
 };
 
-use super::quorum::Quorums;
+use super::{quorum::Quorums, scene::Scene, verdict::VerdictPlace};
 
 pub(super) const WRITE: &str = "W";
 pub(super) const READ: &str = "R";
@@ -27,6 +27,12 @@ impl Mark {
     pub(super) fn new(forms: &[&str], style: Option<Style>) -> Self {
         let forms = forms.iter().map(|form| (*form).to_owned()).collect();
         Self { forms, style }
+    }
+
+    /// Returns the mark of a replica that has a verdict, for a cell that has no room for its banner.
+    pub(super) fn of_verdict(scene: &Scene<'_>, node: NodeId) -> Option<Self> {
+        scene.verdict_at(VerdictPlace::Replica(node), scene.focus().key())?;
+        Some(Self::new(&[" ! ", "!"], Some(scene.styles.alarm())))
     }
 
     /// Returns the mark of a replica that has acknowledged the write or answered the read.

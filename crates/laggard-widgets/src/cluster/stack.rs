@@ -102,10 +102,15 @@ impl<'a> CardStack<'a> {
     pub(super) fn draw(self, buffer: &mut Buffer) -> Vec<Placement> {
         let scene = self.scene;
         let quorums = Quorums::of(scene);
+        let lacks_banners = self
+            .cards
+            .iter()
+            .any(|card| card.area.height == MIN_CARD_HEIGHT);
         let mut bodies = Vec::new();
         for &Placement { node, area } in &self.cards {
             let name = Rect { height: 1, ..area };
-            let mark = Mark::of_quorums(&quorums, node, scene.styles);
+            let mark = Mark::of_verdict(scene, node).filter(|_| lacks_banners);
+            let mark = mark.or_else(|| Mark::of_quorums(&quorums, node, scene.styles));
             let marks = mark.map(Mark::lines).unwrap_or_default();
             scene.draw_name(Placement { node, area: name }, marks, buffer);
             let area = Rect::new(area.x, area.y + 1, area.width, area.height - 1);
@@ -140,7 +145,7 @@ impl<'a> CardStack<'a> {
             .iter()
             .any(|card| card.area.bottom() == self.legend.y);
         Legend::new(scene, &left_over, &quorums, &sides)
-            .with_verdict(bodies.iter().any(|body| body.area.height < 2))
+            .with_verdict(lacks_banners)
             .touching_cards(touches_cards)
             .draw(self.legend, buffer);
         self.cards

@@ -26,7 +26,6 @@ use crate::{
         quorum::Quorums,
         scene::Scene,
         sides::Sides,
-        verdict::VerdictPlace,
     },
     members::{membership_words, waits_for_copy},
     outage_label::OutageLabel,
@@ -111,10 +110,7 @@ impl Cells<'_> {
     }
 
     fn has_verdict(&self, node: NodeId) -> bool {
-        let key = self.scene.focus().key();
-        self.scene
-            .verdict_at(VerdictPlace::Replica(node), key)
-            .is_some()
+        Mark::of_verdict(self.scene, node).is_some()
     }
 
     fn is_crashed(&self, node: NodeId) -> bool {
@@ -228,8 +224,8 @@ impl Cells<'_> {
             |forms: &[&str], role: Option<_>| Mark::new(forms, role.map(|role| styles.style(role)));
         let mut marks = Vec::new();
         // A card has a banner instead.
-        if !self.are_cards && self.has_verdict(node) {
-            marks.push(Mark::new(&[" ! ", "!"], Some(styles.alarm())));
+        if !self.are_cards {
+            marks.extend(Mark::of_verdict(self.scene, node));
         }
         if let Some(outage) = OutageLabel::of_replica(replica)
             && !(snapshot.is_up(node) && waits_for_copy(snapshot, node))
