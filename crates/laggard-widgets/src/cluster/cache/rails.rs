@@ -247,13 +247,15 @@ impl Rails<'_> {
         }
     }
 
-    /// Draws the label in row `y`, and a wire round the later steps to the replica.
+    /// Draws the label in row `y`, and a wire round the later steps to the replica. If no wire can
+    /// reach the replica, the label names it.
     fn draw_store_step(&self, rail: Rail, step: &TraceStep, y: u16, canvas: &mut Canvas<'_>) {
-        let mut label = self.label(step);
-        if rail.port.is_none() {
-            label = label.with_replica();
-        }
-        let label = label.line(self.reach(rail).saturating_sub(2));
+        let room = self.reach(rail).saturating_sub(2);
+        let Some(end) = rail.port else {
+            let label = self.label(step).with_replica().line(room);
+            return rail.put(canvas, y, vec!["  ".into(), label]);
+        };
+        let label = self.label(step).line(room);
         let start = if step.progress == TraceProgress::Fetched {
             self.span(rail.arrow_to_cache(), ColourRole::Text)
         } else {
@@ -262,7 +264,6 @@ impl Rails<'_> {
         rail.put(canvas, y, vec![start, " ".into(), label]);
 
         let bottom = canvas.area.bottom() - 1;
-        let end = rail.port.unwrap_or(rail.x);
         let corners = [
             (rail.inwards(1), y),
             (rail.x, y),
