@@ -108,7 +108,11 @@ impl<'a> BelowCards<'a> {
         let inside = Arcs::of_cards(above.links, above.cards, above.zones, 1);
         let wants_wires = has_wires && inside.lanes() > 0;
         let mut wires = read + budget.take((MIN_WIRE_HEIGHT - read) * row_if(wants_wires));
-        let details = Details::of(above, budget.left).filter(|_| fork == 0);
+        // Without wires, a blank row keeps the chips of the details from the cards.
+        let mut detail_gap = row_if(wires == 0);
+        let details =
+            Details::of(above, budget.left.saturating_sub(detail_gap)).filter(|_| fork == 0);
+        detail_gap = budget.take(detail_gap * row_if(details.is_some()));
         let mut detail_rows = budget.take_up_to(details.as_ref().map_or(0, Details::least_height));
         if sides + remarks + fork == 0
             && details.is_none()
@@ -135,7 +139,7 @@ impl<'a> BelowCards<'a> {
             fork += budget.take(Fork::HEIGHT - Fork::MIN_HEIGHT);
         }
         // The rows that remain become space: above the details, and between the lanes.
-        let detail_gap = budget.take(row_if(detail_rows > 0 && box_end == 0));
+        detail_gap += budget.take(row_if(detail_rows > 0 && box_end + detail_gap == 0));
         trunk += budget.take(trunks.height(trunk + budget.left).saturating_sub(trunk));
         wires += budget.take(arcs.height(wires + budget.left).saturating_sub(wires));
 

@@ -249,13 +249,17 @@ impl<'a> CardRow<'a> {
         }
         below += budget.take(row_if(has_wires));
         heights.cards += budget.take_up_to(SMALL_CARD_HEIGHT - heights.cards);
-        below += budget.take_up_to(ZONE_HEIGHT_BELOW * heights.zones + row_if(has_details));
-        heights.ring_gap = budget.take(row_if(heights.ring > 0));
         let width = self.columns[0].area.width;
-        let usual = if width < MIN_WIDTH_FOR_LETTERS {
-            LOW_CARD_HEIGHT
-        } else {
+        let has_letters = width >= MIN_WIDTH_FOR_LETTERS;
+        // Block letters matter more than space around the trunk, but less than the details.
+        let needs_zone_rows = heights.zones > 0 && (has_details || !has_letters);
+        below +=
+            budget.take_up_to(ZONE_HEIGHT_BELOW * row_if(needs_zone_rows) + row_if(has_details));
+        heights.ring_gap = budget.take(row_if(heights.ring > 0));
+        let usual = if has_letters {
             CARD_HEIGHT
+        } else {
+            LOW_CARD_HEIGHT
         };
         heights.cards += budget.take_up_to(usual - heights.cards);
 
