@@ -99,10 +99,11 @@ impl<'a> BelowCards<'a> {
         let sides = budget.take(row_if(scene.has_walls()));
         let mut remarks = budget.take(row_if(has_remarks));
         let read = budget.take(row_if(above.has_read_quorum));
-        // The blank row keeps the fork's chips from the cards.
-        let fork_gap = row_if(read + box_end == 0);
+        // The blank row keeps the fork's chips from the cards or the wires.
+        let has_room_for_both = area.height >= MIN_HEIGHT_FOR_WIRES_AND_FORK;
+        let fork_gap = row_if(read + box_end == 0 || has_room_for_both);
         let mut fork = budget.take((fork_gap + Fork::MIN_HEIGHT) * row_if(wants_fork(scene)));
-        let has_wires = fork == 0 || area.height >= MIN_HEIGHT_FOR_WIRES_AND_FORK;
+        let has_wires = fork == 0 || has_room_for_both;
 
         let mut trunk = budget.take(row_if(has_wires && above.zones.len() > 1));
         let inside = Arcs::of_cards(above.links, above.cards, above.zones, 1);

@@ -102,15 +102,22 @@ pub(super) struct LetterSize {
     scale: usize,
     /// The number of times that the middle column of a stretchable letter is drawn.
     stretch: usize,
+    /// True if some word reaches below the baseline, so that all words stand higher.
+    has_descenders: bool,
 }
 
 impl LetterSize {
     /// Returns the largest size at which each of `words` fits into `room`, or `None` if there is
     /// none.
     pub(super) fn largest(words: &[String], room: Size) -> Option<Self> {
+        let has_descenders = words.iter().any(|word| word.contains(DESCENDERS));
         for scale in [2, 1] {
             for stretch in [3, 2, 1] {
-                let size = Self { scale, stretch };
+                let size = Self {
+                    scale,
+                    stretch,
+                    has_descenders,
+                };
                 if words.iter().all(|word| size.fits(word, room)) {
                     return Some(size);
                 }
@@ -190,6 +197,7 @@ impl Widget for BlockLetters<'_> {
         };
         let scale = self.size.scale;
         let spare_rows = usize::from(area.height.saturating_sub(self.size.capital_rows()));
+        let spare_rows = spare_rows.saturating_sub(scale * usize::from(self.size.has_descenders));
         let top = 2 * spare_rows.div_ceil(2).max(1);
         let is_set = |bits: u16, pixel: usize| {
             let y = pixel.checked_sub(top).map(|below_top| below_top / scale);

@@ -59,7 +59,7 @@ pub(super) const DOUBLED_CARD_HEIGHT: u16 = 13;
 /// The rows below the cards that have room for two lanes and the sides, or for a fork.
 const LOW_HEIGHT_BELOW: u16 = 4;
 /// This many rows below the cards have room for everything, with blank rows between.
-const FULL_HEIGHT_BELOW: u16 = 10;
+const FULL_HEIGHT_BELOW: u16 = 11;
 /// The rows below the cards that the end of the zones' boxes and the trunk take.
 const ZONE_HEIGHT_BELOW: u16 = 2;
 /// In a lower area, the cards need the rows more than the wires do.
@@ -267,8 +267,8 @@ impl<'a> CardRow<'a> {
         if !prefers_stems {
             heights.stems = budget.take(client_rows);
         }
-        // A row is twice as high as a column is wide, so a card stays about square.
-        let tallest = (width / 2).clamp(usual, DOUBLED_CARD_HEIGHT);
+        // A row is twice as high as a column is wide, so a card is at most a third higher than wide.
+        let tallest = (width * 2 / 3).clamp(usual, DOUBLED_CARD_HEIGHT);
         heights.cards += budget.take_up_to(tallest - heights.cards);
         heights
     }
@@ -479,9 +479,22 @@ impl<'a> CardRow<'a> {
         let scene = self.scene;
         let are_together =
             |left: &Placement, right: &Placement| !scene.has_wall_between(left.node, right.node);
-        for side in self.columns.chunk_by(are_together) {
-            let banner = scene.side_banner(side[0].node);
-            banner.draw(row_along(side, y), scene.styles, buffer);
+        let sides = self.columns.chunk_by(are_together);
+        let bands: Vec<(Banner, Rect)> = sides
+            .map(|side| (scene.side_banner(side[0].node), row_along(side, y)))
+            .collect();
+        for (banner, area) in &bands {
+            // Sides that can do the same say so in the same words.
+            let alike = bands
+                .iter()
+                .filter(|(other, _)| other.forms == banner.forms);
+            let width = alike
+                .map(|(_, area)| area.width)
+                .min()
+                .unwrap_or(area.width);
+            let mut banner = banner.clone();
+            banner.forms.retain(|form| cells(form.width()) <= width);
+            banner.draw(*area, scene.styles, buffer);
         }
     }
 

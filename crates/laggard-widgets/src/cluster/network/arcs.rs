@@ -30,7 +30,7 @@ use crate::{
 /// With more cards than this, an arc for each pair would be a tangle.
 const MAX_CARDS_WITH_OWN_ARCS: usize = 3;
 /// The largest number of rows from one lane to the next.
-const MAX_LANE_PITCH: u16 = 3;
+const MAX_LANE_PITCH: u16 = 4;
 
 /// A card or the box of a zone, at which arcs end.
 #[derive(Debug, Clone)]
