@@ -73,6 +73,25 @@ fn the_five_keys_of_the_readme_do_what_its_table_says() {
 }
 
 #[test]
+fn the_keys_of_the_readme_work_from_top_to_bottom_in_one_run() {
+    let rows: [(&str, &[&str]); 6] = [
+        ("w2repP", &["3 tokyo"]),
+        ("K►►⎋", &["5 cairo"]),
+        ("1p2p", &["PARTITION", "can write and read"]),
+        ("3l5+⎋", &["slow: "]),
+        ("1w3wP||||||||||||||||||||", &["LOST"]),
+        (":primary⏎⎋", &["PRIMARY", "5 cairo"]),
+    ];
+    for pace in PACES {
+        let mut stage = launched();
+        for (keys, shown) in rows {
+            stage.keys_slowly(keys, pace);
+            stage.assert_shows(shown);
+        }
+    }
+}
+
+#[test]
 fn the_last_write_wins_after_the_keys_of_the_readme() {
     for pace in PACES {
         let mut stage = launched();
