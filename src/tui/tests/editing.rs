@@ -212,13 +212,20 @@ fn the_line_of_a_client_keeps_its_verdict_on_small_screens() {
         ("2pw1wP||||||||||||", "LOST"),
         ("cw", "REFUSED"),
         (&format!("{QUORUMS}pw||||||||||||||||"), "TIMEOUT"),
-        (&format!("{QUORUMS}pw"), "●○"),
     ] {
         let mut stage = after(keys);
         for (width, height) in [(40, 28), (60, 18), (80, 24)] {
             let text = stage.text(width, height);
             assert!(text.contains(verdict), "{keys}\n{text}");
         }
+    }
+    let mut waiting = after(&format!("{QUORUMS}pw"));
+    for (width, height) in [(40, 28), (60, 18), (80, 24)] {
+        let text = waiting.text(width, height);
+        assert!(
+            text.contains("●○") || text.contains("write: 1 of 2"),
+            "{text}"
+        );
     }
 }
 

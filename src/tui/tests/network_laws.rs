@@ -177,7 +177,9 @@ impl<'a> Frame<'a> {
         let held = snapshot.run.simulation().held(node, latest.key);
         match &latest.answer {
             _ if losses.any(|loss| Some(loss.write) == latest.write()) => self.expect("LOST"),
-            Some(OperationOutcome::Written(_)) => self.expect("OK"),
+            Some(OperationOutcome::Written(_)) => {
+                self.expect("OK").or_else(|_| self.expect("wrote"))
+            }
             Some(OperationOutcome::TimedOut { .. }) => self.expect("TIMEOUT"),
             Some(outcome) if outcome.is_refusal() => self.expect("REFUSED"),
             // The verdict of a read fades once its replica has something newer.

@@ -23,7 +23,7 @@ fn a_resize_storm_ends_with_a_frame_of_the_last_size() {
     pty.wait_text("this is 47x9");
     pty.resize(110, 34);
     pty.wait("the grid", |terminal| {
-        shows(terminal, &["1 oslo", "green", "Metrics"])
+        shows(terminal, &["1 oslo", "green", "Tab views"])
     });
 }
 

@@ -99,10 +99,13 @@ impl Banner {
 
     /// Returns the forms for a banner of one row.
     fn forms_with_subject(&self) -> Vec<String> {
-        let mut forms = Vec::new();
-        for subject in &self.subject {
-            forms.extend(self.forms.iter().map(|form| format!("{subject} {form}")));
-        }
+        let with_subject = |form: &String| {
+            let subjects = self.subject.iter();
+            subjects
+                .map(|subject| format!("{subject} {form}"))
+                .collect::<Vec<_>>()
+        };
+        let mut forms = self.forms.first().map(with_subject).unwrap_or_default();
         forms.extend(self.forms.iter().cloned());
         forms
     }

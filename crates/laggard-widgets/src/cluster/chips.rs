@@ -136,7 +136,8 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             _ if !snapshot.is_up(message.from) && snapshot.blocks(message.from, message.to) => {
                 false
             }
-            Cargo::Write | Cargo::Gossip => true,
+            Cargo::Write => !is_resent_in_vain(snapshot, message),
+            Cargo::Gossip => true,
             Cargo::Answer | Cargo::Signal(_) => waiting.includes(message),
         };
         if is_shown && message.from != message.to {
@@ -150,6 +151,17 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
         (message.held_since().is_some(), message.arrives, message.id)
     });
     chips
+}
+
+/// Returns true if a log is sent again to a follower that has the write already. The chip would
+/// suggest that the follower lacks it.
+fn is_resent_in_vain(snapshot: &Snapshot, message: &MessageView) -> bool {
+    let is_log =
+        !snapshot.view.settings.protocol.has_no_leader() && message.kind != MessageKind::Forward;
+    let record = || snapshot.run.ledger().find(message.carries?);
+    is_log
+        && !snapshot.has_question()
+        && record().is_some_and(|record| record.reflected(message.to).is_some())
 }
 
 /// If there are too many chips, keeps only the writes of the shown keys and the chips with a note.

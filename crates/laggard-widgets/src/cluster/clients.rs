@@ -42,7 +42,8 @@ enum Detail {
     Brief,
     /// With a shorter value, and without the session token.
     Bare,
-    /// The client, the verb and the verdict. The value stands in for the verdict of a fresh read.
+    /// The client, the verb and the verdict. The value stands in for the verdict of a fresh read
+    /// and of a plain write.
     Verdict,
     /// Only the verdict, in at most nine columns.
     Least,
@@ -297,9 +298,7 @@ impl OperationWords<'_> {
             parts.push(self.styles.span(name, role(ColourRole::Title)));
         }
         let mut outcome = self.outcome(detail);
-        let is_waiting = self.operation.answer.is_none() && self.operation.attempts.is_none();
-        if detail == Detail::Verdict && is_waiting && !self.operation.act.is_read() {
-            // What a client writes matters more than how long it may still wait.
+        if detail == Detail::Verdict && self.is_plain_write() {
             outcome.clear();
         }
         let chips = self.chips(detail);
@@ -343,6 +342,17 @@ impl OperationWords<'_> {
             Detail::Verdict | Detail::Least => Vec::new(),
         };
         remarks.into_iter().flatten().collect()
+    }
+
+    /// Returns true for a write that waits for its first answer or has simply succeeded. Its verb
+    /// tells which, so its value matters more than its outcome.
+    fn is_plain_write(&self) -> bool {
+        let operation = self.operation;
+        let is_plain = matches!(operation.answer, None | Some(OperationOutcome::Written(_)));
+        is_plain
+            && !operation.act.is_read()
+            && operation.attempts.is_none()
+            && !is_lost(&self.view.snapshot, operation)
     }
 
     fn has_succeeded(&self) -> bool {

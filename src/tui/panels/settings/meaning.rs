@@ -78,9 +78,17 @@ fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Opti
     let sum = format!("W {} + R {}", write.count, read.count);
     if !settings.quorums_overlap(write, read) {
         let first = format!("{sum} is not more than N {copies}: a read may miss the latest write.");
-        let advice = match setting {
-            SettingId::WriteLevel => advice("read", write.count, settings),
-            _ => advice("write", read.count, settings),
+        // Raising the lower level is enough if the higher one is a quorum already.
+        let quorum = settings.block_for(ConsistencyLevel::Quorum, None).count;
+        let raises_reads = if write.count.max(read.count) >= quorum {
+            read.count < write.count
+        } else {
+            setting == SettingId::WriteLevel
+        };
+        let advice = if raises_reads {
+            advice("read", write.count, settings)
+        } else {
+            advice("write", read.count, settings)
         };
         return Some(vec![first, advice]);
     }
