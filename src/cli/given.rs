@@ -225,8 +225,8 @@ pub(super) fn apply_option(
         return Ok(scenario);
     }
     let expanded = edition::expand_changes(option, changes)?;
-    let changed = scenario.with_expanded_changes(&expanded, changes);
-    let mut result = changed.map_err(|error| match error {
+    let outcome = scenario.with_expanded_changes(&expanded, changes);
+    let mut result = outcome.map_err(|error| match error {
         ChangeError::InvalidPreset(errors) => {
             CliError::document_with_report(&errors, errors.to_string())
         }

@@ -157,9 +157,9 @@ pub(crate) fn state_lines(snapshot: &Snapshot, ui: &Ui) -> Vec<StateLine> {
         let sides = join(view.sides.iter().map(names), " | ");
         lines.push(Sentence(format!("A partition: {sides}.")));
     } else if !view.partitions.is_empty() {
-        let links = pluralize(view.partitions.len() as u64, "link");
+        let count = pluralize(view.partitions.len() as u64, "link");
         lines.push(Sentence(format!(
-            "{links} partitioned; every replica still reaches every other by some way."
+            "{count} partitioned; every replica still reaches every other by some way."
         )));
     }
 

@@ -298,9 +298,14 @@ fn key_named(snapshot: &Snapshot, name: &str) -> Option<KeyId> {
 }
 
 fn client_named(snapshot: &Snapshot, name: &str) -> Result<ClientId, PromptError> {
+    let active = || snapshot.view.active_clients();
+    if let Some((id, _)) = active().find(|(_, client)| &*client.name == name) {
+        return Ok(id);
+    }
     let mut clients = Vec::new();
-    for (id, client) in snapshot.view.active_clients() {
-        if &*client.name == name {
+    for (id, client) in active() {
+        // The screen begins a name with a capital.
+        if snapshot.client_name(id) == name {
             return Ok(id);
         }
         clients.push(client.name.to_string());

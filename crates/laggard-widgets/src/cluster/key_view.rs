@@ -348,12 +348,13 @@ impl KeyView {
         let mut badges = Vec::new();
         for hint in &replica.hints {
             let target = snapshot.replica_name(hint.target);
-            let leads = [
-                format!("hint for {target} "),
-                format!("hint→{target} "),
-                "hint ".to_owned(),
-            ];
-            badges.extend(self.write_badge(hint.write, &leads, styles));
+            let leads = [format!("hint for {target} "), format!("hint→{target} ")];
+            if let Some(mut forms) = self.write_badge(hint.write, &leads, styles) {
+                // The replica that the hint is for matters more than its value.
+                let plain = [format!("hint→{target}"), "hint".to_owned()];
+                forms.extend(plain.map(|form| Line::from(text(form))));
+                badges.push(forms);
+            }
         }
         for waiting in &replica.held_back {
             let leads = ["holds back ".to_owned(), "waits ".to_owned()];
