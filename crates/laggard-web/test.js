@@ -148,7 +148,7 @@ for (const [name, device] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
     await press("Escape");
     await press(".");
     await command("copy-command");
-    const before = await shows(/copied the link/);
+    const before = await shows(/Copied the link/);
     const link = await page.evaluate(() => navigator.clipboard.readText());
     assert.ok(link.startsWith(`${site}#favorite-color&v=`), link);
 

@@ -226,6 +226,8 @@ impl<'a> CardRow<'a> {
             (None, true) => heights.strip = budget.take(STRIP_HEIGHT),
             (None, false) => {}
         }
+        // Below a strip, this row holds the verdict on a replica that has no card.
+        heights.stems = budget.take(row_if(heights.strip > 0));
 
         let has_details = scene.has_logs() || is_counter(scene);
         let has_wires = self.columns.len() > 1 || scene.has_logs();
@@ -242,10 +244,10 @@ impl<'a> CardRow<'a> {
         // This row has the line that closes the ring.
         heights.ring += budget.take(row_if(heights.ring > 0));
         // The row of the stems matters for the quorum of a leaderless write, but less than block
-        // letters do if the balancer has taken a row. Below a strip it also holds verdicts.
-        let prefers_stems = self.has_strip() || (!scene.has_logs() && heights.balancer == 0);
-        if prefers_stems {
-            heights.stems = budget.take(client_rows.max(row_if(self.has_strip())));
+        // letters do if the balancer has taken a row.
+        let prefers_stems = !scene.has_logs() && heights.balancer == 0;
+        if prefers_stems && heights.stems == 0 {
+            heights.stems = budget.take(client_rows);
         }
         below += budget.take(row_if(has_wires));
         heights.cards += budget.take_up_to(SMALL_CARD_HEIGHT - heights.cards);
@@ -264,7 +266,7 @@ impl<'a> CardRow<'a> {
         heights.cards += budget.take_up_to(usual - heights.cards);
 
         budget.take_up_to((FULL_HEIGHT_BELOW * row_if(has_wires)).saturating_sub(below + 1));
-        if !prefers_stems {
+        if heights.stems == 0 {
             heights.stems = budget.take(client_rows);
         }
         // A row is twice as high as a column is wide, so a card is at most a third higher than wide.
