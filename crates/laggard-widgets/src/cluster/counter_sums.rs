@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use laggard_sim::{
-    NodeId,
+    KeyId, NodeId,
     data::{CrdtUpdate, Value, ValueKind, Version},
 };
 use laggard_term::{paint::cells, theme::ColourRole};
@@ -24,10 +24,15 @@ pub(super) struct CounterSums<'a> {
     updates: BTreeMap<NodeId, Vec<&'a Version>>,
 }
 
-/// Returns true if the only shown key is a counter.
-pub(super) fn is_counter(scene: &Scene<'_>) -> bool {
-    let kind = scene.snapshot.view.settings.kind(scene.focus().key());
-    matches!(kind, ValueKind::Counter | ValueKind::GrowCounter) && scene.views.len() == 1
+/// Returns true if any key is a counter, whether it is shown or not.
+pub(super) fn has_counters(scene: &Scene<'_>) -> bool {
+    let mut keys = scene.snapshot.run.simulation().key_ids();
+    keys.any(|key| is_counter(scene, key))
+}
+
+fn is_counter(scene: &Scene<'_>, key: KeyId) -> bool {
+    let kind = scene.snapshot.view.settings.kind(key);
+    matches!(kind, ValueKind::Counter | ValueKind::GrowCounter)
 }
 
 impl<'a> CounterSums<'a> {
@@ -35,7 +40,8 @@ impl<'a> CounterSums<'a> {
     pub(super) fn new(scene: &'a Scene<'a>, cards: &'a [Placement]) -> Option<Self> {
         let view = scene.focus();
         let records = || scene.snapshot.run.ledger().records(view.key());
-        if !is_counter(scene) || records().count() != view.update_count() {
+        let is_shown_alone = scene.views.len() == 1 && is_counter(scene, view.key());
+        if !is_shown_alone || records().count() != view.update_count() {
             return None;
         }
         let mut updates: BTreeMap<NodeId, Vec<&Version>> = BTreeMap::new();

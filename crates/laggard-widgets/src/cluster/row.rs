@@ -28,7 +28,7 @@ use super::{
     below_cards::{Above, BelowCards},
     canvas::{Canvas, first_fitting, middle},
     clients::{AnchoredLine, ClientLine, draw_lines, is_balanced},
-    counter_sums::is_counter,
+    counter_sums::has_counters,
     network::{
         Layer, Network, NetworkLayout, arcs::Stop, links::Link, surface::Surface, walls::Walls,
     },
@@ -229,7 +229,7 @@ impl<'a> CardRow<'a> {
         // Below a strip, this row holds the verdict on a replica that has no card.
         heights.stems = budget.take(row_if(heights.strip > 0));
 
-        let has_details = scene.has_logs() || is_counter(scene);
+        let has_details = scene.has_logs() || has_counters(scene);
         let has_wires = self.columns.len() > 1 || scene.has_logs();
         if height < MIN_HEIGHT_FOR_WIRES && !scene.has_cache() {
             heights.cards += budget.take(1);
