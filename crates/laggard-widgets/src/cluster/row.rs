@@ -271,7 +271,10 @@ impl<'a> CardRow<'a> {
         }
         // A row is twice as high as a column is wide, so a card is at most a third higher than wide.
         let tallest = (width * 2 / 3).clamp(usual, DOUBLED_CARD_HEIGHT);
-        heights.cards += budget.take_up_to(tallest - heights.cards);
+        // Under a workload the cards change all the time, and larger ones would only flash more.
+        if scene.snapshot.scenario.workload.is_none() {
+            heights.cards += budget.take_up_to(tallest - heights.cards);
+        }
         heights
     }
 
