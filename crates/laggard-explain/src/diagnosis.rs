@@ -51,6 +51,8 @@ pub struct DiagnosisResult {
     pub fixes: FixReport,
     /// The other replica, if the subject is a conflict. A repair then ends the conflict.
     pub conflict_with: Option<NodeId>,
+    /// A running replica that has the missing write.
+    pub holder: Option<NodeId>,
     /// What became of waiting, if that neither helped soon nor was ruled out.
     pub long_wait: Option<LongWait>,
 }
@@ -68,7 +70,13 @@ impl DiagnosisResult {
     /// Says what repairs the replica, or returns `None` if there is no plan.
     pub fn repair_text(&self, names: &DisplayNames) -> Option<String> {
         let plan = self.repair.as_ref()?;
-        let text = repair_text(plan, names);
+        let text = match (plan, self.holder) {
+            (RepairPlan::Nothing, Some(holder)) => format!(
+                "No repair that was tried helps, but {} is running and still has the write.",
+                names.node(holder)
+            ),
+            _ => repair_text(plan, names),
+        };
         Some(match (plan, self.long_wait) {
             (_, None) => text,
             (_, Some(LongWait::Helps(time))) => {
@@ -154,15 +162,17 @@ impl Diagnosis {
     fn with_goal(here: SimulationFork, goal: Option<RepairGoal>) -> Self {
         let repairs = goal
             .as_ref()
-            .map(|goal| repair_options::repair_candidates(&here.simulation, goal));
+            .map(|goal| repair_options::repair_candidates(&here, goal));
         let conflict_with = if let Some(RepairGoal::ConflictEnded { other, .. }) = goal {
             Some(other)
         } else {
             None
         };
+        let holders = goal.as_ref().map(|goal| goal.holders(&here.simulation));
         Self {
             findings: DiagnosisResult {
                 conflict_with,
+                holder: holders.and_then(|holders| holders.first().copied()),
                 ..DiagnosisResult::default()
             },
             here,

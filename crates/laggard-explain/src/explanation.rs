@@ -336,9 +336,7 @@ impl Narrator<'_> {
                     format!("; what helps: {}", commands_text(commands, &names)),
                 )
             }
-            Some(RepairPlan::Nothing) => {
-                (Vec::new(), "; only a new write was found to help".into())
-            }
+            Some(RepairPlan::Nothing) => (Vec::new(), "; no repair that was tried helps".into()),
         };
         Some(EndlessWait::NeverConverges { helps, words })
     }

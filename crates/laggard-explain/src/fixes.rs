@@ -10,6 +10,7 @@
 //! `laggard cures`, `laggard run --why` and the screen all use one [`FixSearch`].
 
 mod baseline;
+mod caveats;
 mod change;
 mod circumstances;
 mod figures;
@@ -18,6 +19,7 @@ mod last_look;
 mod playback;
 mod price;
 mod problem;
+mod readers;
 mod report;
 mod schedule;
 mod search;
@@ -26,6 +28,7 @@ mod table;
 mod timers;
 mod trial;
 
+pub use caveats::Caveats;
 pub use figures::FixFigures;
 pub use price::Price;
 pub use report::{Fix, FixGroup, FixOutcome, FixRemark, FixReport, SearchState, TestedFix};

@@ -39,6 +39,7 @@ mod write_words;
 mod writes;
 
 pub(crate) use absence::absence_clause;
+pub(crate) use cache_events::cache_message_text;
 pub use cache_events::{cache_event_text, cache_message_noun};
 pub use cache_races::outdated_entry_text;
 pub(crate) use cache_races::race_rule_text;

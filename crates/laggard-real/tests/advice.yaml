@@ -11,6 +11,7 @@ not_for_a_server:
   - no automatic restart for {time}
   - send these reads to the source
   - send these reads to the writer
+  - standby.signal
   # This is a setting of the proxy MaxScale, as is causal_reads below. Neither is tried.
   - max_replication_lag={time}
 
@@ -45,6 +46,7 @@ servers:
     # Without a log, no commit waits for a replica after a check has switched on semi-sync.
     session: &session USE shop; SET sql_log_bin = 0;
     statements:
+      AFTER_SYNC, with a long timeout: SET GLOBAL rpl_semi_sync_master_wait_point = {1}
       CHANGE MASTER TO: "{all} MASTER_HOST = 'db2'"
       MASTER_GTID_WAIT: &gtid_wait SELECT {1}(@@gtid_binlog_pos, 0)
       MASTER_GTID_WAIT, or causal_reads: *gtid_wait
@@ -52,6 +54,7 @@ servers:
       Users whose privileges override read_only.: SELECT @@{5}
       a unique request id in the transaction: &insert BEGIN; INSERT INTO item VALUES (1, 1); COMMIT
       read_only = ON: SET GLOBAL {all}; SET GLOBAL read_only = OFF
+      read_only and CHANGE MASTER TO: SET GLOBAL {1} = OFF; {3} {4} {5} MASTER_HOST = 'db2'
       rpl_semi_sync_master_enabled = OFF: SET GLOBAL {all}
       rpl_semi_sync_master_timeout = 86400000: SET GLOBAL {all}
       semi-sync, with a long timeout: SET GLOBAL rpl_semi_sync_master_enabled = ON
@@ -66,6 +69,7 @@ servers:
       INSTALL PLUGIN rpl_semi_sync_source SONAME 'semisync_source.so';
     session: *session
     statements:
+      AFTER_SYNC, with a long timeout: SET GLOBAL rpl_semi_sync_source_wait_point = {1}
       CHANGE REPLICATION SOURCE TO: "{all} SOURCE_HOST = 'db2'"
       SOURCE_RETRY_COUNT = 0: CHANGE REPLICATION SOURCE TO {all}
       UPDATE … WHERE version = the one read: *update
@@ -74,6 +78,7 @@ servers:
       a health check on Seconds_Behind_Source: SHOW REPLICA STATUS
       a unique request id in the transaction: *insert
       read_only = ON: SET GLOBAL {all}; SET GLOBAL read_only = OFF
+      read_only and a new source: SET GLOBAL {1} = OFF
       rpl_semi_sync_source_enabled = OFF: SET GLOBAL {all}
       rpl_semi_sync_source_timeout = 86400000: SET GLOBAL {all}
       semi-sync, with a long timeout: SET GLOBAL rpl_semi_sync_source_enabled = ON

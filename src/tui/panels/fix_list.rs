@@ -89,7 +89,7 @@ impl FixList<'_> {
             flow(&[label, self.styles.span(text, ColourRole::Text)], width)
         };
         let price = if self.price_column(width.into()).is_some() {
-            tested.fix.practice.price.clone()
+            tested.price_remark_without_figures().to_string()
         } else {
             tested.price_remark().to_string()
         };

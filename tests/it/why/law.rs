@@ -96,6 +96,8 @@ fn check_preset(text: &str) -> Result<usize, String> {
         let all = cures(CuresScope::All);
         let helpful = [
             "the safest first",
+            "What turns it off",
+            "What may prevent it",
             "These also",
             "These turn",
             "These avoid",
@@ -141,7 +143,17 @@ fn with_last_reads(text: &str, run: &Timeline, key: KeyId) -> String {
     let names = run.simulation().names();
     let name = names.key(key);
     let mut text = format!("{text}  - pause: 15min\n  - read: {{key: {name}}}\n");
-    for node in run.simulation().owners(key) {
+    // Where servers must be repointed by hand, one that no client reads may stay behind.
+    let settings = run.simulation().settings();
+    let is_manual = settings.sql().is_some() || settings.needs_replicaof();
+    let is_read = |node| {
+        run.log().iter().any(|logged| {
+            matches!(&logged.command, Command::Submit(it)
+                if it.action == KeyOperation::Read && it.node == Some(node))
+        })
+    };
+    let owners = run.simulation().owners(key);
+    for node in owners.filter(|node| !is_manual || is_read(*node)) {
         if text.contains("\ncache: ") {
             let _ = writeln!(text, "  - {{cache: {{do: evict, key: {name}}}, after: 5s}}");
         }

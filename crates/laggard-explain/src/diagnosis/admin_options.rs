@@ -2,7 +2,7 @@
 
 use laggard_sim::{
     NodeId, NodeStatus, Simulation,
-    action::{AdminOrder, AdminTask, Command, PromotionMethod},
+    action::{AdminOrder, AdminTask, Command, FailoverMode, PromotionMethod},
     protocol::sql::{ApplyState, ReceiverState, ReplicationFault, SqlRole},
 };
 
@@ -57,6 +57,29 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
         .map(|copies| [&resume[..], copies].concat());
     candidates.extend(with_resumptions);
     candidates
+}
+
+/// Returns the sets of orders that make `holder` the primary of all running servers, the mildest
+/// first. The list is empty if the cluster chooses its primary by itself.
+pub(super) fn takeover_candidates(simulation: &Simulation, holder: NodeId) -> Vec<Vec<Command>> {
+    let settings = simulation.settings();
+    let is_manual = settings.sql().is_some_and(|sql| sql.patroni.is_none())
+        || settings.primary().is_some_and(|policy| {
+            policy.failover == FailoverMode::Manual && policy.regions.is_none()
+        });
+    if !is_manual || simulation.member_ids().all(|member| member != holder) {
+        return Vec::new();
+    }
+    let promote = Command::Promote(holder, PromotionMethod::Hand);
+    let is_other = |node: &NodeId| *node != holder && simulation.status(*node) == NodeStatus::Up;
+    let takeover = |task| {
+        let others = simulation.member_ids().filter(is_other);
+        let orders = others.map(|node| admin_command(node, task, holder));
+        std::iter::once(promote.clone()).chain(orders).collect()
+    };
+    [AdminTask::Follow, AdminTask::Rewind, AdminTask::Copy]
+        .map(takeover)
+        .into()
 }
 
 /// Returns the command that makes `node` perform `task` with `primary` as its source.

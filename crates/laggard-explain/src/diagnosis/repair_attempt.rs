@@ -8,7 +8,7 @@ use laggard_run::{
     check::{AnomalyKind, Ledger},
 };
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, SimDuration, SimTime, Simulation, WriteId,
+    EventKind, Fact, KeyId, NodeId, NodeStatus, SimDuration, SimTime, Simulation, WriteId,
     action::{Command, WorkloadSwitch},
     data::KeyState,
     protocol::sql::ProcessState,
@@ -47,6 +47,18 @@ impl SimulationFork {
         is_due
     }
 
+    /// Returns true if `node` has received every acknowledged write that is not lost.
+    pub(super) fn is_complete(&self, node: NodeId) -> bool {
+        let simulation = &self.simulation;
+        simulation.key_ids().all(|key| {
+            let staleness = self
+                .ledger
+                .staleness(key, simulation.held(node, key), simulation);
+            let mut missing = staleness.into_iter().flat_map(|stale| stale.missing);
+            missing.all(|write| is_hidden(simulation, node, key, write))
+        })
+    }
+
     /// Returns false if the simulation refuses the command.
     pub(super) fn apply(&mut self, command: &Command) -> bool {
         self.facts.clear();
@@ -54,6 +66,12 @@ impl SimulationFork {
         self.ledger.observe_all(&self.facts, &self.simulation);
         is_accepted
     }
+}
+
+/// Returns true if a SQL server has `write` in its log, but does not show it yet.
+fn is_hidden(simulation: &Simulation, node: NodeId, key: KeyId, write: WriteId) -> bool {
+    let view = simulation.sql_view(node);
+    view.is_some_and(|view| view.hidden.contains(&(key, write)))
 }
 
 /// The maximum number of steps in one attempt.
@@ -119,6 +137,14 @@ impl RepairGoal {
         let missing: Option<Vec<MissingWrites>> = missing.collect();
         let first = missing.and_then(|all| all.into_iter().next());
         Some(first.map_or(goal, Self::FreshSource))
+    }
+
+    /// Returns the running replicas that have the write for which this goal waits.
+    pub(super) fn holders(&self, simulation: &Simulation) -> Vec<NodeId> {
+        match self {
+            Self::Caught(missing) | Self::FreshSource(missing) => missing.holders(simulation),
+            _ => Vec::new(),
+        }
     }
 
     /// The replica that needs repair most.
@@ -189,6 +215,20 @@ impl MissingWrites {
             writes: staleness.missing,
             shown: here.simulation.held(node, key).clone(),
         })
+    }
+
+    /// Returns the other running replicas that have received the newest of these writes.
+    pub(super) fn holders(&self, simulation: &Simulation) -> Vec<NodeId> {
+        let has_write = |node: &NodeId| {
+            self.writes.last().is_some_and(|write| {
+                let held = simulation.held(*node, self.key).versions();
+                held.iter().any(|version| version.id == *write)
+                    || is_hidden(simulation, *node, self.key, *write)
+            })
+        };
+        let others = simulation.node_ids().filter(|node| *node != self.node);
+        let running = others.filter(|node| simulation.status(*node) == NodeStatus::Up);
+        running.filter(has_write).collect()
     }
 
     /// Returns true if the replica shows all of these writes, or later ones.

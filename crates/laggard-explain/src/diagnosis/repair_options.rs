@@ -13,7 +13,7 @@ use laggard_sim::{
 use laggard_support::distinct;
 
 use super::{
-    admin_options::{admin_candidates, best_successor},
+    admin_options::{admin_candidates, best_successor, takeover_candidates},
     repair_attempt::{RepairGoal, SimulationFork},
 };
 use crate::sentences::{DeliveryEffect, values_text};
@@ -23,9 +23,10 @@ const MAX_SINGLE_REPAIRS: usize = 8;
 
 /// Returns the sets of commands to try, from none at all to everything at once.
 pub(super) fn repair_candidates(
-    simulation: &Simulation,
+    here: &SimulationFork,
     goal: &RepairGoal,
 ) -> VecDeque<Vec<Command>> {
+    let simulation = &here.simulation;
     if let RepairGoal::FreshCache(key) = goal {
         return cache_repairs(simulation, *key);
     }
@@ -96,6 +97,15 @@ pub(super) fn repair_candidates(
     let orders = admin_candidates(simulation, goal.node());
     for first in [Vec::new(), [heal, recover].concat()] {
         candidates.extend(orders.iter().map(|orders| [&first[..], orders].concat()));
+    }
+
+    // A takeover discards what the other servers have, so its replica must have all of that.
+    let mut holders = goal.holders(simulation).into_iter();
+    if let Some(holder) = holders.find(|holder| here.is_complete(*holder)) {
+        let takeovers = takeover_candidates(simulation, holder);
+        for first in [&[], heal] {
+            candidates.extend(takeovers.iter().map(|orders| [first, orders].concat()));
+        }
     }
     distinct(candidates).into()
 }

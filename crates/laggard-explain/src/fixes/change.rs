@@ -2,6 +2,7 @@
 
 mod cache;
 mod clients;
+mod failover;
 mod leaderless;
 mod primary;
 mod sql;

@@ -10,10 +10,11 @@ use laggard_sim::{
     KeyId, NodeId, OperationOutcome, SimDuration, SimTime,
     action::{ClusterSettings, Command, NodeFault, NodeStatus, SessionGuarantee},
     cache::CacheEventKind,
+    protocol::sql::SqlRole,
     scenario::Scenario,
 };
 
-use super::problem::Problem;
+use super::{problem::Problem, readers::is_read};
 
 /// The lag of a run in which no write has reached all replicas.
 const UNKNOWN_LAG: SimDuration = SimDuration::secs(1);
@@ -61,8 +62,16 @@ pub(super) struct Handover {
     pub(super) predecessor: Option<String>,
     /// True if that primary and the successor could exchange messages.
     pub(super) is_connected: bool,
-    /// Another running replica that had the write.
+    /// The former primary, if it was down.
+    pub(super) crashed_primary: Option<String>,
+    /// The former primary, if it was frozen.
+    pub(super) frozen_primary: Option<String>,
+    /// Another running replica that had received the write, even if it had not applied it.
     pub(super) holder: Option<String>,
+    /// The running servers that were no primaries, with the successor.
+    pub(super) standbys: Vec<String>,
+    /// The former primary, if it was still running and clients read there.
+    pub(super) read_predecessor: Option<String>,
 }
 
 impl Circumstances {
@@ -104,7 +113,7 @@ impl Circumstances {
             writer: record.map(|record| name(record.coordinator)),
             is_miss: read.is_some_and(is_miss),
             broken: broken_guarantees(problem, asked),
-            handover: handover(problem, record, asked),
+            handover: handover(problem, record, asked, ended),
         }
     }
 }
@@ -163,7 +172,12 @@ fn broken_guarantees(problem: &Problem, asked: &Timeline) -> Vec<SessionGuarante
 }
 
 /// Returns the last handover before the problem.
-fn handover(problem: &Problem, record: Option<&WriteRecord>, asked: &Timeline) -> Option<Handover> {
+fn handover(
+    problem: &Problem,
+    record: Option<&WriteRecord>,
+    asked: &Timeline,
+    ended: &Timeline,
+) -> Option<Handover> {
     // The first replica begins as the primary, with the initial values.
     let writer = record.map_or(NodeId(0), |record| record.coordinator);
     let commands = || earlier_commands(asked, problem).iter().rev();
@@ -193,14 +207,33 @@ fn handover(problem: &Problem, record: Option<&WriteRecord>, asked: &Timeline) -
         version.is_some_and(|version| {
             let rule = simulation.settings().conflict_resolution(problem.key);
             let held = simulation.held(*node, problem.key);
-            *node != writer && held.reflects(version, rule)
+            let is_hidden = simulation.hiding(version).any(|other| other == *node);
+            *node != writer && (is_hidden || held.reflects(version, rule))
         })
     };
     let holder = simulation
         .node_ids()
         .filter(is_other_and_up)
         .find(has_write);
+    let is_up = |node: &NodeId| simulation.status(*node) == NodeStatus::Up;
+    let has_primary_role = |node: &NodeId| {
+        let view = simulation.sql_view(*node);
+        simulation.is_primary(*node) || view.is_some_and(|view| view.role == SqlRole::Primary)
+    };
+    let members = || simulation.member_ids();
+    let primary_with = |status| {
+        let mut candidates = members().filter(|node| simulation.status(*node) == status);
+        candidates.find(has_primary_role).map(name)
+    };
+    let standbys = members().filter(|node| is_up(node) && !has_primary_role(node));
+    let all_commands = || ended.log().iter().map(|logged| &logged.command);
+    let read_predecessor =
+        predecessor.filter(|old| is_read(ended.simulation(), all_commands(), *old));
     Some(Handover {
+        crashed_primary: primary_with(NodeStatus::Crashed),
+        frozen_primary: primary_with(NodeStatus::Frozen),
+        standbys: standbys.map(name).collect(),
+        read_predecessor: read_predecessor.map(name),
         is_promotion: promotion.is_some(),
         successor: name(successor),
         predecessor: predecessor.map(name),

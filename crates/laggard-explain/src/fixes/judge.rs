@@ -9,6 +9,7 @@ use laggard_sim::{
 
 use super::{
     FixOutcome,
+    caveats::Crossing,
     last_look::{Damage, LastLook},
     playback::PlayedRun,
     problem::{Problem, Symptom, has_written},
@@ -114,7 +115,7 @@ impl Judge<'_> {
                 }
             }
             Symptom::StaleReplica(after, wait) => match self.read_at_replica(after, wait) {
-                Some(read) => self.judge_read(AnomalyKind::StaleRead, &read),
+                Some((read, _)) => self.judge_read(AnomalyKind::StaleRead, &read),
                 None => FixOutcome::NoEffect,
             },
             Symptom::Conflict(numbers) => self.judge_conflict(numbers),
@@ -172,8 +173,12 @@ impl Judge<'_> {
     }
 
     /// Reads at the problem's replica, `wait` after the operation `after` began, but not before the
-    /// wanted writes are acknowledged.
-    fn read_at_replica(&self, after: Option<usize>, wait: SimDuration) -> Option<RunOperation> {
+    /// wanted writes are acknowledged. Also returns the fork on which the read was made.
+    fn read_at_replica(
+        &self,
+        after: Option<usize>,
+        wait: SimDuration,
+    ) -> Option<(RunOperation, LastLook)> {
         let since = match after {
             Some(number) => self.operation(number)?.invoked.time(),
             None => SimTime::ZERO,
@@ -186,10 +191,22 @@ impl Judge<'_> {
         let Problem { node, key, .. } = *self.problem;
         let mut look = LastLook::now(&earlier);
         let read = look.plain_read(None, node, key)?;
-        look.read(ClientOperation {
+        let read = look.read(ClientOperation {
             node: Some(node),
             ..read
-        })
+        })?;
+        Some((read, look))
+    }
+
+    /// Returns the crossing of the read by which a stale replica is judged, if it has one.
+    pub(super) fn probe_crossing(&self) -> Option<Crossing> {
+        let Symptom::StaleReplica(after, wait) = self.problem.symptom else {
+            return None;
+        };
+        let mut log = self.played.run.log().iter();
+        log.find(|logged| matches!(logged.command, Command::Partition { .. }))?;
+        let (read, look) = self.read_at_replica(after, wait)?;
+        Crossing::of(look.run.simulation(), &read, &[self.problem.node])
     }
 
     /// Returns true if `read` lacks a wanted write that was acknowledged before it began.

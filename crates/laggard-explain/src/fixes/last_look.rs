@@ -13,6 +13,8 @@ use laggard_sim::{
     data::Version,
 };
 
+use super::readers::is_read;
+
 /// The most steps that a fork takes towards one target.
 const MAX_STEPS: usize = 20_000;
 /// In a larger cluster, only this many replicas are read.
@@ -135,16 +137,19 @@ impl LastLook {
         self.run.history().operation(op).cloned()
     }
 
-    /// Repeats `read` at each running replica of its key, past the cache, beginning with `first`.
+    /// Repeats `read` past the cache, at `first` and then at each other running replica of its key
+    /// that a client can read.
     pub(super) fn read_everywhere(
         &mut self,
         read: &ClientOperation,
         first: NodeId,
     ) -> Vec<RunOperation> {
         let simulation = self.run.simulation();
+        let commands = || self.run.log().iter().map(|logged| &logged.command);
         let mut nodes: Vec<NodeId> = simulation
             .owners(read.key)
             .filter(|node| simulation.status(*node) == NodeStatus::Up)
+            .filter(|node| *node == first || is_read(simulation, commands(), *node))
             .collect();
         nodes.sort_by_key(|node| *node != first);
         nodes.truncate(MAX_REPLICAS);

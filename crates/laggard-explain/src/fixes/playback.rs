@@ -14,6 +14,8 @@ use laggard_run::{
 };
 use laggard_sim::{
     EventKind, OperationId, RunPosition, Seed, SimTime,
+    action::MessageFault,
+    cache::{CacheEventKind, CacheMessageKind},
     scenario::{PresetChange, Scenario, StepAction, StepTiming},
 };
 
@@ -37,6 +39,7 @@ pub(super) struct Playback {
     /// The submitted operations that have ended. The history of a busy run forgets them.
     answered: BTreeMap<OperationId, RunOperation>,
     refused_steps: u64,
+    faulted: Vec<CacheMessageKind>,
 }
 
 #[derive(Debug)]
@@ -63,6 +66,8 @@ pub(super) struct PlayedRun {
     pub(super) figures: RunFigures,
     /// The number of commands that the simulation refused, or that were never given.
     pub(super) refused_steps: u64,
+    /// The kinds of the cache's messages that a command has dropped, delayed or held.
+    pub(super) faulted: Vec<CacheMessageKind>,
     /// The waits that the script needs in order to play as the repeated commands did.
     pub(super) added_waits: AddedWaits,
 }
@@ -102,6 +107,7 @@ impl Playback {
             latencies: LatencyRecorder::default(),
             answered: BTreeMap::new(),
             refused_steps: 0,
+            faulted: Vec::new(),
         }
     }
 
@@ -149,6 +155,7 @@ impl Playback {
             operations,
             figures,
             refused_steps,
+            faulted: self.faulted,
             added_waits: self.replay.added_waits,
             run,
         }
@@ -158,6 +165,12 @@ impl Playback {
         let run = &self.replay.run;
         run.fact_log().visit_after(self.observed, |fact| {
             self.latencies.observe(fact);
+            if let EventKind::Cache(event) = &fact.kind
+                && let Some(message) = faulted_message(&event.kind)
+                && !self.faulted.contains(&message)
+            {
+                self.faulted.push(message);
+            }
             if let EventKind::Answered { op, .. } = fact.kind
                 && run.logged_op(op).is_some()
                 && let Some(operation) = run.history().operation(op)
@@ -202,6 +215,20 @@ impl Playback {
             }
             Stage::Ended => {}
         }
+    }
+}
+
+/// Returns the kind of the message that a command has dropped, delayed or held in `event`.
+fn faulted_message(event: &CacheEventKind) -> Option<CacheMessageKind> {
+    match *event {
+        CacheEventKind::Faulted { message, fault } if fault != MessageFault::Deliver => {
+            Some(message)
+        }
+        CacheEventKind::Dropped {
+            message,
+            client_left: false,
+        } => Some(message),
+        _ => None,
     }
 }
 

@@ -11,10 +11,13 @@ use laggard_support::text::capitalize;
 use strum::{EnumIter, IntoEnumIterator as _};
 
 use super::{
-    FIX_TABLE, FixFigures, Platform, Practice, Price, UnsimulatedPractice,
+    Caveats, FIX_TABLE, FixFigures, Platform, Practice, Price, UnsimulatedPractice,
     circumstances::Circumstances,
 };
 use crate::cause::CauseKind;
+
+/// The heading of the fixes under which a fault of the run has no meaning.
+const UNTESTED: &str = "What may prevent it, but did not meet the same fault";
 
 /// A practice of the table, made to measure for one run.
 #[derive(Debug, Clone, PartialEq)]
@@ -43,6 +46,8 @@ pub struct TestedFix {
     pub outcome: FixOutcome,
     /// What it cost.
     pub price: Price,
+    /// What its runs have not shown.
+    pub caveats: Caveats,
     /// The preset with the fix.
     pub scenario: Arc<Scenario>,
 }
@@ -138,7 +143,7 @@ impl Fix {
             practice,
             change,
             words: filled(&wording.words),
-            leaves_open: filled(&practice.leaves_open),
+            leaves_open: filled(practice.left_open(causes)),
             addresses_cause: causes.iter().any(|cause| practice.causes.contains(cause)),
             rank,
             timer: written.time,
@@ -163,30 +168,49 @@ impl Fix {
 impl TestedFix {
     /// Returns the price in any run, and the one that was measured in this run.
     pub fn price_remark(&self) -> FixRemark<'_> {
-        let measured = self.price.text();
-        FixRemark {
-            general: &self.fix.practice.price,
-            in_this_run: measured.map(|measured| format!("Here: {measured}.")),
-        }
+        let measured = self.price.text().map(|text| format!("Here: {text}."));
+        FixRemark::new(
+            &self.fix.practice.price,
+            [measured, self.caveats.crossing_text()],
+        )
+    }
+
+    /// Works like [`Self::price_remark`], for a place that shows the measured figures elsewhere.
+    pub fn price_remark_without_figures(&self) -> FixRemark<'_> {
+        FixRemark::new(
+            &self.fix.practice.price,
+            [None, self.caveats.crossing_text()],
+        )
     }
 
     /// Returns what the fix does not prevent in any run, and what remains in this run.
     pub fn leaves_open_remark(&self) -> FixRemark<'_> {
         let remaining = self.price.remaining_text();
-        FixRemark {
-            general: &self.fix.leaves_open,
-            in_this_run: remaining.map(|remaining| format!("Still here: {remaining}.")),
-        }
+        let remaining = remaining.map(|text| format!("Still here: {text}."));
+        FixRemark::new(
+            &self.fix.leaves_open,
+            [remaining, self.caveats.untested_text()],
+        )
     }
 }
 
-/// One or two sentences about a drawback of a fix.
+/// A few sentences about a drawback of a fix.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FixRemark<'a> {
     /// The sentence that is true of any run.
     pub general: &'a str,
-    /// The sentence about what was measured in this run.
+    /// The sentences about what was found in this run.
     pub in_this_run: Option<String>,
+}
+
+impl<'a> FixRemark<'a> {
+    fn new(general: &'a str, findings: [Option<String>; 2]) -> Self {
+        let findings: Vec<String> = findings.into_iter().flatten().collect();
+        Self {
+            general,
+            in_this_run: (!findings.is_empty()).then(|| findings.join(" ")),
+        }
+    }
 }
 
 impl fmt::Display for FixRemark<'_> {
@@ -219,7 +243,13 @@ impl FixOutcome {
 impl FixReport {
     /// Returns the heading above the named fixes.
     pub fn heading(&self) -> &'static str {
-        if self.is_about_replica {
+        let are_all =
+            |test: fn(&TestedFix) -> bool| !self.named.is_empty() && self.named.iter().all(test);
+        if are_all(is_untested) {
+            UNTESTED
+        } else if are_all(|tested| tested.fix.practice.ends_protection) {
+            "This failure is a protection at work. What turns it off"
+        } else if self.is_about_replica {
             "What keeps clients from reading its old value, the safest first"
         } else {
             "What prevents it, the safest first"
@@ -231,19 +261,30 @@ impl FixReport {
         matches!(self.state, SearchState::Searching(_))
     }
 
-    /// Returns all tested fixes, grouped by their results. The named fixes are the first group.
+    /// Returns all tested fixes, grouped by their results. The named fixes come first.
     pub fn groups(&self) -> Vec<FixGroup<'_>> {
-        let mut groups = vec![FixGroup {
-            heading: self.heading(),
-            fixes: self.named.iter().collect(),
-        }];
+        let (mut untested, confirmed): (Vec<_>, Vec<_>) =
+            self.named.iter().partition(|tested| is_untested(tested));
+        untested.extend(self.group(UNTESTED, is_untested).fixes);
+        let mut groups = vec![
+            FixGroup {
+                heading: self.heading(),
+                fixes: confirmed,
+            },
+            FixGroup {
+                heading: UNTESTED,
+                fixes: untested,
+            },
+        ];
         for outcome in FixOutcome::iter() {
             groups.push(self.group(outcome.heading(), |tested| {
-                tested.outcome == outcome && !only_avoids(tested)
+                tested.outcome == outcome && !only_avoids(tested) && !is_untested(tested)
             }));
             if outcome == FixOutcome::ErrorInstead {
                 let heading = "These avoid it in this script, but do not address its cause";
-                groups.push(self.group(heading, only_avoids));
+                groups.push(self.group(heading, |tested| {
+                    only_avoids(tested) && !is_untested(tested)
+                }));
             }
         }
         groups.retain(|group| !group.fixes.is_empty());
@@ -313,6 +354,10 @@ fn prevention_text(tested: &TestedFix, problem: &str) -> String {
         tested.price_remark(),
         tested.leaves_open_remark()
     )
+}
+
+fn is_untested(tested: &TestedFix) -> bool {
+    tested.outcome.removes_the_problem() && tested.caveats.is_untested()
 }
 
 fn only_avoids(tested: &TestedFix) -> bool {

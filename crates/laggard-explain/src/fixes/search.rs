@@ -176,7 +176,13 @@ impl FixSearch {
                 return Some(fix);
             }
             self.others.extend(self.for_cause.drain(..));
-            let danger = |named: &TestedFix| (named.price.lost_writes(), named.fix.rank);
+            let danger = |named: &TestedFix| {
+                (
+                    named.caveats.is_untested(),
+                    named.price.lost_writes(),
+                    named.fix.rank,
+                )
+            };
             self.report.named.sort_by_key(danger);
             self.report.state = SearchState::Done;
         }

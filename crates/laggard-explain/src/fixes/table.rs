@@ -47,6 +47,12 @@ pub struct Practice {
     pub price: String,
     /// What it does not prevent.
     pub leaves_open: String,
+    /// What takes the place of `leaves_open` if the problem has a certain cause.
+    #[serde(default)]
+    pub(super) leaves_open_with: Vec<(CauseKind, String)>,
+    /// True if it avoids a failure by giving up what that failure protects.
+    #[serde(default)]
+    pub(super) ends_protection: bool,
     /// The systems that have it.
     pub systems: BTreeMap<Platform, Wording>,
 }
@@ -138,6 +144,14 @@ impl Practice {
     pub fn wording(&self, platform: Platform) -> Option<&Wording> {
         std::iter::successors(Some(platform), |platform| platform.parent())
             .find_map(|platform| self.systems.get(&platform))
+    }
+
+    /// Returns what the practice does not prevent in a problem with these causes.
+    pub(super) fn left_open(&self, causes: &[CauseKind]) -> &str {
+        let mut special = self.leaves_open_with.iter();
+        special
+            .find(|(cause, _)| causes.contains(cause))
+            .map_or(&self.leaves_open, |(_, text)| text)
     }
 
     /// Returns true if the two practices are forms of one idea.

@@ -4,6 +4,8 @@
 # with the same `family`, only the first that works is named. `systems` lists the systems that have
 # the fix, each with its own words (empty if the name has them) and their source.
 # `uptake` says which entries are tried first (`usual`) and last (`rare`).
+# `leaves_open_with` replaces `leaves_open` if the problem has the cause that it names.
+# `ends_protection` marks a fix that avoids a failure by giving up what the failure protects.
 # `{time}` and `{replica}` are taken from the run.
 
 practices:
@@ -141,6 +143,16 @@ practices:
       mariadb: ["CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
       mysql: ["CHANGE REPLICATION SOURCE TO", "MySQL manual, Switching Sources During Failover"]
 
+  - change: demote_old_primary
+    causes: [two_primaries, not_following]
+    name: making {replica} a standby before it returns
+    price: Clients must find the new primary.
+    leaves_open: Writes that only the old primary had.
+    systems:
+      postgres: ["standby.signal", *failover]
+      mariadb: ["read_only and CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
+      mysql: ["read_only and a new source", "MySQL manual, Switching Sources During Failover"]
+
   - change: replica_of
     causes: [not_following, two_primaries]
     name: repointing {replica} at a failover
@@ -187,6 +199,16 @@ practices:
     systems:
       mariadb: ["semi-sync, with a long timeout", *semi_sync]
       mysql: ["semi-sync, with a long timeout", *mysql_semi_sync]
+
+  - change: after_sync
+    causes: [failover, two_primaries, storage_lost, restarted_primary]
+    family: semi_sync
+    name: commits that show only after the wait
+    price: Commits hang without a replica.
+    leaves_open: Promoting a replica that did not get the write.
+    systems:
+      mariadb: ["AFTER_SYNC, with a long timeout", *semi_sync]
+      mysql: ["AFTER_SYNC, with a long timeout", *mysql_semi_sync]
 
   - change: patroni_synchronous
     causes: [failover, two_primaries, storage_lost]
@@ -584,6 +606,7 @@ practices:
     causes: [missed_write, hint_expired, empty_replica]
     family: repair
     name: a repair after each outage
+    leaves_open_with: &spreads_deleted [[tombstone_purged, "Once the tombstone is purged, it spreads the deleted value."]]
     price: A repair loads disks and network.
     leaves_open: Reads before the repair has finished.
     systems:
@@ -597,6 +620,7 @@ practices:
     causes: [empty_replica]
     family: repair
     name: a repair after each move of keys
+    leaves_open_with: *spreads_deleted
     price: A repair loads disks and network.
     leaves_open: Reads before the repair has finished.
     systems:
@@ -767,6 +791,7 @@ practices:
   - change: anti_entropy
     causes: [missed_write, empty_replica]
     name: anti-entropy every {time}
+    leaves_open_with: *spreads_deleted
     price: It sends messages all the time.
     leaves_open: Reads before the next exchange.
     systems:
@@ -816,6 +841,7 @@ practices:
   - change: writes_without_replicas
     uptake: rare
     causes: [unreachable]
+    ends_protection: true
     name: writes that need no replica
     price: A failover can lose such writes.
     leaves_open: Writes while there is no primary.

@@ -10,7 +10,7 @@ use laggard_preset::WithChanges as _;
 use laggard_sim::{Seed, SimDuration, scenario::Scenario};
 
 use super::{
-    Fix, FixOutcome, Price, TestedFix,
+    Caveats, Fix, FixOutcome, Price, TestedFix,
     baseline::Baseline,
     judge::{Allowances, Judge},
     playback::{Playback, PlayedRun},
@@ -53,6 +53,7 @@ pub(super) struct Trial {
     playback: Playback,
     stage: Stage,
     steps: u64,
+    caveats: Caveats,
 }
 
 /// What is left of a [`Trial`] after a slice of work.
@@ -78,6 +79,7 @@ impl Trial {
             playback,
             stage,
             steps: 0,
+            caveats: Caveats::default(),
         })
     }
 
@@ -93,6 +95,7 @@ impl Trial {
             fix: self.fix,
             preset: self.preset,
             steps: self.steps + played.run.simulation().performed_steps(),
+            caveats: self.caveats,
             baseline,
         };
         match self.stage {
@@ -114,6 +117,7 @@ struct Runs<'a> {
     fix: Fix,
     preset: ChangedPreset,
     steps: u64,
+    caveats: Caveats,
     baseline: &'a Baseline,
 }
 
@@ -134,7 +138,7 @@ impl Runs<'_> {
         self.go_on(playback, Stage::OwnRun)
     }
 
-    fn after_own_run(self, played: &PlayedRun) -> Progress {
+    fn after_own_run(mut self, played: &PlayedRun) -> Progress {
         let original = &self.baseline.played;
         let is_unchanged = played.run.position() == original.run.position()
             && played.figures == original.figures
@@ -148,7 +152,10 @@ impl Runs<'_> {
             (_, damage) if damage.exceeds(&self.baseline.damage) => {
                 self.tested(FixOutcome::HarmsOtherwise, price)
             }
-            (outcome, _) => self.vary(0, outcome, price),
+            (outcome, _) => {
+                self.caveats = Caveats::of(played, original, self.judge(played).probe_crossing());
+                self.vary(0, outcome, price)
+            }
         }
     }
 
@@ -201,6 +208,7 @@ impl Runs<'_> {
             playback,
             stage,
             steps: self.steps,
+            caveats: self.caveats,
         }))
     }
 
@@ -210,6 +218,7 @@ impl Runs<'_> {
             fix: self.fix,
             outcome,
             price,
+            caveats: self.caveats,
             scenario: self.preset.scenario,
         }))
     }

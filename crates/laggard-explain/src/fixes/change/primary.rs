@@ -9,7 +9,10 @@ use laggard_sim::{
 };
 use serde::Deserialize;
 
-use super::{WrittenChange, sql::follow_new_primary};
+use super::{
+    WrittenChange,
+    failover::{fence_old_primary, follow_new_primary, promote_holder},
+};
 use crate::fixes::{
     circumstances::Circumstances,
     timers::{outlasting, well_within},
@@ -50,10 +53,7 @@ impl PrimaryChange {
         match self {
             Self::FlushCommits => flush_commits(run),
             Self::ReadFromPrimary => Some(read_from_primary(run)),
-            Self::FenceOldPrimary => Some(WrittenChange::naming(
-                "before.promote={stop: {replica}}",
-                promotion?.predecessor.as_deref()?,
-            )),
+            Self::FenceOldPrimary => fence_old_primary(run, promotion?),
             Self::ReplicaOf => follow_new_primary(run).filter(|_| run.settings.needs_replicaof()),
             Self::CatchUpBeforePromotion => {
                 promotion.map(|_| WrittenChange::of("before.promote={until: settled}"))
@@ -69,11 +69,7 @@ impl PrimaryChange {
                     .handover
                     .as_ref()
                     .filter(|handover| handover.is_promotion || is_manual)?;
-                let assignment = format!("promote_instead_of.{}={{replica}}", handover.successor);
-                Some(WrittenChange::naming(
-                    &assignment,
-                    handover.holder.as_deref()?,
-                ))
+                promote_holder(run, handover)
             }
             Self::MajorityWrites => Some(acknowledgements(run, "majority", "majority")),
             Self::AllReplicasAcknowledge => {

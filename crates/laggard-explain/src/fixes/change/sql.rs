@@ -1,6 +1,5 @@
 //! The settings and the operator's steps of PostgreSQL, MariaDB and MySQL.
 
-use laggard_preset::file::to_inline_yaml;
 use laggard_sim::{
     SimDuration,
     action::{ReadPreference, SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit},
@@ -8,7 +7,10 @@ use laggard_sim::{
 };
 use serde::Deserialize;
 
-use super::WrittenChange;
+use super::{
+    WrittenChange,
+    failover::{demote_old_primary, follow_new_primary},
+};
 use crate::fixes::{
     circumstances::Circumstances,
     timers::{outlasting, well_within},
@@ -30,11 +32,13 @@ pub(crate) enum SqlChange {
     Slots,
     KeepConnecting,
     FollowNewPrimary,
+    DemoteOldPrimary,
     PatroniSynchronous,
     PatroniStrict,
     PatroniRewind,
     PatroniFailsafe,
     SemiSync,
+    AfterSync,
     SemiSyncWithoutTimeout,
     ReadOnlyReplicas,
     WaitForOwnWrite,
@@ -68,16 +72,19 @@ impl SqlChange {
             Self::KeepConnecting => policy
                 .connect_attempts
                 .map(|_| run.setting("source_retry_count=0")),
-            Self::FollowNewPrimary => follow_new_primary(run),
+            Self::FollowNewPrimary => follow_new_primary(run).filter(|own| {
+                demote_old_primary(run).is_none_or(|demotion| demotion.set != own.set)
+            }),
+            Self::DemoteOldPrimary => demote_old_primary(run),
             Self::PatroniSynchronous => (policy.patroni?.synchronous_mode == PatroniSyncMode::Off)
                 .then(|| run.setting("patroni.synchronous_mode=on")),
             Self::PatroniStrict => Some(run.setting("patroni.synchronous_mode=strict")),
             Self::PatroniRewind => Some(run.setting("patroni.use_pg_rewind=true")),
             Self::PatroniFailsafe => Some(run.setting("patroni.failsafe_mode=true")),
-            Self::SemiSync if policy.semi_sync != SemiSyncMode::AfterSync => Some(
-                run.setting("semi_sync=after_sync")
-                    .and(run.in_section(no_semi_sync_timeout(policy))),
-            ),
+            Self::SemiSync if !has_semi_sync => Some(after_sync(run, policy)),
+            Self::AfterSync if policy.semi_sync == SemiSyncMode::AfterCommit => {
+                Some(after_sync(run, policy))
+            }
             Self::SemiSyncWithoutTimeout if has_semi_sync => {
                 Some(run.setting(no_semi_sync_timeout(policy)))
             }
@@ -94,12 +101,18 @@ impl SqlChange {
             }
             Self::AllStandbysSynchronous
             | Self::SemiSync
+            | Self::AfterSync
             | Self::SemiSyncWithoutTimeout
             | Self::WaitForOwnWrite
             | Self::PrimaryAfterWrite
             | Self::SkipLaggingReplicas => None,
         }
     }
+}
+
+fn after_sync(run: &Circumstances, policy: &SqlPolicy) -> WrittenChange {
+    run.setting("semi_sync=after_sync")
+        .and(run.in_section(no_semi_sync_timeout(policy)))
 }
 
 fn no_semi_sync_timeout(policy: &SqlPolicy) -> &'static str {
@@ -138,15 +151,4 @@ fn remote_apply(run: &Circumstances, policy: &SqlPolicy, standbys: usize) -> Wri
         ),
     };
     change.waiting_for_lag(run)
-}
-
-pub(super) fn follow_new_primary(run: &Circumstances) -> Option<WrittenChange> {
-    let promotion = run
-        .handover
-        .as_ref()
-        .filter(|handover| handover.is_promotion)?;
-    let primary = to_inline_yaml(&promotion.successor);
-    let step = format!("{{admin: {{at: {{replica}}, do: follow, primary: {primary}}}}}");
-    let change = WrittenChange::naming(&format!("after.promote={step}"), &run.lagging);
-    (promotion.successor != run.lagging).then_some(change)
 }

@@ -1,0 +1,234 @@
+//! The operator's steps at a failover: whom to promote, and which servers to repoint.
+
+use laggard_preset::{file::to_inline_yaml, written_entries};
+use laggard_run::script::step_command;
+use laggard_sim::{
+    NodeId,
+    action::{AdminTask, Command, Condition, NodeFault, RoutingPolicy},
+    scenario::{Scenario, ScriptStep, StepAction},
+};
+use laggard_support::{distinct, text::join};
+
+use super::WrittenChange;
+use crate::fixes::circumstances::{Circumstances, Handover};
+
+/// Promotes the replica that has the write in place of the script's successor. The other servers
+/// follow it, and so do the later steps.
+pub(super) fn promote_holder(run: &Circumstances, handover: &Handover) -> Option<WrittenChange> {
+    let holder = handover.holder.as_deref()?;
+    let assignment = format!("promote_instead_of.{}={{replica}}", handover.successor);
+    let mut change = WrittenChange::naming(&assignment, holder);
+    if !handover.is_promotion || !has_one_promotion(run) {
+        return Some(change);
+    }
+
+    let node = |name| run.scenario.node_named(name);
+    let roles = RoleSwap {
+        scenario: &run.scenario,
+        successor: node(&handover.successor)?,
+        holder: node(holder)?,
+    };
+    change.set.extend(roles.assignments());
+    // The script's successor gets the orders that the script gives to the holder.
+    let needs_order = |name: &&str| {
+        let in_script = if *name == handover.successor {
+            holder
+        } else {
+            name
+        };
+        *name != holder && !is_repointed(run, in_script)
+    };
+    let standbys = handover.standbys.iter().map(String::as_str);
+    let others: Vec<&str> = standbys.filter(needs_order).collect();
+    if needs_repointing(run) && !others.is_empty() {
+        change = change.and(repointing(&others, holder));
+    }
+    Some(change)
+}
+
+/// Repoints the replica that was behind, and each other server that the script leaves behind.
+pub(super) fn follow_new_primary(run: &Circumstances) -> Option<WrittenChange> {
+    let promotion = run.handover.as_ref().filter(|it| it.is_promotion)?;
+    if promotion.successor == run.lagging {
+        return None;
+    }
+    let others = promotion.standbys.iter().chain(&promotion.read_predecessor);
+    let left_behind = others.filter(|name| {
+        **name != promotion.successor
+            && needs_repointing(run)
+            && has_one_promotion(run)
+            && !is_repointed(run, name)
+    });
+    let servers = distinct(
+        std::iter::once(&run.lagging)
+            .chain(left_behind)
+            .map(String::as_str),
+    );
+    let (last, earlier) = servers.split_last()?;
+    let names = match earlier {
+        [] => (*last).to_owned(),
+        _ => format!("{} and {last}", join(earlier, ", ")),
+    };
+    Some(WrittenChange {
+        replica: Some(names),
+        ..WrittenChange::of(repointing(&servers, &promotion.successor))
+    })
+}
+
+/// Makes a standby of the old primary while it is down.
+pub(super) fn demote_old_primary(run: &Circumstances) -> Option<WrittenChange> {
+    let promotion = run.handover.as_ref().filter(|it| it.is_promotion)?;
+    let old = promotion.crashed_primary.as_deref()?;
+    let node = run.scenario.node_named(old)?;
+    let returns = run.has_command(|command| *command == Command::Fault(NodeFault::Restart, node));
+    (returns && needs_repointing(run)).then(|| WrittenChange {
+        replica: Some(old.to_owned()),
+        ..WrittenChange::of(repointing(&[old], &promotion.successor))
+    })
+}
+
+/// Takes the old primary down before the promotion. It stays down until the script restarts it, so
+/// the steps that need it running until then are adapted.
+pub(super) fn fence_old_primary(
+    run: &Circumstances,
+    promotion: &Handover,
+) -> Option<WrittenChange> {
+    let (old, assignment) = match (&promotion.predecessor, &promotion.frozen_primary) {
+        (Some(running), _) => (running, "before.promote={stop: {replica}}"),
+        (None, frozen) => (frozen.as_ref()?, "before.promote={crash: {replica}}"),
+    };
+    let mut change = WrittenChange::naming(assignment, old);
+    if !has_one_promotion(run) {
+        return Some(change);
+    }
+    let old = run.scenario.node_named(old);
+    for (number, step) in steps_from_promotion(&run.scenario) {
+        match step_command(step) {
+            Some(Command::Fault(fault, node)) if Some(*node) == old => match fault {
+                NodeFault::Crash | NodeFault::Stop | NodeFault::Freeze | NodeFault::Thaw => {
+                    change = change
+                        .and(format!("script.{number}.{}=~", fault.info().name))
+                        .and(format!("script.{number}.pause=0s"));
+                }
+                _ => break,
+            },
+            // Of the orders that name a new primary, a server that is down takes only this one.
+            Some(Command::Admin(node, order))
+                if Some(*node) == old
+                    && matches!(order.task, AdminTask::Rewind | AdminTask::Copy) =>
+            {
+                change = change.and(format!("script.{number}.admin.do=follow"));
+            }
+            _ => {}
+        }
+    }
+    Some(change)
+}
+
+/// Returns the written steps from the first promotion on, each with its N for the path `script.N`.
+fn steps_from_promotion(scenario: &Scenario) -> impl Iterator<Item = (usize, &ScriptStep)> {
+    let entries = written_entries(scenario);
+    let is_earlier = |step: &&ScriptStep| !matches!(step_command(step), Some(Command::Promote(..)));
+    let steps = scenario.script.iter().skip_while(is_earlier);
+    steps.filter_map(move |step| Some((entries.binary_search(&step.entry).ok()?, step)))
+}
+
+/// Returns true if the servers do not find a new primary by themselves.
+fn needs_repointing(run: &Circumstances) -> bool {
+    let is_manual_sql = run.settings.sql().is_some_and(|it| it.patroni.is_none());
+    is_manual_sql || run.settings.needs_replicaof()
+}
+
+/// Steps are inserted after every promotion, so they fit only a run that has a single one.
+fn has_one_promotion(run: &Circumstances) -> bool {
+    let is_promotion = |command: &&Command| matches!(command, Command::Promote(..));
+    run.commands.iter().filter(is_promotion).count() == 1
+}
+
+/// Returns true if the run itself gives the server `name` a new primary, at or after the promotion.
+fn is_repointed(run: &Circumstances, name: &str) -> bool {
+    let server = run.scenario.node_named(name);
+    let is_earlier = |command: &&Command| !matches!(command, Command::Promote(..));
+    run.commands.iter().skip_while(is_earlier).any(|command| {
+        matches!(command, Command::Admin(node, order) if Some(*node) == server && order.primary.is_some())
+    })
+}
+
+/// Returns the assignment that makes `servers` follow `primary` after the promotion.
+fn repointing(servers: &[&str], primary: &str) -> String {
+    let primary = to_inline_yaml(&primary);
+    let step = |server: &&str| {
+        let server = to_inline_yaml(server);
+        format!("{{admin: {{at: {server}, do: follow, primary: {primary}}}}}")
+    };
+    match servers {
+        [server] => format!("after.promote={}", step(server)),
+        _ => format!("after.promote=[{}]", join(servers.iter().map(step), ", ")),
+    }
+}
+
+/// Two replicas that change roles at the promotion of a script. Clients and administrators then
+/// address the role, whereas a fault stays with its machine.
+struct RoleSwap<'a> {
+    scenario: &'a Scenario,
+    successor: NodeId,
+    holder: NodeId,
+}
+
+impl RoleSwap<'_> {
+    /// Returns the assignments that adapt the steps after the promotion.
+    fn assignments(&self) -> Vec<String> {
+        let mut assignments = Vec::new();
+        for (number, step) in steps_from_promotion(self.scenario) {
+            for (path, node) in self.named_by(step) {
+                let name = self
+                    .counterpart(node)
+                    .and_then(|node| self.scenario.replicas.get(node.index()));
+                if let Some(replica) = name {
+                    let name = to_inline_yaml(&&*replica.name);
+                    assignments.push(format!("script.{number}.{path}={name}"));
+                }
+            }
+        }
+        distinct(assignments)
+    }
+
+    fn counterpart(&self, node: NodeId) -> Option<NodeId> {
+        let pairs = [(self.successor, self.holder), (self.holder, self.successor)];
+        pairs
+            .into_iter()
+            .find_map(|(own, other)| (own == node).then_some(other))
+    }
+
+    /// Returns the replicas that `step` addresses in their roles, each with its path in the step.
+    fn named_by(&self, step: &ScriptStep) -> Vec<(String, NodeId)> {
+        match (&step.action, step_command(step)) {
+            (StepAction::Until(Condition::Primary(node), _), _) => {
+                vec![("until.primary".into(), *node)]
+            }
+            (_, Some(Command::Admin(node, order))) => {
+                let mut named = vec![("admin.at".to_owned(), *node)];
+                named.extend(
+                    order
+                        .primary
+                        .map(|primary| ("admin.primary".into(), primary)),
+                );
+                named
+            }
+            (_, Some(Command::Submit(operation))) => {
+                let is_moved = |step: &ScriptStep| matches!(step_command(step), Some(Command::SetClient { client, .. }) if *client == operation.client);
+                let client = self.scenario.client(operation.client);
+                let home = client
+                    .filter(|client| client.policy.route == RoutingPolicy::Fixed)
+                    .filter(|_| !self.scenario.script.iter().any(is_moved))
+                    .map(|client| client.node);
+                let target = operation
+                    .node
+                    .or(home)
+                    .filter(|node| *node == self.successor);
+                Vec::from_iter(target.map(|node| (format!("{}.at", operation.action.verb()), node)))
+            }
+            _ => Vec::new(),
+        }
+    }
+}

@@ -1,0 +1,12 @@
+# A partition does not stop clients, so a fix that sends one to the other side says so.
+# says: Clerk must reach hq across the partition.
+title: An office is cut off with its standby
+system: postgres
+cluster: {replicas: [{name: hq, zone: east}, {name: branch, zone: west}]}
+clients: [{name: admin, at: hq}, {name: clerk, at: branch}]
+data: {price: 100}
+script:
+  - partition: [[east], [west]]
+  - write: {by: admin, key: price, value: 80}
+  - {read: {by: clerk, key: price}, after: 5s}
+expect: [{stale_reads: 1}]
