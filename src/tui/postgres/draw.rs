@@ -24,7 +24,7 @@ use super::{
     caption::{caption, duration_text, word},
     help::HelpPage,
     state::{CommandInfo, State},
-    statements::{StatementList, client_line},
+    statements::{StatementList, client_line, verdict},
     worker::COLOURS,
 };
 use crate::tui::{
@@ -179,6 +179,7 @@ impl Frame<'_> {
             port: server.port,
             is_selected: state.selected == port,
             client: client_line(state, port, styles),
+            verdict: verdict(state, port),
         }
     }
 

@@ -34,17 +34,32 @@ fn stale_word(state: &State) -> &'static str {
     }
 }
 
-/// Returns the forms of the line above a card, which has the last statement at that port.
-pub(super) fn client_line(state: &State, port: Port, styles: Styles<'_>) -> Vec<Line<'static>> {
+/// Returns the statement that stands above the card of `port`.
+fn shown_statement(state: &State, port: Port) -> Option<&Statement> {
     let kept = match &state.news {
         News::Statement(statement) if state.is_stale_read_kept() => Some(statement),
         _ => None,
     };
     let mut newest_first = kept.into_iter().chain(state.statements.iter().rev());
-    let Some(statement) = newest_first.find(|statement| statement.port() == port) else {
+    newest_first.find(|statement| statement.port() == port)
+}
+
+fn is_faded(statement: &Statement, state: &State) -> bool {
+    matches!(statement, Statement::Read(read) if read.port == Port::Replica && is_outdated(read, state))
+}
+
+/// Returns the word for the band on a card, if the last statement at that port read old data.
+pub(super) fn verdict(state: &State, port: Port) -> Option<&'static str> {
+    let statement = shown_statement(state, port)?;
+    (statement.is_stale() && !is_faded(statement, state)).then(|| stale_word(state))
+}
+
+/// Returns the forms of the line above a card, which has the last statement at that port.
+pub(super) fn client_line(state: &State, port: Port, styles: Styles<'_>) -> Vec<Line<'static>> {
+    let Some(statement) = shown_statement(state, port) else {
         return Vec::new();
     };
-    let is_faded = matches!(statement, Statement::Read(read) if read.port == Port::Replica && is_outdated(read, state));
+    let is_faded = is_faded(statement, state);
     let span = |text: &str, role| styles.span(text, if is_faded { ColourRole::Dim } else { role });
     let chip = |value: &str| {
         if is_faded {
@@ -72,9 +87,7 @@ pub(super) fn client_line(state: &State, port: Port, styles: Styles<'_>) -> Vec<
                 let value = answer.value.as_deref();
                 parts.push(value.map_or_else(|| styles.grey_chip("nothing"), chip));
             }
-            if statement.is_stale() && !is_faded {
-                parts.push(span(stale_word(state), ColourRole::Trouble));
-            }
+            parts.extend(verdict(state, port).map(|word| span(word, ColourRole::Trouble)));
         }
     }
     vec![spaced(&parts), spaced(&parts[1..]), spaced(&parts[2..])]

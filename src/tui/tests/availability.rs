@@ -183,12 +183,18 @@ fn the_usual_partitions_have_a_label_on_each_side() {
     );
     assert_eq!(
         at(ConsistencyLevel::Quorum, ConsistencyLevel::One),
-        ["2 of 5: can read, NO WRITES", "can write and read"]
+        [
+            "2 of 5: can read, NO WRITES",
+            "available: can write and read"
+        ]
     );
     for preset in ["redis-failover", "postgres-saved-profile"] {
         assert_eq!(
             labels(&mut Stage::built_in(preset), &[0]),
-            ["can write and read", "no primary: can read, NO WRITES"]
+            [
+                "available: can write and read",
+                "no primary: can read, NO WRITES"
+            ]
         );
     }
 }

@@ -70,7 +70,7 @@ const PLATES: &[Plate] = &[
         name: "lost-write",
         title: "A lost write",
         preset: "favorite-color",
-        keys: "2pw|3w|Pg||||||||||",
+        keys: "2pw|3w||||Pg||||||||||",
         size: PROJECTOR,
     },
     Plate {

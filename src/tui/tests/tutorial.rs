@@ -77,7 +77,7 @@ fn the_keys_of_the_readme_work_from_top_to_bottom_in_one_run() {
     let rows: [(&str, &[&str]); 6] = [
         ("w2repP", &["3 tokyo"]),
         ("K►►⎋", &["5 cairo"]),
-        ("1p2p", &["PARTITION", "can write and read"]),
+        ("1p2p", &["PARTITION", "available"]),
         ("3l5+⎋", &["slow: "]),
         ("1w3wP||||||||||||||||||||", &["LOST"]),
         (":primary⏎⎋", &["PRIMARY", "5 cairo"]),

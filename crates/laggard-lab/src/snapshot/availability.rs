@@ -72,7 +72,7 @@ impl SideAvailability {
     /// whole facts. What the side cannot do is in capitals.
     pub fn forms(&self) -> Vec<String> {
         let abilities: &[&str] = match (self.can_write, self.can_read) {
-            (true, true) => &["can write and read", "can write"],
+            (true, true) => &["available: can write and read", "available"],
             (true, false) => &["can write, NO READS", "NO READS"],
             (false, true) => &["can read, NO WRITES", "NO WRITES"],
             (false, false) => &["NO WRITES OR READS", "NO WRITES"],

@@ -7,7 +7,7 @@
 //! ╰────────┬─────────╯┃╰────────┬─────────╯   the end of the zones' boxes
 //!          ╰─ 90 ms ─ ┃ ────────╯             the trunk between the zones
 //! 1 link cut: ams × ber                       links that have no wire of their own
-//!   can write and read┃  NO WRITES            the sides
+//!       available     ┃  NO WRITES            the sides
 //! ```
 //!
 //! Each layer has rows of its own. A layer that does not get enough of them is left out. A fork takes

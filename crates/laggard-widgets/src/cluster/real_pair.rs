@@ -18,6 +18,7 @@ use ratatui::{
 };
 
 use super::{
+    banner::{Banner, Tone},
     canvas::{Canvas, first_fitting, middle},
     card::{Card, CardName, CardVersion, Face, draw_cards},
     logs::log_strip::{Entry, EntryContent, LogStrip},
@@ -93,6 +94,8 @@ pub struct RealServer<'a> {
     pub is_selected: bool,
     /// The forms of the line about its last client, the longest first.
     pub client: Vec<Line<'static>>,
+    /// The word on the amber band across its card, such as `STALE`.
+    pub verdict: Option<&'a str>,
 }
 
 /// One commit in the primary's log.
@@ -327,6 +330,7 @@ fn card(server: &RealServer<'_>) -> Card {
         colour: server.value.unwrap_or_default().to_owned(),
         face,
         version: CardVersion::Number(server.version),
+        banners: Vec::from_iter(server.verdict.map(|word| Banner::new(Tone::Alarm, [word]))),
         ..Card::default()
     }
 }

@@ -484,22 +484,9 @@ impl<'a> CardRow<'a> {
         let scene = self.scene;
         let are_together =
             |left: &Placement, right: &Placement| !scene.has_wall_between(left.node, right.node);
-        let sides = self.columns.chunk_by(are_together);
-        let bands: Vec<(Banner, Rect)> = sides
-            .map(|side| (scene.side_banner(side[0].node), row_along(side, y)))
-            .collect();
-        for (banner, area) in &bands {
-            // Sides that can do the same say so in the same words.
-            let alike = bands
-                .iter()
-                .filter(|(other, _)| other.forms == banner.forms);
-            let width = alike
-                .map(|(_, area)| area.width)
-                .min()
-                .unwrap_or(area.width);
-            let mut banner = banner.clone();
-            banner.forms.retain(|form| cells(form.width()) <= width);
-            banner.draw(*area, scene.styles, buffer);
+        for side in self.columns.chunk_by(are_together) {
+            let banner = scene.side_banner(side[0].node);
+            banner.draw(row_along(side, y), scene.styles, buffer);
         }
     }
 
