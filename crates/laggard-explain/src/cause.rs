@@ -7,6 +7,7 @@
 //! | module | subject |
 //! |-|-|
 //! | `stale_read`, `write_order` | a read or a replica that misses a write, and writes out of order |
+//! | `earlier_read` | the read that saw a value before it went back |
 //! | `absence`, `copy` | why a replica lacks a write, and where its copy is |
 //! | `lost_write`, `lost_update` | an acknowledged write that has no effect any more |
 //! | `tiebreak`, `fork` | which of two writes the replicas keep |
@@ -21,6 +22,7 @@ mod absence;
 mod cache;
 mod copy;
 mod draft;
+mod earlier_read;
 mod experiment;
 mod failover;
 mod faults;

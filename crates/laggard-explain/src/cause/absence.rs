@@ -25,10 +25,11 @@ use crate::sentences::{CopyState, short_duration};
 const RECOVERY_TIME: SimDuration = SimDuration::secs(60);
 
 /// The rules for the events that keep a write from a replica. The first that applies is used.
-const RULES: [fn(MissingWrite<'_>) -> Option<Draft>; 6] = [
+const RULES: [fn(MissingWrite<'_>) -> Option<Draft>; 7] = [
     tombstone::of_missing_write,
     members::of_missing_write,
     uncommitted,
+    waiting_commit,
     failover::of_missing_write,
     standby::of_missing_write,
     missing_hint,
@@ -130,6 +131,22 @@ fn uncommitted(missing: MissingWrite<'_>) -> Option<Draft> {
     let mut draft = Draft::new(CauseKind::NotCommitted, summary);
     let text = CopyState::NotCommitted.text(&write.words, &replica);
     draft.add(Role::Decisive, read.invoked.position, text);
+    draft.episodes = episodes(run.timeline);
+    let period = write.accepted..=run.now();
+    draft.episodes.retain(|episode| episode.overlaps(&period));
+    Some(draft)
+}
+
+/// The primary hides the write, because its commit has not finished.
+fn waiting_commit(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite { run, write, .. } = missing;
+    if copy_state(run.timeline, write.version, missing.replica) != CopyState::Uncommitted {
+        return None;
+    }
+    let replica = run.replica(missing.replica);
+    let summary = format!("the commit at {replica} had not finished");
+    let mut draft = Draft::new(CauseKind::Lag, summary);
+    // A fault of any standby can prolong the wait. The experiment keeps those that did.
     draft.episodes = episodes(run.timeline);
     let period = write.accepted..=run.now();
     draft.episodes.retain(|episode| episode.overlaps(&period));

@@ -32,7 +32,11 @@ pub fn copy_state(timeline: &Timeline, version: &Version, node: NodeId) -> CopyS
         NodeStatus::Crashed => CopyState::ReceiverDown,
         NodeStatus::Frozen => CopyState::ReceiverFrozen,
         NodeStatus::Up if simulation.hiding(version).any(|other| other == node) => {
-            CopyState::NotApplied
+            if simulation.is_primary(node) {
+                CopyState::Uncommitted
+            } else {
+                CopyState::NotApplied
+            }
         }
         NodeStatus::Up => {
             let trace = trace_write(version.id, node, version.key, simulation, ledger);

@@ -54,6 +54,11 @@ impl Episode {
         matches!(self.kind, EpisodeKind::Outage(node, _) if node == replica)
     }
 
+    /// Works like [`Self::stops`], but returns false for a freeze, which needs no restart.
+    pub(super) fn takes_down(&self, replica: NodeId) -> bool {
+        self.stops(replica) && !matches!(self.kind, EpisodeKind::Outage(_, NodeFault::Freeze))
+    }
+
     pub(super) fn is_cut_link(&self) -> bool {
         matches!(
             self.kind,

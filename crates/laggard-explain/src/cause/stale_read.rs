@@ -9,6 +9,7 @@ use laggard_sim::{NodeId, OperationId, WriteId};
 use super::{
     RunWords, absence, cache,
     draft::{Draft, Role},
+    earlier_read::EarlierRead,
     missing_write::MissingWrite,
     rewound,
     step::Sentence,
@@ -29,6 +30,7 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let found = found_by(read)?;
     let write = run.write(anomaly.key, missed_write(run, read).or(anomaly.write)?)?;
 
+    let earlier_read = EarlierRead::before(run, anomaly, read);
     let mut draft = if read.cached.is_some() {
         cache::of_hit(now, anomaly, read, &write)?
     } else {
@@ -40,12 +42,16 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
             read: Some(read),
         };
         let mut draft = absence::of(missing);
-        let opening = read_text(run, read, anomaly.node, !draft.has_decisive_step());
+        let is_unchanged = !draft.has_decisive_step() && earlier_read.is_none();
+        let opening = read_text(run, read, anomaly.node, is_unchanged);
         absence::add_copy(missing, now, "The write", &mut draft);
         let sentence = Sentence::new(opening).parts(run.chips(read.key, found));
         draft.add(Role::Trouble, anomaly.position, sentence);
         draft
     };
+    if let Some(earlier_read) = earlier_read {
+        earlier_read.add_to(anomaly, &mut draft);
+    }
     draft.question = question(run.timeline, read.op)?;
     Some(draft)
 }

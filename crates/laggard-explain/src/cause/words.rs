@@ -211,8 +211,17 @@ impl<'a> RunWords<'a> {
 
     /// Returns a chip for each version of a state, as the end of a sentence.
     pub(super) fn chips(self, key: KeyId, held: &KeyState) -> Vec<StepPart> {
+        self.chips_before(key, held, ".")
+    }
+
+    /// Works like [`Self::chips`] for the middle of a sentence.
+    pub(super) fn inner_chips(self, key: KeyId, held: &KeyState) -> Vec<StepPart> {
+        self.chips_before(key, held, "")
+    }
+
+    fn chips_before(self, key: KeyId, held: &KeyState, stop: &str) -> Vec<StepPart> {
         if held.versions().is_empty() {
-            return vec![StepPart::Text("nothing.".into())];
+            return vec![StepPart::Text(format!("nothing{stop}"))];
         }
         let is_crdt = self.simulation().settings().is_crdt(key);
         let mut chips = Vec::new();
@@ -222,7 +231,7 @@ impl<'a> RunWords<'a> {
             chips.push(StepPart::version(version.value.to_string(), &label, number));
         }
         if held.versions().len() > MAX_CHIPS {
-            chips.push(StepPart::Text("and more.".into()));
+            chips.push(StepPart::Text(format!("and more{stop}")));
         }
         chips
     }

@@ -100,6 +100,8 @@ pub enum CopyState {
     ReceiverFrozen,
     /// A standby has the write in its log, but has not applied it yet.
     NotApplied,
+    /// The primary has the write, and hides it until its commit has finished.
+    Uncommitted,
     /// It has arrived, and waits for a write on which it depends.
     HeldBack,
     /// It has arrived, and the conflict rule prefers the replica's own value.
@@ -169,6 +171,9 @@ impl CopyState {
             Self::ReceiverFrozen => format!("{replica} is frozen, and lacks {version}."),
             Self::NotApplied => {
                 format!("{replica} has received {version}, but has not applied it yet.")
+            }
+            Self::Uncommitted => {
+                format!("{replica} hides {version} until its commit has finished.")
             }
             Self::HeldBack => {
                 format!("{replica} holds {version} back until an earlier write arrives.")
