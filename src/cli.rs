@@ -59,6 +59,7 @@ mod staleness;
 #[cfg(feature = "native")]
 mod sweep;
 #[cfg(feature = "native")]
+mod varied_delays;
 mod watch;
 #[cfg(not(feature = "native"))]
 mod web;

@@ -9,9 +9,10 @@ use laggard_explain::{
     fixes::{FixReport, FixSearch, SearchState, TestedFix},
     statistics::{FigureEstimates, FigureTable, PooledFigures},
 };
+use laggard_preset::WithChanges as _;
 use laggard_search::sweep::{SeedRange, ShardIndex, SweepPlan, SweepVariant, VariantSettings};
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_term::shell::shell_quote;
+use laggard_term::shell::{set_options, shell_quote};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::{
@@ -22,6 +23,7 @@ use super::{
     given::{apply_changes, load},
     output::write_output,
     sweep::play_all,
+    varied_delays::varied_delays,
 };
 
 /// The preset has neither a script nor a workload, so no fix could change anything.
@@ -86,23 +88,56 @@ struct Cures<'a> {
 struct Finding {
     /// The question that the problem raises, and its causes in a few words.
     heading: String,
-    /// The option `--seed`, unless the run has the preset's own seed.
-    seed_option: Option<String>,
+    /// The options that give this run, if the preset as it is written does not.
+    options: Vec<String>,
     report: FixReport,
 }
 
 impl Cures<'_> {
     fn text(&self) -> String {
         let unchanged = self.measure([self.scenario]).remove(0);
-        let finding = self
-            .find(self.scenario.seed)
-            .or_else(|| self.find(unchanged.seed_with_anomaly()?));
-        let Some(finding) = finding else {
-            let runs = runs_text(unchanged.runs(), 1, self.seeds);
-            let text = format!("There is nothing to fix. No client meets an anomaly in {runs}.");
+        if let Some(finding) = self.first_finding(&unchanged) {
+            return self.finding_text(&finding, &unchanged);
+        }
+        let runs = runs_text(unchanged.runs(), 1, self.seeds);
+        let clean = format!("No client meets an anomaly in {runs}.");
+        match varied_delays(self.scenario) {
+            Some(change) => self.varied_text(&clean, change),
+            None => wrapped("", &format!("There is nothing to fix. {clean}"), ""),
+        }
+    }
+
+    /// Searches again with the `change` that varies the delays. `clean` reports the first search.
+    fn varied_text(&self, clean: &str, change: String) -> String {
+        let change = [change];
+        let Ok(scenario) = self.scenario.with_changes(&change) else {
+            let text = format!("{clean} But the delays are fixed, which can hide a race.");
             return wrapped("", &text, "");
         };
+        let scenario = &Arc::new(scenario);
+        let varied = Cures { scenario, ..*self };
+        let unchanged = varied.measure([scenario]).remove(0);
+        let option = set_options(&change);
+        let Some(mut finding) = varied.first_finding(&unchanged) else {
+            let text = format!(
+                "There is nothing to fix. {clean} Fixed delays can hide a race, but none shows \
+                 with these varied delays either:"
+            );
+            return format!("{}   {option}\n", wrapped("", &text, ""));
+        };
+        let text = format!("{clean} But fixed delays hide one, which shows with these:");
+        let opening = format!("{}   {option}\n\n", wrapped("", &text, ""));
+        finding.options.insert(0, option);
+        opening + &varied.finding_text(&finding, &unchanged)
+    }
 
+    /// Returns the worst problem under the preset's own seed, or else under the first that has one.
+    fn first_finding(&self, unchanged: &PooledFigures) -> Option<Finding> {
+        self.find(self.scenario.seed)
+            .or_else(|| self.find(unchanged.seed_with_anomaly()?))
+    }
+
+    fn finding_text(&self, finding: &Finding, unchanged: &PooledFigures) -> String {
         let groups = finding.report.groups();
         let shown: Vec<&TestedFix> = match self.scope {
             CuresScope::Named => finding.report.named.iter().collect(),
@@ -113,11 +148,11 @@ impl Cures<'_> {
                 .collect(),
         };
         let fixed = self.measure(shown.iter().map(|tested| &tested.scenario));
-        let pooled = std::iter::once(&unchanged).chain(&fixed);
+        let pooled = std::iter::once(unchanged).chain(&fixed);
         let figures: Vec<FigureEstimates> = pooled.map(PooledFigures::estimates).collect();
         match self.scope {
-            CuresScope::Named => self.named_text(&finding, &figures),
-            CuresScope::All => self.all_text(&finding, &figures, unchanged.runs()),
+            CuresScope::Named => self.named_text(finding, &figures),
+            CuresScope::All => self.all_text(finding, &figures, unchanged.runs()),
         }
     }
 
@@ -140,7 +175,9 @@ impl Cures<'_> {
             .map(|kind| format!(" {}.", kind.title()));
         (report.state != SearchState::Harmless).then(|| Finding {
             heading: format!("{}{}", cause.question, kind.unwrap_or_default()),
-            seed_option: (seed != self.scenario.seed).then(|| format!("--seed {}", seed.0)),
+            options: Vec::from_iter(
+                (seed != self.scenario.seed).then(|| format!("--seed {}", seed.0)),
+            ),
             report,
         })
     }
@@ -170,7 +207,7 @@ impl Cures<'_> {
 
     fn named_text(&self, finding: &Finding, figures: &[FigureEstimates]) -> String {
         let mut text = wrapped("", &finding.heading, "");
-        text += &fix_list(&finding.report, finding.seed_option.as_slice());
+        text += &fix_list(&finding.report, &finding.options);
         if finding.report.named.is_empty() {
             return text + "`laggard cures --all` compares everything that was tried.\n";
         }
@@ -206,7 +243,7 @@ impl Cures<'_> {
                     figures: &figures[rows.len()],
                 });
                 options += &wrapped(&number, &tested.fix.full_title(), "   ");
-                options += &option_lines(tested, finding.seed_option.as_slice());
+                options += &option_lines(tested, &finding.options);
             }
         }
 

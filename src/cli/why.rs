@@ -34,7 +34,7 @@ use thiserror::Error;
 
 use super::{
     args::RunArgs, error::CliResult, fix_list::fix_list, given::parse_time,
-    long_run::with_progress_message, output::write_output,
+    long_run::with_progress_message, output::write_output, varied_delays::varied_delays,
 };
 use json::WhyJson;
 
@@ -295,10 +295,13 @@ fn worst_question(timeline: &mut Timeline) -> WhyQuestion {
         Some(DiagnosisSubject::Anomaly(anomaly)) => timeline.seek(anomaly.position),
         Some(DiagnosisSubject::Replica(..) | DiagnosisSubject::CacheEntry(_)) => {}
         None => {
-            sentences.push(
+            let text = if varied_delays(timeline.simulation().scenario()).is_some() {
+                "This run has no anomaly, but its fixed delays can hide a race. `laggard cures` \
+                 looks for one under other seeds, and with varied delays."
+            } else {
                 "This run has no anomaly. `laggard cures` looks for one under other seeds."
-                    .to_owned(),
-            );
+            };
+            sentences.push(wrap(text, WIDTH).join("\n"));
             let conflict = kept_conflict_text(timeline);
             sentences.extend(conflict.map(|text| wrap(&text, WIDTH).join("\n")));
         }

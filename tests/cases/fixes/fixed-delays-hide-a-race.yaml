@@ -1,0 +1,12 @@
+# With equal delays, every replica has the write when it is acknowledged, so no seed gives a stale read.
+# cures: 99
+# says: But fixed delays hide one
+# says: ConsistentRead
+# never says: nothing to fix
+title: The search for fixes varies delays that hide a race
+system: dynamodb
+data: {task: started}
+script:
+  - write: {key: task, value: done}
+  - read: {key: task}
+expect: [{stale_reads: 0}]
