@@ -65,7 +65,7 @@ pub use text::{
 };
 pub(crate) use write_order::{rollback_source_text, write_order_text};
 pub use write_words::{
-    ConflictRule, CopyState, WriteKind, WriteWords, count_word, is_second_person, mid_sentence,
-    name_list, possessive,
+    ConflictRule, CopyState, WriteKind, WriteWords, client_name, count_word, is_second_person,
+    mid_sentence, name_list, possessive,
 };
 pub use writes::{WriteEnding, WriteFinding};

@@ -55,13 +55,13 @@ pub(super) fn of(run: RunWords<'_>, write: WriteId, position: RunPosition) -> Op
             }
         }
     };
-    draft.question = question(write);
+    draft.question = question(run, write);
     draft.write = Some(write.version.id);
     Some(draft)
 }
 
-fn question(write: &Write<'_>) -> String {
-    let words = &write.words;
+fn question(run: RunWords<'_>, write: &Write<'_>) -> String {
+    let words = &run.introduced(write);
     if write.coordinator.is_none() {
         return format!("Why is the initial value {} lost?", words.text);
     }

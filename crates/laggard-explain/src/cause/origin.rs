@@ -12,7 +12,7 @@ use crate::sentences::short_duration;
 
 /// Adds the step that says where `write` came from, and who confirmed it.
 pub(super) fn add_origin(run: RunWords<'_>, write: &Write<'_>, draft: &mut Draft) {
-    let words = &write.words;
+    let words = &run.introduced(write);
     if write.coordinator.is_none() {
         let sentence = Sentence::default()
             .write(words)

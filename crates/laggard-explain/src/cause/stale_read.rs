@@ -99,7 +99,13 @@ pub(super) fn of_replica(run: RunWords<'_>, node: NodeId) -> Option<Draft> {
 pub(crate) fn question(timeline: &Timeline, read: OperationId) -> Option<String> {
     let read = timeline.history().operation(read)?;
     let run = RunWords::new(timeline, read.key);
-    let value = run.held_text(read.key, found_by(read)?);
+    let found = found_by(read)?;
+    let value = run.held_text(read.key, found);
+    let value = match run.simulation().keys().len() {
+        _ if !found.shows_nothing() => run.introduced_value(&value),
+        1 => value,
+        _ => format!("{value} for {}", run.key_name(read.key)),
+    };
     let client = run.client(read.client);
     Some(format!("Why did {} read {value}?", mid_sentence(&client)))
 }

@@ -398,12 +398,12 @@ impl<'a> Rivals<'a> {
         draft.add(
             Role::Context,
             earlier.accepted,
-            write_step(earlier, first_stamp, None),
+            write_step(self.run, earlier, first_stamp, None),
         );
         draft.add(
             Role::Context,
             later.accepted,
-            write_step(later, second_stamp, unseen),
+            write_step(self.run, later, second_stamp, unseen),
         );
         draft.episodes = self.obstacles();
         if !draft.episodes.is_empty() {
@@ -416,7 +416,7 @@ impl<'a> Rivals<'a> {
         draft.add(
             Role::Decisive,
             loser.accepted,
-            write_step(loser, None, None),
+            write_step(run, loser, None, None),
         );
         let began = winner
             .operation
@@ -484,8 +484,13 @@ impl<'a> Rivals<'a> {
 }
 
 /// Describes one of two writes. `unseen` is the other one, if this write was made unaware of it.
-fn write_step(write: &Write<'_>, stamp: Option<String>, unseen: Option<&Write<'_>>) -> Sentence {
-    let words = &write.words;
+fn write_step(
+    run: RunWords<'_>,
+    write: &Write<'_>,
+    stamp: Option<String>,
+    unseen: Option<&Write<'_>>,
+) -> Sentence {
+    let words = &run.introduced(write);
     if write.coordinator.is_none() {
         return Sentence::default()
             .write(words)

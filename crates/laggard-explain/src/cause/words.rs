@@ -9,10 +9,10 @@ use laggard_sim::{
     action::KeyOperation,
     data::{KeyState, Value, Version},
 };
-use laggard_support::text::{capitalize, clip};
+use laggard_support::text::clip;
 
 use super::StepPart;
-use crate::sentences::{ConflictRule, WriteKind, WriteWords, name_list, values_text};
+use crate::sentences::{ConflictRule, WriteKind, WriteWords, client_name, name_list, values_text};
 
 /// The maximum width of a value in a sentence, in columns.
 const VALUE_WIDTH: usize = 16;
@@ -138,7 +138,7 @@ impl<'a> RunWords<'a> {
 
     pub(super) fn client(self, client: ClientId) -> String {
         let client = self.simulation().clients().get(client.index());
-        client.map_or_else(String::new, |client| short_name(&capitalize(&client.name)))
+        client.map_or_else(String::new, |client| short_name(&client_name(&client.name)))
     }
 
     pub(super) fn key_name(self, key: KeyId) -> String {
@@ -207,6 +207,37 @@ impl<'a> RunWords<'a> {
             coordinator: Some(coordinator),
             words,
         })
+    }
+
+    /// Returns the words for the first mention of `write`. See [`Self::introduced_value`].
+    pub(super) fn introduced(self, write: &Write<'_>) -> WriteWords {
+        let mut words = write.words.clone();
+        if words.kind == WriteKind::Value && write.version.key == self.key {
+            words.text = self.introduced_value(&words.text);
+        }
+        words
+    }
+
+    /// Returns `seat = alice` for a value that needs its key to be understood: a number, the name
+    /// of a client or a replica, or any value in a run with several keys.
+    pub(super) fn introduced_value(self, value: &str) -> String {
+        let simulation = self.simulation();
+        let is_value = |name: &str| name.eq_ignore_ascii_case(value);
+        let needs_key = simulation.keys().len() > 1
+            || !value.starts_with(char::is_alphabetic)
+            || simulation
+                .clients()
+                .iter()
+                .any(|client| is_value(&client.name))
+            || simulation
+                .replicas()
+                .iter()
+                .any(|replica| is_value(&replica.name));
+        if needs_key {
+            format!("{} = {value}", self.key_name(self.key))
+        } else {
+            value.to_owned()
+        }
     }
 
     /// Returns a chip for each version of a state, as the end of a sentence.

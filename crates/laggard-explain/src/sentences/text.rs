@@ -7,7 +7,9 @@ use laggard_sim::{
     action::SessionGuarantee,
     data::{KeyState, Value, Version},
 };
-use laggard_support::text::{capitalize, clip, join};
+use laggard_support::text::{clip, join};
+
+use super::client_name;
 
 /// How much a line of the event list says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -47,7 +49,7 @@ impl Detail {
     pub(crate) fn subject(self, client: &str) -> String {
         match self {
             Self::Full => client.to_owned(),
-            Self::Brief => capitalize(client),
+            Self::Brief => client_name(client),
         }
     }
 

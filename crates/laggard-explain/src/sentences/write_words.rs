@@ -247,6 +247,16 @@ pub fn name_list(names: &[String]) -> String {
     }
 }
 
+/// Returns a client's name for a sentence. A plain word such as `ann` gets a capital letter, and
+/// any other name, such as `iPhone` or `api-1`, keeps its spelling.
+pub fn client_name(name: &str) -> String {
+    if name.chars().all(char::is_lowercase) {
+        capitalize(name)
+    } else {
+        name.to_owned()
+    }
+}
+
 /// Returns true for the client that is called you, at the start of a sentence or within one.
 /// Sentences about it are in the second person.
 pub fn is_second_person(client: &str) -> bool {

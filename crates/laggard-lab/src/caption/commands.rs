@@ -1,6 +1,7 @@
 //! The captions for commands that cause no event of their own, such as a change of a setting, a
 //! clock or a link.
 
+use laggard_explain::sentences::client_name;
 use laggard_explain::sentences::{commands_text, config_text, ratio, setting_text, short_duration};
 use laggard_run::LoggedCommand;
 use laggard_sim::{
@@ -97,7 +98,7 @@ impl Snapshot {
             Command::Set(change) => self.setting_change_text(change),
             Command::Join(client) => format!(
                 "{} has joined as a client at {}.",
-                capitalize(&client.name),
+                client_name(&client.name),
                 name(&client.node)
             ),
             Command::SetClient { .. } => "The rules of a client's session have changed.".into(),

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
+use laggard_explain::sentences::client_name;
 use laggard_explain::sentences::possessive;
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{OperationOutcome, RunPosition};
-use laggard_support::text::capitalize;
 
 /// Follows the answers of two runs. Operations are paired in the order of their invocation.
 #[derive(Debug, Default)]
@@ -53,7 +53,7 @@ impl DifferenceWatch {
             let one = this.history().operations.get(number - here.start)?;
             let two = other.history().operations.get(number - there.start)?;
             if differ(one, two) {
-                let client = capitalize(this.simulation().names().client(one.client));
+                let client = client_name(this.simulation().names().client(one.client));
                 let owner = possessive(&client);
                 return Some(format!(
                     "{owner} {} {} in this run, and {} in the other.",

@@ -1,11 +1,11 @@
 //! The replicas of a snapshot, by their ids.
 
+use laggard_explain::sentences::client_name;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     ClientId, KeyId, NodeId, NodeStatus, OperationOutcome, ReplicaView, WriteId,
     action::{SessionGuarantee, SessionMechanism},
 };
-use laggard_support::text::capitalize;
 
 use super::related_keys::related_key;
 use crate::snapshot::Snapshot;
@@ -62,7 +62,7 @@ impl Snapshot {
     /// Returns the name of a client as sentences write it: `Ann`.
     pub fn client_name(&self, client: ClientId) -> String {
         let client = self.view.clients.get(client.index());
-        client.map_or_else(String::new, |client| capitalize(&client.name))
+        client.map_or_else(String::new, |client| client_name(&client.name))
     }
 
     /// Returns the ids of all replicas.
