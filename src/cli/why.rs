@@ -224,7 +224,7 @@ impl WhyAnswer {
 fn write_cause(text: &mut String, cause: &Cause) {
     let _ = writeln!(text, "{}", cause.question);
     for step in &cause.steps {
-        let mut time = step.time_text();
+        let mut time = step.time_text(&cause.steps);
         for line in wrap(&step.sentence(), WIDTH - MARGIN) {
             let _ = writeln!(text, "{time:>9}  {line}");
             time.clear();

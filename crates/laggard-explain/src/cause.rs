@@ -146,7 +146,7 @@ impl Cause {
         let mut sentences = vec![self.question.clone()];
         for step in &self.steps {
             sentences.push(match step.at {
-                Some(_) => format!("At {}: {}", step.time_text(), step.sentence()),
+                Some(_) => format!("At {}: {}", step.time_text(&self.steps), step.sentence()),
                 None => step.sentence(),
             });
         }

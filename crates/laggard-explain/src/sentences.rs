@@ -59,6 +59,7 @@ pub use outcomes::{effect_text, outcome_name, outcome_text, write_outcome_text};
 pub use partitions::{partition_name, partition_text};
 pub use sql::{fault_text, stranded_text};
 pub(crate) use sql::{monitoring_text, standby_lines};
+pub(crate) use text::duration_beside;
 pub use text::{
     Detail, guarantee_text, list_text, short_duration, short_duration_range, split_version_name,
     values_text,

@@ -202,7 +202,7 @@ impl Draft {
         self.trim();
         if let Some(first) = self.episodes.first() {
             let began = first.began;
-            let text = episodes_text(&self.episodes, &timeline.simulation().names());
+            let text = episodes_text(&self.episodes, timeline.simulation());
             let commands: Vec<_> = self
                 .episodes
                 .iter()
@@ -210,7 +210,7 @@ impl Draft {
                 .collect();
             self.add(Role::Faults, began, text).blame(commands);
         } else if let Some(first) = self.redundant_episodes.first() {
-            let text = episodes_text(&self.redundant_episodes, &timeline.simulation().names());
+            let text = episodes_text(&self.redundant_episodes, timeline.simulation());
             self.add(
                 Role::Faults,
                 first.began,

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use laggard_run::{Timeline, check::run_history::FaultKind};
 use laggard_sim::{
-    DisplayNames, NodeId, PartitionId, RunPosition,
+    DisplayNames, NodeId, PartitionId, RunPosition, Simulation,
     action::{Command, NodeFault},
     net::PartitionShape,
 };
@@ -168,10 +168,10 @@ pub(super) fn last_command(
 }
 
 /// Describes `episodes`, which must be sorted and not empty, as of the time of the first.
-pub(super) fn episodes_text(episodes: &[Episode], names: &DisplayNames) -> String {
+pub(super) fn episodes_text(episodes: &[Episode], simulation: &Simulation) -> String {
     let together = episodes.partition_point(|episode| episode.began.time == episodes[0].began.time);
     let (first, later) = episodes.split_at(together);
-    let mut text = episodes_clause(first, names);
+    let mut text = episodes_clause(first, simulation);
     // The clause about an outage begins with the name of a replica.
     if first
         .iter()
@@ -182,10 +182,10 @@ pub(super) fn episodes_text(episodes: &[Episode], names: &DisplayNames) -> Strin
     if later.is_empty() {
         return format!("{text}.");
     }
-    format!("{text}. Later, {}.", episodes_clause(later, names))
+    format!("{text}. Later, {}.", episodes_clause(later, simulation))
 }
 
-fn episodes_clause(episodes: &[Episode], names: &DisplayNames) -> String {
+fn episodes_clause(episodes: &[Episode], simulation: &Simulation) -> String {
     let mut shapes = Vec::new();
     let mut outages = Vec::new();
     for episode in episodes {
@@ -200,17 +200,45 @@ fn episodes_clause(episodes: &[Episode], names: &DisplayNames) -> String {
     };
     let mut clauses = Vec::new();
     if !shapes.is_empty() {
-        clauses.push(partitions_clause(&shapes, names) + &duration);
+        clauses.push(partitions_clause(&shapes, simulation) + &duration);
     }
     if !outages.is_empty() {
-        clauses.push(outages_clause(&outages, &duration, names));
+        clauses.push(outages_clause(&outages, &duration, &simulation.names()));
     }
     clauses.join(", and ")
 }
 
-fn partitions_clause(shapes: &[&PartitionShape], names: &DisplayNames) -> String {
+/// Returns the names of the regions that `nodes` make up, or `None` if they are no whole regions.
+fn regions_text(nodes: &[NodeId], simulation: &Simulation) -> Option<String> {
+    let settings = simulation.settings();
+    let regions = settings
+        .regions()?
+        .names
+        .iter()
+        .zip(&settings.primary()?.groups);
+    let mut names = Vec::new();
+    let mut covered = 0;
+    for (name, region) in regions {
+        if region.members.iter().all(|member| nodes.contains(member)) {
+            names.push(short_name(name));
+            covered += region.members.len();
+        }
+    }
+    match &names[..] {
+        _ if covered != nodes.len() => None,
+        [only] => Some(format!("the region {only}")),
+        [_, _] | [_, _, _] => Some(format!("the regions {}", name_list(&names))),
+        _ => Some(format!("{} regions", names.len())),
+    }
+}
+
+fn partitions_clause(shapes: &[&PartitionShape], simulation: &Simulation) -> String {
+    let names = simulation.names();
     let name = |node: &NodeId| short_name(names.node(*node));
-    let list = |nodes: &[NodeId]| name_list(&nodes.iter().map(name).collect::<Vec<_>>());
+    let list = |nodes: &[NodeId]| {
+        regions_text(nodes, simulation)
+            .unwrap_or_else(|| name_list(&nodes.iter().map(name).collect::<Vec<_>>()))
+    };
     match shapes {
         [PartitionShape::Isolate(node)] => format!("a partition isolated {}", name(node)),
         [PartitionShape::Link(one, other)] => {

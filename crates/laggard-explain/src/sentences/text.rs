@@ -11,6 +11,11 @@ use laggard_support::text::{clip, join};
 
 use super::client_name;
 
+const MILLISECOND: u64 = 1_000_000;
+const SECOND: u64 = 1_000 * MILLISECOND;
+const MINUTE: u64 = 60 * SECOND;
+const HOUR: u64 = 60 * MINUTE;
+
 /// How much a line of the event list says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Detail {
@@ -148,6 +153,18 @@ pub fn short_duration(duration: SimDuration) -> String {
     RoundedDuration::of(duration).to_string()
 }
 
+/// Works like [`short_duration`] for one of several durations, which should be easy to compare with
+/// the `longest`. If that is in minutes or hours, so is each that has a figure in this unit.
+pub(crate) fn duration_beside(duration: SimDuration, longest: SimDuration) -> String {
+    let (unit, name) = RoundedDuration::unit_for(longest);
+    let nanos = duration.as_nanos();
+    if unit >= MINUTE && (nanos == 0 || nanos >= unit / 10) {
+        RoundedDuration::in_unit(duration, (unit, name)).to_string()
+    } else {
+        short_duration(duration)
+    }
+}
+
 /// Returns two durations as a range. A unit that they share is written once: `20–80 ms`.
 pub fn short_duration_range(from: SimDuration, to: SimDuration) -> String {
     let (from, to) = (RoundedDuration::of(from), RoundedDuration::of(to));
@@ -175,19 +192,24 @@ impl Display for RoundedDuration {
 
 impl RoundedDuration {
     fn of(duration: SimDuration) -> Self {
-        const MILLISECOND: u64 = 1_000_000;
-        const SECOND: u64 = 1_000 * MILLISECOND;
-        const MINUTE: u64 = 60 * SECOND;
-        const HOUR: u64 = 60 * MINUTE;
+        Self::in_unit(duration, Self::unit_for(duration))
+    }
+
+    /// Returns the length in nanoseconds and the name of the unit that suits `duration`.
+    fn unit_for(duration: SimDuration) -> (u64, &'static str) {
         let nanos = duration.as_nanos();
-        let (unit, name) = match nanos {
+        match nanos {
             0 => (SECOND, "s"),
             _ if nanos < MILLISECOND / 10 => (1_000, "µs"),
             _ if nanos < SECOND - MILLISECOND / 2 => (MILLISECOND, "ms"),
             _ if nanos < 10 * MINUTE => (SECOND, "s"),
             _ if nanos < 2 * HOUR => (MINUTE, "min"),
             _ => (HOUR, "h"),
-        };
+        }
+    }
+
+    fn in_unit(duration: SimDuration, (unit, name): (u64, &'static str)) -> Self {
+        let nanos = duration.as_nanos();
         let tenths = nanos.saturating_add(unit / 20) / (unit / 10);
         let number = if tenths >= 1_000 || tenths.is_multiple_of(10) {
             ((tenths + 5) / 10).to_string()
