@@ -2,7 +2,7 @@
 
 use laggard_run::check::AbsenceCause;
 use laggard_sim::{
-    NodeId, RunPosition,
+    NodeId, PatroniStatus, RunPosition,
     action::Command,
     protocol::{
         primary::ReplicationEvent,
@@ -17,6 +17,7 @@ use super::{
     failover::latest_promotion,
     faults::{episodes, last_command},
     missing_write::MissingWrite,
+    rewound,
 };
 use crate::sentences::{CopyState, fault_text};
 
@@ -27,6 +28,12 @@ pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
     let Some(view) = missing.run.simulation().sql_view(missing.replica) else {
         return too_stale(missing);
     };
+    if view.patroni == Some(PatroniStatus::WithoutEtcd)
+        && view.follows != missing.write.coordinator
+        && let Some(draft) = without_etcd(missing)
+    {
+        return Some(draft);
+    }
     // More attempts would not help a replica that asks the wrong server.
     if view.fault == Some(ReplicationFault::GaveUp)
         && let Some(follows) = view.follows
@@ -67,6 +74,52 @@ pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
     )?;
     draft.add(Role::Decisive, command, text).blame([command]);
     Some(draft)
+}
+
+/// The standby's Patroni has been cut off from etcd since before the write's primary took over.
+fn without_etcd(missing: MissingWrite<'_>) -> Option<Draft> {
+    let MissingWrite {
+        run,
+        write,
+        replica,
+        ..
+    } = missing;
+    let cut = last_command(
+        run.timeline,
+        run.now(),
+        |command| matches!(command, Command::Admin(node, order) if *node == replica && order.task == AdminTask::CutEtcd),
+    )?;
+    let promotion = latest_promotion(run, &[write.coordinator?], write.accepted)?;
+    let state = copy_state(run.timeline, write.version, replica);
+    if promotion.position < cut || !is_astray(state) || run.simulation().is_primary(replica) {
+        return None;
+    }
+    let name = run.replica(replica);
+    let was_primary =
+        rewound(run.timeline, cut).is_some_and(|then| then.simulation().is_primary(replica));
+    let text = if was_primary {
+        format!("The primary {name} was cut off from etcd, and was later demoted.")
+    } else {
+        format!("{name} was cut off from etcd.")
+    };
+    let summary = format!("{name} could not learn from etcd whom to follow");
+    let mut draft = Draft::new(CauseKind::NotFollowing, summary);
+    draft.also(CauseKind::Lag);
+    draft.add(Role::Decisive, cut, text).blame([cut]);
+    let new = run.replica(promotion.node);
+    let text = format!("{new} became the primary. Only etcd could tell {name} to follow it.");
+    draft.add(Role::Decisive, promotion.position, text);
+    Some(draft)
+}
+
+/// Returns true if the standby may lack a write because it follows the wrong server, or none.
+fn is_astray(state: CopyState) -> bool {
+    matches!(
+        state,
+        CopyState::Absent(
+            AbsenceCause::FollowsNoHolder | AbsenceCause::CutOff | AbsenceCause::WasDown
+        )
+    )
 }
 
 /// Replication has stopped with an error.
@@ -111,13 +164,7 @@ fn stopped(missing: MissingWrite<'_>, kind: CauseKind, clause: String, at: RunPo
 fn follows_another(missing: MissingWrite<'_>, follows: NodeId) -> Option<Draft> {
     let MissingWrite { run, write, .. } = missing;
     let state = copy_state(run.timeline, write.version, missing.replica);
-    let is_astray = matches!(
-        state,
-        CopyState::Absent(
-            AbsenceCause::FollowsNoHolder | AbsenceCause::CutOff | AbsenceCause::WasDown
-        )
-    );
-    if !is_astray || Some(follows) == write.coordinator {
+    if !is_astray(state) || Some(follows) == write.coordinator {
         return None;
     }
     let promotion = latest_promotion(run, &[write.coordinator?], write.accepted)?;
