@@ -304,6 +304,11 @@ fn worst_question(timeline: &mut Timeline) -> WhyQuestion {
             sentences.push(wrap(text, WIDTH).join("\n"));
             let conflict = kept_conflict_text(timeline);
             sentences.extend(conflict.map(|text| wrap(&text, WIDTH).join("\n")));
+            if let Some(cause) = Cause::of_kept_conflict(timeline) {
+                let mut text = String::new();
+                write_cause(&mut text, &cause);
+                sentences.extend(text.lines().map(str::to_owned));
+            }
         }
     }
     WhyQuestion {

@@ -64,7 +64,7 @@ pub(crate) use unavailable::is_failure;
 pub(crate) use words::version_of;
 pub use words::{RunWords, short_name, short_value};
 
-use crate::{sentences::guarantee_text, subject::DiagnosisSubject};
+use crate::{conflicts::kept_conflict, sentences::guarantee_text, subject::DiagnosisSubject};
 
 /// Going back to an earlier moment may replay this many steps. Beyond that, the rules use what the
 /// run still remembers at the playhead.
@@ -126,6 +126,15 @@ impl Cause {
             cause.question = question;
         }
         Some(cause)
+    }
+
+    /// Explains the first concurrent writes that were all kept, which is no anomaly. Returns `None`
+    /// if the run has no such writes.
+    pub fn of_kept_conflict(timeline: &Timeline) -> Option<Self> {
+        let (key, [one, other]) = kept_conflict(timeline)?;
+        let run = RunWords::new(timeline, key);
+        let draft = tiebreak::of_kept_conflict(run, &run.write(key, one)?, &run.write(key, other)?);
+        Some(draft.finish(timeline))
     }
 
     /// Returns the [summary](Self::summary) of the cause of `anomaly`. It needs no experiment, and

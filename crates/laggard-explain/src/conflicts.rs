@@ -112,22 +112,29 @@ fn are_in_conflict(ledger: &Ledger, a: &Version, b: &Version) -> bool {
     a.relation(b) == CausalOrder::Concurrent && !lost_against(a, b) && !lost_against(b, a)
 }
 
+/// Returns the first key whose concurrent writes were all kept, and the first two of them.
+pub(crate) fn kept_conflict(timeline: &Timeline) -> Option<(KeyId, [WriteId; 2])> {
+    let simulation = timeline.simulation();
+    simulation.key_ids().find_map(|key| {
+        let rule = simulation.settings().conflict_resolution(key);
+        if rule.uses_timestamps() || rule.uses_log_order() {
+            return None;
+        }
+        timeline.ledger().records(key).find_map(|record| {
+            let earlier = conflicting_write(timeline, &record.version)?;
+            Some((key, [earlier, record.version.id]))
+        })
+    })
+}
+
 /// Returns a sentence about the first key whose concurrent writes were all kept. That is no
 /// anomaly, but it leaves work for the application.
 pub fn kept_conflict_text(timeline: &Timeline) -> Option<String> {
-    let simulation = timeline.simulation();
-    let has_kept_conflict = |key: &KeyId| {
-        let rule = simulation.settings().conflict_resolution(*key);
-        let mut records = timeline.ledger().records(*key);
-        !rule.uses_timestamps()
-            && !rule.uses_log_order()
-            && records.any(|record| conflicting_write(timeline, &record.version).is_some())
-    };
-    let key = simulation.key_ids().find(has_kept_conflict)?;
+    let (key, _) = kept_conflict(timeline)?;
     Some(format!(
         "Concurrent writes of {} were all kept. The application must read all of them, and then \
          merge or delete each.",
-        simulation.names().key(key)
+        timeline.simulation().names().key(key)
     ))
 }
 

@@ -6,7 +6,7 @@ use laggard_run::{
     Timeline,
     check::{Anomaly, AnomalyKind},
 };
-use laggard_sim::{KeyId, NodeId, action::SessionGuarantee};
+use laggard_sim::{KeyId, NodeId, OperationOutcome, action::SessionGuarantee};
 
 /// The kinds of anomaly that harm data, the most serious first. Those in one group rank equally.
 const RANKS: [&[AnomalyKind]; 6] = [
@@ -60,13 +60,14 @@ impl DiagnosisSubject {
 
     /// Returns the worst problem of a finished run, or `None` if nothing went wrong.
     ///
-    /// That is the first anomaly of the most serious kind, or of stale reads the stalest. Without
-    /// one, it is a stranded write, a stale replica or an outdated entry of the cache, and last of
+    /// That is the first anomaly of the most serious kind, or of stale reads the stalest. If the
+    /// first stale read reveals writes out of order, it is their order. Without an anomaly,
+    /// it is a stranded write, a stale replica or an outdated entry of the cache, and last of
     /// all a failed operation. The caller seeks to the position of an anomaly.
     pub fn worst(timeline: &Timeline) -> Option<Self> {
         let mut anomalies = RANKS.iter().map(|kinds| first_of(timeline, kinds));
         anomalies
-            .find_map(|anomaly| anomaly.map(|first| Self::Anomaly(stalest(timeline, first))))
+            .find_map(|anomaly| anomaly.map(|first| Self::Anomaly(most_telling(timeline, first))))
             .or_else(|| stale_replica(timeline).map(|(node, key)| Self::Replica(node, key)))
             .or_else(|| {
                 let entries = timeline
@@ -98,6 +99,39 @@ fn first_of(timeline: &Timeline, kinds: &[AnomalyKind]) -> Option<Arc<Anomaly>> 
     };
     let reachable = [first].into_iter().chain(log.iter()).find(is_wanted);
     Some(Arc::clone(reachable.unwrap_or(first)))
+}
+
+fn most_telling(timeline: &Timeline, first: Arc<Anomaly>) -> Arc<Anomaly> {
+    revealed_order(timeline, &first).unwrap_or_else(|| stalest(timeline, first))
+}
+
+/// Returns the broken order that the read `stale` reveals: its client has just seen somebody else's
+/// write at that replica, and now misses the write on which that one depends.
+fn revealed_order(timeline: &Timeline, stale: &Anomaly) -> Option<Arc<Anomaly>> {
+    // Random clients read in no meaningful order.
+    if stale.kind != AnomalyKind::StaleRead || timeline.simulation().scenario().workload.is_some() {
+        return None;
+    }
+    let mut operations = timeline.history().operations.iter().rev();
+    let previous =
+        operations.find(|other| Some(other.client) == stale.client && Some(other.op) < stale.op)?;
+    let Some(OperationOutcome::Found(seen)) = &previous.answer else {
+        return None;
+    };
+    let missed = (stale.key, stale.write?);
+    let order = timeline.ledger().anomalies().iter().find(|order| {
+        order.dependency == Some(missed)
+            && order.node == stale.node
+            && order.client != stale.client
+            && seen
+                .versions()
+                .iter()
+                .any(|version| Some(version.id) == order.write)
+    })?;
+    timeline
+        .check_reachable(order.position)
+        .is_ok()
+        .then(|| Arc::clone(order))
 }
 
 /// If `first` is a stale read, returns the read whose answer had been old for the longest time. An

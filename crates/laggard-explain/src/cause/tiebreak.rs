@@ -193,6 +193,40 @@ pub(super) fn of_conflict(run: RunWords<'_>, one: &Write<'_>, other: &Write<'_>)
     draft
 }
 
+/// Explains two concurrent writes that the replicas both keep, and what can return through them.
+pub(super) fn of_kept_conflict(run: RunWords<'_>, one: &Write<'_>, other: &Write<'_>) -> Draft {
+    let rule = run.simulation().settings().conflict_resolution(run.key);
+    let (winner, loser) = if rule.prefers(other.version, one.version) {
+        (other, one)
+    } else {
+        (one, other)
+    };
+    let rivals = Rivals { run, winner, loser };
+    let mut draft = Draft::new(CauseKind::ConcurrentWrites, rivals.concurrency());
+    rivals.add_writes(&mut draft);
+    let text = if run.conflict_rule(run.key) == ConflictRule::Winner {
+        format!(
+            "{}, so a replica with both shows {}. A losing edit stays hidden, and comes back if \
+             the winner is deleted.",
+            capitalize(rivals.revision_rule()),
+            winner.words.noun()
+        )
+    } else {
+        "Both are kept, as siblings. A sibling does not say what its writer removed, so a merge \
+         by union brings back what only one writer removed."
+            .to_owned()
+    };
+    draft.add_step(
+        Role::Trouble,
+        CauseStep::plain(None, StepKind::Future, text),
+    );
+    draft.question = format!(
+        "Why can deleted data of {} come back?",
+        run.key_name(run.key)
+    );
+    draft
+}
+
 impl<'a> Rivals<'a> {
     pub(super) fn tiebreak(self) -> Tiebreak {
         let Self { run, winner, loser } = self;
