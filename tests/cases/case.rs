@@ -50,10 +50,11 @@ impl Case {
 
     /// Returns the text of each comment line of the form `# LABEL: TEXT`.
     pub(crate) fn notes(&self, label: &str) -> impl Iterator<Item = &str> {
-        let prefix = format!("# {label}: ");
+        let prefix = format!("# {label}:");
         self.text
             .lines()
             .filter_map(move |line| line.strip_prefix(&prefix))
+            .map(str::trim_start)
     }
 
     pub(crate) fn parse(&self) -> Result<Arc<Scenario>, String> {

@@ -89,7 +89,10 @@ fn check_preset(text: &str) -> Result<usize, String> {
         last: run.seed().0,
     };
     let cures = |scope| cures_text(run.simulation().scenario(), seeds, scope);
-    if printed_changes(&cures(CuresScope::Named)) != changes {
+    let named = cures(CuresScope::Named);
+    // If this run is harmless, `cures` goes on to other runs, with varied delays.
+    let is_harmless = changes.is_empty() && named.contains("No client meets an anomaly");
+    if !is_harmless && printed_changes(&named) != changes {
         return Err(format!("`cures` names other fixes than\n{why}"));
     }
     if why.contains("Nothing helps") {

@@ -16,7 +16,7 @@ use super::{
 
 const WENT_BACK: AnomalyKind = AnomalyKind::Broken(SessionGuarantee::MonotonicReads);
 
-/// Why a reader could see a SQL commit that no standby had confirmed.
+/// Why a reader could see a SQL commit before it was confirmed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Exposure {
     /// A standby had applied the commit, while this primary still hid it.

@@ -38,7 +38,7 @@ pub enum CauseKind {
     /// The replica had the write, but a majority read could not return it yet.
     #[strum(serialize = "A write that is not yet known to be committed")]
     NotCommitted,
-    /// A client saw a commit that no standby had confirmed, and then read at a server without it.
+    /// A client saw a commit before it was confirmed, and then read at a server without it.
     #[strum(serialize = "A read of a commit that was still waiting")]
     EarlyRead,
     /// The replica still acted as the primary after another one was promoted.

@@ -221,7 +221,7 @@ pub(super) fn of_kept_conflict(run: RunWords<'_>, one: &Write<'_>, other: &Write
         CauseStep::plain(None, StepKind::Future, text),
     );
     draft.question = format!(
-        "Why can deleted data of {} come back?",
+        "How can deleted data come back in {}?",
         run.key_name(run.key)
     );
     draft

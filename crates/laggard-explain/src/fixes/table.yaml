@@ -191,7 +191,7 @@ practices:
       mysql: ["rpl_semi_sync_source_timeout = 86400000", &mysql_semi_sync "MySQL manual, Semisynchronous Replication"]
 
   - change: semi_sync
-    causes: [failover, two_primaries, storage_lost, restarted_primary]
+    causes: [failover, two_primaries, storage_lost, restarted_primary, early_read]
     family: semi_sync
     name: commits that wait for a replica
     price: Commits hang without a replica.
@@ -662,7 +662,7 @@ practices:
 
   - change: read_from_primary
     uptake: usual
-    causes: [lag, missed_write, empty_replica, long_query, paused, log_removed, gave_up, not_following, not_committed]
+    causes: [lag, missed_write, empty_replica, long_query, paused, log_removed, gave_up, not_following, not_committed, early_read]
     name: reads from the primary only
     price: The replicas no longer share the load.
     leaves_open: A primary that has been replaced and does not know it.
