@@ -100,9 +100,9 @@ fn a_wall_parts_the_sides_and_a_crashed_replica_is_a_cross() {
             "",
             "",
             "You wrote  new  OK at n1",
-            "each side available",
-            " new v2  2    old v1  28   PARTITION",
-            "× 1 down   z 1 frozen",
+            "each side available    new v2  2",
+            " old v1  28   PARTITION   × 1 down",
+            "z 1 frozen   ► n3 has old v1",
         ],
     );
 }
