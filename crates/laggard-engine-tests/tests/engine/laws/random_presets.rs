@@ -4,21 +4,28 @@ use std::sync::Arc;
 
 use laggard_run::{
     Timeline,
-    check::{AnomalyKind, Verdict},
+    check::{AnomalyKind, Loss, Verdict},
 };
 use laggard_sim::{
-    OperationOutcome,
+    OperationOutcome, Scenario,
     action::{Condition, HistoryModel},
+    data::ConflictResolution,
 };
 use laggard_testkit::{random_preset, runs};
 
 use super::verdicts::is_violated_by_values;
 
-fn for_presets(mut check: impl FnMut(&Timeline, &str)) {
-    for seed in 0..runs(48, 2_000) {
+/// Returns random scenarios, each with the text of its preset.
+fn random_scenarios() -> impl Iterator<Item = (Arc<Scenario>, String)> {
+    (0..runs(48, 2_000)).map(|seed| {
         let text = random_preset(seed.into());
         let scenario = laggard_preset::parse("random", text.as_bytes()).expect("a valid preset");
-        let scenario = Arc::new(scenario);
+        (Arc::new(scenario), text)
+    })
+}
+
+fn for_presets(mut check: impl FnMut(&Timeline, &str)) {
+    for (scenario, text) in random_scenarios() {
         let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
         check(&report.timeline, &text);
     }
@@ -104,4 +111,47 @@ fn an_outdated_entry_that_lacks_a_write_has_a_named_race() {
             );
         }
     });
+}
+
+/// Returns true if a replica, a message or a hint has a write that was lost.
+fn has_reappeared(run: &Timeline, loss: &Loss) -> bool {
+    let (ledger, simulation) = (run.ledger(), run.simulation());
+    let version = match ledger.record(loss.key, loss.write) {
+        Some(record) => Some(&*record.version),
+        None => ledger.initial_version(loss.key),
+    };
+    let Some(version) = version.filter(|version| version.id == loss.write) else {
+        return false;
+    };
+    let conflicts = simulation.settings().conflict_resolution(loss.key);
+    let is_held = simulation.node_ids().any(|node| {
+        let held = simulation.held(node, loss.key);
+        if conflicts.uses_log_order() {
+            held.reflects(version, ConflictResolution::LogOrder)
+        } else {
+            held.contains(version)
+        }
+    });
+    is_held || ledger.is_only_on_its_way(loss.key, loss.write, simulation)
+}
+
+#[test]
+fn the_number_of_lost_writes_falls_only_if_such_a_write_reappears() {
+    let mut violations = Vec::new();
+    for (scenario, text) in random_scenarios() {
+        let mut earlier_count = 0;
+        let mut earlier_losses: Vec<Loss> = Vec::new();
+        laggard_explain::run(&scenario, scenario.seed, |run, fact| {
+            let count = run.ledger().lost_writes(run.simulation());
+            let reappeared = earlier_losses
+                .iter()
+                .filter(|loss| has_reappeared(run, loss));
+            if count + (reappeared.count() as u64) < earlier_count {
+                violations.push(format!("{earlier_losses:?}\nat {fact:?}\n{text}"));
+            }
+            earlier_count = count;
+            earlier_losses = run.ledger().losses(run.simulation());
+        });
+    }
+    assert!(violations.is_empty(), "{}", violations.join("\n"));
 }

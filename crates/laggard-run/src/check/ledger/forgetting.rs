@@ -158,7 +158,8 @@ impl KeyHistory {
             return;
         };
         let is_replaced = record.superseded || self.is_crdt || record.is_purged();
-        let is_reported_lost = record.loss == LossStatus::Reported && record.missing > 0;
+        let is_reported_lost =
+            record.loss == LossStatus::Reported && (record.missing > 0 || record.is_purged());
         if !is_replaced || is_reported_lost {
             return self.forgotten.outcomes.count(record.loss_outcome());
         }

@@ -191,7 +191,7 @@ impl KeyHistory {
             self.writes.last().is_none_or(|last| last.id < version.id),
             "writes come in order"
         );
-        self.supersede(version, request.as_ref());
+        self.supersede(version, request.as_ref(), simulation);
         let mut reflected = ReflectionTimes::never(self.digests.len());
         let mut missing = 0;
         let mut last_digest = 0;
@@ -259,7 +259,12 @@ impl KeyHistory {
     }
 
     /// Marks the earlier writes that a new one was made on top of.
-    fn supersede(&mut self, version: &Version, request: Option<&WriteRequest>) {
+    fn supersede(
+        &mut self,
+        version: &Version,
+        request: Option<&WriteRequest>,
+        simulation: &Simulation,
+    ) {
         // A client's later write supersedes its earlier write, even if the replicas do not know
         // their order. This does not apply to merged updates, which add up, or to a log, whose
         // primary decides the order.
@@ -267,14 +272,12 @@ impl KeyHistory {
         let request = if keeps_earlier { None } else { request };
         let may_come_back = !self.wiped.is_empty() || self.purged_tombstone.is_some();
         for index in self.first_active..self.writes.len() {
-            let old = &mut self.writes[index];
             // A coordinator's version vector also covers earlier writes that the coordinator
             // dropped in favour of other writes. Those dropped writes must stay lost instead of
             // counting as superseded.
-            let has_vanished = !old.superseded
-                && self.conflicts.uses_timestamps()
-                && old.missing == 0
-                && !self.digests.contains(&KeyState::digest_of_write(old.id));
+            let old = &self.writes[index];
+            let has_vanished = !old.superseded && self.has_vanished(old, simulation);
+            let old = &mut self.writes[index];
             if !old.superseded && !has_vanished {
                 old.superseded = version.covers(&old.version)
                     || request.is_some_and(|request| request.follows_own(old));
@@ -284,6 +287,21 @@ impl KeyHistory {
             if is_final && index == self.first_active {
                 self.first_active += 1;
             }
+        }
+    }
+
+    /// Returns true if nothing is left of a write, so that no new write can be made on top of it.
+    /// A write that was reported as lost is gone even if some replica has never learned of it.
+    #[inline]
+    fn has_vanished(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
+        let is_reported = record.loss == LossStatus::Reported;
+        if self.conflicts.uses_timestamps() {
+            (record.missing == 0 || is_reported)
+                && !self.digests.contains(&KeyState::digest_of_write(record.id))
+        } else {
+            is_reported
+                && !self.conflicts.uses_log_order()
+                && !self.is_held(&record.version, simulation)
         }
     }
 

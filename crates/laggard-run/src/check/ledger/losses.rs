@@ -9,7 +9,7 @@ use laggard_sim::{
 
 use super::{
     key_history::KeyHistory,
-    write_record::{Displacement, WriteRecord},
+    write_record::{Displacement, LossStatus, WriteRecord},
 };
 use crate::check::{Discard, DiscardKind, LossReason, WriteOutcome};
 
@@ -60,7 +60,13 @@ impl KeyHistory {
     /// write has replaced this one, or if the write is a finished delete.
     pub(super) fn must_be_kept(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
         (!record.superseded || self.conflicts.uses_log_order())
-            && !self.is_finished_delete(record, simulation)
+            && !self.was_never_undone(record, simulation)
+    }
+
+    /// True for a finished delete that was never reported as lost. A delete whose value has come
+    /// back stays lost when a later write replaces that value.
+    fn was_never_undone(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
+        record.loss != LossStatus::Reported && self.is_finished_delete(record, simulation)
     }
 
     /// True for a delete whose tombstone was purged, unless a replica that had received the delete
@@ -206,7 +212,7 @@ impl KeyHistory {
             WriteOutcome::Visible
         } else if is_held() || is_in_flight(version, simulation) {
             WriteOutcome::Stranded
-        } else if self.is_finished_delete(record, simulation) {
+        } else if self.was_never_undone(record, simulation) {
             WriteOutcome::Superseded
         } else {
             record.loss_outcome()

@@ -41,6 +41,8 @@ pub(super) struct Write {
     /// True if the write was superseded and vanished in the same step. The oracle looks only
     /// between steps, so it cannot tell which came first.
     pub(super) doubtful: bool,
+    /// The first step after which the write was acknowledged, and no replica, message or hint had it.
+    gone_since: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -330,8 +332,25 @@ impl Oracle {
         }
 
         self.update_spread(simulation);
+        self.note_gone_writes(simulation);
         self.note_lost_initial_values(simulation);
         judged
+    }
+
+    /// Records the acknowledged writes of which nothing is left.
+    fn note_gone_writes(&mut self, simulation: &Simulation) {
+        for write in &mut self.writes {
+            let version = &write.version;
+            if write.acked.is_some()
+                && write.superseded.is_none()
+                && write.gone_since.is_none()
+                && !is_held(simulation, version)
+                && !simulation.may_still_spread(version)
+                && !simulation.is_hinted(version)
+            {
+                write.gone_since = Some(simulation.position().step);
+            }
+        }
     }
 
     /// Records the initial values of which nothing is left, although no acknowledged write has
@@ -380,6 +399,7 @@ impl Oracle {
 
             // A write that was accepted and rejected within this step no longer exists.
             let exists = earlier.spread != Spread::Vanished
+                && earlier.gone_since.is_none()
                 && (earlier.step < now.step || earlier.beaten.is_none());
             let is_replaced_by_its_writer = client_waits
                 && !is_crdt
@@ -409,6 +429,7 @@ impl Oracle {
             spread: Spread::UnderWay,
             superseded: None,
             doubtful: false,
+            gone_since: None,
         });
     }
 
