@@ -720,6 +720,11 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
         ReplicationEvent::AwaitsSuccessor => {
             format!("{node} refuses writes, and shuts down once a secondary has caught up")
         }
+        ReplicationEvent::AwaitsReplicas { timeout } => {
+            format!(
+                "{node} pauses writes, and waits up to {timeout} for its replicas before it shuts down"
+            )
+        }
         ReplicationEvent::AskedForPreVotes => {
             format!("{node} asks whether the others would elect it")
         }

@@ -89,7 +89,7 @@ pub struct StepConfig {
     /// that watch its heartbeats (`failure_detector`) and to the master of a chain. If it is an
     /// elected primary, the replica that has the most of its log stands for election at once.
     /// Monitors such as Redis Sentinel are not informed. A MongoDB primary first waits up to 15s for
-    /// a secondary to catch up.
+    /// a secondary to catch up, and a Redis primary up to 10s for its replicas.
     pub stop: Option<String>,
     /// Starts a crashed replica again.
     pub restart: Option<String>,

@@ -255,7 +255,7 @@ impl PrimaryConfig {
                 (_, Some(election)) => resolver.election(election, &at.key("election")),
                 (_, None) => FailoverMode::Manual,
             },
-            follows_only_orders: self.dialect == Some(PrimaryDialect::Redis),
+            is_redis: self.dialect == Some(PrimaryDialect::Redis),
             pre_vote: self.election.is_none_or(ElectionConfig::has_pre_vote),
             durability: resolver.durability(self.durability, &at.key("durability")),
             ..defaults

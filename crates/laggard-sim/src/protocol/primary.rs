@@ -15,6 +15,7 @@
 //! election           MongoDB: the members elect their primary
 //! mongodb            MongoDB: heartbeats, sync sources, priorities, arbiters and errors
 //! promotion          promotion by a monitor or an administrator
+//! shutdown           Redis: a primary that stops waits for its replicas
 //! regions, regional  several sets that hold one table, and a member's state for that
 //! message            the messages between members and monitors
 //! replication_event  the events that members report
@@ -46,6 +47,7 @@ mod regional;
 mod regions;
 pub(super) mod replica;
 mod replication_event;
+mod shutdown;
 mod stream;
 mod timing;
 mod write;

@@ -38,9 +38,10 @@ impl ReplicaSetMember {
     /// Deletes `key` as the primary, if its time is over.
     #[inline]
     pub(super) fn delete_if_expired(&mut self, key: KeyId, ctx: &mut MemberContext) {
-        // During a handover the log must not grow, so that the successor can catch up.
+        // During a handover or a shutdown the log must not grow, so that the replicas can catch up.
         if ctx.store.has_deadlines()
             && self.handover.is_none()
+            && self.awaited_at_exit.is_none()
             && let Some(expired) = ctx.store.held(key).expiry_at(ctx.inputs.clock)
         {
             self.append_and_stream(&expired, ctx);

@@ -36,6 +36,8 @@ impl ReplicaSetMember {
         }
         if ctx.is_mongodb() {
             self.after_event(&mut ctx);
+        } else if self.awaited_at_exit.is_some() {
+            self.exit_if_caught_up(&mut ctx);
         }
     }
 }
@@ -82,6 +84,8 @@ impl ReplicaProtocol for ReplicaSetMember {
             member.save_snapshot(ctx);
             if ctx.is_mongodb() {
                 member.begin_shutdown(ctx);
+            } else if let Some(timeout) = ctx.policy.shutdown_timeout() {
+                member.await_lagging_replicas(timeout, ctx);
             } else {
                 member.hand_off(ctx);
             }

@@ -58,9 +58,9 @@ pub struct PrimaryPolicy {
     pub priorities: Vec<u16>,
     /// Who promotes a replica when the primary fails.
     pub failover: FailoverMode,
-    /// True if the members do not tell each other of a promotion, as in Redis. See
-    /// [`Self::needs_replicaof`].
-    pub follows_only_orders: bool,
+    /// True under the rules of Redis. The members do not tell each other of a promotion (see
+    /// [`Self::needs_replicaof`]), and a primary waits for its replicas before it stops.
+    pub is_redis: bool,
     /// True if a member asks the others before it stands for election (MongoDB: the dry run; etcd:
     /// `--pre-vote`).
     pub pre_vote: bool,
@@ -231,12 +231,19 @@ impl PrimaryPolicy {
             access: PrimaryAccess::ReadWrite,
             priorities: vec![Self::DEFAULT_PRIORITY; count],
             failover: FailoverMode::Manual,
-            follows_only_orders: false,
+            is_redis: false,
             pre_vote: true,
             durability: Durability::Journal,
             regions: None,
             mongodb: None,
         }
+    }
+
+    /// Returns how long a primary that stops cleanly waits for its replicas (Redis 7:
+    /// `shutdown-timeout`). Members that elect their primary hand over instead.
+    pub(super) fn shutdown_timeout(&self) -> Option<SimDuration> {
+        let has_elections = matches!(self.failover, FailoverMode::Members { .. });
+        (self.is_redis && !has_elections).then_some(SimDuration::secs(10))
     }
 
     /// Returns the word for the member that accepts writes. It is "leader" in a table with regions,
@@ -306,7 +313,7 @@ impl PrimaryPolicy {
     /// Returns true for Redis without Sentinel. Such a server compares no terms, and keeps its role
     /// until an administrator sends it `REPLICAOF`.
     pub fn needs_replicaof(&self) -> bool {
-        self.follows_only_orders && self.failover == FailoverMode::Manual
+        self.is_redis && self.failover == FailoverMode::Manual
     }
 
     /// Returns true if a primary announces itself to all members, which then follow it.

@@ -71,6 +71,8 @@ pub(crate) struct ReplicaSetMember {
     pub(super) running_resyncs: Vec<RunningResync>,
     pub(super) incoming_copy: Option<IncomingCopy>,
     pub(super) handover: Option<Box<Handover>>,
+    /// The replicas that lagged when this primary was told to stop. Only Redis waits for them.
+    pub(super) awaited_at_exit: Option<Vec<NodeId>>,
     /// When the last message came from each member, in the order of `group`.
     pub(super) last_heard: Vec<SimTime>,
     pub(super) mongo: MongoState,
@@ -203,6 +205,7 @@ impl ReplicaSetMember {
             running_resyncs: Vec::new(),
             incoming_copy: None,
             handover: None,
+            awaited_at_exit: None,
             last_heard: vec![SimTime::ZERO; members.len()],
             mongo: MongoState::new(),
             group: members,
@@ -242,6 +245,7 @@ impl ReplicaSetMember {
         self.replicating_writes = OperationTable::default();
         self.disconnect();
         self.handover = None;
+        self.awaited_at_exit = None;
         self.regional.crash();
         self.restore_from_disk(ctx);
         if ctx.is_mongodb() {

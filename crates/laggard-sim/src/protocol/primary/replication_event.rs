@@ -105,6 +105,11 @@ pub enum ReplicationEvent {
     },
     /// The primary delays its shutdown until a secondary has its whole log.
     AwaitsSuccessor,
+    /// The primary delays its shutdown until its replicas have acknowledged its whole log.
+    AwaitsReplicas {
+        /// The longest time that it waits.
+        timeout: SimDuration,
+    },
     /// The member wrote a snapshot to its disk.
     Saved {
         /// The end of its log.

@@ -88,6 +88,8 @@ impl ReplicaSetMember {
         } else if request.is_read() {
             let answer = self.read(request, ctx);
             self.answer_read(request, answer, ctx);
+        } else if self.awaited_at_exit.is_some() {
+            // Redis pauses the write, and its client waits until the connection closes.
         } else if self.is_stopping() {
             reply(request, OperationOutcome::NotPrimary { primary: None }, ctx);
         } else if let Some(earlier) = surviving_attempt(request, ctx) {

@@ -53,7 +53,7 @@ impl ReplicaSetMember {
 
     /// Returns true from the start of a delayed shutdown until the process ends.
     pub(crate) fn is_stopping(&self) -> bool {
-        self.mongo.shutdown.is_some()
+        self.mongo.shutdown.is_some() || self.awaited_at_exit.is_some()
     }
 
     /// Hands over at once if a secondary has the whole log. Otherwise a primary waits for one,
