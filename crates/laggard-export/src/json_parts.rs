@@ -98,7 +98,7 @@ pub(super) enum AnswerDetails {
 impl AnswerDetails {
     /// Returns the details of `answer`, or `None` if it has none.
     pub(super) fn of(answer: &OperationOutcome) -> Option<Self> {
-        let details = match *answer {
+        let details = match *answer.last_answer() {
             OperationOutcome::Waited {
                 replicas, wanted, ..
             } => Self::Waited { replicas, wanted },

@@ -383,7 +383,7 @@ impl ShivizLog {
 /// Returns false if the client gave up without an answer from its replica.
 fn comes_from_replica(answer: &OperationOutcome) -> bool {
     !matches!(
-        answer,
+        answer.last_answer(),
         OperationOutcome::CoordinatorDown
             | OperationOutcome::ReplicaLeft
             | OperationOutcome::TimedOut { .. }

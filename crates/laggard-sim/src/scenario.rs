@@ -262,7 +262,7 @@ impl PredictionChoice {
             OperationOutcome::Found(_) => &[],
             OperationOutcome::TimedOut { .. } => &[Self::TIMEOUT, Self::ERROR],
             _ if outcome.is_ok() => &[Self::OK],
-            _ if outcome.is_refusal() => &[Self::REFUSED, Self::ERROR],
+            _ if outcome.last_answer().is_refusal() => &[Self::REFUSED, Self::ERROR],
             _ => &[Self::ERROR],
         }
     }

@@ -181,7 +181,7 @@ impl<'a> Frame<'a> {
                 self.expect("OK").or_else(|_| self.expect("wrote"))
             }
             Some(OperationOutcome::TimedOut { .. }) => self.expect("TIMEOUT"),
-            Some(outcome) if outcome.is_refusal() => self.expect("REFUSED"),
+            Some(outcome) if outcome.last_answer().is_refusal() => self.expect("REFUSED"),
             // The verdict of a read fades once its replica has something newer.
             Some(OperationOutcome::Found(found)) if latest.staleness.is_some() && found == held => {
                 self.expect("STALE")

@@ -11,4 +11,4 @@ script:
 expect:
   - {write: last, by: ann, outcome: error}
   - {write: last, by: ben, outcome: ok}
-  - timed_out: 1
+  - timed_out: 0

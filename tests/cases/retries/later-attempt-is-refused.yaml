@@ -1,4 +1,6 @@
-title: The refusal of a later attempt leaves the outcome unknown
+# says: an earlier attempt may have happened
+# never says: nothing was done
+title: The client sees the refusal of its last attempt, but the outcome stays unknown
 cluster: {replicas: [a, b, c], replication: {leaderless: {write: quorum, anti_entropy: {every: 1s}}}}
 network: {latency: 10ms}
 clients:
@@ -11,4 +13,4 @@ script:
   - pause: 1500ms
   - crash: a
   - pause: 5s
-    claim: {all: [{timed_out: 1}, {refused: 0}]}
+    claim: {all: [{timed_out: 0}, {refused: 1}]}

@@ -74,7 +74,7 @@ pub enum CauseKind {
     /// A client read a key, and then overwrote a newer write that it had not read.
     #[strum(serialize = "Read, modify, write")]
     ReadModifyWrite,
-    /// A client sent a write again, and both attempts took effect.
+    /// A client sent a write again, although an earlier attempt took effect.
     #[strum(serialize = "A retry")]
     Retry,
     /// A replica that lacked the write became the primary.

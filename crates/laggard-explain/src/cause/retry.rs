@@ -44,6 +44,39 @@ fn blame_retry(
         .extend(episodes.filter(|episode| episode.overlaps(&period)));
 }
 
+/// Explains a write that was refused because its own earlier attempt had taken effect.
+pub(super) fn of_refusal(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
+    let operation = run.timeline.history().operation(anomaly.op?)?;
+    let accepted = operation.all_accepted().last()?;
+    let attempt = run.write(anomaly.key, accepted.version.id)?;
+    let client = run.client(operation.client);
+    let summary = "the retry was refused because of its own earlier attempt".to_owned();
+    let mut draft = Draft::new(CauseKind::Retry, summary);
+
+    let began = operation.invoked.position;
+    let sentence = Sentence::new(format!("{client} sent"))
+        .write(&attempt.words)
+        .text("and, without an OK, sent it again.");
+    draft.add(Role::Decisive, began, sentence);
+    let text = format!(
+        "An earlier attempt took effect at {}.",
+        attempt.words.replica
+    );
+    draft.add(Role::Decisive, attempt.accepted, text);
+    let key = run.key_name(anomaly.key);
+    let text = format!("The retry was refused, because that attempt had already changed {key}.");
+    draft.add(Role::Trouble, anomaly.position, text);
+    blame_retry(run, operation.client, began, anomaly.position, &mut draft);
+
+    let owner = possessive(&client);
+    draft.question = format!(
+        "Why was {} {} refused?",
+        mid_sentence(&owner),
+        operation.act.verb()
+    );
+    Some(draft)
+}
+
 /// Explains a counter that includes two attempts of one update.
 pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let operation = run.timeline.history().operation(anomaly.op?)?;

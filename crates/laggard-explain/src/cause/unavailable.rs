@@ -7,19 +7,22 @@ use super::{
     CauseKind, RunWords,
     draft::{Draft, Role},
     faults::{episodes, last_command},
-    members,
+    members, retry,
 };
 use crate::sentences::{mid_sentence, outcome_text, possessive};
 
 /// Returns true if the cluster did not serve an operation. A failed condition and a redirect to the
-/// primary count as served.
+/// primary count as served, unless a retry has met itself.
 pub(crate) fn is_failure(outcome: &OperationOutcome) -> bool {
     use OperationOutcome::{
         ClientLeft, ConditionFailed, NotFound, NotPrimary, RevisionConflict, Sql,
     };
+    if outcome.has_met_itself() {
+        return true;
+    }
     !outcome.is_ok()
         && !matches!(
-            outcome,
+            outcome.last_answer(),
             ConditionFailed { .. }
                 | NotFound
                 | RevisionConflict
@@ -32,6 +35,9 @@ pub(crate) fn is_failure(outcome: &OperationOutcome) -> bool {
 pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let operation = run.timeline.history().operation(anomaly.op?)?;
     let outcome = operation.answer.as_ref()?;
+    if outcome.has_met_itself() {
+        return retry::of_refusal(run, anomaly);
+    }
     let client = run.client(operation.client);
     let replica = run.contact(operation);
     let names = run.simulation().names();
@@ -44,6 +50,8 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     draft.add(Role::Context, operation.invoked.position, request);
     let result = if outcome.is_refusal() || operation.act.is_read() {
         "It failed"
+    } else if outcome.last_answer().is_refusal() {
+        "An earlier attempt may have happened, but the last one failed"
     } else {
         "It may have happened"
     };
@@ -61,10 +69,10 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
         .filter(|episode| episode.overlaps(&period))
         .cloned()
         .collect();
-    match outcome {
+    match outcome.last_answer() {
         OperationOutcome::NotFresh(_) => draft.also(CauseKind::Lag),
         OperationOutcome::StillJoining | OperationOutcome::ReplicaLeft => {
-            let verb = if *outcome == OperationOutcome::StillJoining {
+            let verb = if *outcome.last_answer() == OperationOutcome::StillJoining {
                 "began to join"
             } else {
                 "was removed from"

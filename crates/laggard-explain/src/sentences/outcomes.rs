@@ -35,7 +35,7 @@ pub fn outcome_text(
 ) -> OutcomeText {
     let text = general_outcome_text(outcome, replica, operation, names);
     if names.scenario().settings.is_mongodb() {
-        add_error_code(text, outcome, operation)
+        add_error_code(text, outcome.last_answer(), operation)
     } else {
         text
     }
@@ -58,6 +58,19 @@ fn general_outcome_text(
     };
     match outcome {
         OperationOutcome::Sql(error) => sql_error_text(*error, replica, names),
+        OperationOutcome::RetryRefused {
+            refusal,
+            met_itself,
+        } => {
+            let mut described = general_outcome_text(refusal, replica, operation, names);
+            described.advice = unknown.into();
+            if *met_itself {
+                "the retry was refused because of its own earlier attempt"
+                    .clone_into(&mut described.reason);
+                described.begins_with_name = false;
+            }
+            described
+        }
         OperationOutcome::Mongo(error) => mongo_error_text(*error, replica, operation),
         Written(_) => text("ok", format!("{replica} acknowledged the write"), ""),
         Waited {
@@ -287,6 +300,8 @@ pub fn effect_text(outcome: &OperationOutcome, operation: OperationKind) -> &'st
     match operation {
         _ if outcome.is_refusal() => "; nothing was done",
         Read => "",
+        Write if outcome.has_met_itself() => "; that attempt took effect",
+        Write if outcome.last_answer().is_refusal() => "; an earlier attempt may have happened",
         Write => "; it may have happened",
     }
 }
@@ -302,6 +317,7 @@ pub fn outcome_name(outcome: &OperationOutcome) -> &'static str {
         NotPrimary { .. } => "not_primary",
         ReadOnly { .. } => "read_only",
         ConditionFailed { .. } => "condition_failed",
+        OperationOutcome::RetryRefused { .. } => "retry_refused",
         NotFound => "not_found",
         RevisionConflict => "revision_conflict",
         Throttled { .. } => "throttled",

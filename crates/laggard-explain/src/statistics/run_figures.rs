@@ -35,7 +35,7 @@ run_counts! {
     LostWrites "lost_writes" "Acknowledged writes that are lost at the end",
     LostUpdates "lost_updates" "Writes that replaced a write which their client's read had not returned",
     StrandedWrites "stranded_writes" "Acknowledged writes that the newest SQL primary lacks, and another server still has",
-    Refused "refused" "Operations that failed and certainly did nothing",
+    Refused "refused" "Operations whose last attempt certainly did nothing",
     TimedOut "timed_out" "Operations that ended with an unknown outcome",
     BrokenGuarantees "broken_guarantees" "Violations of the four session guarantees, promised or not",
     SplitBrain "split_brain" "1 if two primaries took writes at the same time, else 0",

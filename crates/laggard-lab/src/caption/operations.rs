@@ -203,6 +203,8 @@ impl Snapshot {
             format!("{subject} failed.")
         } else if outcome.is_refusal() {
             format!("{subject} was refused, and nothing was written.")
+        } else if outcome.has_met_itself() {
+            format!("{subject} took effect, but ended in an error.")
         } else {
             format!("{subject} ended in an error, but it may have happened.")
         };

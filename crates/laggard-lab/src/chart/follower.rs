@@ -433,7 +433,7 @@ impl Follower {
                 let request = self.requests.remove(op)?;
                 let kind = match outcome {
                     OperationOutcome::Found(_) => MarkKind::Read,
-                    _ if outcome.is_refusal() => MarkKind::Refused(request.kind),
+                    _ if outcome.last_answer().is_refusal() => MarkKind::Refused(request.kind),
                     _ if outcome.is_uncertain() => MarkKind::Unanswered(request.kind),
                     _ => return None,
                 };

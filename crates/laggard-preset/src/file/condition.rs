@@ -98,7 +98,7 @@ pub struct ConditionFields {
     /// How many entries of the cache differ from replicas that agree, although nothing is in flight
     /// that could change them.
     pub outdated_cache_entries: Option<ExactOrBounds<u64>>,
-    /// How many operations were refused, so that they returned an error and had no effect.
+    /// How many operations were refused, so that their last attempt returned an error and had no effect.
     pub refused: Option<ExactOrBounds<u64>>,
     /// How many operations timed out, so that their clients do not know whether they took effect.
     pub timed_out: Option<ExactOrBounds<u64>>,

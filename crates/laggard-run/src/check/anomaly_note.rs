@@ -438,7 +438,7 @@ pub(super) fn split_brain_evidence(
 }
 
 /// Returns why the cluster was unavailable, or `None` if the client has left or was served. A
-/// failed condition and a redirect to the primary count as served.
+/// failed condition and a redirect to the primary count as served, unless a retry has met itself.
 pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'static, str>> {
     use OperationOutcome as Outcome;
     Some(match outcome {
@@ -451,6 +451,10 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         | Outcome::NotPrimary { primary: Some(_) }
         | Outcome::Sql(SqlError::ReadOnly)
         | Outcome::ClientLeft => return None,
+        Outcome::RetryRefused {
+            met_itself: true, ..
+        } => "the retry met the client's own earlier attempt".into(),
+        Outcome::RetryRefused { refusal, .. } => return unavailability_reason(refusal),
         Outcome::NotPrimary { primary: None } => "it knows of no primary".into(),
         Outcome::ReadOnly { .. } => "the primary is read-only".into(),
         Outcome::Unavailable { required, alive } => {

@@ -147,6 +147,14 @@ pub enum OperationOutcome {
     Sql(SqlError),
     /// A member of a MongoDB replica set, or the client's driver, returned an error.
     Mongo(MongoError),
+    /// The last attempt of a repeated write was refused. The client sees that refusal, although an
+    /// earlier attempt may have happened.
+    RetryRefused {
+        /// The answer to the last attempt.
+        refusal: Box<OperationOutcome>,
+        /// True if the refusal is due to the version that an earlier attempt has made.
+        met_itself: bool,
+    },
     /// The client left before the answer. A write may have happened.
     ClientLeft,
 }
@@ -162,10 +170,31 @@ impl OperationOutcome {
 
     /// Returns true for an error after which the operation certainly did not happen.
     pub fn is_refusal(&self) -> bool {
-        !self.is_ok() && !self.is_uncertain() && *self != Self::ClientLeft
+        !self.is_ok()
+            && !self.is_uncertain()
+            && !matches!(self, Self::ClientLeft | Self::RetryRefused { .. })
     }
 
-    /// Returns true if the client cannot know whether the operation happened.
+    /// Returns the answer to the last attempt, which is all that the client sees.
+    pub fn last_answer(&self) -> &Self {
+        match self {
+            Self::RetryRefused { refusal, .. } => refusal,
+            _ => self,
+        }
+    }
+
+    /// Returns true if a write was refused because of its own earlier attempt.
+    pub fn has_met_itself(&self) -> bool {
+        matches!(
+            self,
+            Self::RetryRefused {
+                met_itself: true,
+                ..
+            }
+        )
+    }
+
+    /// Returns true for an error that leaves open whether the last attempt happened.
     pub fn is_uncertain(&self) -> bool {
         matches!(
             self,

@@ -586,7 +586,7 @@ impl OperationWords<'_> {
 pub(super) fn failure_word(outcome: &OperationOutcome) -> &'static str {
     match outcome {
         OperationOutcome::TimedOut { .. } => "TIMEOUT",
-        _ if outcome.is_refusal() => "REFUSED",
+        _ if outcome.last_answer().is_refusal() => "REFUSED",
         _ => "NO ANSWER",
     }
 }

@@ -308,7 +308,7 @@ impl Ledger {
         outcome: &OperationOutcome,
         at: RunPosition,
     ) {
-        if outcome.is_refusal() {
+        if outcome.last_answer().is_refusal() {
             self.tally.refused += 1;
         }
         if outcome.is_uncertain() {

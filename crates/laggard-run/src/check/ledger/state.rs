@@ -99,7 +99,7 @@ pub struct Tally {
     pub cache_loads: u64,
     /// Acknowledged writes.
     pub writes: u64,
-    /// Operations that failed and certainly did nothing.
+    /// Operations whose last attempt certainly did nothing.
     pub refused: u64,
     /// Operations with an unknown outcome.
     pub timed_out: u64,

@@ -78,8 +78,8 @@ impl MissState {
 pub(in crate::sim) struct RetryState {
     /// The client's rules when it began the write.
     pub(super) rules: WriteRetries,
-    /// The error of the first attempt, once that has failed.
-    pub(super) first_error: Option<OperationOutcome>,
+    /// True once an attempt has failed.
+    pub(super) has_failed: bool,
 }
 
 impl RetryState {
@@ -96,7 +96,7 @@ impl RetryState {
         }
         Some(Box::new(Self {
             rules,
-            first_error: None,
+            has_failed: false,
         }))
     }
 }

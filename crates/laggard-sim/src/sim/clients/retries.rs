@@ -56,16 +56,19 @@ impl Simulation {
             return Some(outcome);
         };
         let rules = retry.rules;
-        let is_first = retry.first_error.is_none();
+        let is_first = !retry.has_failed;
         if outcome == OperationOutcome::ClientLeft || (is_first && !outcome.is_uncertain()) {
             return Some(outcome);
         }
-        let first_error = retry.first_error.get_or_insert_with(|| outcome.clone());
+        retry.has_failed = true;
         let is_last = open.miss.repetitions() >= rules.times.min(WriteRetries::MAX_TIMES);
         if is_last || is_about_data(&outcome) {
-            // A refusal would claim that nothing was done, but an earlier attempt may have happened.
+            // A plain refusal would claim that nothing was done, but an earlier attempt may have happened.
             if outcome.is_refusal() {
-                return Some(first_error.clone());
+                return Some(OperationOutcome::RetryRefused {
+                    met_itself: self.is_due_to_own_attempt(op, open, &outcome),
+                    refusal: Box::new(outcome),
+                });
             }
             return Some(outcome);
         }
@@ -82,6 +85,27 @@ impl Simulation {
         self.queue.push(end, ScheduledEvent::WriteRetry(op));
         self.record(EventKind::AttemptFailed { op, outcome });
         None
+    }
+
+    /// Returns true if the data that has caused `refusal` is a version that `op` itself has made.
+    fn is_due_to_own_attempt(
+        &self,
+        op: OperationId,
+        open: &OpenOperation,
+        refusal: &OperationOutcome,
+    ) -> bool {
+        let Some(attempts) = &self.attempts else {
+            return false;
+        };
+        let is_own = |write| attempts.version(op, write).is_some();
+        match refusal {
+            OperationOutcome::ConditionFailed { found } => found.is_some_and(is_own),
+            OperationOutcome::NotFound | OperationOutcome::RevisionConflict => {
+                let versions = self.held(open.node, open.key).versions();
+                versions.iter().any(|version| is_own(version.id))
+            }
+            _ => false,
+        }
     }
 
     /// Returns true if the operation of `request` is open, but no longer waits for that request.

@@ -239,7 +239,7 @@ fn failure(operation: &RunOperation) -> Option<&'static str> {
         None => Some("still open"),
         Some(outcome) if outcome.is_ok() => None,
         Some(OperationOutcome::TimedOut { .. }) => Some("TIMEOUT"),
-        Some(outcome) if outcome.is_refusal() => Some("REFUSED"),
+        Some(outcome) if outcome.last_answer().is_refusal() => Some("REFUSED"),
         Some(_) => Some("NO ANSWER"),
     }
 }
