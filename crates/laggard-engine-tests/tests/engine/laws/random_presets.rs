@@ -7,9 +7,10 @@ use laggard_run::{
     check::{AnomalyKind, Loss, Verdict},
 };
 use laggard_sim::{
-    OperationOutcome, Scenario,
+    OperationOutcome,
     action::{Condition, HistoryModel},
     data::ConflictResolution,
+    scenario::Scenario,
 };
 use laggard_testkit::{random_preset, runs};
 
@@ -31,18 +32,6 @@ fn for_presets(mut check: impl FnMut(&Timeline, &str)) {
     }
 }
 
-/// A known gap: the run's checker leaves out a read that finds no version of a key which somebody
-/// has deleted, so it misses a violation that only this read shows.
-fn has_unjudged_read(run: &Timeline) -> bool {
-    let operations = || run.history().operations.iter();
-    operations().any(|read| {
-        let mut writes = operations().filter_map(|operation| operation.accepted.as_ref());
-        matches!(&read.answer, Some(OperationOutcome::Found(found)) if found.is_empty())
-            && writes
-                .any(|write| write.version.key == read.key && write.version.value.is_tombstone())
-    })
-}
-
 #[test]
 fn a_run_and_its_exported_history_are_equally_linearizable() {
     for_presets(|run, text| {
@@ -50,7 +39,7 @@ fn a_run_and_its_exported_history_are_equally_linearizable() {
             return;
         };
         match run.judge(&Condition::History(HistoryModel::Linearizable)) {
-            Verdict::Holds => assert!(!is_violated || has_unjudged_read(run), "{text}"),
+            Verdict::Holds => assert!(!is_violated, "{text}"),
             Verdict::Violated(evidence) => assert!(is_violated, "{evidence:?}\n{text}"),
             Verdict::Unknown(_) => {}
         }

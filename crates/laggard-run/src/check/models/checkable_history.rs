@@ -150,6 +150,9 @@ impl<'a> CheckableHistory<'a> {
             };
             let source = match held.versions() {
                 [] if found_no_write(operation) => Some(None),
+                // Any of the forgotten operations may explain this read, and so may an expiry.
+                [] if forgotten > 0 || has_expiring_write(history, operation.key) => None,
+                [] => checkable.likeliest_source(operation),
                 // A register has no expiry, and any write that has expired may explain this read.
                 [one] if one.is_expired() => None,
                 [one] => match writes.get(&one.id) {
@@ -169,6 +172,42 @@ impl<'a> CheckableHistory<'a> {
         checkable.unjudged = keep.iter().filter(|keep| !**keep).count() as u64;
         checkable.retain(&keep);
         checkable
+    }
+
+    /// Returns a write that may explain a `read` that has found no version of a deleted key.
+    /// `Some(None)` stands for the time before the first write, as in [`RegisterAction::Read`].
+    #[expect(
+        clippy::option_option,
+        reason = "the inner option is the source of a `RegisterAction`"
+    )]
+    fn likeliest_source(&self, read: &RunOperation) -> Option<Option<u32>> {
+        if read.staleness.is_some() && !self.has_initial_value(read.key) {
+            return Some(None);
+        }
+        let returned = read.returned?.position;
+        let newest = self.operations.iter().rposition(|operation| {
+            operation.is_some_and(|delete| {
+                delete.key == read.key
+                    && delete.all_accepted().first().is_some_and(|accepted| {
+                        accepted.version.value.is_tombstone() && accepted.position <= returned
+                    })
+            })
+        })?;
+        Some(u32::try_from(newest).ok())
+    }
+
+    fn has_initial_value(&self, key: KeyId) -> bool {
+        let mut initial = self.simulation.scenario().initial.iter();
+        initial.any(|(known, _)| *known == key)
+    }
+
+    /// Returns true if the call at `index` is a read that found no version of a key which began
+    /// without a value. It may precede all writes.
+    pub(super) fn may_precede_all_writes(&self, index: u32) -> bool {
+        self.operations[index as usize].is_some_and(|read| {
+            matches!(&read.answer, Some(laggard_sim::OperationOutcome::Found(held)) if held.is_empty())
+                && !self.has_initial_value(read.key)
+        })
     }
 
     /// Keeps the calls for which `keep` is true, except writes of unknown outcome that can explain
@@ -408,6 +447,12 @@ fn precedes_all_writes(
             read.returned
                 .is_some_and(|returned| returned.position < *delete)
         })
+}
+
+/// Returns true if a write of `key` has a time to live.
+pub(super) fn has_expiring_write(history: &RunHistory, key: KeyId) -> bool {
+    let mut operations = history.operations.iter();
+    operations.any(|operation| operation.key == key && operation.act.ttl().is_some())
 }
 
 /// For each key: when replicas first accepted a delete, or a write that expires.

@@ -1,5 +1,6 @@
 //! Reads that find a key deleted. A client cannot tell one delete from another, so any delete of
-//! the key may explain such a read, whichever tombstone the replica held.
+//! the key may explain such a read, whichever tombstone the replica held. A read that finds no
+//! tombstone either may also precede all writes, if the key began without a value.
 
 use laggard_history::models::{
     OrderSearchResult, RegisterAction, RegisterHistory, RegisterOperation, SmallestK,
@@ -17,25 +18,36 @@ struct EmptyRead {
     /// Its index in the calls of the history.
     index: u32,
     /// The deletes that no other write had certainly replaced when the read began.
-    possible: Vec<u32>,
+    possible: Vec<Source>,
 }
 
+/// The index of a delete, or `None` for the time before the first write.
+type Source = Option<u32>;
+
 impl CheckableHistory<'_> {
-    /// Returns the deletes that were invoked before the call at `index` returned. The result is
-    /// empty unless that call is a read that found its key deleted.
-    fn deletes_for(&self, index: u32) -> Vec<u32> {
+    /// Returns the deletes that were invoked before the call at `index` returned, after the start
+    /// of the run if that may explain it too. The result is empty unless that call is a read that
+    /// found nothing.
+    fn deletes_for(&self, index: u32) -> Vec<Source> {
         let read = self.calls[index as usize];
-        let RegisterAction::Read(Some(source)) = read.action else {
+        let RegisterAction::Read(source) = read.action else {
             return Vec::new();
         };
-        if self.deletes.binary_search(&source).is_err() {
+        let may_be_first = self.may_precede_all_writes(index);
+        let found_delete = source.is_some_and(|source| self.deletes.binary_search(&source).is_ok());
+        if !may_be_first && !found_delete {
             return Vec::new();
         }
         let may_explain = |delete: &u32| {
             let call = self.calls[*delete as usize];
             call.key == read.key && Some(call.earliest()) <= read.returned
         };
-        self.deletes.iter().copied().filter(may_explain).collect()
+        let deletes = self.deletes.iter().copied().filter(may_explain).map(Some);
+        may_be_first
+            .then_some(None)
+            .into_iter()
+            .chain(deletes)
+            .collect()
     }
 
     /// Returns true if the call at `index` is a read that several deletes may explain.
@@ -44,17 +56,17 @@ impl CheckableHistory<'_> {
     }
 
     /// Returns true if another write lies entirely between `delete` and `read`.
-    fn is_replaced_before(&self, delete: u32, read: &RegisterOperation) -> bool {
+    fn is_replaced_before(&self, delete: Source, read: &RegisterOperation) -> bool {
         let precedes = |first: &RegisterOperation, second: &RegisterOperation| {
             first
                 .returned
                 .is_some_and(|returned| returned < second.earliest())
         };
-        let delete = &self.calls[delete as usize];
+        let delete = delete.map(|delete| &self.calls[delete as usize]);
         self.calls.iter().any(|call| {
             call.is_write()
                 && call.key == read.key
-                && precedes(delete, call)
+                && delete.is_none_or(|delete| precedes(delete, call))
                 && precedes(call, read)
         })
     }
@@ -83,13 +95,13 @@ impl CheckableHistory<'_> {
         &self,
         key: KeyId,
         reads: &[EmptyRead],
-        mut choose: impl FnMut(&EmptyRead) -> Option<u32>,
+        mut choose: impl FnMut(&EmptyRead) -> Option<Source>,
     ) -> RegisterHistory {
         let of_key = |call: &RegisterOperation| (call.key == key.0).then_some(*call);
         let mut calls: Vec<Option<RegisterOperation>> = self.calls.iter().map(of_key).collect();
         for read in reads {
             calls[read.index as usize] = choose(read).map(|delete| RegisterOperation {
-                action: RegisterAction::Read(Some(delete)),
+                action: RegisterAction::Read(delete),
                 ..self.calls[read.index as usize]
             });
         }

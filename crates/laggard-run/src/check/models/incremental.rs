@@ -14,7 +14,7 @@ use laggard_sim::{
 };
 use strum::VariantArray;
 
-use super::checkable_history::{CheckableHistory, STEPS_TO_SHRINK};
+use super::checkable_history::{CheckableHistory, STEPS_TO_SHRINK, has_expiring_write};
 use crate::check::{
     Ledger, PropertyVerdict, Verdict, VerdictSubject, run_history::RunHistory, summary::MAX_KEYS,
 };
@@ -89,6 +89,9 @@ fn ruled_out(k: SmallestK) -> usize {
     }
 }
 
+const OVERLAPS_DELETE: &str =
+    "the missed write overlaps a delete, so linearizability may put the delete last";
+
 /// Adds the reason to the verdict if a history is linearizable although it has stale reads.
 fn explain_stale_but_linearizable(
     all: &mut [PropertyVerdict],
@@ -113,9 +116,8 @@ fn explain_stale_but_linearizable(
         );
         reasons.insert(match read.versions() {
             [found] if found.is_expired() => "this check leaves out reads of expired keys",
-            [found] if is_register && found.value.is_tombstone() => {
-                "the missed write overlaps a delete, so linearizability may put the delete last"
-            }
+            [found] if is_register && found.value.is_tombstone() => OVERLAPS_DELETE,
+            [] if is_register && !has_expiring_write(history, read.key) => OVERLAPS_DELETE,
             [_] if is_register => {
                 "the missed write overlaps the returned one, so linearizability may put either last"
             }
