@@ -1,6 +1,6 @@
 # says: write by ann at a failed: TIMEOUT, a had 2 of 3 answers in time; it may have happened
 # says: read by ann at b failed: TIMEOUT, b had 2 of 3 answers in time [line
-# says: write by ann at a failed: a crashed before it answered; it may have happened
+# says: write by ann at a failed: a went down before it answered; it may have happened
 title: The line of a write without an answer says that it may have happened
 clients: [{name: ann, level: all}]
 script:

@@ -193,7 +193,7 @@ fn general_outcome_text(
         CoordinatorCrashed => text(
             "crashed",
             format!(
-                "{replica} crashed before it answered{}",
+                "{replica} went down before it answered{}",
                 sql_code(|traits| traits.crash_code)
             ),
             unknown,

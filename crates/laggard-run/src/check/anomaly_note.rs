@@ -475,7 +475,7 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         Outcome::TimedOut { received, required } => {
             sentence!("only {received} of {required} replicas answered in time").into()
         }
-        Outcome::CoordinatorCrashed => "it crashed before it answered".into(),
+        Outcome::CoordinatorCrashed => "it went down before it answered".into(),
         Outcome::Disconnected => "it no longer accepts writes".into(),
         Outcome::NoCommitPoint { .. } => "the commit point is unknown".into(),
         Outcome::Loading => "it is loading a full copy".into(),
