@@ -151,7 +151,7 @@ pub enum OperationOutcome {
     /// earlier attempt may have happened.
     RetryRefused {
         /// The answer to the last attempt.
-        refusal: Box<OperationOutcome>,
+        refusal: Box<Self>,
         /// True if the refusal is due to the version that an earlier attempt has made.
         met_itself: bool,
     },
