@@ -58,8 +58,8 @@ mod serve;
 mod staleness;
 #[cfg(feature = "native")]
 mod sweep;
-#[cfg(feature = "native")]
 mod varied_delays;
+#[cfg(feature = "native")]
 mod watch;
 #[cfg(not(feature = "native"))]
 mod web;
