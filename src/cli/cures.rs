@@ -128,6 +128,10 @@ impl Cures<'_> {
         let text = format!("{clean} But fixed delays hide one, which shows with these:");
         let opening = format!("{}   {option}\n\n", wrapped("", &text, ""));
         finding.options.insert(0, option);
+        if self.scope == CuresScope::Named {
+            // The opening takes the rows that further fixes would have on a small terminal.
+            finding.report.named.truncate(1);
+        }
         opening + &varied.finding_text(&finding, &unchanged)
     }
 
