@@ -16,6 +16,8 @@ const TOUCH_KEYS = [
 
 // The touch keys for `laggard play`.
 const GAME_KEYS = [["↑", "\x1b[A"], ["↓", "\x1b[B"], ["←", "\x1b[D"], ["→", "\x1b[C"], ["Enter", "\r"], ["undo", "u"], ["hint", "h"], ["levels", "\x1b"]];
+// The Esc key in the kitty keyboard protocol.
+const ESCAPE_KEY = "\x1b[27;1u";
 // `src/tui/game/progress_in_page.rs` sends the solved levels in this escape sequence.
 const PROGRESS = { sequence: 7000, item: "laggard-progress" };
 // The program keeps the answers of each homework in a hidden file. The latest ones are stored.
@@ -94,7 +96,8 @@ function openTerminal(send) {
   fitScreen();
   addEventListener("resize", fitScreen);
 
-  terminal.onData((text) => send(encode(text)));
+  // A bare escape byte and a quickly typed next key would be read as that key with Alt.
+  terminal.onData((text) => send(encode(text === "\x1b" ? ESCAPE_KEY : text)));
   terminal.onResize(({ cols, rows }) => send(encode(`\x1b[8;${rows};${cols}t`)));
   terminal.parser.registerOscHandler(52, (text) => {
     copy(new TextDecoder().decode(fromBase64(text.split(";")[1])));
