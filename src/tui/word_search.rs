@@ -139,7 +139,10 @@ pub(crate) static PRESETS: LazyLock<Vec<SearchablePreset>> = LazyLock::new(|| {
 fn action_for(command: &Command) -> Option<Action> {
     match command {
         Command::Partition { shape, .. } => Some(match shape {
-            PartitionShape::Isolate(_) | PartitionShape::Groups(_) => Action::Isolate,
+            PartitionShape::Groups(_)
+            | PartitionShape::GroupsWithClients { .. }
+            | PartitionShape::Isolate(_)
+            | PartitionShape::Clients(_) => Action::Isolate,
             PartitionShape::Link(..) => Action::CutLink,
             PartitionShape::OneWay { .. } => Action::CutOneWay,
         }),
@@ -151,7 +154,7 @@ fn action_for(command: &Command) -> Option<Action> {
         Command::Skew { .. } => Some(Action::SkewClock),
         Command::Promote(..) => Some(Action::Promote),
         Command::Repair(_) => Some(Action::RepairNow),
-        Command::Message { .. } => Some(Action::Messages),
+        Command::Message { .. } | Command::DropNext(..) => Some(Action::Messages),
         _ => None,
     }
 }

@@ -216,7 +216,10 @@ impl Narrator<'_> {
             | ReadRepeated { .. }
             | EventKind::AttemptFailed { .. }
             | EventKind::WriteRepeated { .. }
+            | EventKind::ReadBack { .. }
             | EventKind::JobWaits { .. } => EventCategory::HeldBack,
+            EventKind::ClientMessageDropped { .. } => EventCategory::MessageDropped,
+            EventKind::DropOrdered { .. } => EventCategory::SettingChanged,
             Dropped {
                 kind, to, carries, ..
             } => {
@@ -413,6 +416,8 @@ fn operation_of(event: &EventKind) -> Option<OperationId> {
         | Deferred { op, .. }
         | EventKind::AttemptFailed { op, .. }
         | EventKind::WriteRepeated { op, .. }
+        | EventKind::ReadBack { op, .. }
+        | EventKind::ClientMessageDropped { op, .. }
         | ReadRepeated { op, .. } => Some(*op),
         // The cause of a fault is its own command, and not the operation that sent the message.
         EventKind::Cache(event) => match event.kind {

@@ -93,6 +93,11 @@ pub(super) enum AnswerDetails {
         /// The number of replicas that must answer.
         required: u16,
     },
+    /// The network dropped a message between the client and its replica.
+    Dropped {
+        /// `request` or `answer`.
+        dropped: &'static str,
+    },
 }
 
 impl AnswerDetails {
@@ -111,9 +116,17 @@ impl AnswerDetails {
             },
             OperationOutcome::Throttled { region } => Self::Throttled { region },
             OperationOutcome::NotFresh(guarantee) => Self::NotFresh { guarantee },
-            OperationOutcome::TimedOut { received, required } => {
-                Self::TimedOut { received, required }
-            }
+            OperationOutcome::TimedOut {
+                lost: Some(message),
+                ..
+            } => Self::Dropped {
+                dropped: message.name(),
+            },
+            OperationOutcome::TimedOut {
+                received,
+                required,
+                lost: None,
+            } => Self::TimedOut { received, required },
             _ => return None,
         };
         Some(details)

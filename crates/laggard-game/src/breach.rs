@@ -95,7 +95,18 @@ impl Breach<'_> {
         let returned = operation.returned?.time();
         let time = time_text(returned);
         Some(match operation.answer.as_ref()? {
-            OperationOutcome::TimedOut { received, required } => format!(
+            OperationOutcome::TimedOut {
+                lost: Some(message),
+                ..
+            } => format!(
+                "{client}'s {verb} at {node} timed out, because the network dropped the {}",
+                message.name()
+            ),
+            OperationOutcome::TimedOut {
+                received,
+                required,
+                lost: None,
+            } => format!(
                 "{client}'s {verb} timed out after {}, because {node} had only {received} of the \
                  {required} answers that it needs",
                 short_duration(returned.since(operation.invoked.time()))

@@ -54,6 +54,7 @@ pub trait WithChanges: Sized {
     /// writes_at=a                sends every write to a
     /// every_client.route=sticky  changes one setting of all clients for the whole run
     /// retries=with_key           gives an idempotency key to every write that is sent again
+    /// retries=with_read_back     lets every client that retries look for its own write
     /// bootstrap=true             makes every replica that the script adds copy its keys first
     /// set.n=3                    gives this value to every `set` step that changes `n`
     /// set.cache.fill=lease       the same for one setting of the cache
@@ -140,9 +141,9 @@ pub enum ChangeProblem {
     /// The short form `reads` has a value other than `routed`.
     #[error("`reads` can only be set to `routed`; workload.reads is the share of reads")]
     UnknownReadsValue,
-    /// The short form `retries` has a value other than `with_key`.
+    /// The short form `retries` has an unknown value.
     #[error(
-        "`retries` can only be set to `with_key`; clients.NAME.on_timeout makes a client retry"
+        "`retries` can only be set to `with_key` or `with_read_back`; clients.NAME.on_timeout makes a client retry"
     )]
     UnknownRetriesValue,
     /// The short form `stamps` has a value other than `server`.
@@ -354,7 +355,7 @@ fn apply(
         Assignment::OperationsAt { kind, replica } => {
             operations::send_to(preset, *kind, Some(replica));
         }
-        Assignment::RetriesWithKey => clients::add_idempotency_keys(preset),
+        Assignment::Retries(safeguard) => safeguard.add_to_preset(preset),
         Assignment::Bootstrap => {
             for step in items_mut(preset, "script") {
                 if let Some(replica) = step.get_mut("add_replica") {

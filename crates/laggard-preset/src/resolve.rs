@@ -21,6 +21,7 @@ mod keys;
 mod lesson;
 mod members;
 mod network;
+mod partition;
 mod play;
 mod preset;
 mod question;

@@ -1,12 +1,12 @@
 //! Converts commands back to the script steps that give them. Serde then writes the steps.
 
 mod cache;
+mod partition;
 
 use std::sync::Arc;
 
 use crate::file::{
-    self, Literal, OffKeyword, PartitionConfig, SettingsStep, SignedDuration, StepConfig,
-    WriteStep, to_inline_yaml,
+    self, Literal, OffKeyword, SettingsStep, SignedDuration, StepConfig, WriteStep, to_inline_yaml,
 };
 use laggard_sim::{
     ClientId, NodeId,
@@ -17,7 +17,7 @@ use laggard_sim::{
         RoutingPolicy, SettingChange, WritePrecondition,
     },
     data::{CrdtUpdate, Value},
-    net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
+    net::{ClientMessage, DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
     protocol::{ActorIds, actor_name},
     scenario::Scenario,
 };
@@ -78,7 +78,9 @@ impl<'a> ScriptEncoder<'a> {
                 self.clients.push(client.name);
             }
             Command::Leave(client) => step.leave = Some(self.client(client)?),
-            Command::Partition { name, shape } => self.partition(name.as_deref(), shape, &mut step),
+            Command::Partition { name, shape } => {
+                self.partition(name.as_deref(), shape, &mut step)?;
+            }
             Command::Heal(HealTarget::All) => step.heal = Some("all".into()),
             Command::Heal(HealTarget::One(id)) => step.heal = Some(format!("#{}", id.0)),
             Command::Heal(HealTarget::Named(name)) => step.heal = Some(name.to_string()),
@@ -122,6 +124,12 @@ impl<'a> ScriptEncoder<'a> {
             Command::Set(setting) => step.set = Some(self.setting(setting)),
             Command::SetClient { client, change } => {
                 step.set = Some(self.client_change(client, change)?);
+            }
+            Command::DropNext(ClientMessage::Request, client) => {
+                step.drop_request = Some(self.client(client)?);
+            }
+            Command::DropNext(ClientMessage::Answer, client) => {
+                step.drop_answer = Some(self.client(client)?);
             }
             Command::Cache(command) => step.cache = Some(self.cache_step(command)?),
             Command::Members(change) => self.member_change(&change, &mut step),
@@ -219,7 +227,7 @@ impl<'a> ScriptEncoder<'a> {
         let has_guarantees = !guarantees.is_empty();
         Some(file::ClientConfig {
             name: client.name.to_string(),
-            at: Some(self.node(client.node)),
+            at: client.has_home.then(|| self.node(client.node)),
             level: client.read_level.map(level),
             timeout: client.timeout,
             guarantees: guarantees.clone(),
@@ -337,36 +345,6 @@ impl<'a> ScriptEncoder<'a> {
             }
             CausalContext::Last | CausalContext::Conditional(_) => None,
         }
-    }
-
-    fn partition(&self, name: Option<&str>, shape: PartitionShape, step: &mut StepConfig) {
-        let mut config = PartitionConfig {
-            name: name.map(Into::into),
-            ..PartitionConfig::default()
-        };
-        match shape {
-            PartitionShape::Groups(groups) => {
-                let names =
-                    |group: Vec<NodeId>| group.into_iter().map(|node| self.node(node)).collect();
-                let groups = groups.into_iter().map(names).collect();
-                if name.is_none() {
-                    step.partition = Some(file::PartitionStep::Groups(groups));
-                    return;
-                }
-                config.groups = Some(groups);
-            }
-            PartitionShape::Isolate(node) if config.name == Some(self.node(node)) => {
-                step.isolate = config.name;
-                return;
-            }
-            PartitionShape::Isolate(node) => config.around = Some(self.node(node)),
-            PartitionShape::Link(a, b) => config.between = Some([self.node(a), self.node(b)]),
-            PartitionShape::OneWay { from, to } => {
-                config.from = Some(self.node(from));
-                config.to = Some(self.node(to));
-            }
-        }
-        step.partition = Some(file::PartitionStep::Described(config));
     }
 
     fn link(&self, scope: LinkSelector, change: LinkChange) -> SettingsStep {

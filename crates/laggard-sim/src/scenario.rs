@@ -346,7 +346,7 @@ impl Scenario {
             replicas: (0..count).map(replica).collect(),
             settings: ClusterSettings::plain(u16::try_from(count).unwrap_or(u16::MAX)),
             network: Network::new(count, profile),
-            clients: vec![ClientSpec::new(DEFAULT_CLIENT, NodeId(0))],
+            clients: vec![ClientSpec::without_home(DEFAULT_CLIENT)],
             keys: vec!["x".into()],
             initial: Vec::new(),
             workload: None,

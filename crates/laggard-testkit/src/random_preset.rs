@@ -10,10 +10,11 @@ use std::ops::RangeInclusive;
 /// Returns the YAML of a valid preset with 2 to 5 replicas, 1 to 3 clients and 4 to 12 steps.
 ///
 /// Any 17 consecutive seeds cover every system and every protocol. Each write has a value of its
-/// own, so a value identifies its write.
+/// own, so a value identifies its write. With every third seed, the network's faults reach the
+/// clients too.
 pub fn random_preset(seed: u64) -> String {
     let mut rng = SplitMix64(seed);
-    let setup = Setup::random(*cycle(&System::ALL, seed), &mut rng);
+    let setup = Setup::random(*cycle(&System::ALL, seed), seed % 3 == 2, &mut rng);
     let mut lines = vec![
         format!("title: Random preset {seed}"),
         format!("seed: {}", rng.next() % 1000),
@@ -315,10 +316,12 @@ struct Setup {
     counter: Option<Name>,
     has_cache: bool,
     clients_retry: bool,
+    /// True if every client has a home, and may lose its messages.
+    has_client_faults: bool,
 }
 
 impl Setup {
-    fn random(system: System, rng: &mut SplitMix64) -> Self {
+    fn random(system: System, has_client_faults: bool, rng: &mut SplitMix64) -> Self {
         let clients_retry = rng.one_in(3);
         // Only a counter shows that a retry was applied twice.
         let has_counter = system.has_counters() && (clients_retry || rng.one_in(8));
@@ -331,6 +334,7 @@ impl Setup {
             counter: has_counter.then_some(COUNTER),
             has_cache: rng.one_in(3),
             clients_retry,
+            has_client_faults,
         }
     }
 
@@ -377,8 +381,12 @@ impl Setup {
 
     fn client(&self, name: Name, rng: &mut SplitMix64) -> String {
         let mut entries = vec![format!("name: {name}")];
-        if !self.system.has_one_primary() {
+        if self.has_client_faults || !self.system.has_one_primary() {
             entries.push(format!("at: {}", rng.pick(self.replicas)));
+        }
+        if self.has_client_faults {
+            let route = rng.pick(&["fixed", "nearest", "round_robin", "random"]);
+            entries.push(format!("route: {route}"));
         }
         if self.clients_retry {
             let pause = rng.pick(&["100ms", "500ms", "1s"]);
@@ -475,6 +483,8 @@ impl<'a> Script<'a> {
         offer(Self::disturb_invalidation, 2, setup.has_cache);
         offer(Self::cache_outage, 2, setup.has_cache);
         offer(Self::change_members, 3, can_change_members);
+        offer(Self::lose_client_message, 5, setup.has_client_faults);
+        offer(Self::cut_client_off, 6, setup.has_client_faults);
         self.client = self.rng.pick(setup.clients);
         self.key = self.rng.pick(setup.keys);
         self.rng.pick(&stories)(self);
@@ -628,6 +638,44 @@ impl<'a> Script<'a> {
         self.step("thaw", near);
         let far = self.other_than(near);
         self.read_later(far);
+    }
+
+    /// A write loses its request or its answer.
+    fn lose_client_message(&mut self) {
+        let near = self.writable();
+        let fault = self
+            .rng
+            .pick(&["drop_answer", "drop_answer", "drop_request"]);
+        self.step(fault, self.client);
+        if let Some(counter) = self.setup.counter {
+            self.key = counter;
+            self.operation("increment", near, &[]);
+        } else {
+            self.write(near);
+        }
+        self.read_later(near);
+    }
+
+    /// A partition may stand between a client and the replicas that its route chooses.
+    fn cut_client_off(&mut self) {
+        let client = self.client;
+        let replica = self.rng.pick(&self.running);
+        let partitions = [
+            format!("{{around: {replica}}}"),
+            format!("[[{replica}, {client}]]"),
+            format!("{{around: {client}}}"),
+            format!("{{between: [{client}, {replica}]}}"),
+            format!("{{from: {replica}, to: {client}}}"),
+        ];
+        let choice = self.rng.next();
+        self.step("partition", cycle(&partitions, choice).as_str());
+        let operation = format!("by: {client}, key: {}", self.key);
+        let value = format!("{client}-{}", self.steps.len() + 1);
+        if self.key != COUNTER {
+            self.step("write", &format!("{{{operation}, value: {value}}}"));
+        }
+        self.step("read", &format!("{{{operation}}}"));
+        self.heal();
     }
 
     /// Two clients increment the counter, and one of them reads it.

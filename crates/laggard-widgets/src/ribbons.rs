@@ -318,10 +318,7 @@ fn ribbons_height(chart: &KeyChart, legend: &str, area: Rect) -> u16 {
 
 /// Moves the replicas of each side together, and otherwise keeps their order.
 fn sort_by_side(nodes: &mut [NodeId], shape: &PartitionShape) {
-    if matches!(
-        shape,
-        PartitionShape::Groups(_) | PartitionShape::Isolate(_)
-    ) {
+    if shape.is_wall() {
         let before = nodes.to_vec();
         // The first replica that can reach a node identifies its side.
         nodes.shared_sort_by_key(|node| {

@@ -52,6 +52,7 @@ fn changed_by(command: &Command) -> &'static [SettingId] {
         | Command::Fault(..)
         | Command::Repair(_)
         | Command::Message { .. }
+        | Command::DropNext(..)
         | Command::Skew { .. }
         | Command::Join(_)
         | Command::Leave(_)

@@ -2,7 +2,7 @@ title: A retried increment counts once if its first attempt is rolled back
 system: mongodb
 cluster: {replicas: [a, b, c]}
 network: {latency: 2ms}
-clients: [{name: shop, at: a}]
+clients: [{name: shop}]
 data: {order: open, sold: {counter: 0}}
 script:
   - pause: 4s

@@ -1,7 +1,7 @@
 title: With a redirect, the second write goes to the replica that has the first
 cluster: {replicas: [a, b, c]}
 network: {latency: 80ms}
-clients: [{name: s, at: a, guarantees: [monotonic_writes], when_unable: redirect}]
+clients: [{name: s, guarantees: [monotonic_writes], when_unable: redirect}]
 data: {x: 1}
 script:
   - isolate: a

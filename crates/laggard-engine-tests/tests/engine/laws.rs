@@ -147,6 +147,7 @@ mod caches;
 mod causes;
 mod chain;
 mod checked_run;
+mod client_network;
 mod convergence;
 mod crdt;
 mod digests;

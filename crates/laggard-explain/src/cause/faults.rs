@@ -11,7 +11,7 @@ use laggard_sim::{
 use laggard_support::text::capitalize;
 
 use super::{RunWords, short_name};
-use crate::sentences::{count_word, name_list, short_duration};
+use crate::sentences::{client_cut_clause, count_word, name_list, short_duration};
 
 /// A partition or an outage, from its beginning to its end.
 #[derive(Debug, Clone)]
@@ -247,7 +247,8 @@ fn partitions_clause(shapes: &[&PartitionShape], simulation: &Simulation) -> Str
         [PartitionShape::OneWay { from, to }] => {
             format!("the link from {} to {} was cut", name(from), name(to))
         }
-        [PartitionShape::Groups(groups)] => {
+        [PartitionShape::Clients(cut)] => client_cut_clause(&names, cut),
+        [PartitionShape::Groups(groups) | PartitionShape::GroupsWithClients { groups, .. }] => {
             let all = (0..names.replicas().len()).map(NodeId::at);
             let others = all.filter(|node| groups.iter().all(|group| !group.contains(node)));
             let mut sides = groups.clone();
@@ -262,7 +263,10 @@ fn partitions_clause(shapes: &[&PartitionShape], simulation: &Simulation) -> Str
             let link = |shape: &&PartitionShape| match shape {
                 PartitionShape::Link(one, other) => Some(format!("{}–{}", name(one), name(other))),
                 PartitionShape::OneWay { from, to } => Some(format!("{}→{}", name(from), name(to))),
-                PartitionShape::Groups(_) | PartitionShape::Isolate(_) => None,
+                PartitionShape::Groups(_)
+                | PartitionShape::GroupsWithClients { .. }
+                | PartitionShape::Isolate(_)
+                | PartitionShape::Clients(_) => None,
             };
             let count = count_word(shapes.len());
             match shapes

@@ -372,6 +372,7 @@ fn may_wait_for_writes(command: &Command) -> bool {
         | Command::Join(_)
         | Command::Leave(_)
         | Command::SetClient { .. }
+        | Command::DropNext(..)
         | Command::AddKey(_) => false,
         _ => true,
     }

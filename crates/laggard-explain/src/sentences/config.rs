@@ -203,6 +203,7 @@ pub fn timeout_handling_text(handling: TimeoutHandling) -> &'static str {
     match handling.retries() {
         None => "give up",
         Some(retries) if retries.has_key => "retry with an idempotency key",
+        Some(retries) if retries.reads_back => "retry, and read back",
         Some(_) => "retry without a key",
     }
 }

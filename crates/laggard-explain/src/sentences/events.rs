@@ -14,6 +14,7 @@ use laggard_sim::{
     FORGOTTEN_VERSION, KeyId, NodeId, OperationOutcome, Phrase, SimDuration, WriteId,
     action::{MessageFault, NodeFault, OperationKind},
     data::{CrdtUpdate, Value, Version, VersionName},
+    net::ClientMessage,
     phrase,
     protocol::{
         CoordinatorAction::{
@@ -324,6 +325,37 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> Phrase {
             )
             .into()
         }
+        EventKind::ClientMessageDropped {
+            client,
+            node,
+            message,
+            partition,
+            ..
+        } => {
+            let client = names.client(*client);
+            let message = match message {
+                ClientMessage::Request => format!("the request of {client} to {}", name(node)),
+                ClientMessage::Answer => format!("the answer of {} to {client}", name(node)),
+            };
+            match partition {
+                Some(id) => format!("{} dropped {message}", partition_name(*id)).into(),
+                None => format!("{message} was lost").into(),
+            }
+        }
+        EventKind::DropOrdered { client, message } => {
+            let client = names.client(*client);
+            match message {
+                ClientMessage::Request => {
+                    format!("the next request of {client} will be lost").into()
+                }
+                ClientMessage::Answer => format!("the next answer to {client} will be lost").into(),
+            }
+        }
+        EventKind::ReadBack { node, .. } => format!(
+            "{} refused the retry of {client}, who found their own write there",
+            name(node)
+        )
+        .into(),
         SessionMoved { client, from, to } => {
             let client = names.client(*client);
             let from = name(from);

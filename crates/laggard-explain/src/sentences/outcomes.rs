@@ -15,6 +15,7 @@ use laggard_sim::{
         OperationKind::{self, Read, Write},
         SqlDialect,
     },
+    net::ClientMessage,
     protocol::{primary::MongoError, sql::SqlError},
 };
 use laggard_support::text::pluralize;
@@ -182,7 +183,15 @@ fn general_outcome_text(
             ),
             "Ask again when the replicas have caught up, or ask another one (?at=NAME).",
         ),
-        TimedOut { received, required } => OutcomeText {
+        TimedOut {
+            lost: Some(message),
+            ..
+        } => coded("TIMEOUT", lost_message_text(*message, replica), unknown),
+        TimedOut {
+            received,
+            required,
+            lost: None,
+        } => OutcomeText {
             label: format!("TIMEOUT {received}/{required}"),
             ..coded(
                 "TIMEOUT",
@@ -352,5 +361,12 @@ pub fn write_outcome_text(outcome: WriteOutcome) -> &'static str {
         }
         WriteOutcome::RolledBack => "Rolled back: a member discarded it to follow its primary.",
         WriteOutcome::Lost => "Lost: no replica shows it, and none will.",
+    }
+}
+
+fn lost_message_text(message: ClientMessage, replica: &str) -> String {
+    match message {
+        ClientMessage::Request => format!("the request did not reach {replica}"),
+        ClientMessage::Answer => format!("the answer of {replica} was lost"),
     }
 }

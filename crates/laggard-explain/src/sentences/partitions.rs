@@ -2,7 +2,12 @@
 
 use std::sync::Arc;
 
-use laggard_sim::{DisplayNames, NodeId, PartitionId, net::PartitionShape};
+use laggard_sim::{
+    ClientId, DisplayNames, NodeId, PartitionId,
+    net::{ClientCut, ClientMessage, PartitionShape},
+};
+
+use super::{client_name, name_list};
 
 /// Returns `partition 1` for the first partition of a run.
 pub fn partition_name(id: PartitionId) -> String {
@@ -24,12 +29,18 @@ pub fn partition_text(
                 .iter()
                 .map(|group| partition_side(names, group))
                 .collect();
-            let mut all = (0..names.replicas().len()).map(NodeId::at);
-            if all.any(|node| !groups.iter().flatten().any(|named| *named == node)) {
-                sides.push("all others".into());
-            }
+            sides.extend(other_replicas(names, groups));
             sides.join(" | ")
         }
+        PartitionShape::GroupsWithClients { groups, clients } => {
+            let sides = groups.iter().zip(clients);
+            let mut sides: Vec<String> = sides
+                .map(|(nodes, clients)| side_with_clients(names, nodes, clients))
+                .collect();
+            sides.extend(other_replicas(names, groups));
+            sides.join(" | ")
+        }
+        PartitionShape::Clients(cut) => client_cut_text(names, cut),
         PartitionShape::Isolate(node) => format!("{} | all others", names.node(*node)),
         PartitionShape::Link(a, b) => format!("the link {}–{}", names.node(*a), names.node(*b)),
         PartitionShape::OneWay { from, to } => {
@@ -37,6 +48,54 @@ pub fn partition_text(
         }
     };
     format!("{}{name}: {sides}", partition_name(id))
+}
+
+/// Returns `all others` if some replica is in none of `groups`.
+fn other_replicas(names: &DisplayNames, groups: &[Vec<NodeId>]) -> Option<String> {
+    let mut all = (0..names.replicas().len()).map(NodeId::at);
+    let has_others = all.any(|node| groups.iter().all(|group| !group.contains(&node)));
+    has_others.then(|| "all others".into())
+}
+
+fn side_with_clients(names: &DisplayNames, nodes: &[NodeId], clients: &[ClientId]) -> String {
+    if clients.is_empty() {
+        return partition_side(names, nodes);
+    }
+    let mut members: Vec<&str> = nodes.iter().map(|node| names.node(*node)).collect();
+    members.extend(clients.iter().map(|client| names.client(*client)));
+    format!("{{{}}}", members.join(" "))
+}
+
+fn client_cut_text(names: &DisplayNames, cut: &ClientCut) -> String {
+    let (client, node, only) = match cut {
+        ClientCut::Isolate(clients) => {
+            return format!("{} | all replicas", side_with_clients(names, &[], clients));
+        }
+        ClientCut::Link { client, node, only } => (names.client(*client), names.node(*node), only),
+    };
+    match only {
+        None => format!("the link {client}–{node}"),
+        Some(ClientMessage::Request) => format!("the direction {client}→{node}"),
+        Some(ClientMessage::Answer) => format!("the direction {node}→{client}"),
+    }
+}
+
+/// Says what `cut` has done, as in `the link from oslo to Ann was cut`.
+pub fn client_cut_clause(names: &DisplayNames, cut: &ClientCut) -> String {
+    let clients = cut.clients().iter();
+    let clients: Vec<String> = clients
+        .map(|client| client_name(names.client(*client)))
+        .collect();
+    let client = name_list(&clients);
+    let ClientCut::Link { node, only, .. } = cut else {
+        return format!("a partition separated {client} from all replicas");
+    };
+    let node = names.node(*node);
+    match only {
+        None => format!("the link between {client} and {node} was cut"),
+        Some(ClientMessage::Request) => format!("the link from {client} to {node} was cut"),
+        Some(ClientMessage::Answer) => format!("the link from {node} to {client} was cut"),
+    }
 }
 
 /// Names one side of a partition: by its zone if it is exactly one zone, and otherwise as `{ams

@@ -11,7 +11,7 @@ use laggard_sim::{
     },
     cache::{CachePolicy, CacheStrategy},
     data::ClockKind,
-    net::{DeliveryOrder, LinkChange, LinkSelector},
+    net::{ClientMessage, DeliveryOrder, LinkChange, LinkSelector},
 };
 use laggard_support::text::capitalize;
 
@@ -45,6 +45,7 @@ pub(super) fn needs_own_caption(logged: &LoggedCommand) -> bool {
         | Command::Workload(_)
         | Command::Repair(_)
         | Command::Message { .. }
+        | Command::DropNext(..)
         | Command::Admin(..)
         | Command::Cache(_)
         | Command::Members(_) => true,
@@ -116,6 +117,13 @@ impl Snapshot {
             }
             Command::Repair(None) => "All replicas were told to exchange their keys.".into(),
             Command::Message { fault, .. } => message_fault_text(*fault),
+            Command::DropNext(message, client) => {
+                let client = client_name(self.view.names.client(*client));
+                match message {
+                    ClientMessage::Request => format!("The next request of {client} will be lost."),
+                    ClientMessage::Answer => format!("The next answer to {client} will be lost."),
+                }
+            }
             Command::Cache(_) => "The cache was changed by hand.".into(),
             Command::Members(MemberChange::Cleanup(_)) => {
                 "A cleanup drops the keys that a replica no longer owns.".into()

@@ -3,7 +3,7 @@
 
 use laggard_explain::{
     cause::copy_state,
-    sentences::{CopyState, WriteWords, count_word, name_list, short_duration},
+    sentences::{CopyState, WriteWords, client_cut_clause, count_word, name_list, short_duration},
 };
 use laggard_run::check::run_history::{Fault, FaultKind};
 use laggard_sim::{
@@ -148,7 +148,15 @@ impl Snapshot {
             PartitionShape::Isolate(node) => {
                 format!("A partition cuts {} off.", self.short_replica_name(node))
             }
-            PartitionShape::Groups(_) => self.sides_text(),
+            PartitionShape::Groups(_) | PartitionShape::GroupsWithClients { .. } => {
+                self.sides_text()
+            }
+            PartitionShape::Clients(ref cut) => {
+                let clause = client_cut_clause(&self.view.names, cut);
+                let lead = format!("{}.", capitalize(&clause));
+                let rest = "This cut separates no replicas.".to_owned();
+                return Caption::new(CaptionKind::Partitioned, lead, rest);
+            }
         };
         let rest = self
             .writable_sides_text()

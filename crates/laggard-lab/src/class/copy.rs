@@ -223,6 +223,7 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::SetClient { .. }
         | Command::Workload(_)
         | Command::Cache(_)
+        | Command::DropNext(..)
         | Command::Message { .. } => false,
     }
 }

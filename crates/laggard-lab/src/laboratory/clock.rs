@@ -114,6 +114,7 @@ impl Laboratory {
             | Command::Promote(..)
             | Command::Workload(_)
             | Command::Repair(_)
+            | Command::DropNext(..)
             | Command::Message { .. }
             | Command::Admin(..)
             | Command::Cache(_)

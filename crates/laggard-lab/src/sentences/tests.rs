@@ -123,6 +123,7 @@ fn outcomes() -> Vec<OperationOutcome> {
         O::TimedOut {
             received: 1,
             required: 2,
+            lost: None,
         },
         O::CoordinatorCrashed,
         O::Disconnected,

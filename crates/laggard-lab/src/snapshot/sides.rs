@@ -31,7 +31,10 @@ pub(crate) fn single_link(shape: &PartitionShape) -> Option<(NodeId, NodeId)> {
         PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => {
             Some((from.min(to), from.max(to)))
         }
-        PartitionShape::Groups(_) | PartitionShape::Isolate(_) => None,
+        PartitionShape::Groups(_)
+        | PartitionShape::GroupsWithClients { .. }
+        | PartitionShape::Isolate(_)
+        | PartitionShape::Clients(_) => None,
     }
 }
 
@@ -41,7 +44,7 @@ impl Snapshot {
         self.view
             .partitions
             .iter()
-            .filter(|partition| single_link(&partition.shape).is_none())
+            .filter(|partition| partition.shape.is_wall())
     }
 
     /// Divides `nodes` into the groups that no [wall](Self::walls) separates, in the order of their

@@ -6,7 +6,7 @@ use serde_yaml::Value;
 
 use super::{
     ChangeProblem,
-    clients::ClientSetting,
+    clients::{ClientSetting, RetrySafeguard},
     insertion::{Insertion, Placement},
 };
 use crate::protocol::PROTOCOLS;
@@ -27,8 +27,8 @@ pub(super) enum Assignment {
         kind: OperationKind,
         replica: String,
     },
-    /// `retries=with_key`
-    RetriesWithKey,
+    /// `retries=with_key` or `retries=with_read_back`
+    Retries(RetrySafeguard),
     /// `bootstrap=true`
     Bootstrap,
     /// `system=redis`
@@ -91,11 +91,9 @@ impl Assignment {
                 Self::RoutedReads,
                 ChangeProblem::UnknownReadsValue,
             ),
-            ("retries", "") => only_if(
-                value == "with_key",
-                Self::RetriesWithKey,
-                ChangeProblem::UnknownRetriesValue,
-            ),
+            ("retries", "") => {
+                RetrySafeguard::parse(value.as_str().unwrap_or_default()).map(Self::Retries)
+            }
             ("bootstrap", "") => only_if(
                 value == true,
                 Self::Bootstrap,

@@ -1,4 +1,4 @@
-//! The short forms `every_client.KEY=VALUE` and `retries=with_key`, which change all clients.
+//! The short forms `every_client.KEY=VALUE` and `retries=VALUE`, which change all clients.
 
 use laggard_sim::action::{ClientChange, ClientSpec, Command, TimeoutHandling};
 use serde_yaml::{Mapping, Value};
@@ -123,38 +123,74 @@ impl ClientSetting {
     }
 }
 
-/// Gives an idempotency key to each `on_timeout` that retries, in the clients and in the script.
-pub(super) fn add_idempotency_keys(preset: &mut Value) {
-    for client in items_mut(preset, "clients") {
-        add_key(client);
+/// What makes the retries of a write safe.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum RetrySafeguard {
+    IdempotencyKey,
+    ReadBack,
+}
+
+impl RetrySafeguard {
+    pub(super) fn parse(value: &str) -> Result<Self, ChangeProblem> {
+        match value {
+            "with_key" => Ok(Self::IdempotencyKey),
+            "with_read_back" => Ok(Self::ReadBack),
+            _ => Err(ChangeProblem::UnknownRetriesValue),
+        }
     }
-    for step in items_mut(preset, "script") {
-        for action in ["set", "join"] {
-            if let Some(client) = step.get_mut(action) {
-                add_key(client);
+
+    /// Adds the safeguard to each `on_timeout` that retries, in the clients and in the script.
+    pub(super) fn add_to_preset(self, preset: &mut Value) {
+        for client in items_mut(preset, "clients") {
+            self.add_to_client(client);
+        }
+        for step in items_mut(preset, "script") {
+            for action in ["set", "join"] {
+                if let Some(client) = step.get_mut(action) {
+                    self.add_to_client(client);
+                }
             }
         }
     }
-}
 
-fn add_key(client: &mut Value) {
-    match client.get_mut("on_timeout") {
-        Some(Value::Mapping(retries)) => {
-            retries.insert("idempotency_key".into(), true.into());
-        }
-        Some(word) if *word == "retry" => *word = "retry_with_key".into(),
-        _ => {}
+    fn add_to_client(self, client: &mut Value) {
+        let Some(handling) = client.get_mut("on_timeout") else {
+            return;
+        };
+        let mut retries = match handling.as_str() {
+            Some("retry") => Mapping::new(),
+            Some("retry_with_key") => Self::IdempotencyKey.switch().into_iter().collect(),
+            Some("retry_and_read_back") => Self::ReadBack.switch().into_iter().collect(),
+            _ => match handling.as_mapping() {
+                Some(retries) => retries.clone(),
+                None => return,
+            },
+        };
+        retries.extend(self.switch());
+        *handling = retries.into();
     }
-}
 
-/// Gives an idempotency key to the retries that `command` sets, if it sets any.
-pub(super) fn add_key_to_command(command: &mut Command) {
-    let handling = match command {
-        Command::Join(client) => Some(&mut client.policy.on_timeout),
-        Command::SetClient { change, .. } => change.on_timeout.as_mut(),
-        _ => None,
-    };
-    if let Some(TimeoutHandling::Retry(retries)) = handling {
-        retries.has_key = true;
+    /// Returns the entry of `on_timeout` that turns the safeguard on.
+    fn switch(self) -> [(Value, Value); 1] {
+        let key = match self {
+            Self::IdempotencyKey => "idempotency_key",
+            Self::ReadBack => "read_back",
+        };
+        [(key.into(), true.into())]
+    }
+
+    /// Adds the safeguard to the retries that `command` sets, if it sets any.
+    pub(super) fn add_to_command(self, command: &mut Command) {
+        let handling = match command {
+            Command::Join(client) => Some(&mut client.policy.on_timeout),
+            Command::SetClient { change, .. } => change.on_timeout.as_mut(),
+            _ => None,
+        };
+        if let Some(TimeoutHandling::Retry(retries)) = handling {
+            *retries = match self {
+                Self::IdempotencyKey => retries.with_key(),
+                Self::ReadBack => retries.with_read_back(),
+            };
+        }
     }
 }

@@ -14,7 +14,6 @@ use laggard_sim::{
 use super::{
     ChangeError,
     assignment::Assignment,
-    clients::add_key_to_command,
     insertion::{Placement, action_of, is_inserted},
     preset_value,
 };
@@ -149,7 +148,7 @@ impl CommandChange {
 
     fn change_command(&self, assignment: &Assignment, command: &mut Command) {
         match assignment {
-            Assignment::RetriesWithKey => add_key_to_command(command),
+            Assignment::Retries(safeguard) => safeguard.add_to_command(command),
             Assignment::EveryClient { setting, .. } => {
                 if let Some(model) = self.changed.clients.first() {
                     setting.set_in_command(command, model);

@@ -3,6 +3,7 @@
 
 use laggard_sim::{
     action::Command,
+    net::ClientMessage,
     scenario::{Scenario, ScriptStep, limits::MAX_STEPS},
 };
 use serde_yaml::{Mapping, Value};
@@ -238,6 +239,8 @@ pub(super) fn action_of(command: &Command) -> &'static str {
         Command::Workload(_) => "workload",
         Command::Repair(_) => "repair",
         Command::Message { .. } => "message",
+        Command::DropNext(ClientMessage::Request, _) => "drop_request",
+        Command::DropNext(ClientMessage::Answer, _) => "drop_answer",
         Command::Admin(..) => "admin",
         Command::Cache(_) => "cache",
         Command::Members(change) => change.step_name(),

@@ -15,7 +15,9 @@ use super::{either::either, retries::TimeoutConfig, settings::ConsistencyLevelCo
 pub struct ClientConfig {
     /// The name of the client. No other client or replica may have it.
     pub name: String,
-    /// The replica that the client talks to. Default: the first replica.
+    /// The replica that the client talks to, and its home: a partition puts the client on that
+    /// replica's side. Default: none, so the client talks to the first replica and reaches every
+    /// side.
     pub at: Option<String>,
     /// How many replicas must take part in the client's reads and writes. Default: as set under
     /// `cluster.replication`.

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::either::either;
 
 either! {
-    /// What a client does about a write without an answer: `give_up`, `retry`, `retry_with_key`, or
-    /// how it retries.
+    /// What a client does about a write without an answer: `give_up`, `retry`, `retry_with_key`,
+    /// `retry_and_read_back`, or how it retries.
     #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum TimeoutConfig {
@@ -32,6 +32,9 @@ pub enum TimeoutKeyword {
     Retry,
     /// The same, and all attempts carry one idempotency key.
     RetryWithKey,
+    /// As `retry`. If the repetition of a conditional write is refused, the client looks at the
+    /// stored value, and takes its own write for a success.
+    RetryAndReadBack,
 }
 
 /// How a client repeats a write.
@@ -46,6 +49,9 @@ pub struct WriteRetryConfig {
     /// Whether all attempts carry one key, so that a replica which has one attempt does not apply
     /// another. Default: false.
     pub idempotency_key: Option<bool>,
+    /// Whether the client takes a refused repetition of a conditional write for a success if the
+    /// stored value is its own. Default: false.
+    pub read_back: Option<bool>,
 }
 
 impl From<TimeoutHandling> for TimeoutConfig {
@@ -56,10 +62,14 @@ impl From<TimeoutHandling> for TimeoutConfig {
             Some(retries) if retries == WriteRetries::USUAL.with_key() => {
                 Self::Word(TimeoutKeyword::RetryWithKey)
             }
+            Some(retries) if retries == WriteRetries::USUAL.with_read_back() => {
+                Self::Word(TimeoutKeyword::RetryAndReadBack)
+            }
             Some(retries) => Self::Retry(WriteRetryConfig {
                 retry_after: Some(retries.after),
                 times: Some(retries.times.into()),
                 idempotency_key: Some(retries.has_key),
+                read_back: retries.reads_back.then_some(true),
             }),
         }
     }

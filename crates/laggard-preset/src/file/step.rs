@@ -73,11 +73,13 @@ pub struct StepConfig {
     /// Creates a key that does not exist before this step.
     pub new_key: Option<String>,
 
-    /// Splits the cluster into groups of replicas or zones, between which no message passes. The
-    /// replicas that no group names form one more group. A map instead describes a partition of one
-    /// link, one replica or groups, and may give it a name.
+    /// Splits the cluster into groups of replicas, zones and clients, between which no message
+    /// passes. The replicas that no group names form one more group, and a client that no group
+    /// names stays with its home. A map instead describes a partition of one link, one replica, one
+    /// client or groups, and may give it a name.
     pub partition: Option<PartitionStep>,
-    /// Separates one replica from all others. `heal` calls this partition by the replica's name.
+    /// Separates one replica or client from all other replicas. `heal` calls this partition by that
+    /// name.
     pub isolate: Option<String>,
     /// Ends a partition, given by its name or by its number (`#0` is the first partition of the
     /// run). `all` ends all partitions.
@@ -118,6 +120,10 @@ pub struct StepConfig {
     pub skew: Option<SkewStep>,
     /// Delivers, drops, duplicates, delays or holds one message in flight.
     pub message: Option<MessageStep>,
+    /// The next request of this client is lost, so that attempt never happens and times out.
+    pub drop_request: Option<String>,
+    /// The next answer of a replica to this client is lost, so that attempt happens but times out.
+    pub drop_answer: Option<String>,
     /// Holds, delivers, delays or drops a message of the cache, evicts a key, or lets the cache fail
     /// over.
     pub cache: Option<CacheStep>,
@@ -352,11 +358,11 @@ pub enum MessageFaultKind {
 }
 
 either! {
-    /// Groups of replicas or zones, or a map with the sides and a name.
+    /// Groups of replicas, zones and clients, or a map with the sides and a name.
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum PartitionStep {
-        /// Groups of replicas or zones, between which no message passes.
+        /// Groups of replicas, zones and clients, between which no message passes.
         List => Groups(Vec<Vec<String>>),
         /// A map that describes the partition and may name it.
         Number | Text | Map => Described(PartitionConfig),
@@ -365,19 +371,19 @@ either! {
 
 /// A partition that may have a name. It separates groups (`groups`), cuts one link in both
 /// directions (`between`) or in one direction (`from`, `to`), or cuts all links of one replica
-/// (`around`).
+/// or client (`around`). One end of a link may be a client.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PartitionConfig {
-    /// Groups of replicas, or of zones, between which no message passes.
+    /// Groups of replicas, zones and clients, between which no message passes.
     pub groups: Option<Vec<Vec<String>>>,
-    /// The replica that is separated from all others.
+    /// The replica or client that is separated from all other replicas.
     pub around: Option<String>,
-    /// The two replicas at the ends of the link, which is cut in both directions.
+    /// The two ends of the link, which is cut in both directions.
     pub between: Option<[String; 2]>,
-    /// The replica that sends, to cut one direction only.
+    /// The replica or client that sends, to cut one direction only.
     pub from: Option<String>,
-    /// The replica that receives, to cut one direction only.
+    /// The replica or client that receives, to cut one direction only.
     pub to: Option<String>,
     /// The name by which `heal` refers to this partition. Default: no name, so `heal` needs the
     /// partition's number or `all`.

@@ -34,7 +34,7 @@ impl PresetResolver<'_> {
             .collect();
         if specs.is_empty() {
             self.clients.add(DEFAULT_CLIENT);
-            specs.push(ClientSpec::new(DEFAULT_CLIENT, NodeId(0)));
+            specs.push(ClientSpec::without_home(DEFAULT_CLIENT));
         }
         specs
     }
@@ -107,6 +107,7 @@ impl PresetResolver<'_> {
         self.check_guarantees(client, level, at);
 
         ClientSpec {
+            has_home: client.at.is_some(),
             timeout,
             write_level: level,
             read_level: level,
@@ -152,6 +153,9 @@ impl PresetResolver<'_> {
             TimeoutConfig::Word(TimeoutKeyword::RetryWithKey) => {
                 return TimeoutHandling::Retry(retries.with_key());
             }
+            TimeoutConfig::Word(TimeoutKeyword::RetryAndReadBack) => {
+                return TimeoutHandling::Retry(retries.with_read_back());
+            }
             TimeoutConfig::Retry(retry) => retry,
         };
         if let Some(after) = retry.retry_after {
@@ -169,6 +173,7 @@ impl PresetResolver<'_> {
             );
         }
         retries.has_key = retry.idempotency_key == Some(true);
+        retries.reads_back = retry.read_back == Some(true);
         TimeoutHandling::Retry(retries)
     }
 

@@ -4,25 +4,24 @@
 use std::collections::BTreeMap;
 
 use laggard_sim::{
-    ClientId, KeyId, MessageId, NodeId, SimDuration,
+    ClientId, KeyId, MessageId, SimDuration,
     action::{
         CausalContext, ClientOperation, Command, KeyOperation, LevelUsage, MessageFault,
         WritePrecondition,
     },
     data::{CrdtUpdate, Timestamp, Value, VersionVector},
-    net::PartitionShape,
+    net::ClientMessage,
     protocol::ActorIds,
     scenario::limits::MAX_KEYS,
 };
 
-use super::{PresetResolver, network::LinkEnd, script::ScriptState};
+use super::{PresetResolver, script::ScriptState};
 use crate::{
-    document::{DocumentPath, PathRef},
+    document::PathRef,
     file::{
-        ConsistencyLevelConfig, DeleteStep, MessageFaultKind, MessageStep, PartitionConfig,
-        PartitionStep, ReadStep, StepConfig, VersionPrecondition, WriteContext, WriteStep,
+        ConsistencyLevelConfig, DeleteStep, MessageFaultKind, MessageStep, ReadStep, StepConfig,
+        VersionPrecondition, WriteContext, WriteStep,
     },
-    problem::quoted,
 };
 
 /// The fields that the steps of all client operations share.
@@ -74,17 +73,12 @@ impl PresetResolver<'_> {
             Command::Leave(client)
         } else if let Some(name) = &step.new_key {
             Command::AddKey(name.as_str().into())
-        } else if let Some(PartitionStep::Groups(groups)) = &step.partition {
-            Command::Partition {
-                name: None,
-                shape: self.groups(groups, &at.key("partition")),
-            }
-        } else if let Some(PartitionStep::Described(partition)) = &step.partition {
+        } else if let Some(partition) = &step.partition {
             self.partition(partition, &at.key("partition"))
         } else if let Some(name) = &step.isolate {
             Command::Partition {
                 name: Some(name.as_str().into()),
-                shape: PartitionShape::Isolate(self.node(name, &at.key("isolate"))),
+                shape: self.isolation(name, &at.key("isolate")),
             }
         } else if let Some(name) = &step.heal {
             self.heal(name, &at.key("heal"))
@@ -96,6 +90,12 @@ impl PresetResolver<'_> {
             self.skew_clock(skew, state, &at.key("skew"))
         } else if let Some(message) = &step.message {
             self.message(message, &at.key("message"))
+        } else if let Some(name) = &step.drop_request {
+            let client = self.present_client(name, &at.key("drop_request"));
+            Command::DropNext(ClientMessage::Request, client)
+        } else if let Some(name) = &step.drop_answer {
+            let client = self.present_client(name, &at.key("drop_answer"));
+            Command::DropNext(ClientMessage::Answer, client)
         } else if let Some(cache) = &step.cache {
             self.cache_step(cache, &at.key("cache"))
         } else if let Some(promote) = &step.promote {
@@ -274,55 +274,6 @@ impl PresetResolver<'_> {
         }
     }
 
-    fn groups(&mut self, groups: &[Vec<String>], at: PathRef) -> PartitionShape {
-        let mut sides: Vec<Vec<NodeId>> = Vec::new();
-        let mut seen: BTreeMap<NodeId, DocumentPath> = BTreeMap::new();
-        let mut unknown_names = 0;
-        for (index, names) in groups.iter().enumerate() {
-            let at = at.index(index);
-            if names.is_empty() {
-                self.add_error(
-                    &at,
-                    "this group is empty",
-                    "name its replicas or zones, or remove it",
-                );
-            }
-            let mut side = Vec::new();
-            for (index, name) in names.iter().enumerate() {
-                let at = at.index(index);
-                let Some(nodes) = self.nodes_named(name, &at) else {
-                    unknown_names += 1;
-                    continue;
-                };
-                if let Some((node, first)) =
-                    nodes.iter().find_map(|node| Some((*node, seen.get(node)?)))
-                {
-                    let message = format!(
-                        "{} is in a group already",
-                        quoted(&self.replicas.list()[node.index()])
-                    );
-                    let help = "a replica can only be on one side of a partition";
-                    self.add_related_error(&at, message, help, first, "here");
-                    continue;
-                }
-                seen.extend(nodes.iter().map(|node| (*node, at.path())));
-                side.extend(nodes);
-            }
-            sides.push(side);
-        }
-
-        let mut side_count = sides.iter().filter(|side| !side.is_empty()).count();
-        if seen.len() < self.replicas.list().len() {
-            // The replicas that no group names form one more side.
-            side_count += 1;
-        }
-        if unknown_names == 0 && side_count < 2 {
-            let help = "name two groups, or one that leaves some replicas out";
-            self.add_error(at, "this partition separates nobody", help);
-        }
-        PartitionShape::Groups(sides)
-    }
-
     fn message(&mut self, message: &MessageStep, at: PathRef) -> Command {
         let number = u32::try_from(message.number).unwrap_or_else(|_| {
             let help = "look its number up in a trace";
@@ -349,47 +300,6 @@ impl PresetResolver<'_> {
         Command::Message {
             id: MessageId(number),
             fault,
-        }
-    }
-
-    fn partition(&mut self, partition: &PartitionConfig, at: PathRef) -> Command {
-        if let Some(name) = &partition.name {
-            let named_at = at.key("name");
-            self.check_name("partition", name, &named_at);
-            if name == "all" {
-                let help = "`heal: all` means every partition: use another name";
-                self.add_error(&named_at, "a partition cannot be called `all`", help);
-            }
-        }
-        let shape = if let Some(groups) = &partition.groups {
-            self.groups(groups, &at.key("groups"))
-        } else if let Some(name) = &partition.around {
-            PartitionShape::Isolate(self.node(name, &at.key("around")))
-        } else {
-            self.link_partition(partition, at)
-        };
-        Command::Partition {
-            name: partition.name.as_deref().map(Into::into),
-            shape,
-        }
-    }
-
-    fn link_partition(&mut self, partition: &PartitionConfig, at: PathRef) -> PartitionShape {
-        let between_at = at.key("between");
-        let [from_end, to_end] = match &partition.between {
-            Some(names) => LinkEnd::pair(names, &between_at),
-            None => LinkEnd::directed(partition.from.as_deref(), partition.to.as_deref(), at),
-        };
-        let from = self.node(from_end.name, &from_end.at);
-        let to = self.node(to_end.name, &to_end.at);
-        if from_end.name == to_end.name {
-            self.reject_self_link(from_end.name, &to_end.at);
-        }
-
-        if partition.between.is_some() {
-            PartitionShape::Link(from, to)
-        } else {
-            PartitionShape::OneWay { from, to }
         }
     }
 }

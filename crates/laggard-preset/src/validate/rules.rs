@@ -274,6 +274,8 @@ static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         "repair",
         "skew",
         "message",
+        "drop_request",
+        "drop_answer",
         "cache",
     ];
     let settings = ["set", "promote", "admin", "workload"];

@@ -472,9 +472,15 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
             guarantee.name().replace('_', " ")
         )
         .into(),
-        Outcome::TimedOut { received, required } => {
-            sentence!("only {received} of {required} replicas answered in time").into()
-        }
+        Outcome::TimedOut {
+            lost: Some(message),
+            ..
+        } => sentence!("the network dropped the {}", message.name()).into(),
+        Outcome::TimedOut {
+            received,
+            required,
+            lost: None,
+        } => sentence!("only {received} of {required} replicas answered in time").into(),
         Outcome::CoordinatorCrashed => "it went down before it answered".into(),
         Outcome::Disconnected => "it no longer accepts writes".into(),
         Outcome::NoCommitPoint { .. } => "the commit point is unknown".into(),

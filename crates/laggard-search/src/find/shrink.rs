@@ -158,8 +158,9 @@ impl ScriptSearch {
                 PartitionShape::Link(a, b) | PartitionShape::OneWay { from: a, to: b } => {
                     isolated(&[*a, *b])
                 }
-                PartitionShape::Groups(groups) => isolated(&groups.concat()),
-                PartitionShape::Isolate(_) => Vec::new(),
+                PartitionShape::Groups(groups)
+                | PartitionShape::GroupsWithClients { groups, .. } => isolated(&groups.concat()),
+                PartitionShape::Isolate(_) | PartitionShape::Clients(_) => Vec::new(),
             },
             // Some operations matter only because they let time pass, so try a pause instead.
             Do(_) => {

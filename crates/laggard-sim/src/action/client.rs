@@ -90,7 +90,8 @@ impl GuaranteeFallback {
 
 /// The rule that chooses a replica for each operation. Clients know that a crashed replica is down,
 /// but do not notice a partitioned or frozen one.
-// A client reaches every replica without delay, so the route only decides whose data it sees.
+// A request takes no time, so the route only decides whose data the client sees, and which
+// partitions can drop the request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -116,7 +117,7 @@ pub enum RoutingPolicy {
 /// New session rules for a client. `None` leaves a rule as it is.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientChange {
-    /// The client's own replica. A sticky session moves to it.
+    /// The client's own replica, which also becomes its home. A sticky session moves to it.
     pub node: Option<NodeId>,
     /// See [`ClientPolicy::guarantees`].
     pub guarantees: Option<Vec<SessionGuarantee>>,

@@ -15,6 +15,11 @@ pub struct ClientSpec {
     pub name: Arc<str>,
     /// The client's own replica, which coordinates its operations.
     pub node: NodeId,
+    /// True if the client is beside `node` in the network, so that a partition which separates
+    /// `node` from a replica also separates the client from it. A client without a home reaches
+    /// every side.
+    #[serde(default)]
+    pub has_home: bool,
     /// The level of its writes, or `None` for the cluster's level.
     pub write_level: Option<ConsistencyLevel>,
     /// The level of its reads, or `None` for the cluster's level.
@@ -31,6 +36,15 @@ impl ClientSpec {
         Self {
             name: name.into(),
             node: at,
+            has_home: true,
+            ..Self::default()
+        }
+    }
+
+    /// Returns a client that talks to the first replica, and reaches every side of a partition.
+    pub fn without_home(name: &str) -> Self {
+        Self {
+            name: name.into(),
             ..Self::default()
         }
     }

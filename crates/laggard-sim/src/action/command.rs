@@ -14,7 +14,7 @@ use crate::{
     base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration, WriteId},
     cache::CacheCommand,
     data::{CrdtUpdate, Timestamp, Value, ValueKind, VersionVector},
-    net::{LinkChange, LinkSelector, PartitionShape},
+    net::{ClientMessage, LinkChange, LinkSelector, PartitionShape},
 };
 
 /// An action on a running cluster, for [`Simulation::apply`](crate::Simulation::apply).
@@ -24,7 +24,7 @@ pub enum Command {
     Submit(ClientOperation),
     /// Adds a key with this name. It gets the next free id.
     AddKey(Arc<str>),
-    /// Stops messages between replicas.
+    /// Stops messages between replicas, or between clients and replicas.
     Partition {
         /// A name by which [`HealTarget::Named`] can end the partition.
         name: Option<Arc<str>>,
@@ -75,6 +75,9 @@ pub enum Command {
         /// What happens to it.
         fault: MessageFault,
     },
+    /// Loses the next request of a client, or the next answer that a replica gives to it. Each such
+    /// command loses one message.
+    DropNext(ClientMessage, ClientId),
     /// An administrator acts on a SQL server.
     Admin(NodeId, AdminOrder),
     /// Acts on the cache or on one of its messages.
@@ -117,6 +120,8 @@ impl Command {
             Self::Fault(fault, _) => fault.info().name,
             Self::Repair(_) => "repair",
             Self::Message { .. } => "message fault",
+            Self::DropNext(ClientMessage::Request, _) => "lost request",
+            Self::DropNext(ClientMessage::Answer, _) => "lost answer",
             Self::Skew { .. } => "clock skew",
             Self::SetLink { .. } => "link setting",
             Self::Set(_) => "setting",

@@ -23,6 +23,10 @@ pub struct WriteRetries {
     pub times: u8,
     /// True if all attempts carry the same idempotency key.
     pub has_key: bool,
+    /// True if the client looks at the stored value when the repetition of a conditional write is
+    /// refused, and takes its own write for a success.
+    #[serde(default)]
+    pub reads_back: bool,
 }
 
 impl TimeoutHandling {
@@ -49,6 +53,7 @@ impl WriteRetries {
         after: SimDuration::millis(100),
         times: 3,
         has_key: false,
+        reads_back: false,
     };
 
     /// Returns the same retries with an idempotency key.
@@ -56,6 +61,15 @@ impl WriteRetries {
     pub const fn with_key(self) -> Self {
         Self {
             has_key: true,
+            ..self
+        }
+    }
+
+    /// Returns the same retries for a client that reads back.
+    #[must_use]
+    pub const fn with_read_back(self) -> Self {
+        Self {
+            reads_back: true,
             ..self
         }
     }

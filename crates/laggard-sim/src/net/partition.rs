@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::base::{NodeId, PartitionId, ProgressVisitor, SimTime};
+use super::client_cut::{ClientCut, ClientMessage, ClientRoute};
+use crate::base::{ClientId, NodeId, PartitionId, ProgressVisitor, SimTime};
 
 /// The links that a partition cuts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,6 +25,16 @@ pub enum PartitionShape {
         /// The receiver.
         to: NodeId,
     },
+    /// As [`Self::Groups`], but some clients are in a group of their own choice, wherever their
+    /// homes are.
+    GroupsWithClients {
+        /// The replicas of each group. A group that has clients may have none.
+        groups: Vec<Vec<NodeId>>,
+        /// The clients of each group, in the same order.
+        clients: Vec<Vec<ClientId>>,
+    },
+    /// Only the messages of some clients.
+    Clients(ClientCut),
 }
 
 /// A partition and its effect so far.
@@ -45,9 +56,8 @@ impl PartitionShape {
     /// Returns true if this partition drops messages from `from` to `to`.
     pub fn blocks(&self, from: NodeId, to: NodeId) -> bool {
         match self {
-            Self::Groups(groups) => {
-                let side = |node| groups.iter().position(|group| group.contains(&node));
-                side(from) != side(to)
+            Self::Groups(groups) | Self::GroupsWithClients { groups, .. } => {
+                group_of(groups, &from) != group_of(groups, &to)
             }
             Self::Isolate(node) => (from == *node) != (to == *node),
             Self::Link(a, b) => (from, to) == (*a, *b) || (from, to) == (*b, *a),
@@ -55,6 +65,33 @@ impl PartitionShape {
                 from: source,
                 to: target,
             } => (from, to) == (*source, *target),
+            Self::Clients(_) => false,
+        }
+    }
+
+    /// Returns true if this partition drops `message` on `route`. A client that the partition does
+    /// not name has the links of the replica beside which it is, or reaches every replica if it has
+    /// no home.
+    pub fn blocks_client(&self, route: ClientRoute, message: ClientMessage) -> bool {
+        if let Self::Clients(cut) = self {
+            return cut.blocks(route, message);
+        }
+        if let Self::GroupsWithClients { groups, clients } = self
+            && let Some(group) = group_of(clients, &route.client)
+        {
+            return group_of(groups, &route.node) != Some(group);
+        }
+        route.place.is_some_and(|place| match message {
+            ClientMessage::Request => self.blocks(place, route.node),
+            ClientMessage::Answer => self.blocks(route.node, place),
+        })
+    }
+
+    /// Returns true if this partition divides the replicas into sides.
+    pub fn is_wall(&self) -> bool {
+        match self {
+            Self::Groups(_) | Self::GroupsWithClients { .. } | Self::Isolate(_) => true,
+            Self::Link(..) | Self::OneWay { .. } | Self::Clients(_) => false,
         }
     }
 
@@ -62,7 +99,7 @@ impl PartitionShape {
     fn groups(&self, nodes: usize) -> Vec<usize> {
         let mut group = vec![0; nodes];
         match self {
-            Self::Groups(groups) => {
+            Self::Groups(groups) | Self::GroupsWithClients { groups, .. } => {
                 // If a node is in two groups, the first one counts.
                 for (index, members) in groups.iter().enumerate().rev() {
                     for node in members {
@@ -71,10 +108,14 @@ impl PartitionShape {
                 }
             }
             Self::Isolate(node) => group[node.index()] = 1,
-            Self::Link(..) | Self::OneWay { .. } => {}
+            Self::Link(..) | Self::OneWay { .. } | Self::Clients(_) => {}
         }
         group
     }
+}
+
+fn group_of<T: PartialEq>(groups: &[Vec<T>], member: &T) -> Option<usize> {
+    groups.iter().position(|group| group.contains(member))
 }
 
 /// All active partitions, with a table of the first partition that blocks each directed link.
@@ -162,6 +203,29 @@ impl ActivePartitions {
         Some(id)
     }
 
+    /// Returns the oldest partition that drops `message` on `route`.
+    pub fn first_for_client(
+        &self,
+        route: ClientRoute,
+        message: ClientMessage,
+    ) -> Option<PartitionId> {
+        let mut partitions = self.active.iter();
+        let first = partitions.find(|partition| partition.shape.blocks_client(route, message))?;
+        Some(first.id)
+    }
+
+    /// Works like [`Self::first_for_client`], and also counts a dropped message for that partition.
+    pub(crate) fn drop_client_message(
+        &mut self,
+        route: ClientRoute,
+        message: ClientMessage,
+    ) -> Option<PartitionId> {
+        let mut partitions = self.active.iter_mut();
+        let first = partitions.find(|partition| partition.shape.blocks_client(route, message))?;
+        first.dropped += 1;
+        Some(first.id)
+    }
+
     /// Starts a partition. Returns `None` if there are already too many.
     pub fn start(
         &mut self,
@@ -220,7 +284,10 @@ impl ActivePartitions {
                         block(to.index(), from.index());
                     }
                 }
-                PartitionShape::Groups(_) | PartitionShape::Isolate(_) => {
+                PartitionShape::Clients(_) => {}
+                PartitionShape::Groups(_)
+                | PartitionShape::GroupsWithClients { .. }
+                | PartitionShape::Isolate(_) => {
                     let group = partition.shape.groups(self.nodes);
                     for from in 0..self.nodes {
                         for to in 0..self.nodes {

@@ -5,6 +5,7 @@ use crate::{
     action::SessionGuarantee,
     base::{NodeId, WriteId},
     data::KeyState,
+    net::ClientMessage,
 };
 
 /// Work of a coordinator besides asking replicas and answering the client.
@@ -125,6 +126,9 @@ pub enum OperationOutcome {
         received: u16,
         /// The number of replicas that the operation needed.
         required: u16,
+        /// The message between the client and its replica that the network has dropped, if any.
+        /// The client cannot know this.
+        lost: Option<ClientMessage>,
     },
     /// The coordinator crashed during the operation. The client learns this at once, but not
     /// whether the operation happened.

@@ -16,6 +16,7 @@ use crate::{
     },
     cache::CacheEvent,
     data::{CausalOrder, Version},
+    net::ClientMessage,
 };
 
 /// Something that happened during a run.
@@ -187,6 +188,35 @@ pub enum EventKind {
         to: NodeId,
         /// The time for which the client has waited since the miss.
         pause: SimDuration,
+    },
+    /// The network dropped a client's request or the answer to it. The client goes on waiting.
+    ClientMessageDropped {
+        /// The client's operation.
+        op: OperationId,
+        /// The client.
+        client: ClientId,
+        /// The replica that the client asked.
+        node: NodeId,
+        /// The message.
+        message: ClientMessage,
+        /// The partition that dropped it, or `None` if a command did.
+        partition: Option<PartitionId>,
+    },
+    /// The user has ordered the loss of a client's next request or answer.
+    DropOrdered {
+        /// The client.
+        client: ClientId,
+        /// The message that will be lost.
+        message: ClientMessage,
+    },
+    /// The repetition of a conditional write was refused, and the client found its own write.
+    ReadBack {
+        /// The client's operation.
+        op: OperationId,
+        /// The replica that refused.
+        node: NodeId,
+        /// The version that an earlier attempt has made.
+        write: WriteId,
     },
     /// An attempt of a write ended with an error, and its client will send the write again.
     AttemptFailed {

@@ -1,13 +1,13 @@
 //! Clients: operations from request to answer.
 //!
-//! A client is treated as local to its coordinator, so its requests and answers take no time and
-//! are never cut off by a partition.
+//! Requests and answers take no time, but the network can drop them.
 //!
 //! ```text
 //! state         a client, and an operation that it waits for
 //! repetition    what an operation remembers in order to be sent again
 //! workload      the random operations of a scenario
 //! routing       chooses the replica for an operation
+//! connection    drops a request or an answer
 //! driver        finds the primary, and sends an operation again after a failover
 //! guarantees    checks whether that replica can provide the session guarantees
 //! misses        repeats a read that found no value
@@ -20,6 +20,7 @@
 
 pub(super) mod balancer;
 pub(super) mod cache;
+mod connection;
 mod driver;
 mod frozen;
 mod guarantees;
@@ -45,6 +46,7 @@ use crate::{
     },
     base::{ClientId, NodeId, OperationId, SimDuration},
     data::VersionVector,
+    net::{ClientMessage, ClientRoute},
     protocol::{
         ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaEvent,
         leaderless::pending_requirement,
@@ -116,10 +118,16 @@ impl Simulation {
             client, key, wait, ..
         } = *request;
         let home = server.unwrap_or(self.clients[client.index()].node);
-        let driver = self.driver_for(request, home);
+        let place = self.clients[client.index()].place(request, source);
+        let route = ClientRoute {
+            client,
+            place,
+            node: home,
+        };
+        let driver = self.driver_for(request, route);
         let node = driver
             .as_ref()
-            .map_or(home, |driver| self.first_contact(driver, home));
+            .map_or(home, |driver| self.first_contact(driver, route));
         let level = request.level.unwrap_or_else(|| {
             self.clients[client.index()].level(request.action.kind(), &self.settings)
         });
@@ -147,7 +155,7 @@ impl Simulation {
                 key,
                 level,
                 required,
-                by_workload: source == OperationSource::Workload,
+                by_workload: source.is_workload(),
                 action: action.clone(),
             });
         }
@@ -160,6 +168,8 @@ impl Simulation {
             source,
             client,
             node,
+            place,
+            lost: None,
             key,
             level,
             required,
@@ -186,7 +196,7 @@ impl Simulation {
 
         self.open.insert(op, open);
         if connect_timeout.is_none() {
-            self.send_to_coordinator(op);
+            self.send_request(op);
         }
         if has_driver && self.open.contains(op) {
             self.schedule_driver_check();
@@ -223,6 +233,19 @@ impl Simulation {
     #[inline]
     fn block_for(&self, level: ConsistencyLevel, node: NodeId) -> RequiredResponses {
         self.settings.block_for(level, self.topology.zone_of(node))
+    }
+
+    /// Sends a new request of `op` over the network, unless its driver holds it back.
+    #[inline]
+    fn send_request(&mut self, op: OperationId) {
+        let Some(open) = self.open.get_mut(op) else {
+            return;
+        };
+        open.lost = None;
+        open.waits_for = None;
+        if !open.awaits_primary() && self.transmit_for_client(op, ClientMessage::Request) {
+            self.send_to_coordinator(op);
+        }
     }
 
     /// Hands an operation to its coordinator, if that replica is running and eligible.
@@ -318,7 +341,9 @@ impl Simulation {
             NodeStatus::Crashed => OperationOutcome::CoordinatorDown,
             NodeStatus::Frozen => return self.queue_request(op),
         };
-        self.finish(op, outcome);
+        if self.passes_partitions(op, ClientMessage::Answer) {
+            self.finish(op, outcome);
+        }
     }
 
     /// Passes a coordinator's answer to the client, unless it would break a session guarantee.
@@ -335,12 +360,16 @@ impl Simulation {
             OperationOutcome::Found(held) => guarantees::broken_by_read(self, open, held),
             _ => None,
         };
-        self.clients[open.client.index()]
-            .session
-            .observe_clock(stamp);
-        match broken {
-            Some(guarantee) => self.on_ineligible_replica(op, guarantee),
-            None => self.accept_answer(op, answer, source),
+        let client = open.client;
+        if open.lost.is_some() {
+            return;
+        }
+        if let Some(guarantee) = broken {
+            self.clients[client.index()].session.observe_clock(stamp);
+            self.on_ineligible_replica(op, guarantee);
+        } else if self.transmit_for_client(op, ClientMessage::Answer) {
+            self.clients[client.index()].session.observe_clock(stamp);
+            self.accept_answer(op, answer, source);
         }
     }
 
@@ -370,7 +399,14 @@ impl Simulation {
         let Some(open) = self.open.get(op) else {
             return;
         };
-        match self.clients[open.client.index()].policy.when_unable {
+        let fallback = self.clients[open.client.index()].policy.when_unable;
+        // An operation that waits stays at its replica, which sends no answer yet.
+        if fallback != GuaranteeFallback::Wait
+            && !self.transmit_for_client(op, ClientMessage::Answer)
+        {
+            return;
+        }
+        match fallback {
             GuaranteeFallback::Fail => self.finish(op, OperationOutcome::NotFresh(guarantee)),
             GuaranteeFallback::Redirect => self.redirect(op, guarantee),
             GuaranteeFallback::Wait => self.defer(op, guarantee),
@@ -405,7 +441,7 @@ impl Simulation {
             to,
             guarantee: Some(guarantee),
         });
-        self.send_to_coordinator(op);
+        self.send_request(op);
     }
 
     /// Lets an operation wait until its replica has caught up.
@@ -546,7 +582,9 @@ impl Simulation {
             // effect.
             return self.finish(op, OperationOutcome::NotFresh(guarantee));
         }
+        let lost = open.lost;
         if let Some(guarantee) = open.waited_for
+            && lost.is_none()
             && open.action.is_read()
         {
             // The deadline interrupted one of many attempts. The guarantee is why the read is late.
@@ -555,6 +593,7 @@ impl Simulation {
         self.give_up(op, |received, required| OperationOutcome::TimedOut {
             received,
             required,
+            lost,
         });
     }
 
@@ -573,8 +612,8 @@ impl Simulation {
         self.finish(op, outcome(received, required));
     }
 
-    /// Ends the operations of a crashed coordinator. Their clients learn of the crash at once, but
-    /// never learn whether their writes took effect.
+    /// Ends the operations of a crashed coordinator. The clients that it reaches learn of the crash
+    /// at once, but never learn whether their writes took effect.
     pub(super) fn fail_pending_operations(&mut self, node: NodeId) {
         // A driver's operation ends with its primary, not with a member that only forwards it.
         let is_here = |open: &OpenOperation| match open.driver {
@@ -591,7 +630,7 @@ impl Simulation {
             } else {
                 OperationOutcome::CoordinatorCrashed
             };
-            self.finish_attempt(op, outcome);
+            self.reset_connection(op, outcome);
         }
     }
 
@@ -621,7 +660,8 @@ impl Simulation {
             if self.settings.leaderless().is_none() {
                 request.node = self.workload_node(&request);
             }
-            self.submit(&request, OperationSource::Workload, count);
+            let source = OperationSource::Workload { drawn: drawn.node };
+            self.submit(&request, source, count);
         }
         self.schedule_workload();
     }

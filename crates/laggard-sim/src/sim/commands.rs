@@ -90,6 +90,7 @@ impl Simulation {
             Command::Fault(fault, node) => self.apply_node_fault(*fault, *node),
             Command::Repair(node) => self.repair(*node),
             Command::Message { id, fault } => self.apply_message_fault(*id, *fault),
+            Command::DropNext(message, client) => self.drop_next(*message, *client),
             Command::Skew { node, offset } => self.nodes[node.index()].skew = *offset,
             Command::SetLink { scope, change } => self.network.change(*scope, change),
             Command::Set(setting) => self.apply_setting(setting),

@@ -112,6 +112,12 @@ pub struct ClientView {
     pub has_left: bool,
     /// The client's own replica.
     pub node: NodeId,
+    /// See [`ClientSpec::has_home`].
+    pub has_home: bool,
+    /// The number of its next requests that will be lost.
+    pub requests_to_drop: u8,
+    /// The number of the next answers to it that will be lost.
+    pub answers_to_drop: u8,
     /// The replica of its sticky session.
     pub bound_to: NodeId,
     /// Its current session rules.
@@ -374,6 +380,9 @@ fn client_view(client: &ClientState, spec: &ClientSpec) -> ClientView {
         name: Arc::clone(&spec.name),
         has_left: client.has_left,
         node: client.node,
+        has_home: client.has_home,
+        requests_to_drop: client.requests_to_drop,
+        answers_to_drop: client.answers_to_drop,
         bound_to: client.bound_to,
         policy: client.policy.clone(),
         required_versions: tokens

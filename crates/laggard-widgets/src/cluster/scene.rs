@@ -266,7 +266,10 @@ impl<'a> Scene<'a> {
         for partition in &self.snapshot.view.partitions {
             let (one, other) = match partition.shape {
                 PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => (from, to),
-                PartitionShape::Groups(_) | PartitionShape::Isolate(_) => continue,
+                PartitionShape::Groups(_)
+                | PartitionShape::GroupsWithClients { .. }
+                | PartitionShape::Isolate(_)
+                | PartitionShape::Clients(_) => continue,
             };
             if self.is_drawn(one) && self.is_drawn(other) {
                 links.insert([one.min(other), one.max(other)]);

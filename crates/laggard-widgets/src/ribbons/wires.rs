@@ -38,7 +38,10 @@ fn lanes_above(scene: Scene<'_>, cut: &Cut) -> Vec<usize> {
                 _ => Vec::new(),
             }
         }
-        PartitionShape::Groups(_) | PartitionShape::Isolate(_) => {
+        PartitionShape::Groups(_)
+        | PartitionShape::GroupsWithClients { .. }
+        | PartitionShape::Isolate(_)
+        | PartitionShape::Clients(_) => {
             let node = |lane: usize| rows.lanes[lane].nodes[0];
             let uppers = 0..rows.lanes.len().saturating_sub(1);
             let is_cut = |upper: &usize| {
@@ -66,7 +69,10 @@ pub(super) fn label_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
         let text = match cut.shape {
             PartitionShape::Link(from, to) => format!("{} ↔ {} cut", name(from), name(to)),
             PartitionShape::OneWay { from, to } => format!("{} → {} cut", name(from), name(to)),
-            PartitionShape::Groups(_) | PartitionShape::Isolate(_) => "partition".to_owned(),
+            PartitionShape::Groups(_)
+            | PartitionShape::GroupsWithClients { .. }
+            | PartitionShape::Isolate(_)
+            | PartitionShape::Clients(_) => "partition".to_owned(),
         };
         let (first, last) = cut_columns(scene, cut).into_inner();
         for upper in lanes_above(scene, cut) {

@@ -246,6 +246,7 @@ fn an_acknowledgement_counts_once_however_often_it_arrives() {
     let late = OperationOutcome::TimedOut {
         received: 2,
         required: 3,
+        lost: None,
     };
     assert_eq!(
         outcomes(&facts),

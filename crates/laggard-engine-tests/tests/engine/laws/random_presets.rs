@@ -17,7 +17,7 @@ use laggard_testkit::{random_preset, runs};
 use super::verdicts::is_violated_by_values;
 
 /// Returns random scenarios, each with the text of its preset.
-fn random_scenarios() -> impl Iterator<Item = (Arc<Scenario>, String)> {
+pub(super) fn random_scenarios() -> impl Iterator<Item = (Arc<Scenario>, String)> {
     (0..runs(48, 2_000)).map(|seed| {
         let text = random_preset(seed.into());
         let scenario = laggard_preset::parse("random", text.as_bytes()).expect("a valid preset");

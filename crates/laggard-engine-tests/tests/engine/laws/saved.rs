@@ -14,7 +14,7 @@ use laggard_sim::{
         WritePropagation,
     },
     data::Value,
-    net::PartitionShape,
+    net::{ClientCut, ClientMessage, PartitionShape},
 };
 use laggard_testkit::{runs, sample};
 use proptest::prelude::*;
@@ -24,12 +24,32 @@ use crate::{
     support::built_in_preset,
 };
 
+/// Returns a random command that makes a client lose messages.
+fn any_client_fault(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
+    let simulation = timeline.simulation();
+    let client = ClientId::at(dice.below(simulation.clients().len()));
+    let node = node(dice, simulation.scenario());
+    let message = dice.pick(&[ClientMessage::Request, ClientMessage::Answer]);
+    let only = dice.pick(&[None, Some(message)]);
+    let shape = match dice.below(4) {
+        0 => return Command::DropNext(message, client),
+        1 => PartitionShape::Clients(ClientCut::Isolate(vec![client])),
+        2 if simulation.scenario().replicas.len() > 1 => PartitionShape::GroupsWithClients {
+            groups: vec![vec![node]],
+            clients: vec![vec![client]],
+        },
+        _ => PartitionShape::Clients(ClientCut::Link { client, node, only }),
+    };
+    Command::partition(shape)
+}
+
 /// Returns a random command that `any_command` does not generate, such as a join, a leave, a fault
 /// of one message, a promotion, or a setting of a primary.
 fn any_special_command(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
     let scenario = timeline.simulation().scenario();
     let messages = timeline.simulation().view().messages;
-    match dice.below(10) {
+    match dice.below(12) {
+        10 | 11 => any_client_fault(dice, timeline),
         9 => Command::Leave(ClientId::at(
             dice.below(timeline.simulation().clients().len()),
         )),
@@ -141,6 +161,7 @@ pub(super) fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bo
         | Command::Members(_)
         | Command::Repair(_)
         | Command::Cache(_)
+        | Command::DropNext(..)
         | Command::Message { .. } => true,
         Command::SetClient { change, .. } => *change != ClientChange::default(),
     }

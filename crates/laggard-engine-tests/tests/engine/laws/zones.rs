@@ -99,7 +99,8 @@ fn an_each_quorum_is_not_acknowledged_while_a_zone_is_behind_a_partition() {
         outcomes[0],
         OperationOutcome::TimedOut {
             received: 2,
-            required: 4
+            required: 4,
+            lost: None
         }
     );
 }

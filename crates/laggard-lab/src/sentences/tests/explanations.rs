@@ -80,6 +80,7 @@ pub(super) fn write_findings() -> Vec<String> {
         answer(Some(OperationOutcome::TimedOut {
             received: 1,
             required: 2,
+            lost: None,
         })),
         WriteFinding::Read {
             client,

@@ -200,7 +200,7 @@ impl Simulation {
             key: caller.key,
             level,
             required,
-            by_workload: source == OperationSource::Workload,
+            by_workload: source.is_workload(),
             action,
         });
 
@@ -320,6 +320,7 @@ impl Simulation {
             } => {
                 self.discard_requests(op);
                 let outcome = OperationOutcome::TimedOut {
+                    lost: None,
                     received: 0,
                     required,
                 };

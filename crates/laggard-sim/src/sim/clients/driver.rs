@@ -1,9 +1,9 @@
 //! A MongoDB driver: it finds the primary, waits while there is none, and sends an operation once
 //! more if its primary fails (`docs/rules.md#mongodb`).
 //!
-//! A driver reaches every member, whatever the partitions between the members. The first attempt
-//! travels through the client's own member if that is connected to the primary, so that it takes
-//! the time of that link. Any other attempt goes straight to the primary.
+//! A driver selects only a member that its client can reach. The first attempt travels through the
+//! client's own member if that is connected to the primary, so that it takes the time of that link.
+//! Any other attempt goes straight to the primary.
 //!
 //! An operation that names its replica has a direct connection, and no driver helps it.
 
@@ -16,6 +16,7 @@ use super::{
 use crate::{
     action::{ClientOperation, NodeStatus, OperationKind, ReadPreference},
     base::{NodeId, OperationId, SimDuration},
+    net::ClientRoute,
     protocol::{
         EventKind, OperationOutcome,
         primary::{MongoError, ReplicaSetMember},
@@ -48,12 +49,12 @@ impl OpenOperation {
 }
 
 impl Simulation {
-    /// Returns the driver's record for a new operation of a client at `home`. Returns `None` if
-    /// there is no driver, or if the operation does not need the primary.
+    /// Returns the driver's record for a new operation whose `route` leads to the client's own
+    /// member. Returns `None` if there is no driver, or if the operation does not need the primary.
     pub(super) fn driver_for(
         &self,
         request: &ClientOperation,
-        home: NodeId,
+        route: ClientRoute,
     ) -> Option<Box<DriverState>> {
         let policy = self.settings.primary()?;
         let needs_primary = request.action.kind() == OperationKind::Write
@@ -63,10 +64,10 @@ impl Simulation {
             return None;
         }
 
-        let primary = if self.seems_primary(home) {
-            Some(home)
+        let primary = if self.is_selectable(route, route.node) {
+            Some(route.node)
         } else {
-            self.latest_primary(|node| self.seems_primary(node))
+            self.latest_primary(|node| self.is_selectable(route, node))
         };
         let phase = match primary {
             Some(primary) => DriverPhase::Sent { primary },
@@ -78,21 +79,25 @@ impl Simulation {
         }))
     }
 
-    /// Returns the member to which a client at `home` hands a new operation.
-    pub(super) fn first_contact(&self, driver: &DriverState, home: NodeId) -> NodeId {
+    /// Returns the member to which a client hands a new operation. `route` leads to its own member.
+    pub(super) fn first_contact(&self, driver: &DriverState, route: ClientRoute) -> NodeId {
+        let home = route.node;
         let DriverPhase::Sent { primary } = driver.phase else {
             return home;
         };
-        if self.follows(home) == Some(primary) && self.can_reach(home, primary) {
+        let forwards = self.follows(home) == Some(primary) && self.can_reach(home, primary);
+        if forwards && self.is_connected(route) {
             home
         } else {
             primary
         }
     }
 
-    /// Returns true if a driver would send a write to `node`.
-    fn seems_primary(&self, node: NodeId) -> bool {
-        self.believes_itself_primary(node) && !self.replica_at(node).is_stopping()
+    /// Returns true if the driver of the client of `route` would send a write to `node`.
+    fn is_selectable(&self, route: ClientRoute, node: NodeId) -> bool {
+        self.believes_itself_primary(node)
+            && !self.replica_at(node).is_stopping()
+            && self.is_connected(ClientRoute { node, ..route })
     }
 
     /// Returns true if `node` has the role of the primary, and drivers have not given it up.
@@ -137,16 +142,11 @@ impl Simulation {
                 open.waits_for = None;
             }
             // A refusal would claim that nothing was done, but the first attempt may still survive.
+            // A real driver reports the first error too (`NoWritesPerformed`).
             Some(first) => {
                 let may_survive = was_accepted || self.is_queued_write(op);
-                self.finish(
-                    op,
-                    if outcome.is_refusal() && may_survive {
-                        first
-                    } else {
-                        outcome
-                    },
-                );
+                let is_misleading = outcome.is_refusal() && may_survive;
+                self.finish(op, if is_misleading { first } else { outcome });
             }
             None => self.finish(op, outcome),
         }
@@ -177,9 +177,8 @@ impl Simulation {
             self.finish_attempt(op, OperationOutcome::Disconnected);
         }
 
-        let primary = self.latest_primary(|node| self.is_up(node) && self.seems_primary(node));
-        if let Some(primary) = primary {
-            for op in self.open.ids(OpenOperation::awaits_primary) {
+        for op in self.open.ids(OpenOperation::awaits_primary) {
+            if let Some(primary) = self.running_primary_for(op) {
                 self.send_to_primary(op, primary);
             }
         }
@@ -196,6 +195,11 @@ impl Simulation {
         if self.open.iter().any(|(_, open)| open.driver.is_some()) {
             self.schedule_driver_check();
         }
+    }
+
+    fn running_primary_for(&self, op: OperationId) -> Option<NodeId> {
+        let route = self.open.get(op)?.route();
+        self.latest_primary(|node| self.is_up(node) && self.is_selectable(route, node))
     }
 
     /// Returns true if the answer to a driver's attempt can no longer arrive.
@@ -230,7 +234,7 @@ impl Simulation {
             to: primary,
             guarantee: None,
         });
-        self.send_to_coordinator(op);
+        self.send_request(op);
     }
 }
 

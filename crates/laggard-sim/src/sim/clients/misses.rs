@@ -6,6 +6,7 @@ use crate::{
     action::{ClientOperation, ConsistencyLevel, MissHandling, ReadConsistency},
     base::{NodeId, OperationId, SimDuration},
     data::KeyState,
+    net::ClientRoute,
     protocol::{
         EventKind, OperationOutcome,
         sql::{ServerPool, SqlError},
@@ -100,14 +101,22 @@ impl Simulation {
             wait: open.wait,
         };
         let from = open.node;
+        // The client may have moved since the last attempt.
+        let place = self.clients[open.client.index()].place(&request, open.source);
+        open.place = place;
         let Some(home) = self.choose_coordinator(&request) else {
             self.count_unsent_attempt(op, from);
             return self.finish(op, OperationOutcome::Sql(SqlError::NoServer));
         };
-        let driver = self.driver_for(&request, home);
+        let route = ClientRoute {
+            client: request.client,
+            place,
+            node: home,
+        };
+        let driver = self.driver_for(&request, route);
         let mut to = home;
         if let Some(driver) = &driver {
-            to = self.first_contact(driver, home);
+            to = self.first_contact(driver, route);
             self.schedule_driver_check();
         }
         self.repeat(op, to, pause.length, driver);
@@ -150,7 +159,7 @@ impl Simulation {
             self.queue.push(deadline, ScheduledEvent::Timeout(op));
         }
         self.record(fact);
-        self.send_to_coordinator(op);
+        self.send_request(op);
     }
 
     /// Counts a repetition of a write for which the load balancer offers no server.

@@ -65,10 +65,7 @@ impl Simulation {
         if is_last || is_about_data(&outcome) {
             // A plain refusal would claim that nothing was done, but an earlier attempt may have happened.
             if outcome.is_refusal() {
-                return Some(OperationOutcome::RetryRefused {
-                    met_itself: self.is_due_to_own_attempt(op, open, &outcome),
-                    refusal: Box::new(outcome),
-                });
+                return Some(self.end_with_refusal(op, open, rules, outcome));
             }
             return Some(outcome);
         }
@@ -87,25 +84,46 @@ impl Simulation {
         None
     }
 
-    /// Returns true if the data that has caused `refusal` is a version that `op` itself has made.
-    fn is_due_to_own_attempt(
+    /// Returns the outcome of a write whose last repetition has got `refusal`.
+    fn end_with_refusal(
+        &mut self,
+        op: OperationId,
+        open: &mut OpenOperation,
+        rules: WriteRetries,
+        refusal: OperationOutcome,
+    ) -> OperationOutcome {
+        match self.own_cause_of(op, open, &refusal) {
+            Some(version) if rules.reads_back => {
+                let write = version.id;
+                let node = open.node;
+                open.version = Some(version);
+                self.record(EventKind::ReadBack { op, node, write });
+                OperationOutcome::Written(write)
+            }
+            own => OperationOutcome::RetryRefused {
+                met_itself: own.is_some(),
+                refusal: Box::new(refusal),
+            },
+        }
+    }
+
+    /// Returns the version that has caused `refusal`, if `op` itself has made that version.
+    fn own_cause_of(
         &self,
         op: OperationId,
         open: &OpenOperation,
         refusal: &OperationOutcome,
-    ) -> bool {
-        let Some(attempts) = &self.attempts else {
-            return false;
-        };
-        let is_own = |write| attempts.version(op, write).is_some();
-        match refusal {
-            OperationOutcome::ConditionFailed { found } => found.is_some_and(is_own),
+    ) -> Option<Arc<Version>> {
+        let attempts = self.attempts.as_ref()?;
+        let own = match refusal {
+            OperationOutcome::ConditionFailed { found } => attempts.version(op, (*found)?),
             OperationOutcome::NotFound | OperationOutcome::RevisionConflict => {
-                let versions = self.held(open.node, open.key).versions();
-                versions.iter().any(|version| is_own(version.id))
+                let mut versions = self.held(open.node, open.key).versions().iter();
+                versions.find_map(|version| attempts.version(op, version.id))
             }
-            _ => false,
-        }
+            _ => None,
+        };
+        own.cloned()
     }
 
     /// Returns true if the operation of `request` is open, but no longer waits for that request.

@@ -5,11 +5,13 @@ use std::sync::Arc;
 use super::repetition::{DriverState, MissState, RetryState};
 use crate::{
     action::{
-        ClientChange, ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, KeyOperation,
-        OperationKind, ReplicaWait, SessionGuarantee, SessionMechanism, SharedOperation,
+        ClientChange, ClientOperation, ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel,
+        KeyOperation, OperationKind, ReplicaWait, SessionGuarantee, SessionMechanism,
+        SharedOperation,
     },
     base::{ClientId, KeyId, NodeId, SimDuration, SimTime},
     data::{CausalDependencies, Version},
+    net::ClientMessage,
     protocol::sql::CommitToken,
     session::{Session, SessionToken},
 };
@@ -18,6 +20,9 @@ use crate::{
 pub(in crate::sim) struct ClientState {
     pub(in crate::sim) has_left: bool,
     pub(in crate::sim) node: NodeId,
+    pub(in crate::sim) has_home: bool,
+    pub(in crate::sim) requests_to_drop: u8,
+    pub(in crate::sim) answers_to_drop: u8,
     /// The replica of its sticky session.
     pub(in crate::sim) bound_to: NodeId,
     pub(in crate::sim) write_level: Option<ConsistencyLevel>,
@@ -46,7 +51,16 @@ pub(in crate::sim) enum OperationSource {
     /// A command of the script or of the user.
     Command,
     /// The workload, which does not wait for answers.
-    Workload,
+    Workload {
+        /// The replica that it has drawn for a client with a fixed route.
+        drawn: Option<NodeId>,
+    },
+}
+
+impl OperationSource {
+    pub(super) fn is_workload(self) -> bool {
+        matches!(self, Self::Workload { .. })
+    }
 }
 
 /// An operation that its client still waits for.
@@ -55,6 +69,10 @@ pub(in crate::sim) struct OpenOperation {
     pub(in crate::sim) source: OperationSource,
     pub(in crate::sim) client: ClientId,
     pub(in crate::sim) node: NodeId,
+    /// The replica beside which the client is for this operation, or `None` if it has no home.
+    pub(super) place: Option<NodeId>,
+    /// The message of the current attempt that the network has dropped.
+    pub(super) lost: Option<ClientMessage>,
     pub(in crate::sim) key: KeyId,
     pub(in crate::sim) level: ConsistencyLevel,
     pub(in crate::sim) required: u16,
@@ -99,6 +117,9 @@ impl ClientState {
         Self {
             has_left: false,
             node: spec.node,
+            has_home: spec.has_home,
+            requests_to_drop: 0,
+            answers_to_drop: 0,
             bound_to: spec.node,
             write_level: spec.write_level,
             read_level: spec.read_level,
@@ -118,6 +139,29 @@ impl ClientState {
     pub(in crate::sim) fn next_seed_key(&mut self, id: ClientId) -> u64 {
         self.operation_count += 1;
         ((u64::from(id.0) + 1) << 40) | self.operation_count
+    }
+
+    /// Returns the replica beside which the client is during `request`. A request that names a
+    /// replica moves a client there, unless it has no home.
+    #[inline]
+    pub(super) fn place(
+        &self,
+        request: &ClientOperation,
+        source: OperationSource,
+    ) -> Option<NodeId> {
+        let named = match source {
+            OperationSource::Command => request.node,
+            OperationSource::Workload { drawn } => drawn,
+        };
+        self.has_home.then(|| named.unwrap_or(self.node))
+    }
+
+    /// Returns the number of the client's next messages of this kind that will be lost.
+    pub(super) fn drops_mut(&mut self, message: ClientMessage) -> &mut u8 {
+        match message {
+            ClientMessage::Request => &mut self.requests_to_drop,
+            ClientMessage::Answer => &mut self.answers_to_drop,
+        }
     }
 
     /// Returns the consistency level for an operation that does not specify its own.
@@ -165,6 +209,7 @@ impl ClientState {
     pub(super) fn apply_change(&mut self, change: &ClientChange) {
         if let Some(node) = change.node {
             self.node = node;
+            self.has_home = true;
             self.bound_to = node;
         }
         self.policy.apply(change);

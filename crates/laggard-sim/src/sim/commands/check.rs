@@ -14,7 +14,8 @@ use crate::{
     base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration, ZoneId},
     cache::{CacheChange, CacheCommand},
     net::{
-        ActivePartitions, DeliveryOrder, LinkSelector, MAX_PARTITIONS, Partition, PartitionShape,
+        ActivePartitions, ClientCut, DeliveryOrder, LinkSelector, MAX_PARTITIONS, Partition,
+        PartitionShape,
     },
     protocol::primary::MemberRole,
     scenario::limits::{
@@ -106,6 +107,7 @@ impl<'a> CommandChecker<'a> {
                 self.expect_up_if_named(*node)
             }
             Command::Message { id, fault } => self.check_message_fault(*id, *fault),
+            Command::DropNext(_, client) => self.expect_present(*client),
             Command::Cache(command) => self.check_cache_command(*command),
             Command::Promote(node, how) => self.check_promotion(*node, *how),
             Command::Admin(node, order) => self.check_order(*node, *order),
@@ -256,7 +258,23 @@ impl<'a> CommandChecker<'a> {
             PartitionShape::Link(a, b) | PartitionShape::OneWay { from: a, to: b } => {
                 self.check_pair(*a, *b)
             }
+            PartitionShape::GroupsWithClients { groups, clients } => {
+                self.check_nodes(groups.iter().flatten().copied())?;
+                self.expect_all_present(&clients.concat())
+            }
+            PartitionShape::Clients(cut) => {
+                if let ClientCut::Link { node, .. } = cut {
+                    self.check_node(*node)?;
+                }
+                self.expect_all_present(cut.clients())
+            }
         }
+    }
+
+    fn expect_all_present(&self, clients: &[ClientId]) -> Result<(), CommandError> {
+        clients
+            .iter()
+            .try_for_each(|client| self.expect_present(*client))
     }
 
     fn check_scope(&self, scope: LinkSelector) -> Result<(), CommandError> {

@@ -62,7 +62,7 @@ pub(crate) fn command_kind(command: &Command) -> usize {
         Command::Message { .. } => {
             unreachable!("which messages there are depends on the run: see its own tests")
         }
-        Command::Members(_) | Command::Join(_) | Command::Leave(_) => {
+        Command::Members(_) | Command::Join(_) | Command::Leave(_) | Command::DropNext(..) => {
             unreachable!("see `joining` and `saved`: who is there depends on the run")
         }
         Command::Cache(_) => unreachable!("only some runs have a cache: see `caches`"),
@@ -217,6 +217,9 @@ fn any_partition_shape(dice: &mut Dice<'_>, scenario: &Scenario) -> PartitionSha
         PartitionShape::Isolate(_) => 1,
         PartitionShape::Link(..) => 2,
         PartitionShape::OneWay { .. } => 3,
+        PartitionShape::GroupsWithClients { .. } | PartitionShape::Clients(_) => {
+            unreachable!("who is there depends on the run: see `saved` and `client_network`")
+        }
     };
     assert_eq!(kind, generated, "every shape is generated");
     shape

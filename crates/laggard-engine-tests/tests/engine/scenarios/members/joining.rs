@@ -130,7 +130,11 @@ fn a_write_of_a_key_that_moves_needs_one_more_acknowledgement() {
     cluster.apply(Command::Fault(NodeFault::Freeze, D));
     assert!(cluster.write(A, future[0], Quorum).is_ok());
 
-    let timed_out = |received, required| OperationOutcome::TimedOut { received, required };
+    let timed_out = |received, required| OperationOutcome::TimedOut {
+        received,
+        required,
+        lost: None,
+    };
     assert_eq!(cluster.write(A, future[0], All), timed_out(3, 4));
     cluster.apply(Command::Fault(NodeFault::Freeze, C));
     assert_eq!(cluster.write(A, future[0], Quorum), timed_out(2, 3));
@@ -159,6 +163,7 @@ cluster:
     let timed_out = OperationOutcome::TimedOut {
         received: 3,
         required: 4,
+        lost: None,
     };
     assert_eq!(cluster.write(C, key, EachQuorum), timed_out);
 }

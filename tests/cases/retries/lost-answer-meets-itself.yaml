@@ -1,0 +1,9 @@
+title: After a lost answer, the retry of a conditional write meets its own first attempt
+system: redis
+cluster: {replicas: 1}
+clients: [{name: worker, timeout: 1s, on_timeout: retry}]
+script:
+  - drop_answer: worker
+  - write: {key: claim, value: mine, if_absent: true}
+  - pause: 2s
+expect: [{replica: a, key: claim, holds: mine}, {available: 0%}, {timed_out: 0}]
