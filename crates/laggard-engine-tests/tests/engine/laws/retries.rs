@@ -306,8 +306,9 @@ fn with_a_key_replicas_without_a_leader_count_twice_less_often() {
 fn the_attempts_of_a_driver_are_one_write_in_the_run_and_in_its_export() {
     let mut scenario = Arc::unwrap_or_clone(scenario(ONE_LOG[2]));
     for client in &mut scenario.clients {
-        // The driver needs time to find the next primary.
+        // The driver needs time to find the next primary, and must be able to reach it.
         client.timeout = Some(SimDuration::secs(10));
+        client.has_home = false;
     }
     let scenario = Arc::new(scenario);
     let moves = prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 60..=100);

@@ -95,8 +95,8 @@ fn mongodb_07_a_driver_waits_out_every_kind_of_failover() {
     claim: {{all: [{{write: last, outcome: ok}}, {{write: last, took: {took}}}]}}
   - {{read: {{key: order}}, claim: {{read: last, returns: paid}}}}"
         );
-        for home in ["at: a}", "at: b}"] {
-            play_with_many_seeds(&preset("", &script).replace("at: a}", home));
+        for home in ["}", ", at: b}"] {
+            play_with_many_seeds(&preset("", &script).replace(", at: a}", home));
         }
     }
 }

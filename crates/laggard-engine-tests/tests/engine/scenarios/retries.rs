@@ -92,7 +92,7 @@ fn the_fix_adds_a_key_to_retries_that_a_step_has_turned_on() {
         .find(|fix| fix.description.contains("one key for all attempts"))
         .expect("offered");
     let fixed = Arc::new(scenario.with_changes(&fix.set).expect("a preset"));
-    assert!(fixed.text.contains("retry_with_key"), "{}", fixed.text);
+    assert_eq!(fixed.text.matches("idempotency_key: true").count(), 2);
     let report = laggard_explain::run(&fixed, fixed.seed, |_, _| {});
     let attempts = first_operation(&report).attempts.as_ref().expect("retried");
     assert!(attempts.recognised_by.is_some());
