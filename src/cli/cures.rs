@@ -7,7 +7,7 @@ use laggard_explain::{
     cause::Cause,
     diagnosis::DiagnosisSubject,
     fixes::{FixReport, FixSearch, SearchState, TestedFix},
-    statistics::{FigureEstimates, FigureTable, PooledFigures},
+    statistics::{FigureEstimates, FigureTable, PooledFigures, RunCount},
 };
 use laggard_preset::WithChanges as _;
 use laggard_search::sweep::{SeedRange, ShardIndex, SweepPlan, SweepVariant, VariantSettings};
@@ -100,15 +100,31 @@ impl Cures<'_> {
             return self.finding_text(&finding, &unchanged);
         }
         let runs = runs_text(unchanged.runs(), 1, self.seeds);
-        let clean = format!("No client meets an anomaly in {runs}.");
+        let failure = [RunCount::TimedOut, RunCount::Refused]
+            .into_iter()
+            .find_map(|count| unchanged.affected(count));
+        let (verdict, clean) = match failure {
+            Some(affected) => (
+                "No fix was tried.",
+                format!(
+                    "An operation fails with --seed {}. No other anomaly shows in {runs}.",
+                    affected.first.0
+                ),
+            ),
+            None => (
+                "There is nothing to fix.",
+                format!("No client meets an anomaly in {runs}."),
+            ),
+        };
         match varied_delays(self.scenario) {
-            Some(change) => self.varied_text(&clean, change),
-            None => wrapped("", &format!("There is nothing to fix. {clean}"), ""),
+            Some(change) => self.varied_text(verdict, &clean, change),
+            None => wrapped("", &format!("{verdict} {clean}"), ""),
         }
     }
 
-    /// Searches again with the `change` that varies the delays. `clean` reports the first search.
-    fn varied_text(&self, clean: &str, change: String) -> String {
+    /// Searches again with the `change` that varies the delays. `clean` reports the first search,
+    /// and `verdict` comes before it if this one finds nothing either.
+    fn varied_text(&self, verdict: &str, clean: &str, change: String) -> String {
         let change = [change];
         let Ok(scenario) = self.scenario.with_changes(&change) else {
             let text = format!("{clean} But the delays are fixed, which can hide a race.");
@@ -120,7 +136,7 @@ impl Cures<'_> {
         let option = set_options(&change);
         let Some(mut finding) = varied.first_finding(&unchanged) else {
             let text = format!(
-                "There is nothing to fix. {clean} Fixed delays can hide a race, but none shows \
+                "{verdict} {clean} Fixed delays can hide a race, but none shows \
                  with these varied delays either:"
             );
             return format!("{}   {option}\n", wrapped("", &text, ""));

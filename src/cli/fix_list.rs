@@ -24,6 +24,9 @@ pub(super) fn fix_list(report: &FixReport, first_options: &[String]) -> String {
     }
     let mut text = format!("{}:\n", report.heading());
     for (number, tested) in (1..).zip(&report.named) {
+        if let Some(subheading) = report.subheading(number - 1) {
+            let _ = writeln!(text, "{subheading}:");
+        }
         text += &wrapped(&format!("{number}. "), &tested.fix.full_title(), INDENT);
         text += &labelled("Price", &tested.price_remark());
         text += &labelled("Leaves open", &tested.leaves_open_remark());

@@ -15,6 +15,7 @@
 //! | `members`, `tombstone` | replicas that join or lose their data, and deleted values that return |
 //! | `cache` | an old value in the cache |
 //! | `retry`, `unavailable` | an update that counts twice, and an operation that fails |
+//! | `failure` | the state of the cluster that made an operation fail |
 //! | `missing_write`, `loss`, `origin` | what the rules know about a missing or a lost write |
 //! | `faults`, `experiment` | the partitions and outages of a run, and the test of their effect |
 
@@ -25,6 +26,7 @@ mod draft;
 mod earlier_read;
 mod experiment;
 mod failover;
+mod failure;
 mod faults;
 mod fork;
 mod kind;
@@ -54,13 +56,14 @@ pub use copy::copy_state;
 pub(crate) use copy::missing_write_line;
 use draft::{Draft, Role};
 pub use failover::{Promotion, promotions};
+pub(crate) use failure::Voters;
 pub use fork::Conflict;
 pub use kind::CauseKind;
 pub(crate) use loss::loss_of;
 pub(crate) use stale_read::question as read_question;
 pub use step::{CauseStep, StepKind, StepPart};
 pub(crate) use tiebreak::overwrite_clause;
-pub(crate) use unavailable::is_failure;
+pub(crate) use unavailable::{is_failure, is_misdirected};
 pub(crate) use words::version_of;
 pub use words::{RunWords, short_name, short_value};
 
@@ -195,7 +198,7 @@ fn evidence_draft(anomaly: &Anomaly) -> Draft {
         AnomalyKind::LostUpdate => CauseKind::ReadModifyWrite,
         AnomalyKind::SplitBrain => CauseKind::TwoPrimaries,
         AnomalyKind::CountedTwice => CauseKind::Retry,
-        AnomalyKind::Unavailable => CauseKind::Unreachable,
+        AnomalyKind::Unavailable => CauseKind::Failure,
     };
     let mut draft = Draft::new(likeliest_kind, FORGOTTEN);
     if let Some((last, earlier)) = anomaly.evidence.split_last() {

@@ -13,6 +13,7 @@ mod baseline;
 mod caveats;
 mod change;
 mod circumstances;
+mod failure;
 mod figures;
 mod judge;
 mod last_look;

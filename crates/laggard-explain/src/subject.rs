@@ -6,7 +6,12 @@ use laggard_run::{
     Timeline,
     check::{Anomaly, AnomalyKind},
 };
-use laggard_sim::{KeyId, NodeId, OperationOutcome, action::SessionGuarantee};
+use laggard_sim::{
+    KeyId, LazyValue, NodeId, OperationOutcome,
+    action::{Command, SessionGuarantee},
+};
+
+use crate::cause::is_misdirected;
 
 /// The kinds of anomaly that harm data, the most serious first. Those in one group rank equally.
 const RANKS: [&[AnomalyKind]; 6] = [
@@ -62,20 +67,27 @@ impl DiagnosisSubject {
     ///
     /// That is the first anomaly of the most serious kind, or of stale reads the stalest. If the
     /// first stale read reveals writes out of order, it is their order. Without an anomaly,
-    /// it is a stranded write, a stale replica or an outdated entry of the cache, and last of
-    /// all a failed operation. The caller seeks to the position of an anomaly.
+    /// it is a stranded write, an outdated entry of the cache or a failed operation. A stale replica
+    /// that nobody has read counts only if no operation failed. The caller seeks to the position of
+    /// an anomaly.
     pub fn worst(timeline: &Timeline) -> Option<Self> {
+        let failure =
+            first_of(timeline, &[AnomalyKind::Unavailable]).or_else(|| first_misdirected(timeline));
+        let replica = || match failure {
+            Some(_) => stranded_at(timeline),
+            None => stranded_at(timeline).or_else(|| stale_replica(timeline)),
+        };
         let mut anomalies = RANKS.iter().map(|kinds| first_of(timeline, kinds));
         anomalies
             .find_map(|anomaly| anomaly.map(|first| Self::Anomaly(most_telling(timeline, first))))
-            .or_else(|| stale_replica(timeline).map(|(node, key)| Self::Replica(node, key)))
+            .or_else(|| replica().map(|(node, key)| Self::Replica(node, key)))
             .or_else(|| {
                 let entries = timeline
                     .ledger()
                     .outdated_cache_entries(timeline.simulation());
                 Some(Self::CacheEntry(entries.first()?.key))
             })
-            .or_else(|| first_of(timeline, &[AnomalyKind::Unavailable]).map(Self::Anomaly))
+            .or_else(|| failure.clone().map(Self::Anomaly))
     }
 }
 
@@ -99,6 +111,32 @@ fn first_of(timeline: &Timeline, kinds: &[AnomalyKind]) -> Option<Arc<Anomaly>> 
     };
     let reachable = [first].into_iter().chain(log.iter()).find(is_wanted);
     Some(Arc::clone(reachable.unwrap_or(first)))
+}
+
+/// Returns the first typed or scripted operation that a server refused because it is not the
+/// primary. The checker logs no anomaly for it, so this one has no number and no evidence.
+fn first_misdirected(timeline: &Timeline) -> Option<Arc<Anomaly>> {
+    let operations = timeline.history().operations.iter();
+    let mut refused =
+        operations.filter(|operation| operation.answer.as_ref().is_some_and(is_misdirected));
+    refused.find_map(|operation| {
+        let position = operation.returned?.position;
+        let logged = timeline.logged_op(operation.op)?;
+        let is_commanded = matches!(logged.command, Command::Submit(_));
+        let anomaly = Anomaly {
+            number: 0,
+            position,
+            kind: AnomalyKind::Unavailable,
+            key: operation.key,
+            node: *operation.contacts.last()?,
+            client: Some(operation.client),
+            op: Some(operation.op),
+            write: None,
+            dependency: None,
+            evidence: LazyValue::default(),
+        };
+        (is_commanded && timeline.check_reachable(position).is_ok()).then(|| Arc::new(anomaly))
+    })
 }
 
 fn most_telling(timeline: &Timeline, first: Arc<Anomaly>) -> Arc<Anomaly> {
@@ -152,19 +190,26 @@ fn stalest(timeline: &Timeline, first: Arc<Anomaly>) -> Arc<Anomaly> {
     Arc::clone(stalest.unwrap_or(&first))
 }
 
-/// Returns the primary that lacks a stranded write, or else the first replica that is stale.
+/// Returns the primary that lacks a stranded write.
+fn stranded_at(timeline: &Timeline) -> Option<(NodeId, KeyId)> {
+    let simulation = timeline.simulation();
+    let primary = simulation.newest_primary()?;
+    let stranded = timeline.ledger().stranded_writes(simulation);
+    let mut copies = stranded.iter().map(|write| (primary, write.key));
+    copies.find(|(node, key)| is_stale(timeline, *node, *key))
+}
+
+/// Returns the first replica that is stale.
 fn stale_replica(timeline: &Timeline) -> Option<(NodeId, KeyId)> {
     let simulation = timeline.simulation();
-    let ledger = timeline.ledger();
-    let stranded = ledger.stranded_writes(simulation);
-    let primaries = stranded
-        .iter()
-        .filter_map(|write| Some((simulation.newest_primary()?, write.key)));
-    let copies = simulation
+    let mut copies = simulation
         .key_ids()
         .flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
-    primaries.chain(copies).find(|(node, key)| {
-        let held = simulation.held(*node, *key);
-        ledger.staleness(*key, held, simulation).is_some()
-    })
+    copies.find(|(node, key)| is_stale(timeline, *node, *key))
+}
+
+fn is_stale(timeline: &Timeline, node: NodeId, key: KeyId) -> bool {
+    let simulation = timeline.simulation();
+    let held = simulation.held(node, key);
+    timeline.ledger().staleness(key, held, simulation).is_some()
 }

@@ -7,7 +7,11 @@
 not_for_a_server:
   # The application or an operator does these.
   - after each write of the session
+  - a manager such as Patroni
+  - at least three Sentinels
   - fencing (STONITH)
+  - pg_ctl promote
+  - keeping readers off a restarted primary until its standby has caught up
   - no automatic restart for {time}
   - send these reads to the source
   - send these reads to the writer
@@ -35,6 +39,7 @@ servers:
       a unique id with ON CONFLICT DO NOTHING: INSERT INTO item VALUES (1, 1), (1, 1) {5} {6} {7} {8}
       compare the LSNs: SELECT pg_last_wal_receive_lsn() >= pg_current_wal_lsn()
       poll pg_last_wal_replay_lsn(): SELECT {2}
+      several hosts, with target_session_attrs: \connect -reuse-previous=on {4}=primary
       target_session_attrs=primary: \connect -reuse-previous=on {all}
       the highest LSN: SELECT pg_last_wal_receive_lsn()
 
@@ -56,6 +61,7 @@ servers:
       read_only = ON: SET GLOBAL {all}; SET GLOBAL read_only = OFF
       read_only and CHANGE MASTER TO: SET GLOBAL {1} = OFF; {3} {4} {5} MASTER_HOST = 'db2'
       rpl_semi_sync_master_enabled = OFF: SET GLOBAL {all}
+      rpl_semi_sync_master_timeout = 1000: SET GLOBAL {all}
       rpl_semi_sync_master_timeout = 86400000: SET GLOBAL {all}
       semi-sync, with a long timeout: SET GLOBAL rpl_semi_sync_master_enabled = ON
       the latest GTID: SELECT @@gtid_current_pos
@@ -80,6 +86,7 @@ servers:
       read_only = ON: SET GLOBAL {all}; SET GLOBAL read_only = OFF
       read_only and a new source: SET GLOBAL {1} = OFF
       rpl_semi_sync_source_enabled = OFF: SET GLOBAL {all}
+      rpl_semi_sync_source_timeout = 1000: SET GLOBAL {all}
       rpl_semi_sync_source_timeout = 86400000: SET GLOBAL {all}
       semi-sync, with a long timeout: SET GLOBAL rpl_semi_sync_source_enabled = ON
       the largest GTID set: SELECT @@global.gtid_executed
@@ -91,12 +98,15 @@ servers:
     statements:
       CLIENT PAUSE … WRITE before the failover: "{1} {2} 1000 {4}\nCLIENT UNPAUSE"
       REPLICAOF: "{all} 127.0.0.1 1\n{all} NO ONE"
+      REPLICAOF NO ONE: "{all}"
       SET of a request id with NX, in one script: >-
         EVAL "return redis.call('{1}', KEYS[1], 1, '{7}') and redis.call('INCR', KEYS[2])" 2 id likes
       WAIT for all of them after each write: "{1} 2 1"
       WAIT, with a check of its count: "{1} 1 1"
       WATCH, MULTI and EXEC: "{1} likes\n{2}\nSET likes 1\n{4}"
+      a replica-priority above 0: CONFIG SET {2} 100
       appendonly yes, appendfsync always: "CONFIG SET {1} {2}\nCONFIG SET {3} {4}"
+      min-replicas-to-write 1: "CONFIG SET {all}\nCONFIG SET {1} 0"
       min-replicas-to-write, min-replicas-max-lag: "CONFIG SET {1} 1\nCONFIG SET {2} 10\nCONFIG SET {1} 0"
       no WAIT, and min-replicas-to-write 0: CONFIG SET {4} {5}
       replica-serve-stale-data no: CONFIG SET {all}
@@ -106,5 +116,6 @@ servers:
   sentinel:
     platform: Redis
     statements:
+      a lower quorum in Sentinel: SENTINEL SET main {3} 1
       ask ROLE or Sentinel for the master: SENTINEL GET-MASTER-ADDR-BY-NAME main
       down-after-milliseconds: SENTINEL SET main {all} 5000

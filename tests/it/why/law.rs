@@ -91,16 +91,18 @@ fn check_preset(text: &str) -> Result<usize, String> {
     let cures = |scope| cures_text(run.simulation().scenario(), seeds, scope);
     let named = cures(CuresScope::Named);
     // If this run is harmless, `cures` goes on to other runs, with varied delays.
-    let is_harmless = changes.is_empty() && named.contains("No client meets an anomaly");
+    let is_harmless = changes.is_empty()
+        && (named.contains("No client meets an anomaly") || named.contains("No other anomaly"));
     if !is_harmless && printed_changes(&named) != changes {
         return Err(format!("`cures` names other fixes than\n{why}"));
     }
-    if why.contains("Nothing helps") {
+    if why.contains("No fix that was tried helps") {
         let all = cures(CuresScope::All);
         let helpful = [
             "the safest first",
             "What turns it off",
             "What may prevent it",
+            "this write, but not all others",
             "These also",
             "These turn",
             "These avoid",

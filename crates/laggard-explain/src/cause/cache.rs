@@ -301,7 +301,9 @@ fn race_clause(race: CacheRace, client: &str) -> String {
         CacheRace::SlowFill => {
             format!("{owner} old value reached the cache after the invalidation")
         }
-        CacheRace::DeleteBeforeCommit => format!("{client} refilled the cache before the commit"),
+        CacheRace::DeleteBeforeCommit => {
+            format!("{client} cached a value loaded before the commit")
+        }
         CacheRace::TwoWriters => format!("{owner} older set reached the cache last"),
         CacheRace::LaggingReplica => format!("{client} stored an old answer of the store"),
         CacheRace::WriterDied => format!("{client} left before the invalidation arrived"),

@@ -17,7 +17,7 @@ use super::{
     CauseKind,
     draft::Draft,
     faults::{Episode, episodes},
-    is_failure,
+    is_failure, is_misdirected,
 };
 use crate::replay::{CommandReplay, TimedCommand};
 
@@ -171,8 +171,14 @@ impl Experiment<'_> {
             let operation = own
                 .flatten()
                 .and_then(|op| replay.run.history().operation(op));
-            return operation
-                .is_some_and(|operation| operation.answer.as_ref().is_none_or(is_failure));
+            let history = self.timeline.history();
+            let original = self
+                .anomaly
+                .op
+                .and_then(|op| history.operation(op)?.answer.as_ref());
+            let was_misdirected = original.is_some_and(is_misdirected);
+            let fails = |outcome| is_failure(outcome) || was_misdirected && is_misdirected(outcome);
+            return operation.is_some_and(|operation| operation.answer.as_ref().is_none_or(fails));
         }
         let mut anomalies = replay.run.ledger().anomalies().iter();
         anomalies.any(|other| match own {

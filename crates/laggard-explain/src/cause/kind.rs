@@ -110,9 +110,24 @@ pub enum CauseKind {
     /// The cache missed an invalidation while it was down, and kept its entries.
     #[strum(serialize = "An outage of the cache")]
     CacheOutage,
-    /// The operation could not reach enough replicas, or no primary.
+    /// The operation could not reach enough replicas.
     #[strum(serialize = "Too few replicas in reach")]
     Unreachable,
+    /// Enough replicas were in reach when the operation failed, but too few had answered.
+    #[strum(serialize = "Too few answers from replicas")]
+    Unanswered,
+    /// A commit waited in vain, although a standby was in reach that is not named as synchronous.
+    #[strum(serialize = "A standby that is not listed as synchronous")]
+    UnlistedStandby,
+    /// The operation needed a primary while none was running.
+    #[strum(serialize = "No running primary")]
+    NoPrimary,
+    /// The server that the client asked was down, not ready, or no primary.
+    #[strum(serialize = "A server that cannot serve the request")]
+    WrongServer,
+    /// The operation failed for another reason, or the run no longer remembers the reason.
+    #[strum(serialize = "A failed operation")]
+    Failure,
 }
 
 impl CauseKind {

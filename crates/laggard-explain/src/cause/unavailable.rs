@@ -6,6 +6,7 @@ use laggard_sim::{OperationOutcome, protocol::sql::SqlError};
 use super::{
     CauseKind, RunWords,
     draft::{Draft, Role},
+    failure::Obstacle,
     faults::{episodes, last_command},
     members, retry,
 };
@@ -32,6 +33,16 @@ pub(crate) fn is_failure(outcome: &OperationOutcome) -> bool {
         )
 }
 
+/// Returns true if a server refused an operation because it is not the primary. The checker counts
+/// that as served, but a client that stays with this server never succeeds.
+pub(crate) fn is_misdirected(outcome: &OperationOutcome) -> bool {
+    matches!(
+        outcome.last_answer(),
+        OperationOutcome::NotPrimary { primary: Some(_) }
+            | OperationOutcome::Sql(SqlError::ReadOnly)
+    )
+}
+
 pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let operation = run.timeline.history().operation(anomaly.op?)?;
     let outcome = operation.answer.as_ref()?;
@@ -45,7 +56,12 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let verb = operation.act.verb();
     let key = run.key_name(anomaly.key);
 
-    let mut draft = Draft::new(CauseKind::Unreachable, reason.clone());
+    let obstacle = Obstacle::of(run, operation, anomaly.position);
+    let mut draft = Draft::new(CauseKind::Failure, reason.clone());
+    draft.kinds = obstacle.kinds;
+    if let Some(detail) = obstacle.detail {
+        draft.add(Role::Decisive, anomaly.position, detail);
+    }
     let request = format!("{client} asked {replica} to {verb} {key}.");
     draft.add(Role::Context, operation.invoked.position, request);
     let result = if outcome.is_refusal() || operation.act.is_read() {

@@ -1,5 +1,6 @@
 //! The changes that fixes make to a preset, and their written form for `--set`.
 
+mod availability;
 mod cache;
 mod clients;
 mod failover;
@@ -17,6 +18,8 @@ use super::{circumstances::Circumstances, timers::outlasting};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(untagged)]
 pub(crate) enum Change {
+    /// A change that lets a failed operation succeed.
+    Availability(availability::AvailabilityChange),
     /// A change of the way in which the application uses its cache.
     Cache(cache::CacheChange),
     /// A change of the application's reads and writes.
@@ -44,6 +47,7 @@ impl Change {
     /// Returns the change for a run, or `None` if it makes no sense there.
     pub(super) fn written_for(self, run: &Circumstances) -> Option<WrittenChange> {
         match self {
+            Self::Availability(change) => change.written_for(run),
             Self::Cache(change) => change.written_for(run),
             Self::Client(change) => change.written_for(run),
             Self::Leaderless(change) => change.written_for(run),

@@ -14,7 +14,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use super::{problem::Problem, readers::is_read};
+use super::{failure::Failure, problem::Problem, readers::is_read};
 
 /// The lag of a run in which no write has reached all replicas.
 const UNKNOWN_LAG: SimDuration = SimDuration::secs(1);
@@ -50,6 +50,8 @@ pub(super) struct Circumstances {
     /// The session guarantees that the problem's operation broke.
     pub(super) broken: Vec<SessionGuarantee>,
     pub(super) handover: Option<Handover>,
+    /// The details of the problem, if it is a failed operation.
+    pub(super) failure: Option<Failure>,
 }
 
 /// A command that gave the primary's role to a replica: a promotion, or the restart of the primary.
@@ -114,6 +116,7 @@ impl Circumstances {
             is_miss: read.is_some_and(is_miss),
             broken: broken_guarantees(problem, asked),
             handover: handover(problem, record, asked, ended),
+            failure: Failure::of(problem, asked, ended),
         }
     }
 }

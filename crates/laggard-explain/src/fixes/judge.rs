@@ -17,7 +17,7 @@ use super::{
 use crate::statistics::RunCount;
 
 /// With default settings, every system has replaced a crashed primary after this time.
-const FAILOVER_TIME: SimDuration = SimDuration::secs(120);
+pub(super) const FAILOVER_TIME: SimDuration = SimDuration::secs(120);
 
 /// What the judge must know about the change.
 #[derive(Debug, Clone, Copy, Default)]

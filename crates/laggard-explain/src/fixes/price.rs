@@ -20,6 +20,8 @@ pub struct Price {
     pub failures: u64,
     /// True if the fix works by an error that the run does not count, as for a read that nobody made.
     pub would_fail: bool,
+    /// The number of acknowledged writes that are lost or stranded only with the fix.
+    pub abandoned_writes: u64,
     /// The time of the slowest write, if the fix makes it longer.
     pub write_wait: Option<SimDuration>,
     /// The time of the slowest read, if the fix makes it longer.
@@ -52,6 +54,7 @@ impl Price {
                 .saturating_sub(total(original))
                 .max(newly_failed.count() as u64),
             would_fail: false,
+            abandoned_writes: 0,
             write_wait: longer(&fixed.figures.writes, &original.figures.writes),
             read_wait: longer(&fixed.figures.reads, &original.figures.reads),
             remaining: kinds
@@ -71,6 +74,10 @@ impl Price {
     /// Returns the failures and the waits in a few words, or `None` if there are none.
     pub fn text(&self) -> Option<String> {
         let mut parts = Vec::new();
+        if self.abandoned_writes > 0 {
+            let writes = pluralize(self.abandoned_writes, "write");
+            parts.push(format!("{writes} given up"));
+        }
         if self.failures > 0 {
             parts.push(pluralize(self.failures, "more failure"));
         } else if self.would_fail {

@@ -18,6 +18,8 @@ use crate::cause::CauseKind;
 
 /// The heading of the fixes under which a fault of the run has no meaning.
 const UNTESTED: &str = "What may prevent it, but did not meet the same fault";
+/// The heading of the fixes that are [partial](TestedFix::is_partial).
+const PARTIAL: &str = "What helps this write, but not all others of the run";
 
 /// A practice of the table, made to measure for one run.
 #[derive(Debug, Clone, PartialEq)]
@@ -44,6 +46,8 @@ pub struct TestedFix {
     pub fix: Fix,
     /// Whether it removed the problem.
     pub outcome: FixOutcome,
+    /// True if it saves the problem's write, but the same anomaly strikes other writes of its run.
+    pub is_partial: bool,
     /// What it cost.
     pub price: Price,
     /// What its runs have not shown.
@@ -247,6 +251,8 @@ impl FixReport {
             |test: fn(&TestedFix) -> bool| !self.named.is_empty() && self.named.iter().all(test);
         if are_all(is_untested) {
             UNTESTED
+        } else if are_all(|tested| tested.is_partial) {
+            PARTIAL
         } else if are_all(|tested| tested.fix.practice.ends_protection) {
             "This failure is a protection at work. What turns it off"
         } else if self.is_about_replica {
@@ -254,6 +260,13 @@ impl FixReport {
         } else {
             "What prevents it, the safest first"
         }
+    }
+
+    /// Returns the heading that must come before the named fix at `index`, if that is the first one
+    /// to which [`Self::heading`] does not apply because it is partial.
+    pub fn subheading(&self, index: usize) -> Option<&'static str> {
+        let first = self.named.iter().position(|tested| tested.is_partial)?;
+        (first == index && self.heading() != PARTIAL).then_some(PARTIAL)
     }
 
     /// Returns true while the named fixes may still change.
@@ -266,10 +279,19 @@ impl FixReport {
         let (mut untested, confirmed): (Vec<_>, Vec<_>) =
             self.named.iter().partition(|tested| is_untested(tested));
         untested.extend(self.group(UNTESTED, is_untested).fixes);
+        let (mut partial, confirmed): (Vec<_>, Vec<_>) =
+            confirmed.into_iter().partition(|tested| tested.is_partial);
+        let is_other_partial =
+            |tested: &TestedFix| tested.is_partial && !only_avoids(tested) && !is_untested(tested);
+        partial.extend(self.group(PARTIAL, is_other_partial).fixes);
         let mut groups = vec![
             FixGroup {
                 heading: self.heading(),
                 fixes: confirmed,
+            },
+            FixGroup {
+                heading: PARTIAL,
+                fixes: partial,
             },
             FixGroup {
                 heading: UNTESTED,
@@ -278,7 +300,10 @@ impl FixReport {
         ];
         for outcome in FixOutcome::iter() {
             groups.push(self.group(outcome.heading(), |tested| {
-                tested.outcome == outcome && !only_avoids(tested) && !is_untested(tested)
+                tested.outcome == outcome
+                    && !only_avoids(tested)
+                    && !is_untested(tested)
+                    && !tested.is_partial
             }));
             if outcome == FixOutcome::ErrorInstead {
                 let heading = "These avoid it in this script, but do not address its cause";
@@ -312,7 +337,7 @@ impl FixReport {
                  make it rarer."
                     .to_owned()
             }
-            (SearchState::Done, None) => "Nothing helps that can be simulated here.".to_owned(),
+            (SearchState::Done, None) => "No fix that was tried helps.".to_owned(),
             (SearchState::Done, Some(tested)) => format!(
                 "None of the usual fixes works here. This script avoids the problem with {}, which \
                  does not address its cause.",
@@ -348,6 +373,11 @@ impl FixReport {
 
 /// Says that a fix prevents `problem`, what it costs, and what it leaves open.
 fn prevention_text(tested: &TestedFix, problem: &str) -> String {
+    let problem = if tested.is_partial {
+        "it for this write, but not for all others"
+    } else {
+        problem
+    };
     format!(
         "What prevents {problem}: {}. Price: {} Leaves open: {}",
         tested.fix.full_title(),

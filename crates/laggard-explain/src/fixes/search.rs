@@ -159,7 +159,8 @@ impl FixSearch {
         fixes.sort_by_key(|fix| (rank_among(&fix.practice.causes), fix.practice.uptake));
         (self.for_cause, self.others) = fixes.into_iter().partition(|fix| fix.addresses_cause);
         self.report.not_simulated = FIX_TABLE.not_simulated.iter().find(|candidate| {
-            candidate.system == platform && rank_among(&candidate.causes).is_some()
+            [platform, Platform::Any].contains(&candidate.system)
+                && rank_among(&candidate.causes).is_some()
         });
         self.report.is_about_workload =
             baseline.problem.is_everywhere() && baseline.schedule.scenario.workload.is_some();
@@ -179,7 +180,9 @@ impl FixSearch {
             let danger = |named: &TestedFix| {
                 (
                     named.caveats.is_untested(),
-                    named.price.lost_writes(),
+                    named.is_partial,
+                    named.price.lost_writes() + named.price.abandoned_writes,
+                    named.fix.practice.ends_protection,
                     named.fix.rank,
                 )
             };
@@ -194,7 +197,7 @@ impl FixSearch {
             self.report
                 .named
                 .iter()
-                .filter(|tested| tested.outcome == FixOutcome::Prevents)
+                .filter(|tested| tested.outcome == FixOutcome::Prevents && !tested.is_partial)
         };
         if sure().count() == MAX_NAMED {
             return None;
@@ -205,12 +208,12 @@ impl FixSearch {
             }
             self.others.push_back(fix);
         }
-        // To say that nothing helps, everything must have been tried.
+        // Before the search gives up, it tries everything.
         let has_nothing = self.report.named.is_empty() && self.report.avoiding().is_none();
         has_nothing.then(|| self.others.pop_front())?
     }
 
-    /// A fix that merely turns the problem into an error gives way to one that prevents it.
+    /// A fix that is partial, or merely turns the problem into an error, gives way to a better one.
     fn add_result(&mut self, tested: TestedFix) {
         let is_candidate = self.report.is_searching()
             && tested.fix.addresses_cause
@@ -220,21 +223,26 @@ impl FixSearch {
             || tested.fix.change.set.len() > MAX_RARE_OPTIONS;
         let is_far_fetched = tested.fix.practice.uptake == Uptake::Rare
             && is_costly
-            && !self.report.named.is_empty();
+            && self.report.named.iter().any(|named| !named.is_partial);
         if !is_candidate || is_far_fetched {
             self.report.others.push(tested);
             return;
         }
         let named = &mut self.report.named;
         let is_related = |other: &TestedFix| other.fix.practice.is_related_to(tested.fix.practice);
-        let is_error = |other: &TestedFix| other.outcome == FixOutcome::ErrorInstead;
+        let weakness =
+            |other: &TestedFix| (other.is_partial, other.outcome == FixOutcome::ErrorInstead);
         let rival = match named.iter().position(is_related) {
-            None if named.len() == MAX_NAMED => named.iter().rposition(is_error),
+            None if named.len() == MAX_NAMED => {
+                (0..MAX_NAMED).max_by_key(|index| weakness(&named[*index]))
+            }
             related => related,
         };
         match rival {
             None => named.push(tested),
-            Some(_) if is_error(&tested) => self.report.others.push(tested),
+            Some(index) if weakness(&tested) >= weakness(&named[index]) => {
+                self.report.others.push(tested)
+            }
             Some(index) => {
                 let replaced = std::mem::replace(&mut named[index], tested);
                 self.report.others.push(replaced);

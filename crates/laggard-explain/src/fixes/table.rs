@@ -53,6 +53,9 @@ pub struct Practice {
     /// True if it avoids a failure by giving up what that failure protects.
     #[serde(default)]
     pub(super) ends_protection: bool,
+    /// True if it ends an outage even at the cost of acknowledged writes. Its price counts them.
+    #[serde(default)]
+    pub(super) may_lose_writes: bool,
     /// The systems that have it.
     pub systems: BTreeMap<Platform, Wording>,
 }

@@ -6,6 +6,7 @@
 # `uptake` says which entries are tried first (`usual`) and last (`rare`).
 # `leaves_open_with` replaces `leaves_open` if the problem has the cause that it names.
 # `ends_protection` marks a fix that avoids a failure by giving up what the failure protects.
+# `may_lose_writes` marks a fix that is named even if it gives up acknowledged writes.
 # `{time}` and `{replica}` are taken from the run.
 
 practices:
@@ -261,7 +262,7 @@ practices:
       postgres: [synchronous_standby_names, *synchronous]
 
   - change: majority_writes
-    causes: [failover, two_primaries, storage_lost, restarted_primary, not_committed]
+    causes: [failover, two_primaries, storage_lost, restarted_primary, not_committed, unreachable]
     family: acknowledgements
     name: writes acknowledged by a majority
     price: Writes fail without a majority.
@@ -527,7 +528,7 @@ practices:
   # Read what was written.
 
   - change: local_quorum
-    causes: &behind [lag, missed_write, hint_expired, empty_replica]
+    causes: [lag, missed_write, hint_expired, empty_replica, unreachable, unanswered]
     family: levels
     name: reads and writes at LOCAL_QUORUM
     price: Both fail without a local majority.
@@ -537,7 +538,7 @@ practices:
       leaderless: ["", *levels]
 
   - change: each_quorum_writes
-    causes: *behind
+    causes: [lag, missed_write, hint_expired, empty_replica]
     name: writes at EACH_QUORUM
     price: Writes fail if a data centre is cut off.
     leaves_open: Concurrent writes that both succeed, and failed ones that stay.
@@ -556,7 +557,7 @@ practices:
       leaderless: ["no stand-ins", "Riak manual, Replication Properties"]
 
   - change: quorum
-    causes: [lag, missed_write, hint_expired, empty_replica, storage_lost, divided_writes]
+    causes: [lag, missed_write, hint_expired, empty_replica, storage_lost, divided_writes, unreachable, unanswered]
     family: levels
     name: reads and writes at QUORUM
     price: Both fail without a majority.
@@ -811,8 +812,127 @@ practices:
 
   # Answer in spite of faults.
 
-  - change: faster_failover
+  - change: find_server
+    causes: [wrong_server]
+    name: clients that look for the right server
+    price: Clients need a list of servers, or a proxy.
+    leaves_open: The time in which no server can serve them.
+    systems:
+      postgres: ["several hosts, with target_session_attrs", "PostgreSQL manual, libpq, Specifying Multiple Hosts"]
+      redis: ["ask ROLE or Sentinel for the master", "Redis documentation, Sentinel client spec"]
+      mongodb: ["a replica set URI, without directConnection", "MongoDB manual, Connection Strings"]
+      any: ["failover in the driver or a proxy", common practice]
+
+  - change: retry_refusal
+    causes: &failures [unreachable, unanswered, unlisted_standby, no_primary, wrong_server, failure]
+    name: retries for up to {time}
+    price: The client waits. Only its last attempt is played.
+    leaves_open: A longer outage, and writes whose outcome is unknown.
+    systems:
+      any: ["a backoff in the application", "Amazon Builders' Library, Timeouts, retries, and backoff with jitter"]
+
+  - change: any_standby
+    causes: [unlisted_standby, unreachable]
+    name: commits that any standby can confirm
+    price: A failover must find the standby that has the write.
+    leaves_open: Commits hang without a standby.
+    systems:
+      postgres: [synchronous_standby_names, *synchronous]
+
+  - change: more_voters
+    causes: [no_primary]
+    name: more voting members
+    price: They need machines of their own.
+    leaves_open: &new_primary The time of the failover, and clients that do not follow it.
+    systems:
+      mongodb: ["an odd number, if need be with an arbiter", "MongoDB manual, Replica Set Deployment Architectures"]
+      redis: ["at least three Sentinels", "Redis documentation, Sentinel, Example Sentinel deployments"]
+      primary: ["an odd number", "MongoDB manual, Replica Set Deployment Architectures"]
+
+  - change: majority_quorum
+    causes: [no_primary]
+    name: a failover that a majority can start
+    price: Fewer monitors must see the primary fail.
+    leaves_open: *new_primary
+    systems:
+      redis: ["a lower quorum in Sentinel", "Redis documentation, Sentinel, Configuring Sentinel"]
+      primary: ["a lower quorum", "Redis documentation, Sentinel, Configuring Sentinel"]
+
+  - change: eligible_replicas
+    causes: [no_primary]
+    name: replicas that may be promoted
+    price: Each must be fit to be the primary.
+    leaves_open: *new_primary
+    systems:
+      redis: ["a replica-priority above 0", *selection]
+      mongodb: ["a priority above 0", "MongoDB manual, Priority 0 Replica Set Members"]
+      primary: ["a priority above 0", *selection]
+
+  - change: replace_arbiter
     causes: [unreachable]
+    name: a member with data in place of the arbiter
+    price: It stores a whole copy.
+    leaves_open: The loss of a majority.
+    systems:
+      mongodb: ["", "MongoDB manual, Mitigate Performance Issues with a PSA Replica Set"]
+
+  - change: spare_replica
+    causes: [unreachable]
+    name: one more replica that can confirm writes
+    price: It needs a machine of its own.
+    leaves_open: A primary that is cut off from all replicas.
+    systems:
+      any: ["", "PostgreSQL manual, Synchronous Replication, Planning for High Availability"]
+
+  - change: more_copies
+    causes: [unreachable]
+    name: three copies of each key
+    price: They take space, and old data needs a repair.
+    leaves_open: Two replicas of a key that are down together.
+    systems:
+      cassandra: ["a replication factor of 3", "Cassandra manual, Dynamo, Replication Strategy"]
+      riak: ["n_val = 3", "Riak manual, Replication Properties"]
+      dynamo: ["N = 3", "Dynamo paper, 4.3"]
+      leaderless: ["N = 3", "Dynamo paper, 4.3"]
+
+  - change: longer_timeout
+    causes: [unanswered]
+    name: a timeout of {time}
+    price: Clients wait longer for an error.
+    leaves_open: Replicas that answer even later, or never.
+    systems:
+      any: ["", common practice]
+
+  - change: lower_minimum
+    causes: [unreachable, unanswered]
+    name: writes that need only one replica
+    price: Fewer replicas may have a write.
+    leaves_open: Writes fail while no replica follows.
+    systems:
+      redis: ["min-replicas-to-write 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
+      primary: ["min_replicas: 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
+
+  - change: automatic_failover
+    causes: [no_primary]
+    may_lose_writes: true
+    name: an automatic failover
+    price: It can lose writes that no replica has.
+    leaves_open: *new_primary
+    systems:
+      postgres: ["a manager such as Patroni", *failover]
+      redis: ["at least three Sentinels", "Redis documentation, Sentinel"]
+      primary: [monitors, "Redis documentation, Sentinel"]
+
+  - change: shorter_lock
+    causes: [no_primary]
+    name: a leader lock of {time}
+    price: A short hiccup causes a failover.
+    leaves_open: *new_primary
+    systems:
+      patroni: ["ttl, loop_wait and retry_timeout", "Patroni documentation, Dynamic Configuration Settings"]
+
+  - change: faster_failover
+    causes: *failures
     name: a failover after {time}
     price: A short hiccup causes a failover.
     leaves_open: Operations until the failover has ended.
@@ -822,15 +942,58 @@ practices:
       primary: ["a shorter timeout", "Redis documentation, Sentinel"]
 
   - change: patroni_failsafe
-    causes: [unreachable]
+    causes: *failures
     name: a leader that goes on without etcd
     price: The leader must reach all members.
     leaves_open: An outage of etcd together with that of a member.
     systems:
       patroni: ["failsafe_mode: true", "Patroni documentation, DCS Failsafe Mode"]
 
+  - change: promote_by_hand
+    causes: [no_primary]
+    may_lose_writes: true
+    name: promoting {replica} by hand
+    price: It gives up the writes that this replica lacks.
+    leaves_open: The old primary may return, and clients must find the new one.
+    systems:
+      patroni: ["patronictl failover", "Patroni documentation, patronictl"]
+      postgres: ["pg_ctl promote", *failover]
+      redis: ["REPLICAOF NO ONE", "Redis documentation, REPLICAOF"]
+      any: ["", common practice]
+
+  - change: allow_failover_lag
+    causes: [no_primary]
+    ends_protection: true
+    may_lose_writes: true
+    name: a failover to a standby that lags
+    price: It gives up the writes that the standby lacks.
+    leaves_open: A standby that is even further behind.
+    systems:
+      patroni: ["a higher maximum_lag_on_failover", *modes]
+
+  - change: short_semi_sync_timeout
+    causes: &too_few [unreachable, unanswered, unlisted_standby, failure]
+    family: no_replica
+    ends_protection: true
+    name: commits that go on alone after {time}
+    price: A failover can lose such writes.
+    leaves_open: Writes while there is no primary.
+    systems:
+      mariadb: ["rpl_semi_sync_master_timeout = 1000", *semi_sync]
+      mysql: ["rpl_semi_sync_source_timeout = 1000", *mysql_semi_sync]
+
+  - change: patroni_not_strict
+    causes: *too_few
+    family: no_replica
+    ends_protection: true
+    name: commits that go on without a standby
+    price: The loss of the leader can lose such writes.
+    leaves_open: Commits hang until Patroni drops the standby.
+    systems:
+      patroni: ["synchronous_mode_strict: false", *modes]
+
   - change: sloppy_quorum
-    causes: [unreachable]
+    causes: *too_few
     name: a sloppy quorum
     price: Quorums no longer overlap.
     leaves_open: Stale reads until the hints are handed over.
@@ -840,7 +1003,8 @@ practices:
 
   - change: writes_without_replicas
     uptake: rare
-    causes: [unreachable]
+    causes: *too_few
+    family: no_replica
     ends_protection: true
     name: writes that need no replica
     price: A failover can lose such writes.
@@ -854,7 +1018,7 @@ practices:
       primary: ["asynchronous replication", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
 
   - change: level_one
-    causes: [unreachable]
+    causes: *too_few
     name: reads and writes at ONE
     price: Reads can be stale.
     leaves_open: Conflicting writes on both sides of a partition.
@@ -866,6 +1030,14 @@ practices:
 
 # What practitioners also do, but the simulation cannot try.
 not_simulated:
+  - causes: [early_read]
+    system: postgres
+    words: keeping readers off a restarted primary until its standby has caught up
+    source: PostgreSQL manual, Synchronous Replication, Planning for High Availability
+  - causes: [unreachable, no_primary, wrong_server]
+    system: any
+    words: retries that outlast the outage, if the operation is safe to repeat
+    source: Amazon Builders' Library, Timeouts, retries, and backoff with jitter
   - causes: [read_modify_write, concurrent_writes]
     system: cassandra
     words: a lightweight transaction (UPDATE … IF)

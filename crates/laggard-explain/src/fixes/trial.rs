@@ -14,6 +14,7 @@ use super::{
     baseline::Baseline,
     judge::{Allowances, Judge},
     playback::{Playback, PlayedRun},
+    problem::Symptom,
     schedule::ChangedPreset,
     shift::FaultShift,
 };
@@ -146,13 +147,16 @@ impl Runs<'_> {
         if is_unchanged || !self.is_same_schedule(played) {
             return Progress::Void;
         }
-        let price = Price::of(played, original);
+        let mut price = Price::of(played, original);
         match self.judge(played).verdict() {
             (outcome, _) if !outcome.removes_the_problem() => self.tested(outcome, price),
-            (_, damage) if damage.exceeds(&self.baseline.damage) => {
+            (_, damage)
+                if damage.exceeds(&self.baseline.damage) && !self.fix.practice.may_lose_writes =>
+            {
                 self.tested(FixOutcome::HarmsOtherwise, price)
             }
-            (outcome, _) => {
+            (outcome, damage) => {
+                price.abandoned_writes = damage.writes_beyond(&self.baseline.damage);
                 self.caveats = Caveats::of(played, original, self.judge(played).probe_crossing());
                 self.vary(0, outcome, price)
             }
@@ -214,7 +218,11 @@ impl Runs<'_> {
 
     fn tested(self, outcome: FixOutcome, mut price: Price) -> Progress {
         price.would_fail = outcome == FixOutcome::ErrorInstead && price.failures == 0;
+        let is_partial = outcome.removes_the_problem()
+            && matches!(self.baseline.problem.symptom, Symptom::Write(kind, _)
+                if price.remaining.is_some_and(|(remaining, _)| remaining == kind));
         Progress::Tested(Box::new(TestedFix {
+            is_partial,
             fix: self.fix,
             outcome,
             price,

@@ -107,7 +107,8 @@ impl PooledFigures {
         })
     }
 
-    /// Returns the first seed whose run has an anomaly. A lost write takes precedence.
+    /// Returns the first seed whose run has an anomaly or a failed operation. A lost write takes
+    /// precedence.
     pub fn seed_with_anomaly(&self) -> Option<Seed> {
         let counts = [
             RunCount::LostWrites,
@@ -117,6 +118,8 @@ impl PooledFigures {
             RunCount::BrokenGuarantees,
             RunCount::SplitBrain,
             RunCount::CountedTwice,
+            RunCount::TimedOut,
+            RunCount::Refused,
         ];
         let affected = counts.into_iter().find_map(|count| self.affected(count))?;
         Some(affected.first)

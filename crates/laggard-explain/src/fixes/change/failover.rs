@@ -134,7 +134,7 @@ fn steps_from_promotion(scenario: &Scenario) -> impl Iterator<Item = (usize, &Sc
 }
 
 /// Returns true if the servers do not find a new primary by themselves.
-fn needs_repointing(run: &Circumstances) -> bool {
+pub(super) fn needs_repointing(run: &Circumstances) -> bool {
     let is_manual_sql = run.settings.sql().is_some_and(|it| it.patroni.is_none());
     is_manual_sql || run.settings.needs_replicaof()
 }
@@ -156,15 +156,17 @@ fn is_repointed(run: &Circumstances, name: &str) -> bool {
 
 /// Returns the assignment that makes `servers` follow `primary` after the promotion.
 fn repointing(servers: &[&str], primary: &str) -> String {
-    let primary = to_inline_yaml(&primary);
-    let step = |server: &&str| {
-        let server = to_inline_yaml(server);
-        format!("{{admin: {{at: {server}, do: follow, primary: {primary}}}}}")
-    };
+    let step = |server: &&str| follow_step(server, primary);
     match servers {
         [server] => format!("after.promote={}", step(server)),
         _ => format!("after.promote=[{}]", join(servers.iter().map(step), ", ")),
     }
+}
+
+/// Returns the step that makes `server` follow `primary`.
+pub(super) fn follow_step(server: &str, primary: &str) -> String {
+    let [server, primary] = [server, primary].map(|name| to_inline_yaml(&name));
+    format!("{{admin: {{at: {server}, do: follow, primary: {primary}}}}}")
 }
 
 /// Two replicas that change roles at the promotion of a script. Clients and administrators then

@@ -205,7 +205,7 @@ fn min_replicas(run: &Circumstances, policy: &PrimaryPolicy) -> WrittenChange {
 }
 
 /// Returns the silence after which a failover begins, or `None` if only a command starts one.
-fn detection_time(policy: &PrimaryPolicy) -> Option<SimDuration> {
+pub(super) fn detection_time(policy: &PrimaryPolicy) -> Option<SimDuration> {
     match &policy.failover {
         FailoverMode::Manual => None,
         FailoverMode::Monitors(monitors) => Some(monitors.down_after),
@@ -219,5 +219,9 @@ fn faster_failover(run: &Circumstances, policy: &PrimaryPolicy) -> Option<Writte
         FailoverMode::Members { .. } => "election.timeout={time}",
         FailoverMode::Manual | FailoverMode::Monitors(_) => "failover.after={time}",
     };
-    Some(run.timed_setting(setting, time))
+    let change = run.timed_setting(setting, time);
+    Some(match &run.failure {
+        Some(failure) if !failure.has_primary => change.routed(failure),
+        _ => change,
+    })
 }

@@ -86,7 +86,7 @@ impl SqlChange {
                 Some(after_sync(run, policy))
             }
             Self::SemiSyncWithoutTimeout if has_semi_sync => {
-                Some(run.setting(no_semi_sync_timeout(policy)))
+                Some(run.setting(&no_semi_sync_timeout(policy)))
             }
             Self::ReadOnlyReplicas => Some(run.setting("read_only=true")),
             Self::WaitForOwnWrite if reads_at_standbys => {
@@ -112,18 +112,22 @@ impl SqlChange {
 
 fn after_sync(run: &Circumstances, policy: &SqlPolicy) -> WrittenChange {
     run.setting("semi_sync=after_sync")
-        .and(run.in_section(no_semi_sync_timeout(policy)))
+        .and(run.in_section(&no_semi_sync_timeout(policy)))
 }
 
-fn no_semi_sync_timeout(policy: &SqlPolicy) -> &'static str {
+fn no_semi_sync_timeout(policy: &SqlPolicy) -> String {
+    format!("{}=1d", semi_sync_timeout_key(policy))
+}
+
+pub(super) fn semi_sync_timeout_key(policy: &SqlPolicy) -> &'static str {
     if policy.dialect == SqlDialect::Mysql {
-        "rpl_semi_sync_source_timeout=1d"
+        "rpl_semi_sync_source_timeout"
     } else {
-        "rpl_semi_sync_master_timeout=1d"
+        "rpl_semi_sync_master_timeout"
     }
 }
 
-fn standby_names(run: &Circumstances, count: usize) -> String {
+pub(super) fn standby_names(run: &Circumstances, count: usize) -> String {
     run.in_section(&format!("synchronous_standby_names=ANY {count} (*)"))
 }
 

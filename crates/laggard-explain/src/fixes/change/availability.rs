@@ -1,0 +1,265 @@
+//! The changes that let a failed operation succeed. They apply to no other problem.
+
+use laggard_preset::file::to_inline_yaml;
+use laggard_sim::{
+    SimDuration,
+    action::{Command, FailoverMode, NodeFault, SemiSyncMode},
+    protocol::sql::policy::PatroniSyncMode,
+    scenario::StepTiming,
+    units::write_duration,
+};
+use laggard_support::text::join;
+use serde::Deserialize;
+
+use super::{
+    WrittenChange,
+    failover::{follow_step, needs_repointing},
+    primary::detection_time,
+    sql::{semi_sync_timeout_key, standby_names},
+};
+use crate::fixes::{circumstances::Circumstances, failure::Failure, timers::outlasting};
+
+/// The number of copies that systems recommend.
+const USUAL_COPIES: usize = 3;
+/// A cluster grows by at most this many members, as from three to five.
+const MAX_ADDED: usize = 2;
+/// How long a client repeats a refused request if it waits for no failover.
+const USUAL_RETRY_TIME: SimDuration = SimDuration::secs(10);
+const LONG_TIMEOUT: SimDuration = SimDuration::secs(30);
+/// The shortest `ttl` that Patroni accepts.
+const SHORTEST_LOCK: SimDuration = SimDuration::secs(20);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum AvailabilityChange {
+    FindServer,
+    RetryRefusal,
+    LongerTimeout,
+    MoreVoters,
+    MajorityQuorum,
+    EligibleReplicas,
+    AutomaticFailover,
+    ShorterLock,
+    PromoteByHand,
+    AllowFailoverLag,
+    AnyStandby,
+    ReplaceArbiter,
+    SpareReplica,
+    MoreCopies,
+    LowerMinimum,
+    ShortSemiSyncTimeout,
+    PatroniNotStrict,
+}
+
+impl AvailabilityChange {
+    pub(super) fn written_for(self, run: &Circumstances) -> Option<WrittenChange> {
+        let failure = run.failure.as_ref()?;
+        match self {
+            Self::FindServer => Some(WrittenChange::default().routed(failure)),
+            Self::RetryRefusal => retry_refusal(run, failure),
+            Self::LongerTimeout => (failure.is_timeout && run.settings.timeout < LONG_TIMEOUT)
+                .then(|| run.timed_setting("timeout={time}", LONG_TIMEOUT)),
+            Self::MoreCopies => more_copies(run),
+            _ if failure.has_primary => self.for_waiting_write(run, failure),
+            _ => Some(self.for_missing_primary(run, failure)?.routed(failure)),
+        }
+    }
+
+    fn for_missing_primary(self, run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
+        let policy = run.settings.primary();
+        let patroni = run.settings.sql().and_then(|sql| sql.patroni);
+        match self {
+            Self::MoreVoters => more_voters(run, failure),
+            Self::MajorityQuorum => {
+                let monitors = policy?.monitors()?;
+                let majority = monitors.nodes.len() / 2 + 1;
+                (usize::from(monitors.quorum) > majority)
+                    .then(|| run.setting(&format!("failover.quorum={majority}")))
+            }
+            Self::EligibleReplicas => policy?
+                .priorities
+                .contains(&0)
+                .then(|| run.setting("priorities=~")),
+            Self::AutomaticFailover if failover_time(run).is_none() && !has_promotion(run) => {
+                Some(run.setting(policy.map_or("failover=patroni", |_| "failover={after: 5s}")))
+            }
+            Self::ShorterLock if patroni?.ttl > SHORTEST_LOCK => Some(
+                run.timed_setting("patroni.ttl={time}", SHORTEST_LOCK)
+                    .and(run.in_section("patroni.loop_wait=2s"))
+                    .and(run.in_section("patroni.retry_timeout=5s")),
+            ),
+            Self::PromoteByHand => promote_by_hand(run, failure),
+            Self::AllowFailoverLag => {
+                patroni.map(|_| run.setting("patroni.maximum_lag_on_failover=1GiB"))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the change for a write that a running primary could not get confirmed.
+    fn for_waiting_write(self, run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
+        let policy = run.settings.primary();
+        let sql = run.settings.sql();
+        match self {
+            _ if !failure.is_write => None,
+            Self::AnyStandby => {
+                let names = &sql
+                    .filter(|sql| sql.patroni.is_none())?
+                    .postgres
+                    .standby_names;
+                let count = failure.standbys.len().min(names.count.into());
+                (count > 0).then(|| WrittenChange::of(standby_names(run, count)))
+            }
+            Self::ReplaceArbiter if !policy?.arbiters().is_empty() => {
+                Some(run.setting("arbiters=~"))
+            }
+            Self::SpareReplica => spare_replica(run),
+            Self::LowerMinimum if policy?.min_replicas > 1 => Some(run.setting("min_replicas=1")),
+            Self::ShortSemiSyncTimeout if sql?.semi_sync != SemiSyncMode::Off => {
+                let setting = format!("{}={{time}}", semi_sync_timeout_key(sql?));
+                Some(run.timed_setting(&setting, SimDuration::secs(1)))
+            }
+            Self::PatroniNotStrict if sql?.patroni?.synchronous_mode == PatroniSyncMode::Strict => {
+                Some(run.setting("patroni.synchronous_mode=on"))
+            }
+            _ => None,
+        }
+    }
+}
+
+impl WrittenChange {
+    /// Lets the client of `failure` look for another server, without which no failover helps it.
+    pub(super) fn routed(mut self, failure: &Failure) -> Self {
+        self.set.extend_from_slice(&failure.routing);
+        self
+    }
+}
+
+/// Returns the silence after which a failover begins, or `None` if only a command starts one.
+fn failover_time(run: &Circumstances) -> Option<SimDuration> {
+    match run.settings.sql() {
+        Some(policy) => Some(policy.patroni?.ttl),
+        None => detection_time(run.settings.primary()?),
+    }
+}
+
+fn has_promotion(run: &Circumstances) -> bool {
+    run.has_command(|command| matches!(command, Command::Promote(..)))
+}
+
+/// The refused attempts change nothing, so only the last one is played.
+fn retry_refusal(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
+    let (number, timing) = failure.step.as_ref().filter(|_| failure.is_repeatable)?;
+    let failover = failover_time(run).filter(|_| !failure.has_primary);
+    let time = failover.map_or(USUAL_RETRY_TIME, |time| {
+        outlasting(time).max(USUAL_RETRY_TIME)
+    });
+    let (key, earlier) = match timing {
+        StepTiming::Next => ("after", 0),
+        StepTiming::After(wait) => ("after", wait.as_nanos()),
+        StepTiming::At(moment) => ("at", moment.as_nanos()),
+        _ => return None,
+    };
+    let later = write_duration(earlier.saturating_add(time.as_nanos()));
+    let change = WrittenChange {
+        time: Some(time),
+        ..WrittenChange::of(format!("script.{number}.{key}={later}"))
+    };
+    Some(match failover {
+        Some(_) => change.routed(failure),
+        None => change,
+    })
+}
+
+/// Adds as many members as leave a majority running, and gives every machine a monitor.
+fn more_voters(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
+    let voters = failure.voters?;
+    let machines = run.scenario.replicas.len();
+    let lacks_monitors = voters.total < machines;
+    let missing = (machines + 1).saturating_sub(2 * failure.standbys.len().max(voters.running));
+    // An even number of members can be split into halves.
+    let count = missing.max(usize::from(machines.is_multiple_of(2)));
+    let change = match count {
+        0 => WrittenChange::default(),
+        _ => with_more_replicas(run, count)?,
+    };
+    let change = change.and_if(lacks_monitors, run.in_section("failover.monitors=~"));
+    (!change.set.is_empty()).then_some(change)
+}
+
+fn spare_replica(run: &Circumstances) -> Option<WrittenChange> {
+    let change = || with_more_replicas(run, 1);
+    let Some(sql) = run.settings.sql() else {
+        return run.settings.primary().and_then(|_| change());
+    };
+    let count = sql.synchronous_standbys();
+    let has_list = sql.patroni.is_none() && sql.postgres.standby_names.standbys.is_some();
+    let change = change().filter(|_| count > 0)?;
+    Some(change.and_if(has_list, standby_names(run, count.into())))
+}
+
+fn more_copies(run: &Circumstances) -> Option<WrittenChange> {
+    run.settings.leaderless()?;
+    if usize::from(run.settings.copies) >= USUAL_COPIES || !run.settings.per_zone.is_empty() {
+        return None;
+    }
+    let change = match USUAL_COPIES.saturating_sub(run.scenario.replicas.len()) {
+        0 => WrittenChange::default(),
+        missing => with_more_replicas(run, missing)?,
+    };
+    Some(change.and(run.in_section(&format!("n={USUAL_COPIES}"))))
+}
+
+/// Writes the list of replicas anew, with `count` more. Returns `None` if that would drop a zone or
+/// a clock, or if the script changes the members itself.
+fn with_more_replicas(run: &Circumstances, count: usize) -> Option<WrittenChange> {
+    let replicas = &run.scenario.replicas;
+    let are_plain = replicas
+        .iter()
+        .all(|replica| replica.zone.is_none() && replica.skew == 0 && replica.drift == 0);
+    let changes_members = run.has_command(|command| matches!(command, Command::Members(_)));
+    if !are_plain || changes_members || count > MAX_ADDED {
+        return None;
+    }
+    let last = &*replicas.last()?.name;
+    let stem = match last.trim_end_matches(|letter: char| letter.is_ascii_digit()) {
+        stem if stem == last => "node",
+        stem => stem,
+    };
+    let added = (replicas.len() + 1..=2 * replicas.len() + count)
+        .map(|number| format!("{stem}{number}"))
+        .filter(|name| run.scenario.node_named(name).is_none())
+        .take(count);
+    let own = replicas.iter().map(|replica| replica.name.to_string());
+    let names = join(own.chain(added).map(|name| to_inline_yaml(&name)), ", ");
+    Some(WrittenChange::of(format!("cluster.replicas=[{names}]")))
+}
+
+/// Promotes the replica with the longest log after the last fault, if nothing else ever does.
+fn promote_by_hand(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
+    let Some(Command::Fault(fault, _)) = failure.last_fault else {
+        return None;
+    };
+    // The steps are inserted after every fault of this kind.
+    let is_alike = |command: &&Command| matches!(command, Command::Fault(own, _) if *own == fault);
+    let is_only_one = run.commands.iter().filter(is_alike).count() == 1;
+    let policy = run.settings.primary();
+    let has_election = policy.is_some_and(|it| matches!(it.failover, FailoverMode::Members { .. }));
+    let comes_by_itself = failover_time(run).is_some() && failure.gets_primary;
+    if !is_only_one || has_election || comes_by_itself || has_promotion(run) {
+        return None;
+    }
+
+    let (successor, others) = failure.standbys.split_first()?;
+    let mut steps = Vec::new();
+    // An operator first sees that the failover does not come, or waits for the server to start.
+    let wait = failover_time(run).map(outlasting);
+    let wait = wait.or((fault == NodeFault::Restart).then_some(USUAL_RETRY_TIME));
+    steps.extend(wait.map(|wait| format!("{{pause: {}}}", write_duration(wait.as_nanos()))));
+    steps.push("{promote: {replica}}".to_owned());
+    if needs_repointing(run) {
+        steps.extend(others.iter().map(|other| follow_step(other, successor)));
+    }
+    let assignment = format!("after.{}=[{}]", fault.info().name, join(steps, ", "));
+    Some(WrittenChange::naming(&assignment, successor))
+}

@@ -1,0 +1,150 @@
+//! What the fixes for a failed operation take from its run.
+
+use laggard_preset::written_entries;
+use laggard_run::{
+    Timeline,
+    check::AnomalyKind,
+    script::{has_given, step_command},
+};
+use laggard_sim::{
+    NodeId, OperationOutcome, Simulation,
+    action::{ClientOperation, Command, NodeStatus, RoutingPolicy},
+    protocol::primary::MongoError,
+    scenario::StepTiming,
+};
+
+use super::{judge::FAILOVER_TIME, problem::Problem, schedule::has_only_scripted_commands};
+use crate::{cause::Voters, subject::DiagnosisSubject};
+
+/// The most steps for which a fork waits for a failover.
+const MAX_STEPS: usize = 20_000;
+
+/// A failed operation, and the cluster at the moment of its error.
+#[derive(Debug)]
+pub(super) struct Failure {
+    /// True if it certainly changed nothing, so that its client may safely send it again.
+    pub(super) is_repeatable: bool,
+    pub(super) is_timeout: bool,
+    pub(super) is_write: bool,
+    /// The N of its path `script.N`, and its timing. `None` unless the script alone gives the run.
+    pub(super) step: Option<(usize, StepTiming)>,
+    /// The assignments that let its client look for a server that can serve it.
+    pub(super) routing: Vec<String>,
+    pub(super) has_primary: bool,
+    /// True if a primary is running, or if one takes over without any further command.
+    pub(super) gets_primary: bool,
+    pub(super) voters: Option<Voters>,
+    /// The names of the running replicas that are no primaries, the longest log first.
+    pub(super) standbys: Vec<String>,
+    /// The last crash, restart or similar command before it.
+    pub(super) last_fault: Option<Command>,
+}
+
+impl Failure {
+    /// Returns `None` if the problem is no failed operation.
+    pub(super) fn of(problem: &Problem, asked: &Timeline, ended: &Timeline) -> Option<Self> {
+        let DiagnosisSubject::Anomaly(anomaly) = &problem.subject else {
+            return None;
+        };
+        let op = anomaly
+            .op
+            .filter(|_| anomaly.kind == AnomalyKind::Unavailable)?;
+        let operation = asked.history().operation(op)?;
+        let outcome = operation.answer.as_ref()?;
+        if outcome.has_met_itself() {
+            return None;
+        }
+        let mut then = asked.copy(None);
+        then.seek(problem.position);
+        let simulation = then.simulation();
+
+        let scenario = simulation.scenario();
+        let entries = written_entries(scenario);
+        let logged = asked.logged_op(op);
+        let mut steps = scenario.script.iter();
+        let own = logged
+            .filter(|_| has_only_scripted_commands(ended))
+            .and_then(|logged| steps.position(|step| has_given(step, logged)));
+        let step = own.and_then(|index| {
+            let step = &scenario.script[index];
+            Some((
+                entries.binary_search(&step.entry).ok()?,
+                step.timing.clone(),
+            ))
+        });
+
+        let route = simulation.clients()[operation.client.index()].policy.route;
+        let mut routing = Vec::from_iter(own.map(|index| unaddressed(simulation, index))).concat();
+        let has_searched = *outcome == OperationOutcome::Mongo(MongoError::NoPrimaryFound);
+        if route == RoutingPolicy::Fixed && !has_searched {
+            routing.insert(0, "every_client.route=sticky".to_owned());
+        }
+        let last_fault = asked.log().iter().rfind(|logged| {
+            logged.position < problem.position && matches!(logged.command, Command::Fault(..))
+        });
+        Some(Self {
+            is_repeatable: outcome.is_refusal() || operation.act.is_read(),
+            is_timeout: matches!(outcome, OperationOutcome::TimedOut { lost: None, .. }),
+            is_write: !operation.act.is_read(),
+            step,
+            routing,
+            has_primary: has_primary(simulation),
+            gets_primary: gets_primary(&then),
+            voters: Voters::of(simulation),
+            standbys: standbys(simulation),
+            last_fault: last_fault.map(|logged| logged.command.clone()),
+        })
+    }
+}
+
+/// A leaderless cluster never lacks a primary.
+fn has_primary(simulation: &Simulation) -> bool {
+    simulation.settings().leaderless().is_some() || simulation.primaries().next().is_some()
+}
+
+fn gets_primary(run: &Timeline) -> bool {
+    if has_primary(run.simulation()) {
+        return true;
+    }
+    let mut later = run.fork();
+    let mut steps = MAX_STEPS;
+    later.seek_time_within(run.position().time + FAILOVER_TIME, &mut steps);
+    has_primary(later.simulation())
+}
+
+fn standbys(simulation: &Simulation) -> Vec<String> {
+    let is_standby = |node: &NodeId| {
+        simulation.status(*node) == NodeStatus::Up
+            && !simulation.is_primary(*node)
+            && !simulation.settings().arbiters().contains(node)
+    };
+    let mut nodes: Vec<NodeId> = simulation.member_ids().filter(is_standby).collect();
+    nodes.sort_by_key(|node| std::cmp::Reverse(simulation.log_view(*node).map(|log| log.length)));
+    let names = simulation.names();
+    let name = |node: &NodeId| names.node(*node).to_owned();
+    nodes.iter().map(name).collect()
+}
+
+/// Returns the assignments that remove `at` from the step with the index `first`, and from the
+/// later steps that send the same kind of operation to the same replica.
+fn unaddressed(simulation: &Simulation, first: usize) -> Vec<String> {
+    let scenario = simulation.scenario();
+    let entries = written_entries(scenario);
+    let address = |operation: &ClientOperation| Some((operation.node?, operation.action.kind()));
+    let mut failed = None;
+    let mut assignments = Vec::new();
+    for step in &scenario.script[first..] {
+        let Some(Command::Submit(operation)) = step_command(step) else {
+            continue;
+        };
+        let own = address(operation);
+        if *failed.get_or_insert(own) == own
+            && own.is_some()
+            && let Ok(number) = entries.binary_search(&step.entry)
+        {
+            let verb = operation.action.verb();
+            assignments.push(format!("script.{number}.{verb}.at=~"));
+        }
+    }
+    laggard_support::distinct(assignments)
+}
