@@ -32,12 +32,13 @@ use self::{
     java::JavaLauncher,
 };
 use crate::{
+    client_proxy::OrderedLosses,
     clock::now,
     error::{InconclusiveRun, InstallError, StartError},
     network_proxy::NetworkProxy,
     record::ServerEvent,
     run_environment::RunEnvironment,
-    servers::{RealCluster, ServerReply, StepError},
+    servers::{RealCluster, SendRequest, StepError},
 };
 
 /// The port for traffic between nodes.
@@ -367,7 +368,8 @@ impl RealCluster for Cassandra<'_> {
         &self,
         operation: &ClientOperation,
         at: NodeId,
-    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError> {
+        _: OrderedLosses,
+    ) -> Result<SendRequest, StepError> {
         let request = CassandraRequest::new(operation, self.scenario, &self.settings, self.epoch)?;
         let at = self.environment.server_address(at, PORT);
         Ok(Box::new(move || request.send(at)))

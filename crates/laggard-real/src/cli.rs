@@ -11,7 +11,11 @@ use std::{
 
 use clap::Parser;
 use laggard_preset::{DocumentErrors, RenderStyle};
-use laggard_sim::scenario::Scenario;
+use laggard_sim::{
+    action::Command,
+    net::ClientMessage,
+    scenario::{Scenario, StepAction},
+};
 use laggard_support::threads;
 use thiserror::Error;
 
@@ -92,6 +96,10 @@ enum FatalError {
 enum PlayError {
     #[error("it lasts {}, and real servers live in real time", seconds(*.0))]
     TooLong(Duration),
+    #[error("a partition drops a client's message, and the proxy cuts only links between servers")]
+    ClientCut,
+    #[error("line {0}: this tool cannot lose an answer of these servers")]
+    LostAnswer(usize),
     #[error(transparent)]
     NoEnvironment(io::Error),
     #[error(transparent)]
@@ -219,6 +227,7 @@ fn play(
     if duration > MAX_DURATION {
         return Err(PlayError::TooLong(duration));
     }
+    check_client_faults(system, scenario, &model)?;
 
     let mut steered = scenario.clone();
     nondeterminism::copy_promotions(&model, &mut steered);
@@ -231,6 +240,27 @@ fn play(
         }
     }
     Err(PlayError::AlwaysInconclusive)
+}
+
+/// Fails if a client suffers a fault in the `model`'s run that a real client cannot be given.
+fn check_client_faults(
+    system: RealSystem,
+    scenario: &Scenario,
+    model: &RunRecord,
+) -> Result<(), PlayError> {
+    if model.cuts_off_client {
+        return Err(PlayError::ClientCut);
+    }
+    let lost_answer = scenario.script.iter().find(|step| {
+        matches!(
+            step.action,
+            StepAction::Do(Command::DropNext(ClientMessage::Answer, _))
+        )
+    });
+    match lost_answer {
+        Some(step) if !system.can_lose_answers(scenario) => Err(PlayError::LostAnswer(step.line)),
+        _ => Ok(()),
+    }
 }
 
 /// Starts fresh servers, plays the script on them, and stops them again.

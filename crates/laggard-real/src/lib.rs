@@ -11,8 +11,10 @@
 
 #![cfg(target_os = "linux")]
 
+mod attempts;
 mod cassandra;
 mod cli;
+mod client_proxy;
 mod clock;
 mod compare;
 mod error;

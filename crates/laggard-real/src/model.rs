@@ -65,6 +65,9 @@ pub(crate) fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
                 record.answers.insert(request.step, answer);
             }
         }
+        EventKind::ClientMessageDropped {
+            partition: Some(_), ..
+        } => record.cuts_off_client = true,
         EventKind::Replication { node, news } if fact.position.step > 0 => {
             if let Some(kind) = event_kind(news) {
                 events.push((fact.position, *node, kind));
@@ -135,6 +138,7 @@ pub(crate) fn promoted_servers(scenario: &Scenario) -> Vec<NodeId> {
 }
 
 fn recorded_outcome(scenario: &Scenario, outcome: &OperationOutcome) -> RecordedOutcome {
+    let outcome = outcome.last_answer();
     match scenario.settings.sql() {
         Some(policy) => RecordedOutcome::of_sql(outcome, policy.dialect),
         None => outcome.into(),

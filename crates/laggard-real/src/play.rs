@@ -11,16 +11,18 @@ use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, Command, Condition, KeyOperation, ReadCondition, ReplicaCondition},
     data::Value,
+    net::ClientMessage,
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
 };
 
 use crate::{
+    attempts::{Attempts, ClientLosses, LastReply},
     clock::now,
     error::InconclusiveRun,
     model::to_duration,
     network_proxy::NetworkProxy,
     record::{Answer, RecordedOutcome, RunRecord, last_action},
-    servers::{RealCluster, ServerReply, StepError},
+    servers::{RealCluster, StepError},
 };
 
 /// The interval at which conditions are checked.
@@ -43,6 +45,7 @@ struct PresetPlayer<'a> {
     record: RunRecord,
     /// The unanswered request of each client.
     pending: BTreeMap<ClientId, PendingRequest>,
+    losses: BTreeMap<ClientId, ClientLosses>,
     writes: Vec<TrackedWrite>,
     last_read: Option<String>,
     /// The time at which the current step gave a command to a SQL server. Such a command takes no
@@ -56,12 +59,7 @@ struct PendingRequest {
     step: usize,
     operation: ClientOperation,
     at: NodeId,
-    reply: Receiver<TimedReply>,
-}
-
-struct TimedReply {
-    reply: ServerReply,
-    took: Duration,
+    reply: Receiver<LastReply>,
 }
 
 /// How a step that could be performed has ended.
@@ -95,6 +93,7 @@ pub(crate) fn play(
         proxy,
         record: RunRecord::default(),
         pending: BTreeMap::new(),
+        losses: BTreeMap::new(),
         writes: Vec::new(),
         last_read: None,
         command_began: None,
@@ -242,9 +241,21 @@ impl PresetPlayer<'_> {
         match command {
             Command::Fault(fault, node) => self.servers.apply_fault(*fault, *node),
             Command::Join(_) | Command::Leave(_) | Command::AddKey(_) => Ok(()),
+            Command::DropNext(message, client) => self.order_loss(*message, *client),
             command if self.proxy.execute(command) => Ok(()),
             command => self.servers.apply_command(command),
         }
+    }
+
+    fn order_loss(&mut self, message: ClientMessage, client: ClientId) -> Result<(), StepError> {
+        self.collect_replies();
+        if self.pending.contains_key(&client) {
+            return Err(StepError::Unsupported(
+                "the client's request has already been sent, without the proxy",
+            ));
+        }
+        self.losses.entry(client).or_default().add(message);
+        Ok(())
     }
 
     /// Sends a client's request, and waits at most `timeout` for its answer.
@@ -255,11 +266,8 @@ impl PresetPlayer<'_> {
         timeout: Duration,
     ) -> Result<(), StepError> {
         let client = self.scenario.client(operation.client);
-        if client.is_some_and(|client| !client.policy.on_timeout.gives_up()) {
-            return Err(StepError::Unsupported(
-                "the real clients do not repeat writes",
-            ));
-        }
+        let losses = self.losses.entry(operation.client).or_default().clone();
+        let attempts = Attempts::new(operation, self.scenario, &losses)?;
         if operation.action.ttl().is_some() {
             return Err(StepError::Unsupported(
                 "the real clients send no time to live",
@@ -275,14 +283,11 @@ impl PresetPlayer<'_> {
             self.record.offered_standbys.insert(index, standbys);
         }
 
-        let send_request = self.servers.prepare_request(operation, at)?;
+        let send_request = self
+            .servers
+            .prepare_request(operation, at, losses.answers)?;
         let (sender, receiver) = mpsc::channel();
-        let since = now();
-        thread::spawn(move || {
-            let reply = send_request();
-            let took = since.elapsed();
-            drop(sender.send(TimedReply { reply, took }));
-        });
+        thread::spawn(move || drop(sender.send(attempts.make(&send_request))));
 
         let request = PendingRequest {
             step: index,
@@ -309,7 +314,12 @@ impl PresetPlayer<'_> {
         };
         // `Duration::MAX` would overflow the clock.
         let timeout = timeout.min(Duration::from_secs(3_600));
-        let Ok(TimedReply { reply, took }) = request.reply.recv_timeout(timeout) else {
+        let Ok(LastReply {
+            reply,
+            took,
+            was_repeated,
+        }) = request.reply.recv_timeout(timeout)
+        else {
             self.pending.insert(client, request);
             return;
         };
@@ -325,7 +335,7 @@ impl PresetPlayer<'_> {
             RecordedOutcome::Written | RecordedOutcome::Waited(_)
         );
         if let Some(value) = written
-            && (acknowledged || reply.outcome.is_uncertain())
+            && (acknowledged || was_repeated || reply.outcome.is_uncertain())
         {
             self.writes.push(TrackedWrite {
                 key: request.operation.key,

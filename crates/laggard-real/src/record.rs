@@ -35,6 +35,9 @@ pub(crate) struct Answer {
 /// The reason that is recorded if no server listens at the client's address.
 pub(crate) const NO_SERVER: &str = "nobody there";
 
+/// The reason that is recorded if a write with `if_absent` finds a value.
+pub(crate) const KEY_EXISTS: &str = "there was one";
+
 /// The role of a SQL server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ServerRole {
@@ -80,6 +83,8 @@ pub(crate) struct RunRecord {
     pub(crate) lost_writes: Vec<String>,
     /// The server that received the request of each step. Only the model records this.
     pub(crate) routes: BTreeMap<usize, NodeId>,
+    /// True if a partition has dropped a client's message. Only the model records this.
+    pub(crate) cuts_off_client: bool,
     /// For each read, the SQL standbys that passed the load balancer's health check, if the
     /// balancer has such a check.
     pub(crate) offered_standbys: BTreeMap<usize, Vec<NodeId>>,
@@ -125,7 +130,7 @@ impl From<&OperationOutcome> for RecordedOutcome {
             OperationOutcome::NoReplicas { .. } => Self::Refused("NOREPLICAS".into()),
             OperationOutcome::Unavailable { .. } => Self::Refused("Unavailable".into()),
             OperationOutcome::CoordinatorDown => Self::Refused(NO_SERVER.into()),
-            OperationOutcome::ConditionFailed { .. } => Self::Refused("there was one".into()),
+            OperationOutcome::ConditionFailed { .. } => Self::Refused(KEY_EXISTS.into()),
             refused if refused.is_refusal() => Self::Refused("refused".into()),
             _ => Self::Unknown,
         }
@@ -149,6 +154,16 @@ impl RecordedOutcome {
                 Self::Unknown
             }
             None => Self::from(outcome),
+        }
+    }
+
+    /// Returns true if a client that repeats a write stops at this answer, because it is a success
+    /// or a refusal that is due to the stored data.
+    pub(crate) fn ends_retries(&self) -> bool {
+        match self {
+            Self::Written | Self::Waited(_) | Self::Found(_) => true,
+            Self::Refused(why) => why == KEY_EXISTS,
+            Self::Unknown | Self::Disconnected(_) => false,
         }
     }
 

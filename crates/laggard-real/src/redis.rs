@@ -31,13 +31,14 @@ use self::{
     resp::{RedisReply, send_command},
 };
 use crate::{
+    client_proxy::OrderedLosses,
     clock::now,
     error::{InconclusiveRun, InstallError, StartError},
     model::to_duration,
     network_proxy::NetworkProxy,
     record::{ServerEvent, ServerEventKind},
     run_environment::RunEnvironment,
-    servers::{RealCluster, ServerReply, StepError},
+    servers::{RealCluster, SendRequest, StepError},
 };
 
 /// The port on which the Redis servers of a run listen.
@@ -328,14 +329,15 @@ impl RealCluster for Redis<'_> {
         &self,
         operation: &ClientOperation,
         at: NodeId,
-    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError> {
+        lost_answers: OrderedLosses,
+    ) -> Result<SendRequest, StepError> {
         let request = RedisRequest::new(operation, self.scenario)?;
         let mut addresses = vec![self.address(at)];
         if self.policy.writes_elsewhere == NonPrimaryWrites::Redirect {
             // Redis does not redirect, so the client tries each server until it finds the primary.
             addresses.extend((0..self.processes.len()).map(|node| self.address(NodeId::at(node))));
         }
-        Ok(Box::new(move || request.send(&addresses)))
+        Ok(Box::new(move || request.send(&addresses, &lost_answers)))
     }
 
     fn local_value(&self, node: NodeId, key: KeyId) -> Option<String> {

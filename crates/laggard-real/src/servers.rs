@@ -8,6 +8,7 @@ use laggard_sim::{
 };
 
 use crate::{
+    client_proxy::OrderedLosses,
     error::InconclusiveRun,
     record::{RecordedOutcome, ServerEvent, ServerRole},
 };
@@ -21,6 +22,19 @@ pub(crate) struct ServerReply {
     /// The value that a write replaced, if the server reports it.
     pub(crate) previous: Option<String>,
 }
+
+impl ServerReply {
+    pub(crate) fn without_values(outcome: RecordedOutcome) -> Self {
+        Self {
+            outcome,
+            value: None,
+            previous: None,
+        }
+    }
+}
+
+/// Makes one attempt of an operation, and blocks until it is answered or has timed out.
+pub(crate) type SendRequest = Box<dyn Fn() -> ServerReply + Send>;
 
 /// The reason why a step was not performed.
 #[derive(Debug)]
@@ -42,13 +56,14 @@ pub(crate) trait RealCluster {
     /// Returns the time at which all servers were ready.
     fn started_at(&self) -> Instant;
 
-    /// Returns a function that sends `operation` to the server `at` and blocks until it is
-    /// answered.
+    /// Returns a function that sends `operation` to the server `at`. `lost_answers` is empty unless
+    /// [`RealSystem::can_lose_answers`](crate::RealSystem::can_lose_answers) is true.
     fn prepare_request(
         &self,
         operation: &ClientOperation,
         at: NodeId,
-    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError>;
+        lost_answers: OrderedLosses,
+    ) -> Result<SendRequest, StepError>;
 
     /// Returns the server's own value of `key`, or `None` if the server does not answer.
     fn local_value(&self, node: NodeId, key: KeyId) -> Option<String>;

@@ -4,6 +4,7 @@ mod client;
 mod database;
 mod host;
 mod limits;
+mod lost_answer;
 mod mariadb;
 mod patroni;
 mod postgres;
@@ -33,13 +34,14 @@ use self::{
     postgres::Postgres,
 };
 use crate::{
+    client_proxy::OrderedLosses,
     clock::now,
     error::{InconclusiveRun, InstallError, StartError},
     model::{self, to_duration},
     network_proxy::NetworkProxy,
     record::{ServerEvent, ServerRole},
     run_environment::RunEnvironment,
-    servers::{RealCluster, ServerReply, StepError},
+    servers::{RealCluster, SendRequest, StepError},
 };
 
 #[derive(Debug)]
@@ -314,7 +316,8 @@ impl RealCluster for SqlCluster<'_> {
         &self,
         operation: &ClientOperation,
         at: NodeId,
-    ) -> Result<Box<dyn FnOnce() -> ServerReply + Send>, StepError> {
+        lost_answers: OrderedLosses,
+    ) -> Result<SendRequest, StepError> {
         let mut request = SqlRequest::new(operation, self.scenario)?;
         let is_read = operation.action == KeyOperation::Read;
         // A read from the primary need not wait, because the primary has every write.
@@ -334,7 +337,17 @@ impl RealCluster for SqlCluster<'_> {
             sessions.close_idle();
             drop(sessions.query("SELECT 1", Duration::from_secs(5)));
         }
-        Ok(Box::new(move || request.send(&*database, &sessions)))
+        if !lost_answers.is_empty() && self.frozen.contains_key(&at) {
+            return Err(StepError::Unsupported(
+                "a frozen server opens no session through the proxy",
+            ));
+        }
+        let folder = self.hosts[at.index()].folder.clone();
+        let client = operation.client;
+        Ok(Box::new(move || {
+            let lossy = lost_answer::open_session(&*database, &folder, client, &lost_answers);
+            request.send(&*database, lossy.as_ref().unwrap_or(&sessions))
+        }))
     }
 
     fn local_value(&self, node: NodeId, key: KeyId) -> Option<String> {

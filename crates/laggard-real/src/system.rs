@@ -8,7 +8,10 @@ use std::{
 
 use clap::ValueEnum;
 use laggard_preset::systems;
-use laggard_sim::{protocol::sql::policy::SqlDialect, scenario::Scenario};
+use laggard_sim::{
+    protocol::primary::policy::NonPrimaryWrites, protocol::sql::policy::SqlDialect,
+    scenario::Scenario,
+};
 
 use crate::{
     cassandra::{self, Cassandra},
@@ -54,6 +57,20 @@ impl RealSystem {
             Self::Cassandra => cassandra::version(),
             Self::Postgres => sql::version(SqlDialect::Postgres),
             Self::Mariadb => sql::version(SqlDialect::Mariadb),
+        }
+    }
+
+    /// Returns true if the proxy can lose the answer to an operation of this preset. The first
+    /// answer must be that of the operation itself, which is not so if a client searches for the
+    /// primary, or reads before it writes, as that of MariaDB does.
+    pub(crate) fn can_lose_answers(self, scenario: &Scenario) -> bool {
+        match self {
+            Self::Redis => scenario
+                .settings
+                .primary()
+                .is_some_and(|policy| policy.writes_elsewhere != NonPrimaryWrites::Redirect),
+            Self::Postgres => true,
+            Self::Cassandra | Self::Mariadb => false,
         }
     }
 

@@ -10,8 +10,10 @@ use laggard_sim::{
 
 use super::resp::{RedisConnection, RedisReply};
 use crate::{
+    attempts,
+    client_proxy::{self, OrderedLosses},
     model::to_duration,
-    record::{NO_SERVER, RecordedOutcome},
+    record::{KEY_EXISTS, NO_SERVER, RecordedOutcome},
     servers::{ServerReply, StepError},
 };
 
@@ -59,27 +61,27 @@ impl RedisRequest {
             }
             KeyOperation::Update(_) => return Err(StepError::Unsupported("not written for Redis")),
         };
-        let timeout = scenario
-            .client(operation.client)
-            .and_then(|client| client.timeout);
-        let timeout = to_duration(timeout.unwrap_or(scenario.settings.timeout));
 
         Ok(Self {
             action: operation.action.clone(),
             command,
-            timeout,
+            timeout: attempts::timeout(operation, scenario),
             wait: operation.wait,
         })
     }
 
     /// Sends the request to each of the `addresses` in turn, until one does not refuse it as
     /// read-only.
-    pub(super) fn send(&self, addresses: &[SocketAddr]) -> ServerReply {
+    pub(super) fn send(
+        &self,
+        addresses: &[SocketAddr],
+        lost_answers: &OrderedLosses,
+    ) -> ServerReply {
         let is_read_only = |outcome: &RecordedOutcome| match outcome {
             RecordedOutcome::Refused(why) => why == "READONLY",
             _ => false,
         };
-        let mut reply = self.ask(addresses[0]);
+        let mut reply = self.ask(route(addresses[0], lost_answers));
         for address in &addresses[1..] {
             if !is_read_only(&reply.outcome) {
                 break;
@@ -90,11 +92,7 @@ impl RedisRequest {
     }
 
     fn ask(&self, address: SocketAddr) -> ServerReply {
-        let without_values = |outcome| ServerReply {
-            outcome,
-            value: None,
-            previous: None,
-        };
+        let without_values = ServerReply::without_values;
 
         let wait_time = match self.wait {
             None => Duration::ZERO,
@@ -134,7 +132,7 @@ impl RedisRequest {
                 },
                 RedisReply::Text(_),
             ) => {
-                return without_values(RecordedOutcome::Refused("there was one".into()));
+                return without_values(RecordedOutcome::Refused(KEY_EXISTS.into()));
             }
             (KeyOperation::Write { .. }, reply) => (None, Some(model_value(reply))),
         };
@@ -148,6 +146,16 @@ impl RedisRequest {
             previous,
         }
     }
+}
+
+/// Returns the address to which the client connects: that of a proxy if an answer must be lost, and
+/// otherwise that of the server. A server that is down has no answer to lose.
+fn route(server: SocketAddr, lost_answers: &OrderedLosses) -> SocketAddr {
+    if lost_answers.is_empty() {
+        return server;
+    }
+    let lost_answers = lost_answers.clone();
+    client_proxy::open_tcp(server, move || lost_answers.take()).unwrap_or(server)
 }
 
 fn wait_for_replicas(connection: &mut RedisConnection, wait: ReplicaWait) -> RecordedOutcome {

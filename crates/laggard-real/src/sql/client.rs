@@ -9,8 +9,9 @@ use std::{
 
 use laggard_sim::{
     KeyId,
-    action::{CausalContext, ClientOperation, KeyOperation},
+    action::{CausalContext, ClientOperation, KeyOperation, WritePrecondition},
     data::Value,
+    protocol::sql::policy::SqlPolicy,
     scenario::{PredictionChoice, Scenario},
 };
 
@@ -19,8 +20,8 @@ use super::{
     session::{SessionError, SessionPool},
 };
 use crate::{
+    attempts,
     clock::now,
-    model::to_duration,
     record::RecordedOutcome,
     servers::{ServerReply, StepError},
 };
@@ -30,6 +31,8 @@ pub(super) struct SqlRequest {
     key: KeyId,
     /// The value to write, or `None` for a read.
     written: Option<Value>,
+    /// True if the write is a plain `INSERT`, which fails if the row exists.
+    is_insert: bool,
     timeout: Duration,
     /// The client's token under `wait_for_own_write`. A write stores its log position there, and a
     /// read waits for that position.
@@ -41,26 +44,31 @@ pub(super) type SessionToken = Mutex<Option<String>>;
 
 impl SqlRequest {
     pub(super) fn new(operation: &ClientOperation, scenario: &Scenario) -> Result<Self, StepError> {
-        let written = match &operation.action {
-            KeyOperation::Read => None,
+        let is_postgres = scenario.settings.sql().is_some_and(SqlPolicy::is_postgres);
+        let (written, is_insert) = match &operation.action {
+            KeyOperation::Read => (None, false),
+            KeyOperation::Write {
+                value,
+                context: CausalContext::Conditional(WritePrecondition::Absent),
+                ..
+            } if is_postgres && !value.is_tombstone() => (Some(value.clone()), true),
             KeyOperation::Write {
                 context: CausalContext::Conditional(_),
                 ..
             }
             | KeyOperation::Update(_) => {
                 return Err(StepError::Unsupported(
-                    "this tool has SQL only for plain reads, writes and deletes",
+                    "this tool has SQL only for plain reads, writes and deletes, and for \
+                     PostgreSQL's inserts",
                 ));
             }
-            KeyOperation::Write { value, .. } => Some(value.clone()),
+            KeyOperation::Write { value, .. } => (Some(value.clone()), false),
         };
-        let timeout = scenario
-            .client(operation.client)
-            .and_then(|client| client.timeout);
         Ok(Self {
             key: operation.key,
             written,
-            timeout: to_duration(timeout.unwrap_or(scenario.settings.timeout)),
+            is_insert,
+            timeout: attempts::timeout(operation, scenario),
             token: None,
         })
     }
@@ -114,7 +122,11 @@ impl SqlRequest {
         } else {
             Some(encode(value))
         };
-        let row = database.write(query, self.key, encoded.as_deref())?;
+        let row = if self.is_insert {
+            query(&insert_statement(self.key, value))?
+        } else {
+            database.write(query, self.key, encoded.as_deref())?
+        };
         if let Some(token) = &self.token {
             let position = query(database.token_query())?.remove("token");
             *token.lock().unwrap_or_else(PoisonError::into_inner) = position;

@@ -25,7 +25,7 @@ use crate::{clock::now, run_environment::RunEnvironment};
 /// The port for replication. Clients use a Unix socket, which only the owner of the folder can reach.
 pub(super) const PORT: u16 = 7_432;
 /// The timeout of every administrative action. On an idle machine, most take about a second.
-const ADMIN_TIMEOUT: Duration = Duration::from_secs(150);
+pub(super) const ADMIN_TIMEOUT: Duration = Duration::from_secs(150);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum SqlUser {

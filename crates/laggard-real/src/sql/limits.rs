@@ -111,7 +111,6 @@ fn command_error(
         | Command::Members(_)
         | Command::Cache(_)
         | Command::Set(SettingChange::Cache(_))
-        | Command::DropNext(..)
         | Command::Message { .. } => false,
         _ => true,
     };

@@ -26,7 +26,7 @@ use super::{
 use crate::{
     error::InstallError,
     model::to_duration,
-    record::{NO_SERVER, RecordedOutcome},
+    record::{KEY_EXISTS, NO_SERVER, RecordedOutcome},
 };
 
 /// Settings that keep a server small and all its files in the data folder. `fsync` is not needed,
@@ -39,6 +39,8 @@ const ACCESS_RULES: &str =
     "local all all trust\nlocal replication all trust\nhost replication all 127.0.0.0/8 trust\n";
 pub(super) const SCHEMA: &str =
     "CREATE SCHEMA lab; CREATE TABLE lab.data (id integer PRIMARY KEY, value text, previous text)";
+/// The error code of an `INSERT` whose row exists.
+const UNIQUE_VIOLATION: &str = "23505";
 /// The time that all processes of a server need to read a changed configuration.
 const RELOAD_TIME: Duration = Duration::from_millis(50);
 /// Log messages of a standby that cannot follow its primary. No query reveals this state.
@@ -357,6 +359,7 @@ impl SqlDatabase for Postgres {
             .split_once("ERROR:")
             .and_then(|(_, rest)| rest.split_whitespace().next());
         match code {
+            Some(UNIQUE_VIOLATION) => RecordedOutcome::Refused(KEY_EXISTS.into()),
             Some(code) => RecordedOutcome::Refused(code.to_owned()),
             None if text.contains("57P01") => RecordedOutcome::Disconnected("57P01".into()),
             // For an error while connecting, `psql` prints a message without its code.

@@ -4,6 +4,7 @@
 
 mod advice;
 mod frozen;
+mod lost_answers;
 mod postgres;
 mod redis;
 mod server;

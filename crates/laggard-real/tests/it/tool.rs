@@ -23,6 +23,33 @@ pub(crate) fn play(system: RealSystem, preset: &str) -> Option<Command> {
     Some(command)
 }
 
+/// Plays `tests/PRESET.yaml`, and checks that the model and the real servers both give these
+/// `answers` to the requests of its script.
+pub(crate) fn assert_answers(system: RealSystem, preset: &str, answers: &[&str]) {
+    let file = format!("{}/tests/{preset}.yaml", env!("CARGO_MANIFEST_DIR"));
+    let Some(mut command) = play(system, &file) else {
+        return;
+    };
+    let output = command.output().expect("it runs");
+    let table = String::from_utf8_lossy(&output.stdout);
+    let log = String::from_utf8_lossy(&output.stderr);
+
+    // The other rows are left out, because the kind of resync depends on timing.
+    let requests = ["write: ", "increment: ", "read: "];
+    let rows: Vec<&str> = table
+        .lines()
+        .filter(|row| requests.iter().any(|request| row.contains(request)))
+        .collect();
+    assert_eq!(rows.len(), answers.len(), "{table}{log}");
+    for (row, answer) in rows.iter().zip(answers) {
+        let (_, results) = row.rsplit_once('}').expect("the step comes first");
+        assert!(
+            row.starts_with([' ', '~']) && results.trim_start().starts_with(answer),
+            "both should answer `{answer}` in\n{row}\n\n{table}{log}"
+        );
+    }
+}
+
 /// Reads the tool's standard error until a line contains `text`, and returns that line.
 pub(crate) fn wait_for_log(child: &mut Child, text: &str) -> String {
     BufReader::new(child.stderr.as_mut().expect("a pipe"))

@@ -1,0 +1,7 @@
+title: A client is cut off from its server
+system: redis
+cluster: {replicas: 1}
+clients: [{name: ann, timeout: 1s}]
+script:
+  - isolate: ann
+  - read: {key: k}
