@@ -46,6 +46,9 @@ pub const PORT: u16 = 7_379;
 const SENTINEL_PORT: u16 = 27_379;
 /// How long the servers may take to start on a busy machine. They usually need five seconds.
 const START_TIMEOUT: Duration = Duration::from_secs(120);
+/// The time within which a server ends if no replica lags. It looks for a signal, and then for the
+/// acknowledgements of its replicas, ten times a second.
+const USUAL_STOP: Duration = Duration::from_millis(400);
 
 #[derive(Debug)]
 pub(crate) struct Redis<'a> {
@@ -285,6 +288,26 @@ impl<'a> Redis<'a> {
         }
     }
 
+    /// Tells a server to shut down. Returns once it has ended, or is found to wait for a replica
+    /// that lags. The script goes on during that wait, as it does in the model.
+    fn stop(&mut self, node: NodeId) {
+        self.signal(node, Signal::TERM);
+        let since = now();
+        loop {
+            let running = &mut self.processes[node.index()];
+            running.retain_mut(|process| !process.has_ended());
+            if running.is_empty() || (since.elapsed() > USUAL_STOP && self.delays_shutdown(node)) {
+                return;
+            }
+            thread::sleep(Duration::from_millis(10));
+        }
+    }
+
+    fn delays_shutdown(&self, node: NodeId) -> bool {
+        send_command(self.address(node), &["INFO", "server"])
+            .is_some_and(|reply| reply.text().contains("shutdown_in_milliseconds"))
+    }
+
     fn read(&self, node: NodeId, key: KeyId) -> Option<String> {
         match send_command(
             self.address(node),
@@ -392,14 +415,13 @@ impl RealCluster for Redis<'_> {
                 self.lost_data.insert(node);
                 self.configure(node).map_err(failed)?;
             }
-            NodeFault::Stop => {
-                self.signal(node, Signal::TERM);
-                for process in &mut self.processes[node.index()] {
-                    process.wait();
-                }
-                self.processes[node.index()].clear();
-            }
+            NodeFault::Stop => self.stop(node),
             NodeFault::Restart => {
+                if !self.processes[node.index()].is_empty() {
+                    // As in the model, a restart cuts the wait for the replicas short.
+                    send_command(self.address(node), &["SHUTDOWN", "NOW"]);
+                    self.processes[node.index()].clear();
+                }
                 self.lost_data.remove(&node);
                 self.start_server(node).map_err(failed)?;
             }

@@ -12,7 +12,7 @@ use std::{
 use laggard_real::{REDIS_PORT, RealSystem};
 use laggard_testkit::runs;
 
-use crate::tool::{wait, wait_for_log};
+use crate::tool::{assert_answers, wait, wait_for_log};
 
 const PRESET: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/failover.yaml");
 
@@ -42,6 +42,20 @@ fn redis_and_the_model_lose_the_same_write() {
         "{wrong:?}\n{table}{log}"
     );
     assert!(table.contains("k = alice"), "{table}{log}");
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn a_stopped_primary_waits_until_its_replica_has_caught_up() {
+    let answers = ["OK", "paid", "open", "no answer", "nobody there", "paid"];
+    assert_answers(RealSystem::Redis, "stop-waits", &answers);
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn a_stopped_primary_gives_up_on_a_replica_that_stays_cut_off() {
+    let answers = ["OK", "paid", "nobody there", "open"];
+    assert_answers(RealSystem::Redis, "stop-gives-up", &answers);
 }
 
 #[test]

@@ -42,9 +42,9 @@ pub(crate) fn assert_answers(system: RealSystem, preset: &str, answers: &[&str])
         .collect();
     assert_eq!(rows.len(), answers.len(), "{table}{log}");
     for (row, answer) in rows.iter().zip(answers) {
-        let (_, results) = row.rsplit_once('}').expect("the step comes first");
+        // A row has its mark, and then the model's answer.
         assert!(
-            row.starts_with([' ', '~']) && results.trim_start().starts_with(answer),
+            row.starts_with([' ', '~']) && row[2..].starts_with(answer),
             "both should answer `{answer}` in\n{row}\n\n{table}{log}"
         );
     }
