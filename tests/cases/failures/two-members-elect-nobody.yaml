@@ -1,4 +1,4 @@
-# says: A failover needs 2 of the 2
+# says: A failover needs 2 voting members
 # says: cluster.replicas=[m1, m2, m3]
 # says: More voting members
 # why:

@@ -7,6 +7,7 @@ use laggard_sim::{
     action::{FailoverMode, NodeStatus},
     protocol::{primary::MongoError, sql::SqlError},
 };
+use laggard_support::text::pluralize;
 
 use super::{CauseKind, RunWords, rewound};
 
@@ -34,9 +35,9 @@ impl Voters {
     pub(crate) fn of(simulation: &Simulation) -> Option<Self> {
         let policy = simulation.settings().primary()?;
         let (nodes, quorum, noun) = match &policy.failover {
-            FailoverMode::Monitors(rules) => (rules.nodes.clone(), rules.quorum, "monitors"),
+            FailoverMode::Monitors(rules) => (rules.nodes.clone(), rules.quorum, "monitor"),
             FailoverMode::Members { .. } if policy.regions.is_none() => {
-                (simulation.member_ids().collect(), 0, "voting members")
+                (simulation.member_ids().collect(), 0, "voting member")
             }
             FailoverMode::Members { .. } | FailoverMode::Manual => return None,
         };
@@ -199,9 +200,10 @@ fn no_primary_text(run: RunWords<'_>) -> String {
     let settings = simulation.settings();
     let opening = format!("No {} was running", run.leader_role());
     if let Some(voters) = Voters::of(simulation).filter(|voters| voters.running < voters.needed) {
+        let needed = pluralize(voters.needed as u64, voters.noun);
         return format!(
-            "{opening}. A failover needs {} of the {} {}, and had {}.",
-            voters.needed, voters.total, voters.noun, voters.running
+            "{opening}. A failover needs {needed}, and had {} of {}.",
+            voters.running, voters.total
         );
     }
     let candidates: Vec<NodeId> = simulation

@@ -37,6 +37,8 @@ pub(super) struct Circumstances {
     pub(super) served_after: Option<SimDuration>,
     /// The time from the first fault to the last recovery before the problem, or to the problem.
     pub(super) longest_outage: SimDuration,
+    /// The time from the first fault to the next recovery, even if that comes after the problem.
+    pub(super) first_outage: Option<SimDuration>,
     /// The time from the last recovery to the problem, or from the start if there was none.
     pub(super) since_recovery: SimDuration,
     /// The time from the first fault to the missed or lost write.
@@ -109,6 +111,7 @@ impl Circumstances {
             fill_delay: filled.since(written),
             served_after: read.map(|_| now.since(written.max(filled))),
             longest_outage: recovery.unwrap_or(now).since(fault),
+            first_outage: first_outage(ended),
             since_recovery: now.since(recovery.unwrap_or(SimTime::ZERO)),
             written_after_fault: written.since(fault),
             lagging: name(problem.node),
@@ -126,6 +129,13 @@ fn earlier_commands<'a>(asked: &'a Timeline, problem: &Problem) -> &'a [LoggedCo
         .log()
         .partition_point(|logged| logged.position < problem.position);
     &asked.log()[..count]
+}
+
+fn first_outage(ended: &Timeline) -> Option<SimDuration> {
+    let mut commands = ended.log().iter();
+    let fault = commands.find(|logged| is_fault(logged))?;
+    let recovery = commands.find(|logged| is_recovery(logged))?;
+    Some(recovery.position.time.since(fault.position.time))
 }
 
 fn is_miss(read: &RunOperation) -> bool {

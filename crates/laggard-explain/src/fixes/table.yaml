@@ -941,6 +941,17 @@ practices:
       mongodb: [electionTimeoutMillis, "MongoDB manual, Replica Set Elections"]
       primary: ["a shorter timeout", "Redis documentation, Sentinel"]
 
+  - change: slower_failover
+    causes: [failover, two_primaries, no_primary, wrong_server]
+    name: no failover for an outage below {time}
+    price: A real failure is noticed later.
+    leaves_open: A longer outage.
+    systems:
+      redis: [down-after-milliseconds, "Redis documentation, Sentinel"]
+      mongodb: [electionTimeoutMillis, "MongoDB manual, Replica Set Elections"]
+      patroni: ["retry_timeout and ttl", "Patroni documentation, Dynamic Configuration Settings"]
+      primary: ["a longer timeout", "Redis documentation, Sentinel"]
+
   - change: patroni_failsafe
     causes: *failures
     name: a leader that goes on without etcd

@@ -154,11 +154,11 @@ pub fn short_duration(duration: SimDuration) -> String {
 }
 
 /// Works like [`short_duration`] for one of several durations, which should be easy to compare with
-/// the `longest`. If that is in minutes or hours, so is each that has a figure in this unit.
+/// the `longest`. If that is in minutes or hours, so is each that lasts at least one such unit.
 pub(crate) fn duration_beside(duration: SimDuration, longest: SimDuration) -> String {
     let (unit, name) = RoundedDuration::unit_for(longest);
     let nanos = duration.as_nanos();
-    if unit >= MINUTE && (nanos == 0 || nanos >= unit / 10) {
+    if unit >= MINUTE && (nanos == 0 || nanos >= unit) {
         RoundedDuration::in_unit(duration, (unit, name)).to_string()
     } else {
         short_duration(duration)

@@ -1,11 +1,13 @@
 //! The changes that let a failed operation succeed. They apply to no other problem.
 
-use laggard_preset::file::to_inline_yaml;
+use laggard_preset::{file::to_inline_yaml, written_entries};
+use laggard_run::script::step_command;
 use laggard_sim::{
-    SimDuration,
+    NodeId, SimDuration,
     action::{Command, FailoverMode, NodeFault, SemiSyncMode},
+    net::PartitionShape,
     protocol::sql::policy::PatroniSyncMode,
-    scenario::StepTiming,
+    scenario::{Scenario, StepTiming},
     units::write_duration,
 };
 use laggard_support::text::join;
@@ -226,13 +228,49 @@ fn with_more_replicas(run: &Circumstances, count: usize) -> Option<WrittenChange
         stem if stem == last => "node",
         stem => stem,
     };
-    let added = (replicas.len() + 1..=2 * replicas.len() + count)
+    let added: Vec<String> = (replicas.len() + 1..=2 * replicas.len() + count)
         .map(|number| format!("{stem}{number}"))
         .filter(|name| run.scenario.node_named(name).is_none())
-        .take(count);
-    let own = replicas.iter().map(|replica| replica.name.to_string());
-    let names = join(own.chain(added).map(|name| to_inline_yaml(&name)), ", ");
-    Some(WrittenChange::of(format!("cluster.replicas=[{names}]")))
+        .take(count)
+        .collect();
+    let own = replicas.iter().map(|replica| &*replica.name);
+    let names = list(own.chain(added.iter().map(String::as_str)));
+    let mut change = WrittenChange::of(format!("cluster.replicas={names}"));
+    change
+        .set
+        .extend(joining_first_groups(&run.scenario, &added));
+    Some(change)
+}
+
+/// Returns the assignments that put the `added` replicas into the first group of each partition
+/// that names all other replicas. They would otherwise be cut off from every side.
+fn joining_first_groups(scenario: &Scenario, added: &[String]) -> Vec<String> {
+    let entries = written_entries(scenario);
+    let name = |node: &NodeId| Some(&*scenario.replicas.get(node.index())?.name);
+    let assignment = |step| {
+        let Command::Partition {
+            name: None,
+            shape: PartitionShape::Groups(groups),
+        } = step_command(step)?
+        else {
+            return None;
+        };
+        let number = entries.binary_search(&step.entry).ok()?;
+        let (first, others) = groups.split_first()?;
+        let first = first.iter().filter_map(name);
+        let first = list(first.chain(added.iter().map(String::as_str)));
+        let others = others
+            .iter()
+            .map(|group| list(group.iter().filter_map(name)));
+        let sides = join(std::iter::once(first).chain(others), ", ");
+        (groups.iter().flatten().count() == scenario.replicas.len())
+            .then(|| format!("script.{number}.partition=[{sides}]"))
+    };
+    scenario.script.iter().filter_map(assignment).collect()
+}
+
+fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    format!("[{}]", join(names.map(|name| to_inline_yaml(&name)), ", "))
 }
 
 /// Promotes the replica with the longest log after the last fault, if nothing else ever does.

@@ -3,9 +3,11 @@
 use laggard_sim::{
     ClientId, SimDuration,
     action::{
-        ClientOperation, Command, ConsistencyLevel, FailoverMode, KeyOperation, NonPrimaryWrites,
-        PrimaryPolicy, ReadConsistency, RegionPolicy, RoutingPolicy, SynchronousCommit,
+        ClientOperation, Command, ConsistencyLevel, FailoverMode, KeyOperation, NodeFault,
+        NonPrimaryWrites, PrimaryPolicy, ReadConsistency, RegionPolicy, RoutingPolicy,
+        SynchronousCommit,
     },
+    units::write_duration,
 };
 use serde::Deserialize;
 
@@ -36,6 +38,7 @@ pub(crate) enum PrimaryChange {
     FailOverBeforeRestart,
     EqualPriorities,
     FasterFailover,
+    SlowerFailover,
     WritesWithoutReplicas,
     StrongReads,
     ReadInWriteRegion,
@@ -87,6 +90,7 @@ impl PrimaryChange {
             }
             Self::EqualPriorities => Some(run.setting("priorities=~")),
             Self::FasterFailover => faster_failover(run, policy?),
+            Self::SlowerFailover => slower_failover(run),
             Self::WritesWithoutReplicas => writes_without_replicas(run),
             Self::StrongReads => regions?
                 .one_log
@@ -213,13 +217,44 @@ pub(super) fn detection_time(policy: &PrimaryPolicy) -> Option<SimDuration> {
     }
 }
 
-fn faster_failover(run: &Circumstances, policy: &PrimaryPolicy) -> Option<WrittenChange> {
-    let time = well_within(run.longest_outage.min(detection_time(policy)?))?;
+fn detecting_after(
+    run: &Circumstances,
+    policy: &PrimaryPolicy,
+    time: SimDuration,
+) -> WrittenChange {
     let setting = match policy.failover {
         FailoverMode::Members { .. } => "election.timeout={time}",
         FailoverMode::Manual | FailoverMode::Monitors(_) => "failover.after={time}",
     };
-    let change = run.timed_setting(setting, time);
+    run.timed_setting(setting, time)
+}
+
+/// Lets a short outage pass without a failover. That is no advice against a loss in an ordinary
+/// partition, because the next one may last longer.
+fn slower_failover(run: &Circumstances) -> Option<WrittenChange> {
+    /// No operator would wait for a longer outage to end.
+    const MAX_OUTAGE: SimDuration = SimDuration::secs(60);
+    /// A timeout below this is easily exceeded by a healthy primary.
+    const HASTY: SimDuration = SimDuration::secs(5);
+
+    let time = outlasting(run.first_outage.filter(|outage| *outage <= MAX_OUTAGE)?);
+    let is_stall =
+        run.has_command(|command| matches!(command, Command::Fault(NodeFault::Freeze, _)));
+    let is_wanted = |own| own < time && (is_stall || own < HASTY || run.failure.is_some());
+    if let Some(sql) = run.settings.sql() {
+        let rules = sql.patroni.filter(|rules| is_wanted(rules.retry_timeout))?;
+        let ttl = time.scaled(200).as_nanos() + rules.loop_wait.as_nanos();
+        let ttl = format!("patroni.ttl={}", write_duration(ttl));
+        let change = run.timed_setting("patroni.retry_timeout={time}", time);
+        return Some(change.and(run.in_section(&ttl)));
+    }
+    let policy = run.settings.primary()?;
+    is_wanted(detection_time(policy)?).then(|| detecting_after(run, policy, time))
+}
+
+fn faster_failover(run: &Circumstances, policy: &PrimaryPolicy) -> Option<WrittenChange> {
+    let time = well_within(run.longest_outage.min(detection_time(policy)?))?;
+    let change = detecting_after(run, policy, time);
     Some(match &run.failure {
         Some(failure) if !failure.has_primary => change.routed(failure),
         _ => change,
