@@ -318,7 +318,11 @@ impl Snapshot {
     fn primary_commits(&self, primary: NodeId, policy: &PrimaryPolicy) -> Option<bool> {
         let settings = &self.view.settings;
         let online = &self.replica(primary).member.as_ref()?.connected.online;
-        let lag = |node: NodeId| self.replica(node).member.as_ref()?.lag;
+        // The lag of a member that follows another primary says nothing about this one.
+        let lag = |node: NodeId| {
+            let member = self.replica(node).member.as_ref()?;
+            member.lag.filter(|_| member.source == Some(primary))
+        };
         let is_good = |node: &&NodeId| {
             self.is_up(**node) && lag(**node).is_some_and(|lag| lag <= policy.max_lag)
         };
