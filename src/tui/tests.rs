@@ -6,6 +6,7 @@ mod budget;
 mod cache;
 mod captions;
 mod class;
+mod client_messages;
 mod clock;
 mod comparison;
 pub(super) mod contrast;

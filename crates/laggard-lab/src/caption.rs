@@ -8,6 +8,7 @@
 //! |-|-|
 //! | `latest` | which event the caption reports |
 //! | `operations` | a read or a write that waits, succeeds, fails or is retried |
+//! | `client_messages` | a request or an answer that is lost, and what the client does about it |
 //! | `anomalies` | stale reads, lost writes and broken guarantees |
 //! | `cluster` | convergence, conflicts, leaders, and replicas that fail, join or leave |
 //! | `network` | partitions and single links |
@@ -20,6 +21,7 @@
 mod anomalies;
 mod busy;
 mod cache;
+mod client_messages;
 mod cluster;
 mod commands;
 mod latest;
@@ -106,6 +108,10 @@ pub enum CaptionKind {
     Failed(OperationId),
     /// A client repeats this write, or has repeated it.
     Retry(OperationId),
+    /// The network has dropped the request of this operation, or the answer to it.
+    MessageLost(OperationId),
+    /// The retry of this write was refused, and its client has found its own write.
+    ReadBack(OperationId),
     /// A counter includes two attempts of one update.
     CountedTwice,
     /// An acknowledged write is lost. It is `None` if the run no longer remembers the write.

@@ -8,6 +8,7 @@
 pub(crate) mod availability;
 pub(crate) mod cache;
 pub(crate) mod cached_key;
+pub(crate) mod client_messages;
 pub(crate) mod events;
 pub(crate) mod freshness;
 pub(crate) mod gossip_scaling;
@@ -51,6 +52,7 @@ use crate::{
     reload_report::ReloadReport,
     snapshot::{
         cache::{AnswerCache, SnapshotCache},
+        client_messages::{ConnectionEvent, connection_events},
         freshness::{ReplicaFreshness, staleness, unconfirmed},
         gossip_scaling::ClusterRounds,
         step_focus::{StepFocus, answering_step},
@@ -102,6 +104,8 @@ pub struct Snapshot {
     pub write_outcomes: LazyValue<BTreeMap<OperationId, WriteOutcome>>,
     /// The recently dropped messages, newest first.
     pub dropped_messages: LazyValue<Vec<DroppedMessage>>,
+    /// What has last happened between the client and the replica of each recent operation.
+    pub(crate) connection_events: LazyValue<BTreeMap<OperationId, ConnectionEvent>>,
     /// The latest events as sentences, newest first.
     pub events: Arc<[EventLine]>,
     /// The verdicts of the consistency checks on the newest operations.
@@ -408,6 +412,7 @@ impl Snapshot {
             operations: Arc::new(run.history().clone()),
             write_outcomes: on_demand(&run, write_outcomes),
             dropped_messages: on_demand(&run, recent_drops),
+            connection_events: on_demand(&run, connection_events),
             events: cache.events.of(timeline),
             verdicts: verdicts_on_demand(&run, ConsistencyChecker::default()),
             explained: None,

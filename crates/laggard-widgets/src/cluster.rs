@@ -19,6 +19,7 @@ mod canvas;
 mod card;
 mod census;
 mod chips;
+mod client_notes;
 mod clients;
 mod counter_sums;
 mod cuts;

@@ -130,12 +130,13 @@ impl Ui {
         Ok(self.open_list(ListKind::Admin, entries))
     }
 
-    /// Lists the messages in flight.
+    /// Lists the messages in flight, and the next ones of the selected client.
     pub(super) fn open_messages(&mut self, snapshot: &Snapshot) -> ActionResult {
-        if snapshot.view.messages.is_empty() && snapshot.cache_messages().is_empty() {
+        let entries = message_entries(self.selection.client, snapshot);
+        if entries.is_empty() {
             return Err(Refusal::NoMessage);
         }
-        self.overlay = Overlay::list(ListKind::Messages, message_entries(snapshot));
+        self.overlay = Overlay::list(ListKind::Messages, entries);
         Ok(hold_messages(snapshot).into_iter().collect())
     }
 

@@ -31,7 +31,9 @@ impl Ui {
         };
         let has_previews = || !snapshot.is_running() && !snapshot.delivery_previews.is_empty();
         let entries = match kind {
-            ListKind::Messages if has_previews() => message_entries(snapshot),
+            ListKind::Messages if has_previews() => {
+                message_entries(self.selection.client, snapshot)
+            }
             ListKind::Session => session_entries(&self.selection, self.glyphs, snapshot),
             ListKind::Verdicts => verdict_entries(self.glyphs, snapshot),
             _ => return,

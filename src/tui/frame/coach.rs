@@ -157,7 +157,7 @@ fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 /// too.
 fn about_failure(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let last = snapshot.operations.operations.last()?;
-    if last.answer.as_ref()?.is_ok() {
+    if last.answer.as_ref()?.is_ok() || snapshot.lost_message(last).is_some() {
         return None;
     }
     let slow = snapshot.slow_round_trip(last);

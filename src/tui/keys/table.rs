@@ -275,7 +275,8 @@ actions! {
         "; acts on what is sent from now on.",
     Messages "messages" Network Hidden "messages", Main: key('d') =>
         "Stop the clock and list the messages in flight"
-        ": deliver one, drop, double, delay or hold it.",
+        ": deliver one, drop, double, delay or hold it"
+        "; or lose a client's next request or answer.",
     LinkFaults "link-faults" Network Hidden "loss" =>
         "Set loss, duplication and reordering.",
     StepForward "step" Time Shown "step", Main: key('.') =>

@@ -2,14 +2,14 @@
 
 use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
 
-use laggard_explain::sentences::list_text;
+use laggard_explain::sentences::{client_cut_clause, list_text};
 use laggard_lab::{
     ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest, Notification,
     ReplicaFreshness, Snapshot, StaleReadAction,
     sentences::{GOAL_MISSED, goal_reached},
 };
-use laggard_sim::{NodeId, Seed, data::KeyState, scenario::Scenario};
-use laggard_support::text::{join, pluralize};
+use laggard_sim::{NodeId, Seed, data::KeyState, net::PartitionShape, scenario::Scenario};
+use laggard_support::text::{capitalize, join, pluralize};
 use laggard_term::theme::{ASCII, ColourDepth, Theme, ThemeKind};
 use laggard_widgets::{
     members::{is_future_owner, is_gone, membership_words},
@@ -152,12 +152,21 @@ pub(crate) fn state_lines(snapshot: &Snapshot, ui: &Ui) -> Vec<StateLine> {
     }
 
     let view = &snapshot.view;
+    let mut replica_cuts = 0;
+    for partition in &view.partitions {
+        if let PartitionShape::Clients(cut) = &partition.shape {
+            let clause = client_cut_clause(&view.names, cut);
+            lines.push(Sentence(format!("{}.", capitalize(&clause))));
+        } else {
+            replica_cuts += 1;
+        }
+    }
     if view.sides.len() > 1 {
         let names = |side: &Vec<NodeId>| view.names.nodes(side).join(" ");
         let sides = join(view.sides.iter().map(names), " | ");
         lines.push(Sentence(format!("A partition: {sides}.")));
-    } else if !view.partitions.is_empty() {
-        let count = pluralize(view.partitions.len() as u64, "link");
+    } else if replica_cuts > 0 {
+        let count = pluralize(replica_cuts, "link");
         lines.push(Sentence(format!(
             "{count} partitioned; every replica still reaches every other by some way."
         )));

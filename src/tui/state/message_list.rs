@@ -1,16 +1,19 @@
-//! The list of messages in flight, and what the user can do to one of them.
+//! The list of messages in flight, and what the user can do to one of them. A request or an answer
+//! takes no time, so the list offers to lose the next one instead.
 
 use laggard_lab::Snapshot;
 use laggard_sim::{
-    BlockedBy, MessageId, MessageView, SharedSort, SimDuration,
+    BlockedBy, ClientId, MessageId, MessageView, SharedSort, SimDuration,
     action::{Command, MessageFault},
+    net::ClientMessage,
 };
 
 use super::{CommandPlan, ListChoice, ListEntry, cache_messages::cache_message_entries};
 use crate::tui::keys::Action;
 
-/// Returns the messages in flight, in the order of their arrival. Those of the cache come first.
-pub(crate) fn message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
+/// Returns the messages in flight, in the order of their arrival. Those of the cache come first,
+/// and the next messages of `client` come last.
+pub(crate) fn message_entries(client: ClientId, snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut messages: Vec<&MessageView> = snapshot.view.messages.iter().collect();
     messages.shared_sort_by_key(|message| (message.arrives, message.id));
     let mut entries = cache_message_entries(snapshot);
@@ -19,7 +22,27 @@ pub(crate) fn message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
             .into_iter()
             .map(|message| message_entry(message, snapshot)),
     );
+    if snapshot.view.active_clients().any(|(id, _)| id == client) {
+        entries.push(ListEntry::heading("Not sent yet"));
+        let messages = [ClientMessage::Answer, ClientMessage::Request];
+        entries.extend(messages.map(|message| next_message_entry(message, client, snapshot)));
+    }
     entries
+}
+
+fn next_message_entry(message: ClientMessage, client: ClientId, snapshot: &Snapshot) -> ListEntry {
+    let next = snapshot.next_message_text(message, client);
+    let effect = match message {
+        ClientMessage::Request => "no replica gets it",
+        ClientMessage::Answer => "the replica still does its work",
+    };
+    let plan = CommandPlan::new(Command::DropNext(message, client), "done; u undoes it");
+    let text = format!("lose {next}: {effect}");
+    ListEntry::new(
+        ListChoice::Plan(Action::Messages, plan),
+        message.name(),
+        text,
+    )
 }
 
 fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {

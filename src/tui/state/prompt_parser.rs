@@ -20,7 +20,9 @@ use laggard_sim::{
 };
 use thiserror::Error;
 
-use super::{Effect, Prompt, PromptKind, Selection, request_from_key};
+use super::{
+    Effect, Prompt, PromptKind, Selection, request_from_key, side_clients::submit_from_place,
+};
 use crate::tui::{
     keys::Action,
     settings::{ValueError, parse_duration, parse_level, parse_probability},
@@ -162,7 +164,7 @@ impl Prompt {
             return Err(PromptError::ReadWithValue { words });
         }
         if names_client {
-            commands.push(Command::Submit(operation));
+            commands.extend(submit_from_place(operation, snapshot));
         } else {
             commands.extend(selection.submit_on_side(operation, snapshot));
         }

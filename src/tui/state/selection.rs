@@ -7,7 +7,9 @@ use laggard_sim::{
 };
 use laggard_widgets::members::{is_gone, present_replicas};
 
-use super::side_clients::{client_beside, has_sided_clients, is_beside, newcomer};
+use super::side_clients::{
+    client_beside, has_sided_clients, is_beside, newcomer, submit_from_place,
+};
 
 #[derive(Debug, Default)]
 pub(crate) struct Selection {
@@ -99,7 +101,7 @@ impl Selection {
                 ClientId::at(snapshot.view.clients.len())
             });
         }
-        commands.push(Command::Submit(operation));
+        commands.extend(submit_from_place(operation, snapshot));
         commands
     }
 

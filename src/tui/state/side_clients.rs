@@ -7,7 +7,7 @@ use std::iter::once;
 use laggard_lab::Snapshot;
 use laggard_sim::{
     ClientId, NodeId,
-    action::{ClientSpec, Command},
+    action::{ClientChange, ClientOperation, ClientSpec, Command},
 };
 
 /// The names of clients that join. Each begins with another letter.
@@ -43,6 +43,37 @@ pub(super) fn client_beside(node: NodeId, snapshot: &Snapshot) -> Option<ClientI
             let is_elsewhere = snapshot.replica_of_client(*client) != Some(node);
             (simulation.is_waiting(*client), is_elsewhere)
         })
+}
+
+/// Returns the commands that submit `operation`. If its request could otherwise pass a wall, the
+/// client first gets its home where the screen shows it.
+pub(super) fn submit_from_place(operation: ClientOperation, snapshot: &Snapshot) -> Vec<Command> {
+    let settle = new_home(&operation, snapshot).map(|home| Command::SetClient {
+        client: operation.client,
+        change: ClientChange {
+            node: Some(home),
+            ..ClientChange::default()
+        },
+    });
+    settle
+        .into_iter()
+        .chain([Command::Submit(operation)])
+        .collect()
+}
+
+fn new_home(operation: &ClientOperation, snapshot: &Snapshot) -> Option<NodeId> {
+    // A goal decides where its clients are.
+    if snapshot.walls().next().is_none() || snapshot.goal_attempt.is_some() {
+        return None;
+    }
+    let client = snapshot.view.clients.get(operation.client.index())?;
+    if let Some(named) = operation.node {
+        // Only a session or a repeated read leads on from the named replica to another one.
+        let may_move_on = !client.policy.guarantees.is_empty() || client.policy.on_miss.is_some();
+        return (may_move_on && !client.has_home).then_some(named);
+    }
+    let shown = snapshot.replica_of_client(operation.client)?;
+    (!client.has_home || snapshot.has_wall(client.node, shown)).then_some(shown)
 }
 
 /// Returns the commands that add a client to each of `sides` that has none. It joins at `selected`

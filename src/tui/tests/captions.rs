@@ -528,6 +528,15 @@ impl Judge<'_> {
                 self.operation(op).answer.is_some() && !self.is_acknowledged(op)
             }
             CaptionKind::Retry(op) => self.is_true_of_retry(self.operation(op)),
+            CaptionKind::MessageLost(op) => {
+                let operation = self.operation(op);
+                let denies_write = self.lead.ends_with("nothing was written.");
+                !self.is_acknowledged(op)
+                    && (operation.answer.is_some() || self.is_true_of_wait(operation))
+                    && (operation.accepted.is_none() || !denies_write)
+                    && (operation.accepted.is_some() || !self.lead.contains("took effect"))
+            }
+            CaptionKind::ReadBack(op) => self.is_acknowledged(op),
             CaptionKind::CountedTwice => self.has_anomaly(AnomalyKind::CountedTwice),
             CaptionKind::LostWrite(Some(write)) => self.is_true_of_loss(write),
             CaptionKind::LostWrite(None) => !snapshot.lost_writes().is_empty(),

@@ -60,7 +60,8 @@ impl Snapshot {
             }
         } else {
             // A stale load and a failure are explained by the store.
-            let is_failure = matches!(store, CaptionKind::Failed(_)) || store.is_trouble();
+            let is_failure = matches!(store, CaptionKind::Failed(_) | CaptionKind::MessageLost(_))
+                || store.is_trouble();
             if is_failure && latest.position.step == store_step {
                 return None;
             }

@@ -11,7 +11,7 @@ use laggard_sim::{
     },
     cache::{CachePolicy, CacheStrategy},
     data::ClockKind,
-    net::{ClientMessage, DeliveryOrder, LinkChange, LinkSelector},
+    net::{DeliveryOrder, LinkChange, LinkSelector},
 };
 use laggard_support::text::capitalize;
 
@@ -118,11 +118,8 @@ impl Snapshot {
             Command::Repair(None) => "All replicas were told to exchange their keys.".into(),
             Command::Message { fault, .. } => message_fault_text(*fault),
             Command::DropNext(message, client) => {
-                let client = client_name(self.view.names.client(*client));
-                match message {
-                    ClientMessage::Request => format!("The next request of {client} will be lost."),
-                    ClientMessage::Answer => format!("The next answer to {client} will be lost."),
-                }
+                let message = self.next_message_text(*message, *client);
+                format!("{} will be lost.", capitalize(&message))
             }
             Command::Cache(_) => "The cache was changed by hand.".into(),
             Command::Members(MemberChange::Cleanup(_)) => {

@@ -86,24 +86,36 @@ impl Snapshot {
 
     fn latest_event(&self) -> Option<Event<'_>> {
         let operations = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
-        let operation = operations
-            .map(Event::Operation)
-            .max_by_key(|event| event.position());
+        let operation = operations.max_by_key(|operation| self.last_news_of(operation));
+        // A fault can end an operation in its own step, and the client's mistake is the news then.
+        let misleading = operation.filter(|operation| self.misleads_client(operation));
         let promotion = promotions(&self.run)
             .next_back()
             .filter(|promotion| self.is_leader(promotion.node));
         // If several events share a step, the last one in this list is reported.
         let events = [
             self.latest_command(),
-            operation,
+            operation.map(Event::Operation),
             self.latest_fault(),
+            misleading.map(Event::Operation),
             promotion.map(Event::Promotion),
             self.latest_reported_anomaly().map(Event::Anomaly),
         ];
         events
             .into_iter()
             .flatten()
-            .max_by_key(|event| event.position().step)
+            .max_by_key(|event| match event {
+                Event::Operation(operation) => self.last_news_of(operation).step,
+                _ => event.position().step,
+            })
+    }
+
+    /// Returns when an operation last changed, which includes the loss of its answer.
+    fn last_news_of(&self, operation: &RunOperation) -> RunPosition {
+        let position = Event::Operation(operation).position();
+        let waiting = operation.answer.is_none().then_some(operation);
+        let dropped = waiting.and_then(|operation| self.latest_drop(operation));
+        dropped.map_or(position, |dropped| dropped.position.max(position))
     }
 
     fn latest_command(&self) -> Option<Event<'_>> {
@@ -187,6 +199,7 @@ impl Snapshot {
                 _ => converged(),
             },
             Event::Operation(operation) if operation.answer.is_none() => None,
+            Event::Operation(operation) if self.misleads_client(operation) => None,
             // Every further operation would time out too, whether or not the replicas agree.
             Event::Operation(operation) if self.slow_round_trip(operation).is_some() => None,
             Event::Operation(operation) if self.retry_caption(operation).is_some() => None,

@@ -24,7 +24,11 @@ const FRESH_READ: &str = "That read was fresh.";
 
 impl Snapshot {
     pub(super) fn operation_caption(&self, operation: &RunOperation) -> Caption {
-        if let Some(caption) = self.retry_caption(operation) {
+        let special = self
+            .lost_message_caption(operation)
+            .or_else(|| self.read_back_caption(operation))
+            .or_else(|| self.retry_caption(operation));
+        if let Some(caption) = special {
             return caption;
         }
         match &operation.answer {
@@ -280,7 +284,7 @@ impl Snapshot {
     }
 
     /// Returns words such as `Ann's write`.
-    fn operation_subject(&self, operation: &RunOperation) -> String {
+    pub(super) fn operation_subject(&self, operation: &RunOperation) -> String {
         let noun = if operation.act.is_read() {
             "read"
         } else {

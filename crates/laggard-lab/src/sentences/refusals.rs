@@ -41,7 +41,7 @@ pub enum Refusal {
     GrowOnlyCounter,
     #[error("the set is empty here")]
     EmptySet,
-    #[error("no message in flight would change a replica")]
+    #[error("no message is in flight, and there is no client that could send one")]
     NoMessage,
     #[error("that message is no longer in flight")]
     MessageGone,

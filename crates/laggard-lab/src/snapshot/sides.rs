@@ -1,9 +1,12 @@
 //! The sides of a partition, the cuts of single links, and where the clients are.
 
+use std::iter::once;
+
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     ClientId, NodeId, SimDuration,
-    net::{Partition, PartitionShape},
+    action::{Command, RoutingPolicy},
+    net::{ClientMessage, ClientRoute, Partition, PartitionShape},
 };
 
 use crate::snapshot::Snapshot;
@@ -104,14 +107,45 @@ impl Snapshot {
     }
 
     /// Returns the replica at which a client is. That is the one which it asked last, or else its
-    /// own.
+    /// own. If a wall separates the client from that replica, it is one on the client's side.
     pub fn replica_of_client(&self, client: ClientId) -> Option<NodeId> {
-        let home = self.view.clients.get(client.index())?.node;
+        let view = self.view.clients.get(client.index())?;
         let recent = self.operations.operations.iter().rev();
         let last = recent
             .take(SEARCHED_OPERATIONS)
             .find(|operation| operation.client == client);
         let contact = |operation: &RunOperation| operation.contacts.last().copied();
-        Some(last.and_then(contact).unwrap_or(home))
+        let asked = last.and_then(contact).unwrap_or(view.node);
+        if self.walls().next().is_none() {
+            return Some(asked);
+        }
+
+        let named = last.and_then(|operation| self.named_replica(operation, view.policy.route));
+        let place = view.has_home.then(|| named.unwrap_or(view.node));
+        let is_reached = |node: &NodeId| {
+            let route = ClientRoute {
+                client,
+                place,
+                node: *node,
+            };
+            self.walls()
+                .all(|wall| !wall.shape.blocks_client(route, ClientMessage::Request))
+        };
+        let mut candidates = once(asked).chain(place).chain(self.node_ids());
+        Some(candidates.find(is_reached).unwrap_or(asked))
+    }
+
+    /// Returns the replica to which an operation has moved its client, if `route` did not choose it.
+    fn named_replica(&self, operation: &RunOperation, route: RoutingPolicy) -> Option<NodeId> {
+        match self
+            .run
+            .logged_op(operation.op)
+            .map(|logged| &logged.command)
+        {
+            Some(Command::Submit(asked)) => asked.node,
+            // The workload draws a replica for a client with a fixed route.
+            _ if route == RoutingPolicy::Fixed => operation.contacts.first().copied(),
+            _ => None,
+        }
     }
 }

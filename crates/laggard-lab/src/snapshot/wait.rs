@@ -68,7 +68,12 @@ impl Snapshot {
     /// Returns `None` unless the operation has timed out, and the links are too slow for it even
     /// without a fault.
     pub fn slow_round_trip(&self, operation: &RunOperation) -> Option<SlowRoundTrip> {
-        let Some(OperationOutcome::TimedOut { required, .. }) = operation.answer else {
+        let Some(OperationOutcome::TimedOut {
+            required,
+            lost: None,
+            ..
+        }) = operation.answer
+        else {
             return None;
         };
         let timeout = operation.returned?.time().since(operation.invoked.time());
@@ -91,8 +96,11 @@ impl Snapshot {
             .quorum_of(operation)
             .len();
         let required = usize::from(operation.required);
-        let is_counted =
-            self.view.settings.leaderless().is_some() && required > 1 && received < required;
+        let is_lost = self.lost_message(operation).is_some();
+        let is_counted = !is_lost
+            && self.view.settings.leaderless().is_some()
+            && required > 1
+            && received < required;
         let answers = is_counted.then(|| AnswerCount {
             received,
             required,
@@ -105,7 +113,8 @@ impl Snapshot {
         // Gossip answers no client, and would make the countdown come and go.
         let may_help =
             |message: &MessageView| message.blocked_by.is_none() && !message.kind.is_gossip();
-        let is_stuck = answers.is_some_and(|answers| answers.too_few.is_some())
+        let is_stuck = is_lost
+            || answers.is_some_and(|answers| answers.too_few.is_some())
             || self.forecast.failures.contains(&operation.op)
             || !self.view.messages.iter().any(may_help);
         let time_left = self

@@ -4,9 +4,10 @@ use laggard_explain::sentences::{is_second_person, short_duration};
 use laggard_lab::{AnswerCount, Snapshot, sentences::countdown_text};
 use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::{
-    ClientView, NodeId, OperationId, OperationOutcome, SharedSort, SimTime,
+    ClientId, ClientView, NodeId, OperationId, OperationOutcome, SharedSort, SimTime,
     action::{Command, KeyOperation, RoutingPolicy},
     data::{CrdtUpdate, Value, Version},
+    net::ClientMessage,
 };
 use laggard_support::text::clip;
 use laggard_term::{
@@ -20,6 +21,7 @@ use ratatui::{
 
 use super::{
     canvas::Canvas,
+    client_notes::ClientNote,
     key_view::{KeyView, colour_of, short_version},
 };
 
@@ -63,6 +65,7 @@ impl Detail {
 #[derive(Debug, Clone)]
 pub(super) struct ClientLine {
     pub(super) node: NodeId,
+    client: ClientId,
     /// The operation that the line describes, or `None` if the line only names clients that have
     /// done nothing yet.
     pub(super) operation: Option<OperationId>,
@@ -70,9 +73,38 @@ pub(super) struct ClientLine {
     pub(super) forms: [Line<'static>; Detail::ALL.len()],
     /// True if a load balancer chose the replica.
     pub(super) is_balanced: bool,
+    /// True if the network has dropped the request of the operation, or the answer to it.
+    has_lost_message: bool,
 }
 
 impl ClientLine {
+    /// Returns the line that only names a client.
+    fn idle(client: ClientId, node: NodeId, snapshot: &Snapshot, styles: Styles<'_>) -> Self {
+        let name = clip(&snapshot.client_name(client), MAX_NAME_WIDTH, "…");
+        Self {
+            node,
+            client,
+            operation: None,
+            forms: Detail::ALL.map(|_| styles.span(&name, ColourRole::Dim).into()),
+            is_balanced: false,
+            has_lost_message: false,
+        }
+    }
+
+    /// Appends `note` to the forms that have room for remarks. `subject` is empty, or the name of
+    /// another client and a space.
+    fn add_note(&mut self, subject: &str, note: &ClientNote, styles: Styles<'_>) {
+        for (detail, words) in [
+            (Detail::Full, &note.long),
+            (Detail::Brief, &note.short),
+            (Detail::Bare, &note.short),
+        ] {
+            let form = &mut self.forms[detail as usize];
+            form.push_span(styles.span(" · ", ColourRole::Dim));
+            form.push_span(styles.span(format!("{subject}{words}"), ColourRole::Trouble));
+        }
+    }
+
     /// Puts an older operation at the same replica before this one, in the longest form. Both are
     /// short, so that they stay above their card.
     fn precede_by(&mut self, older: &Self, styles: Styles<'_>) {
@@ -160,22 +192,42 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
         }
     }
 
-    for (client, view) in snapshot.view.active_clients() {
+    // Of several idle clients at one replica, one with a note gets the line.
+    let mut clients: Vec<_> = snapshot.view.active_clients().collect();
+    clients.shared_sort_by_key(|(client, view)| ClientNote::of(*client, view, snapshot).is_none());
+    for (client, view) in clients {
         if !busy_clients.contains(&client)
             && !is_balanced(view)
             && let Some(node) = snapshot.replica_of_client(client)
             && lines.iter().all(|line| line.node != node)
         {
-            let name = clip(&snapshot.client_name(client), MAX_NAME_WIDTH, "…");
-            lines.push(ClientLine {
-                node,
-                operation: None,
-                forms: Detail::ALL.map(|_| styles.span(&name, ColourRole::Dim).into()),
-                is_balanced: false,
-            });
+            lines.push(ClientLine::idle(client, node, snapshot, styles));
         }
     }
+    add_notes(&mut lines, snapshot, styles);
     lines
+}
+
+/// Shows the cuts and the ordered losses of each client. A client without a line of its own shares
+/// the line at its replica.
+fn add_notes(lines: &mut Vec<ClientLine>, snapshot: &Snapshot, styles: Styles<'_>) {
+    for (client, view) in snapshot.view.active_clients() {
+        let Some(note) = ClientNote::of(client, view, snapshot) else {
+            continue;
+        };
+        if let Some(own) = lines.iter_mut().find(|line| line.client == client) {
+            own.add_note("", &note, styles);
+        } else if let Some(node) = snapshot.replica_of_client(client) {
+            if let Some(shared) = lines.iter_mut().find(|line| line.node == node) {
+                let name = clip(&snapshot.client_name(client), MAX_NAME_WIDTH, "…");
+                shared.add_note(&format!("{name}: "), &note, styles);
+            } else {
+                let mut line = ClientLine::idle(client, node, snapshot, styles);
+                line.add_note("", &note, styles);
+                lines.push(line);
+            }
+        }
+    }
 }
 
 /// Returns true if an operation failed before the latest fault, repair or change of a setting.
@@ -194,11 +246,10 @@ fn is_left_behind(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     if snapshot.view.sides.len() < 2 || snapshot.run.simulation().is_keyboard(operation.client) {
         return false;
     }
-    let places = operation
-        .contacts
-        .last()
+    let places = snapshot
+        .replica_of_operation(operation)
         .zip(snapshot.replica_of_client(operation.client));
-    places.is_some_and(|(then, now)| snapshot.has_wall(*then, now))
+    places.is_some_and(|(then, now)| snapshot.has_wall(then, now))
         && operation.answer.is_some()
         && !is_lost(snapshot, operation)
 }
@@ -209,18 +260,23 @@ pub(super) fn operation_line(
     styles: Styles<'_>,
 ) -> Option<ClientLine> {
     let node = *operation.contacts.last()?;
+    let place = view.snapshot.replica_of_operation(operation)?;
+    let lost = view.snapshot.lost_message(operation);
     let words = OperationWords {
         view,
         operation,
         node,
         styles,
+        lost,
         is_faded: is_outdated(view, operation, node),
     };
     Some(ClientLine {
-        node,
+        node: place,
+        client: operation.client,
         operation: Some(operation.op),
         forms: Detail::ALL.map(|detail| words.line(detail)),
-        is_balanced: went_through_balancer(&view.snapshot, operation),
+        is_balanced: place == node && went_through_balancer(&view.snapshot, operation),
+        has_lost_message: lost.is_some() && !words.is_faded,
     })
 }
 
@@ -283,6 +339,8 @@ struct OperationWords<'a> {
     /// The replica that answers.
     node: NodeId,
     styles: Styles<'a>,
+    /// The message of the latest attempt that the network has dropped.
+    lost: Option<ClientMessage>,
     /// The result of [`is_outdated`].
     is_faded: bool,
 }
@@ -352,6 +410,7 @@ impl OperationWords<'_> {
         is_plain
             && !operation.act.is_read()
             && operation.attempts.is_none()
+            && self.lost.is_none()
             && !is_lost(&self.view.snapshot, operation)
     }
 
@@ -461,6 +520,14 @@ impl OperationWords<'_> {
             ],
             Some(failure) => vec![trouble(failure_word(failure))],
         };
+        if let Some(message) = self.lost {
+            let loss = trouble(&self.loss_text(message, detail));
+            if detail < Detail::Verdict {
+                words.insert(0, loss);
+            } else if operation.answer.is_none() && failure.is_none() {
+                words = vec![loss];
+            }
+        }
         let is_twice =
             snapshot.run.ledger().is_counted_twice(operation.op) && !snapshot.has_question();
         for (applies, verdict) in [(is_lost(snapshot, operation), "LOST"), (is_twice, "TWICE")] {
@@ -471,6 +538,25 @@ impl OperationWords<'_> {
             }
         }
         words
+    }
+
+    /// Returns words such as `× answer lost,`. They name the replica if the line is not above it.
+    fn loss_text(&self, message: ClientMessage, detail: Detail) -> String {
+        let snapshot = &self.view.snapshot;
+        let noun = message.name();
+        match detail {
+            Detail::Least => return format!("× {noun}"),
+            Detail::Verdict => return format!("× {noun} lost"),
+            Detail::Full | Detail::Brief | Detail::Bare => {}
+        }
+        if snapshot.replica_of_operation(self.operation) == Some(self.node) {
+            return format!("× {noun} lost,");
+        }
+        let replica = clip(snapshot.replica_name(self.node), MAX_NAME_WIDTH, "…");
+        match message {
+            ClientMessage::Request => format!("× request to {replica} lost,"),
+            ClientMessage::Answer => format!("× answer of {replica} lost,"),
+        }
     }
 
     /// Returns the answers that a waiting operation has, and the countdown to its timeout.
@@ -520,6 +606,7 @@ impl OperationWords<'_> {
             return None;
         }
         let key = match (attempts.has_key, attempts.recognised_by) {
+            _ if self.view.snapshot.was_read_back(self.operation) => "read back",
             (false, _) => "no key",
             (true, Some(_)) => "key known",
             (true, None) => "same key",
@@ -691,6 +778,10 @@ pub(super) fn draw_lines(
                     let stem =
                         [area.y + 1, area.bottom() - 1].map(|y| Position::new(anchored.anchor, y));
                     canvas.path(&stem, styles.style(ColourRole::Border));
+                    if anchored.line.has_lost_message {
+                        let cross = styles.span("×", ColourRole::Trouble);
+                        canvas.put(anchored.anchor, area.y + 1, cross);
+                    }
                 }
             }
             return count;

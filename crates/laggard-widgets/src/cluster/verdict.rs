@@ -105,7 +105,7 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
     }
     let place = match operation.cached {
         Some(_) => VerdictPlace::Cache,
-        None => VerdictPlace::Replica(contact),
+        None => VerdictPlace::Replica(snapshot.replica_of_operation(operation)?),
     };
     Some(DatedVerdict {
         step: operation
@@ -140,6 +140,10 @@ fn subject(view: &KeyView, operation: &RunOperation, contact: NodeId) -> Vec<Str
             };
             owned_by(&view.snapshot, Some(operation.client), text)
         }
+        Some(OperationOutcome::TimedOut {
+            lost: Some(message),
+            ..
+        }) => vec![format!("{} lost:", message.name())],
         Some(_) => Vec::new(),
     }
 }

@@ -1,0 +1,100 @@
+//! The captions for a request or an answer that is lost, and for a client that reads back. The
+//! first sentence says what has really happened, and the second what the client knows of it.
+
+use laggard_explain::sentences::possessive;
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{OperationOutcome, net::ClientMessage};
+
+use super::{Caption, CaptionKind, words::first_fitting};
+use crate::{sentences::countdown_text, snapshot::Snapshot};
+
+impl Snapshot {
+    /// Returns true if what the client of `operation` has seen differs from what has happened.
+    pub(super) fn misleads_client(&self, operation: &RunOperation) -> bool {
+        let answer = operation.answer.as_ref();
+        self.lost_message(operation).is_some()
+            || self.was_read_back(operation)
+            || answer.is_some_and(OperationOutcome::has_met_itself)
+    }
+
+    pub(super) fn lost_message_caption(&self, operation: &RunOperation) -> Option<Caption> {
+        let lead = match self.lost_message(operation)? {
+            ClientMessage::Request => self.lost_request_text(operation),
+            ClientMessage::Answer => self.lost_answer_text(operation),
+        };
+        let attempts = operation.attempts.as_ref();
+        let rest = if operation.answer.is_some() {
+            "The client cannot know that, because it sees only a timeout.".into()
+        } else if attempts.is_some_and(|attempts| attempts.paused_after.is_some()) {
+            "The client sees only a timeout, and will send the write again.".into()
+        } else if let Some(left) = self.wait_of(operation).time_left {
+            let left = countdown_text(left);
+            format!("The client cannot know that. Its timeout is in {left}.")
+        } else {
+            "The client cannot know that, and goes on waiting.".into()
+        };
+        Some(Caption::new(
+            CaptionKind::MessageLost(operation.op),
+            lead,
+            rest,
+        ))
+    }
+
+    fn lost_request_text(&self, operation: &RunOperation) -> String {
+        let subject = self.operation_subject(operation);
+        let replica = self.words().contact(operation);
+        let attempt = operation.attempts.as_ref().map_or(1, |all| all.count);
+        if attempt > 1 || operation.accepted.is_some() {
+            let whose = possessive(&self.short_client_name(operation));
+            return format!("{whose} retry did not reach {replica}.");
+        }
+        let cause = self.latest_drop(operation).and_then(|lost| lost.partition);
+        let is_walled = self.walls().any(|wall| Some(wall.id) == cause);
+        let fate = if is_walled {
+            format!("{subject} was kept from {replica} by a partition")
+        } else {
+            format!("{subject} did not reach {replica}")
+        };
+        if operation.act.is_read() {
+            return format!("{fate}.");
+        }
+        first_fitting(
+            format!("{fate}, so nothing was written."),
+            format!("{fate}."),
+        )
+    }
+
+    fn lost_answer_text(&self, operation: &RunOperation) -> String {
+        let subject = self.operation_subject(operation);
+        let replica = self.words().contact(operation);
+        // The lost answer may also have been a refusal, or the reset of the connection.
+        if self.has_taken_effect(operation) {
+            format!("{subject} took effect, but the answer of {replica} was lost.")
+        } else {
+            format!("{subject} went to {replica}, but the answer was lost.")
+        }
+    }
+
+    /// Returns true if a running replica shows a version that `operation` has made, or a later one.
+    fn has_taken_effect(&self, operation: &RunOperation) -> bool {
+        let ledger = self.run.ledger();
+        let accepted = operation.all_accepted().iter();
+        let mut records =
+            accepted.filter_map(|accepted| ledger.record(operation.key, accepted.version.id));
+        records.any(|record| {
+            let mut running = self.node_ids().filter(|node| self.is_up(*node));
+            running.any(|node| record.reflected(node).is_some())
+        })
+    }
+
+    pub(super) fn read_back_caption(&self, operation: &RunOperation) -> Option<Caption> {
+        self.was_read_back(operation).then(|| {
+            let whose = possessive(&self.short_client_name(operation));
+            Caption::new(
+                CaptionKind::ReadBack(operation.op),
+                format!("{whose} retry was refused, so the client read the value back."),
+                "It found its own write, and takes that for an OK.",
+            )
+        })
+    }
+}

@@ -1,0 +1,129 @@
+//! The requests and answers that the network has dropped, and those that it will drop.
+
+use std::collections::BTreeMap;
+
+use laggard_explain::sentences::is_second_person;
+use laggard_run::{Timeline, check::run_history::RunOperation};
+use laggard_sim::{
+    ClientId, EventKind, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition,
+    net::{ClientCut, ClientMessage, PartitionShape},
+};
+
+use crate::snapshot::Snapshot;
+
+/// The number of recent facts that are searched.
+const SEARCHED_FACTS: usize = 8_192;
+
+/// The latest thing that has happened between a client and its replica.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ConnectionEvent {
+    Dropped(ClientDrop),
+    SentAgain,
+    ReadBack,
+}
+
+/// The loss of a request or an answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct ClientDrop {
+    pub(crate) message: ClientMessage,
+    pub(crate) position: RunPosition,
+    /// The partition that dropped the message, or `None` if a command did.
+    pub(crate) partition: Option<PartitionId>,
+}
+
+/// Returns the latest event of each recent operation that has had one.
+pub(super) fn connection_events(timeline: &Timeline) -> BTreeMap<OperationId, ConnectionEvent> {
+    let mut events = BTreeMap::new();
+    for fact in timeline.fact_log().facts().rev().take(SEARCHED_FACTS) {
+        let (op, event) = match fact.kind {
+            EventKind::ClientMessageDropped {
+                op,
+                message,
+                partition,
+                ..
+            } => {
+                let dropped = ClientDrop {
+                    message,
+                    position: fact.position,
+                    partition,
+                };
+                (op, ConnectionEvent::Dropped(dropped))
+            }
+            EventKind::WriteRepeated { op, .. }
+            | EventKind::ReadRepeated { op, .. }
+            | EventKind::Redirected { op, .. } => (op, ConnectionEvent::SentAgain),
+            EventKind::ReadBack { op, .. } => (op, ConnectionEvent::ReadBack),
+            _ => continue,
+        };
+        events.entry(op).or_insert(event);
+    }
+    events
+}
+
+impl Snapshot {
+    /// Returns the dropped message for which the client of `operation` waits, or because of which
+    /// its latest attempt has timed out.
+    pub fn lost_message(&self, operation: &RunOperation) -> Option<ClientMessage> {
+        let attempts = operation.attempts.as_ref();
+        let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
+        match operation.answer.as_ref().or(failure) {
+            Some(OperationOutcome::TimedOut { lost, .. }) => *lost,
+            Some(_) => None,
+            None => self.latest_drop(operation).map(|dropped| dropped.message),
+        }
+    }
+
+    /// Returns the loss that the latest attempt of `operation` has suffered.
+    pub(crate) fn latest_drop(&self, operation: &RunOperation) -> Option<ClientDrop> {
+        match self.connection_events.get(&operation.op)? {
+            ConnectionEvent::Dropped(dropped) => Some(*dropped),
+            ConnectionEvent::SentAgain | ConnectionEvent::ReadBack => None,
+        }
+    }
+
+    /// Returns true if a write has succeeded because its client found it by reading back.
+    pub fn was_read_back(&self, operation: &RunOperation) -> bool {
+        operation.attempts.is_some()
+            && self.connection_events.get(&operation.op) == Some(&ConnectionEvent::ReadBack)
+    }
+
+    /// Returns the replica at which an operation is shown. That is the one which its client asked
+    /// last, unless a wall has kept the two apart.
+    pub fn replica_of_operation(&self, operation: &RunOperation) -> Option<NodeId> {
+        let contact = *operation.contacts.last()?;
+        let place = self
+            .lost_message(operation)
+            .and_then(|_| self.replica_of_client(operation.client));
+        Some(
+            place
+                .filter(|place| self.has_wall(*place, contact))
+                .unwrap_or(contact),
+        )
+    }
+
+    /// Returns the cuts that separate `client` from replicas without a wall between them.
+    pub fn cuts_of_client(&self, client: ClientId) -> impl Iterator<Item = ClientCut> {
+        let partitions = self.view.partitions.iter();
+        partitions.filter_map(move |partition| match &partition.shape {
+            PartitionShape::Clients(cut) if cut.clients().contains(&client) => Some(cut.clone()),
+            PartitionShape::GroupsWithClients { groups, clients } => {
+                let mut sides = groups.iter().zip(clients);
+                let is_alone =
+                    sides.any(|(nodes, clients)| nodes.is_empty() && clients.contains(&client));
+                is_alone.then(|| ClientCut::Isolate(vec![client]))
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns words such as `the next answer to Ann`.
+    pub fn next_message_text(&self, message: ClientMessage, client: ClientId) -> String {
+        let name = self.client_name(client);
+        match (message, is_second_person(&name)) {
+            (ClientMessage::Request, true) => "your next request".into(),
+            (ClientMessage::Request, false) => format!("the next request of {name}"),
+            (ClientMessage::Answer, true) => "the next answer to you".into(),
+            (ClientMessage::Answer, false) => format!("the next answer to {name}"),
+        }
+    }
+}

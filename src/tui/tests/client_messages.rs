@@ -1,0 +1,112 @@
+//! Requests and answers that the network drops, in the picture and in the caption.
+
+use laggard_sim::{
+    ClientId, NodeId,
+    action::Command,
+    net::{ClientCut, ClientMessage, PartitionShape},
+};
+
+use super::stage::Stage;
+
+const ANN: ClientId = ClientId(0);
+
+fn stage_with(clients: &str) -> Stage {
+    let preset = format!(
+        "title: A colour
+cluster:
+  replicas: [ams, lon, nyc]
+  replication: {{leaderless: {{timeout: 2s}}}}
+network: {{latency: 100ms}}
+clients: {clients}
+data: {{colour: blue}}"
+    );
+    Stage::new(laggard_preset::parse("colour.yaml", preset.as_bytes()).expect("a preset"))
+}
+
+#[test]
+fn a_lost_answer_is_ordered_by_keys_and_drawn_until_after_the_timeout() {
+    let mut stage = stage_with("[{name: ann, at: ams}]");
+    let mut screens = Vec::new();
+    for (keys, millis) in [("d", 0), ("⏎", 0), ("w", 500), ("", 2_000)] {
+        stage.keys(keys);
+        stage.wait(millis);
+        screens.push(stage.text(80, 24));
+    }
+    insta::assert_snapshot!(screens.join("\n"));
+}
+
+#[test]
+fn a_lost_request_writes_nothing() {
+    let mut stage = stage_with("[{name: ann, at: ams}]");
+    stage.keys("d▼⏎w");
+    stage.assert_shows(&[
+        "× request lost",
+        "did not reach ams, so nothing was written.",
+    ]);
+}
+
+#[test]
+fn a_routed_request_stops_at_the_wall_although_its_client_had_no_home() {
+    let mut stage = stage_with("[{name: ann, route: round_robin}]");
+    stage.execute(Command::partition(PartitionShape::Isolate(NodeId(0))));
+    stage.ui.selection.is_routed = true;
+    stage.keys("r");
+    stage.wait(100);
+    stage.keys("r");
+    stage.wait(100);
+    assert_eq!(stage.snapshot().replica_of_client(ANN), Some(NodeId(0)));
+    insta::assert_snapshot!(stage.text(80, 24));
+}
+
+#[test]
+fn a_cut_is_shown_at_the_client_that_it_names() {
+    let only_answers = ClientCut::Link {
+        client: ANN,
+        node: NodeId(0),
+        only: Some(ClientMessage::Answer),
+    };
+    for (cut, note) in [
+        (
+            ClientCut::Isolate(vec![ANN]),
+            "Ann · cut off from all replicas",
+        ),
+        (only_answers, "Ann · gets no answer from ams"),
+    ] {
+        let mut stage = stage_with("[{name: ann, at: ams}]");
+        stage.execute(Command::partition(PartitionShape::Clients(cut)));
+        stage.assert_shows(&[note, "This cut separates no replicas."]);
+        stage.keys("P");
+        assert!(!stage.text(80, 24).contains(note));
+    }
+}
+
+#[test]
+fn a_client_is_drawn_in_the_group_that_names_it() {
+    let mut stage = stage_with("[{name: ann, at: ams}]");
+    stage.execute(Command::partition(PartitionShape::GroupsWithClients {
+        groups: vec![vec![NodeId(0)], vec![NodeId(1), NodeId(2)]],
+        clients: vec![Vec::new(), vec![ANN]],
+    }));
+    assert_eq!(stage.snapshot().replica_of_client(ANN), Some(NodeId(1)));
+}
+
+#[test]
+fn a_retry_that_meets_its_first_attempt_stays_in_the_caption() {
+    for (on_timeout, said) in [
+        ("retry", "took effect, but ended in an error."),
+        ("retry_and_read_back", "It found its own write"),
+    ] {
+        let preset = format!(
+            "{{title: A claim, system: redis, cluster: {{replicas: 1}}, \
+             clients: [{{name: ann, timeout: 1s, on_timeout: {on_timeout}}}], \
+             script: [freeze: a, write: {{key: claim, value: mine, if_absent: true}}, \
+             {{thaw: a, after: 1500ms}}]}}"
+        );
+        let scenario = laggard_preset::parse("claim.yaml", preset.as_bytes()).expect("a preset");
+        let mut stage = Stage::played(scenario, "n");
+        stage.wait_for_script();
+        let caption = stage.snapshot().caption();
+        let text = format!("{} {}", caption.lead, caption.rest);
+        assert!(text.contains(said), "{text}");
+    }
+}
