@@ -20,15 +20,14 @@ clients: [{name: ann, at: ams, on_timeout: {retry_after: 1s}}]
 data: {likes: {counter: 10}}
 
 script:
-  - isolate: ams
+  - drop_answer: ann
   - increment: {by: ann, key: likes}
   - pause: 1200ms
-  - say: "Amsterdam is cut off. It counts Ann's like, but no other replica acknowledges it: a timeout. Her app will send it again, which is a retry."
-    claim: {all: [{replica: ams, key: likes, holds: 11}, {replica: lon, key: likes, holds: 10}]}
-  - predict: There were 10 likes, and Ann added one. The partition will end, and her retry will get an OK. What will the counter show?
+  - say: All replicas count Ann's like, but the answer is lost, so her app sees a timeout. It will send the like again, which is a retry.
+    claim: {all: [{replica: ams, key: likes, holds: 11}, {replica: lon, key: likes, holds: 11}, {replica: nyc, key: likes, holds: 11}]}
+  - predict: There were 10 likes, and Ann added one. Her retry will get an OK. What will the counter show?
     choices: {a: 11, b: 12}
     note: Most say a, because Ann pressed the button once. Ask how Amsterdam could tell a retry from a new like.
-  - heal: all
   - until: {write: last, by: ann, outcome: ok}
   - until: converged
   - judge: {a: {replica: ams, key: likes, holds: 11}, b: {replica: ams, key: likes, holds: 12}}
@@ -37,14 +36,13 @@ script:
     claim: {all: [{counted_twice: 1}, {replica: nyc, key: likes, holds: 12}]}
   - set: {client: ann, on_timeout: {retry_after: 1s, idempotency_key: true}}
   - pause: 300ms
-  - isolate: ams
+  - drop_answer: ann
   - increment: {by: ann, key: likes}
   - pause: 1200ms
   - say: Her next like has a unique ID, called an idempotency key. Unlike the key of a value, it names one request with all its attempts.
     claim: {replica: ams, key: likes, holds: 13}
-  - predict: That like timed out too, but Amsterdam has stored its idempotency key. What does the counter show after her retry?
+  - predict: That answer was lost too, but Amsterdam has stored its idempotency key. What does the counter show after her retry?
     choices: {a: 13, b: 14}
-  - heal: all
   - pause: 1200ms
   - until: converged
   - judge: {a: {replica: ams, key: likes, holds: 13}, b: {replica: ams, key: likes, holds: 14}}
@@ -55,7 +53,7 @@ script:
   - increment: {by: ann, key: likes}
   - pause: 1200ms
   - set: {client: ann, at: lon}
-  - predict: Another like timed out, with a new idempotency key, which only Amsterdam has. Ann will retry at London. Will London count attempt 2?
+  - predict: Another like timed out in a partition. Only Amsterdam has its idempotency key. Ann will retry at London. Will London count attempt 2?
     choices: {a: "no", b: "yes"}
     note: Some say a, because the key worked a moment ago. Ask how London could know it.
   - pause: 1200ms

@@ -53,9 +53,11 @@ script:
   - say: Yes. Alice's messages are delayed, so only Amsterdam has 12. Carol's read went to Amsterdam and London, and Bob's to London and New York.
     show: operations
     claim: {all: [{read: last, returns: 10}, {replica: ams, key: price, holds: 12}, {replica: lon, key: price, holds: 10}, {replica: nyc, key: price, holds: 10}]}
-  - until: {write: last, by: alice, outcome: ok}
+  - drop_answer: alice
+  - pause: 300ms
   - read: {by: bob, key: price}
-  - say: Now a quorum has acknowledged the 12, and Bob reads it. R + W > N protects a write only from then on.
-    claim: {read: last, returns: 12}
+  - pause: 400ms
+  - say: Now a quorum has the 12, and Bob reads it. R + W > N protects a write only from then on. But Alice's OK is lost, so she gets a timeout.
+    claim: {all: [{read: last, returns: 12}, {replica: lon, key: price, holds: 12}, {replica: nyc, key: price, holds: 12}, {timed_out: 2}]}
 
 expect: [converged, {stale_reads: 0}, {lost_writes: 0}]

@@ -21,7 +21,10 @@ fn assert_shows(stage: &mut Stage, parts: &[&str]) {
 fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
     let mut stage = Stage::built_in("lesson-retries");
     let expected: [(&str, &[&str]); 5] = [
-        ("which is a retry", &["will retry after", "TIMEOUT"]),
+        (
+            "which is a retry",
+            &["will retry after", "TIMEOUT", "answer lost"],
+        ),
         (
             "looked like a new like",
             &["OK but TWICE", "attempt 2, no key"],
@@ -72,9 +75,9 @@ fn only_the_replicas_that_store_an_attempt_show_its_idempotency_key() {
     let mut stage = Stage::built_in("lesson-retries");
     for (sentence, cards) in [
         ("looked like a new like", 0),
-        ("has a unique ID", 1),
+        ("has a unique ID", 3),
         ("knew the idempotency key", 3),
-        ("which only Amsterdam has", 1),
+        ("Only Amsterdam has", 1),
     ] {
         let is_said =
             (0..4).any(|_| go_on(&mut stage, "a").is_some_and(|said| said.contains(sentence)));
