@@ -205,6 +205,7 @@ fn is_same_world(a: &Scenario, b: &Scenario) -> bool {
         && a.settings == b.settings
         && a.network == b.network
         && a.clients == b.clients
+        && a.destinations == b.destinations
         && a.keys == b.keys
         && a.initial == b.initial
         && a.workload == b.workload

@@ -269,9 +269,7 @@ impl WithChanges for Scenario {
         for (assignment, change) in assignments.iter().zip(written) {
             match assignment {
                 Assignment::Insertion(insertion) => drop(insertion.resolve(&preset)?),
-                Assignment::OperationsAt { replica, .. } | Assignment::ReplaceInstead(replica)
-                    if scenario.node_named(replica).is_none() =>
-                {
+                Assignment::ReplaceInstead(replica) if scenario.node_named(replica).is_none() => {
                     return Err(inapplicable(change, ChangeProblem::NotAReplica));
                 }
                 _ => {}
@@ -351,9 +349,16 @@ fn apply(
         }
         Assignment::RightClocks => correct_clocks(preset),
         Assignment::ServerStamps => operations::remove_stamps(preset),
-        Assignment::RoutedReads => operations::send_to(preset, OperationKind::Read, None),
+        Assignment::RoutedReads => *entry_mut(preset, "cluster.routed_reads")? = true.into(),
         Assignment::OperationsAt { kind, replica } => {
-            operations::send_to(preset, *kind, Some(replica));
+            if original.node_named(replica).is_none() {
+                return Err(ChangeProblem::NotAReplica);
+            }
+            let path = match kind {
+                OperationKind::Read => "cluster.send_reads_to",
+                OperationKind::Write => "cluster.send_writes_to",
+            };
+            *entry_mut(preset, path)? = replica.as_str().into();
         }
         Assignment::Retries(safeguard) => safeguard.add_to_preset(preset),
         Assignment::Bootstrap => {

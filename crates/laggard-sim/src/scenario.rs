@@ -5,6 +5,7 @@
 //! workload. The crate `laggard-run` plays the script and checks the expectations.
 
 mod builder;
+mod destinations;
 mod game;
 mod lesson;
 pub mod limits;
@@ -14,6 +15,7 @@ mod what_if;
 use std::sync::Arc;
 
 pub use builder::ScenarioBuilder;
+pub use destinations::{Destination, Destinations};
 pub use game::{FixConfig, GameLevel, MoveKind, MoveRule, TurnKind};
 pub use lesson::{Drawing, Lesson, PhoneAccess};
 use serde::{Deserialize, Serialize};
@@ -65,6 +67,8 @@ pub struct Scenario {
     pub network: Network,
     /// The clients at the start, indexed by [`ClientId`].
     pub clients: Vec<ClientSpec>,
+    /// Where all clients send their reads and writes, if they do not choose that themselves.
+    pub destinations: Destinations,
     /// The names of the keys at the start, indexed by [`KeyId`].
     pub keys: Vec<Arc<str>>,
     /// The values that all replicas of a key hold at the start.
@@ -347,6 +351,7 @@ impl Scenario {
             settings: ClusterSettings::plain(u16::try_from(count).unwrap_or(u16::MAX)),
             network: Network::new(count, profile),
             clients: vec![ClientSpec::without_home(DEFAULT_CLIENT)],
+            destinations: Destinations::default(),
             keys: vec!["x".into()],
             initial: Vec::new(),
             workload: None,

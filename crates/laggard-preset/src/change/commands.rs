@@ -115,12 +115,6 @@ impl CommandChange {
         let conditional = CausalContext::Conditional(WritePrecondition::LastRead);
         match assignment {
             Assignment::Levels(_) => operation.level = None,
-            Assignment::RoutedReads if operation.action == KeyOperation::Read => {
-                operation.node = None;
-            }
-            Assignment::OperationsAt { kind, replica } if operation.action.kind() == *kind => {
-                operation.node = self.changed.node_named(replica);
-            }
             Assignment::ServerStamps => {
                 if let KeyOperation::Write { stamp, .. } = &mut operation.action {
                     *stamp = None;

@@ -2,24 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use laggard_sim::{action::OperationKind, scenario::DEFAULT_CLIENT};
+use laggard_sim::scenario::DEFAULT_CLIENT;
 use serde_yaml::{Mapping, Value};
 
 use super::items_mut;
 use crate::validate::rules::OPERATIONS;
-
-/// Sends every operation of this kind to `replica`, or by its client's route if that is `None`.
-pub(super) fn send_to(preset: &mut Value, kind: OperationKind, replica: Option<&str>) {
-    for (action, operation) in operations_mut(preset) {
-        if (action == "read") != (kind == OperationKind::Read) {
-            continue;
-        }
-        match replica {
-            Some(replica) => operation.insert("at".into(), replica.into()),
-            None => operation.shift_remove("at"),
-        };
-    }
-}
 
 /// Removes the timestamps that clients give their writes.
 pub(super) fn remove_stamps(preset: &mut Value) {

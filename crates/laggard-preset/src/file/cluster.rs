@@ -30,6 +30,16 @@ pub struct ClusterConfig {
     /// How the replicas distinguish the versions of a key. Default: dotted version vectors that are
     /// never truncated.
     pub versions: Option<VersionVectorConfig>,
+    /// The replica to which all clients send their reads. The `at` of a client or a step then only
+    /// says where the client is. Default: none.
+    pub send_reads_to: Option<String>,
+    /// The replica to which all clients send their writes, as for reads. Default: none.
+    pub send_writes_to: Option<String>,
+    /// Whether the client's `route` chooses the replica of each read, even if the step has an `at`.
+    /// `send_reads_to` takes precedence. Default: false.
+    pub routed_reads: Option<bool>,
+    /// The same as `routed_reads`, for writes. Default: false.
+    pub routed_writes: Option<bool>,
 }
 
 either! {

@@ -7,7 +7,7 @@ use laggard_sim::{
         RoutingPolicy, SessionGuarantee, SessionMechanism, TimeoutHandling, WriteRetries,
     },
     scenario::{
-        DEFAULT_CLIENT, WorkloadSpec,
+        DEFAULT_CLIENT, Destination, Destinations, WorkloadSpec,
         limits::{MAX_CLIENTS, MAX_SPAN, MAX_ZIPF_EXPONENT, MIN_INTERVAL},
     },
     units::Rate,
@@ -16,7 +16,10 @@ use laggard_sim::{
 use super::PresetResolver;
 use crate::{
     document::PathRef,
-    file::{ClientConfig, MissConfig, TimeoutConfig, TimeoutKeyword, WorkloadConfig, WorkloadEnd},
+    file::{
+        ClientConfig, ClusterConfig, MissConfig, TimeoutConfig, TimeoutKeyword, WorkloadConfig,
+        WorkloadEnd,
+    },
     problem::quoted,
 };
 
@@ -37,6 +40,19 @@ impl PresetResolver<'_> {
             specs.push(ClientSpec::without_home(DEFAULT_CLIENT));
         }
         specs
+    }
+
+    pub(super) fn destinations(&mut self, cluster: &ClusterConfig, at: PathRef) -> Destinations {
+        let mut replica = |name: Option<&String>, key| {
+            name.map(|name| Destination::Replica(self.node(name, &at.key(key))))
+        };
+        let routed = |is_on: Option<bool>| (is_on == Some(true)).then_some(Destination::Routed);
+        Destinations {
+            reads: replica(cluster.send_reads_to.as_ref(), "send_reads_to")
+                .or(routed(cluster.routed_reads)),
+            writes: replica(cluster.send_writes_to.as_ref(), "send_writes_to")
+                .or(routed(cluster.routed_writes)),
+        }
     }
 
     /// Declares a client. Reports an error and returns `None` if there are too many clients or

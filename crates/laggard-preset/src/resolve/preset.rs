@@ -126,6 +126,7 @@ impl PresetResolver<'_> {
         self.declare_keys(preset);
         self.check_read_keys(preset);
         let clients = self.clients(&preset.clients, &top.key("clients"));
+        let destinations = self.destinations(&preset.cluster, &top.key("cluster"));
         let workload = preset
             .workload
             .as_ref()
@@ -176,6 +177,7 @@ impl PresetResolver<'_> {
             settings,
             network,
             clients,
+            destinations,
             keys,
             initial,
             workload,

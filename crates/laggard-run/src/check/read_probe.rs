@@ -7,7 +7,7 @@ use laggard_sim::{
     action::{ClientOperation, ClientSpec, Command, KeyOperation},
     data::Value,
     protocol::OperationOutcome,
-    scenario::Scenario,
+    scenario::{Destinations, Scenario},
 };
 
 /// The most events that one operation may take, with the wait before it.
@@ -44,6 +44,7 @@ impl ReadProbe {
             .into();
         let scenario = Scenario {
             clients,
+            destinations: Destinations::default(),
             workload: None,
             script: Vec::new(),
             ..scenario.clone()

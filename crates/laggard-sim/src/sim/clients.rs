@@ -112,13 +112,16 @@ impl Simulation {
         seed_key: u64,
         begun: Option<OperationId>,
     ) {
+        let place = self.clients[request.client.index()].place(request, source);
+        let miss = MissState::new(request);
+        let directed = self.directed(request);
+        let request = directed.as_ref().unwrap_or(request);
         let server = self.choose_coordinator(request);
         let op = begun.unwrap_or_else(|| self.take_operation_id());
         let ClientOperation {
             client, key, wait, ..
         } = *request;
         let home = server.unwrap_or(self.clients[client.index()].node);
-        let place = self.clients[client.index()].place(request, source);
         let route = ClientRoute {
             client,
             place,
@@ -184,7 +187,7 @@ impl Simulation {
             waits_for: None,
             waited_for: None,
             has_retry_timer: false,
-            miss: MissState::new(request),
+            miss,
             version: None,
             driver,
         };
@@ -204,6 +207,16 @@ impl Simulation {
         if has_deadline && self.open.contains(op) {
             self.queue.push(deadline, ScheduledEvent::Timeout(op));
         }
+    }
+
+    /// Returns `request` with the destination that the scenario gives its kind, if there is one.
+    #[inline]
+    fn directed(&self, request: &ClientOperation) -> Option<ClientOperation> {
+        let destination = self.scenario.destinations.of(request.action.kind())?;
+        Some(ClientOperation {
+            node: destination.replica(),
+            ..request.clone()
+        })
     }
 
     /// Returns the replica that gets `request`, or `None` if a load balancer offers no server.

@@ -104,6 +104,7 @@ impl Simulation {
         // The client may have moved since the last attempt.
         let place = self.clients[open.client.index()].place(&request, open.source);
         open.place = place;
+        let request = self.directed(&request).unwrap_or(request);
         let Some(home) = self.choose_coordinator(&request) else {
             self.count_unsent_attempt(op, from);
             return self.finish(op, OperationOutcome::Sql(SqlError::NoServer));
