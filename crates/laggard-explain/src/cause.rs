@@ -16,6 +16,7 @@
 //! | `cache` | an old value in the cache |
 //! | `retry`, `unavailable` | an update that counts twice, and an operation that fails |
 //! | `failure` | the state of the cluster that made an operation fail |
+//! | `lost_message` | a request or an answer that the network dropped, and a client that is cut off |
 //! | `missing_write`, `loss`, `origin` | what the rules know about a missing or a lost write |
 //! | `faults`, `experiment` | the partitions and outages of a run, and the test of their effect |
 
@@ -31,6 +32,7 @@ mod faults;
 mod fork;
 mod kind;
 mod loss;
+mod lost_message;
 mod lost_update;
 mod lost_write;
 mod members;

@@ -14,6 +14,7 @@ mod caveats;
 mod change;
 mod circumstances;
 mod failure;
+mod faulted;
 mod figures;
 mod judge;
 mod last_look;

@@ -47,6 +47,7 @@
 mod anomaly_lines;
 mod cached_read;
 pub mod cause;
+mod client_network;
 mod conflicts;
 pub mod diagnosis;
 mod explanation;

@@ -56,6 +56,7 @@ pub use members::{member_consequence, member_headline};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
 pub use outcome_parts::{OutcomeText, unknown_outcome_advice};
 pub use outcomes::{effect_text, outcome_name, outcome_text, write_outcome_text};
+pub(crate) use partitions::client_list;
 pub use partitions::{client_cut_clause, partition_name, partition_text};
 pub use sql::{fault_text, stranded_text};
 pub(crate) use sql::{monitoring_text, standby_lines};

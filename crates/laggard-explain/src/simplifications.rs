@@ -5,8 +5,11 @@ use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{
     OperationOutcome, RunPosition, SimDuration,
     action::{Command, MemberChange, NodeFault, SettingChange},
+    net::PartitionShape,
     scenario::DatabaseSystem::{self, Cassandra, Couchdb, Dynamo, Mongodb, Mysql, Redis, Riak},
 };
+
+use crate::client_network::partitions_at;
 
 /// A real server may hold a write only in its memory for this long.
 const UNSAVED_TIME: SimDuration = SimDuration::millis(100);
@@ -92,7 +95,11 @@ fn timeouts_beside_spare_nodes(run: &Timeline) -> impl Iterator<Item = &RunOpera
     let has_spare = settings.protocol.has_sloppy_quorum()
         && run.simulation().member_ids().count() > usize::from(settings.copies);
     run.history().operations.iter().filter(move |operation| {
-        has_spare && matches!(operation.answer, Some(OperationOutcome::TimedOut { .. }))
+        has_spare
+            && matches!(
+                operation.answer,
+                Some(OperationOutcome::TimedOut { lost: None, .. })
+            )
     })
 }
 
@@ -157,20 +164,20 @@ fn raised_copies(run: &Timeline) -> bool {
 }
 
 fn changed_members_in_partition(run: &Timeline) -> bool {
-    let mut is_partitioned = false;
-    for logged in run.log() {
-        match logged.command {
-            Command::Partition { .. } => is_partitioned = true,
-            Command::Heal(_) => is_partitioned = false,
+    let divides_replicas = |shape: &PartitionShape| {
+        let nodes = || run.simulation().node_ids();
+        nodes().any(|from| nodes().any(|to| shape.blocks(from, to)))
+    };
+    run.log().iter().any(|logged| {
+        let is_change = matches!(
+            logged.command,
             Command::Members(MemberChange::Add(_) | MemberChange::Remove { .. })
-                if is_partitioned =>
-            {
-                return true;
-            }
-            _ => {}
-        }
-    }
-    false
+        );
+        is_change
+            && partitions_at(run, logged.position)
+                .iter()
+                .any(|(_, shape)| divides_replicas(shape))
+    })
 }
 
 fn restarted_without_disk(run: &Timeline) -> bool {

@@ -1,3 +1,5 @@
+# Hints do not protect a read at a, and Ann, who cannot reach a, is no witness to that.
+# never says: Hinted handoff
 title: A partition can put a client on another side than its home
 clients: [{name: ann, at: a}]
 data: {x: old}

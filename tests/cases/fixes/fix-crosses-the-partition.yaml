@@ -1,5 +1,6 @@
-# A partition does not stop clients, so a fix that sends one to the other side says so.
-# says: Clerk must reach hq across the partition.
+# The clerk is at the branch, so a read that a fix sends to the primary does not get there.
+# says: Here: 1 more failure.
+# never says: must reach
 title: An office is cut off with its standby
 system: postgres
 cluster: {replicas: [{name: hq, zone: east}, {name: branch, zone: west}]}

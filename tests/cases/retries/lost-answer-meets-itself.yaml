@@ -1,3 +1,8 @@
+# why:
+# says: but the answer was lost
+# says: retries=with_key
+# says: retries=with_read_back
+# says: every_client.on_timeout=give_up
 title: After a lost answer, the retry of a conditional write meets its own first attempt
 system: redis
 cluster: {replicas: 1}

@@ -215,7 +215,13 @@ fn is_removed(text: &str, run: &Timeline, subject: &DiagnosisSubject, change: &[
                 .iter()
                 .all(|read| after.count(*read) <= Some(most))
         }
-        (AnomalyKind::Unavailable, Some(line)) => after.is_ok(line),
+        (AnomalyKind::Unavailable, Some(line)) => {
+            // A true "unknown" also ends the false refusal of a retry that has met itself.
+            let has = |answers: &Answers, test| answers.0[&line].answer.as_ref().is_some_and(test);
+            let met_itself: fn(&OperationOutcome) -> bool = OperationOutcome::has_met_itself;
+            after.is_ok(line)
+                || has(&before, met_itself) && has(&after, OperationOutcome::is_uncertain)
+        }
         // The order of writes at a replica and a second primary leave no trace in the answers.
         _ => true,
     }

@@ -4,14 +4,14 @@ use std::ops::RangeInclusive;
 
 use laggard_run::{Timeline, check::run_history::FaultKind};
 use laggard_sim::{
-    DisplayNames, NodeId, PartitionId, RunPosition, Simulation,
+    ClientId, DisplayNames, NodeId, PartitionId, RunPosition, Simulation,
     action::{Command, NodeFault},
     net::PartitionShape,
 };
 use laggard_support::text::capitalize;
 
 use super::{RunWords, short_name};
-use crate::sentences::{client_cut_clause, count_word, name_list, short_duration};
+use crate::sentences::{client_cut_clause, client_list, count_word, name_list, short_duration};
 
 /// A partition or an outage, from its beginning to its end.
 #[derive(Debug, Clone)]
@@ -232,13 +232,47 @@ fn regions_text(nodes: &[NodeId], simulation: &Simulation) -> Option<String> {
     }
 }
 
+/// Describes a partition into `groups`. `clients` has the clients that it names, by group.
+fn sides_clause(
+    groups: &[Vec<NodeId>],
+    clients: &[Vec<ClientId>],
+    simulation: &Simulation,
+) -> String {
+    let names = simulation.names();
+    let side_text = |nodes: &[NodeId], clients: &[ClientId]| {
+        let replicas = regions_text(nodes, simulation).unwrap_or_else(|| {
+            let all = nodes.iter().map(|node| short_name(names.node(*node)));
+            name_list(&all.collect::<Vec<_>>())
+        });
+        match (nodes, clients) {
+            ([], []) => None,
+            (_, []) => Some(replicas),
+            ([], _) => Some(client_list(&names, clients)),
+            _ => Some(format!(
+                "{replicas} (with {})",
+                client_list(&names, clients)
+            )),
+        }
+    };
+    let all = (0..names.replicas().len()).map(NodeId::at);
+    let others: Vec<NodeId> = all
+        .filter(|node| groups.iter().all(|group| !group.contains(node)))
+        .collect();
+    let sides = groups.iter().chain([&others]).enumerate();
+    let sides: Vec<String> = sides
+        .filter_map(|(index, nodes)| {
+            side_text(nodes, clients.get(index).map_or(&[], Vec::as_slice))
+        })
+        .collect();
+    match &sides[..] {
+        [one, other] => format!("a partition separated {one} from {other}"),
+        _ => format!("a partition made {} sides", count_word(sides.len())),
+    }
+}
+
 fn partitions_clause(shapes: &[&PartitionShape], simulation: &Simulation) -> String {
     let names = simulation.names();
     let name = |node: &NodeId| short_name(names.node(*node));
-    let list = |nodes: &[NodeId]| {
-        regions_text(nodes, simulation)
-            .unwrap_or_else(|| name_list(&nodes.iter().map(name).collect::<Vec<_>>()))
-    };
     match shapes {
         [PartitionShape::Isolate(node)] => format!("a partition isolated {}", name(node)),
         [PartitionShape::Link(one, other)] => {
@@ -248,16 +282,9 @@ fn partitions_clause(shapes: &[&PartitionShape], simulation: &Simulation) -> Str
             format!("the link from {} to {} was cut", name(from), name(to))
         }
         [PartitionShape::Clients(cut)] => client_cut_clause(&names, cut),
-        [PartitionShape::Groups(groups) | PartitionShape::GroupsWithClients { groups, .. }] => {
-            let all = (0..names.replicas().len()).map(NodeId::at);
-            let others = all.filter(|node| groups.iter().all(|group| !group.contains(node)));
-            let mut sides = groups.clone();
-            sides.push(others.collect());
-            sides.retain(|side| !side.is_empty());
-            match &sides[..] {
-                [one, other] => format!("a partition separated {} from {}", list(one), list(other)),
-                _ => format!("a partition made {} sides", count_word(sides.len())),
-            }
+        [PartitionShape::Groups(groups)] => sides_clause(groups, &[], simulation),
+        [PartitionShape::GroupsWithClients { groups, clients }] => {
+            sides_clause(groups, clients, simulation)
         }
         _ => {
             let link = |shape: &&PartitionShape| match shape {
@@ -277,6 +304,12 @@ fn partitions_clause(shapes: &[&PartitionShape], simulation: &Simulation) -> Str
             {
                 Some([one, other]) => format!("the links {one} and {other} were cut"),
                 Some(_) => format!("{count} links were cut"),
+                None if shapes
+                    .iter()
+                    .any(|shape| matches!(shape, PartitionShape::Clients(_))) =>
+                {
+                    format!("{count} partitions began")
+                }
                 None => format!("{count} partitions split the cluster"),
             }
         }

@@ -128,6 +128,12 @@ pub enum CauseKind {
     /// The operation failed for another reason, or the run no longer remembers the reason.
     #[strum(serialize = "A failed operation")]
     Failure,
+    /// The network lost one request of a client, or the answer to it.
+    #[strum(serialize = "A lost request or answer")]
+    LostMessage,
+    /// A partition stood between a client and the replica that it needed.
+    #[strum(serialize = "A client that is cut off")]
+    ClientCutOff,
 }
 
 impl CauseKind {

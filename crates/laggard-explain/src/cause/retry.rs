@@ -2,11 +2,13 @@
 
 use laggard_run::check::Anomaly;
 use laggard_sim::{ClientId, RunPosition, action::NodeFault};
+use laggard_support::text::capitalize;
 
 use super::{
     CauseKind, RunWords,
     draft::{Draft, Role},
     faults::{Episode, EpisodeKind, episodes},
+    lost_message::{drop_clause, lost_answer, order_of},
     step::Sentence,
     words::Write,
 };
@@ -23,9 +25,22 @@ pub(super) fn add_retry(
 ) {
     let waited = short_duration(attempt.accepted.time.since(began.time));
     let name = run.client(client);
-    let opening = format!("{name} got no OK for a write, and retried it {waited} later as");
+    let lost = attempt.operation.and_then(|operation| {
+        let mut attempts = operation.all_accepted().iter();
+        let earlier = attempts.rfind(|other| other.position < attempt.accepted)?;
+        lost_answer(run, operation, earlier.position)
+    });
+    let opening = match lost {
+        Some(lost) => format!(
+            "{}, so {} retried {waited} later with",
+            capitalize(&drop_clause("an answer", lost.partition)),
+            mid_sentence(&name)
+        ),
+        None => format!("{name} got no OK for a write, and retried it {waited} later as"),
+    };
     let sentence = Sentence::new(opening).write(&attempt.words);
-    draft.add(Role::Decisive, attempt.accepted, sentence);
+    let entry = draft.add(Role::Decisive, attempt.accepted, sentence);
+    entry.blame(lost.and_then(|lost| order_of(run, lost)));
     blame_retry(run, client, began, attempt.accepted, draft);
 }
 
@@ -58,11 +73,17 @@ pub(super) fn of_refusal(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> 
         .write(&attempt.words)
         .text("and, without an OK, sent it again.");
     draft.add(Role::Decisive, began, sentence);
-    let text = format!(
-        "An earlier attempt took effect at {}.",
-        attempt.words.replica
-    );
-    draft.add(Role::Decisive, attempt.accepted, text);
+    let replica = &attempt.words.replica;
+    let lost = lost_answer(run, operation, attempt.accepted);
+    let text = match lost {
+        Some(lost) => format!(
+            "An attempt took effect at {replica}, but {}.",
+            drop_clause("the answer", lost.partition)
+        ),
+        None => format!("An earlier attempt took effect at {replica}."),
+    };
+    let entry = draft.add(Role::Decisive, attempt.accepted, text);
+    entry.blame(lost.and_then(|lost| order_of(run, lost)));
     let key = run.key_name(anomaly.key);
     let text = format!("The retry was refused, because that attempt had already changed {key}.");
     draft.add(Role::Trouble, anomaly.position, text);
@@ -111,10 +132,16 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
         let text = format!("{replica} thawed, and carried out what had waited in its connections.");
         draft.add(Role::Decisive, second.accepted, text);
     } else {
+        let lost = lost_answer(run, operation, first.accepted);
+        let ending = match lost {
+            Some(lost) => format!("but {}", drop_clause("the answer", lost.partition)),
+            None => "who got no OK".to_owned(),
+        };
         let sentence = Sentence::new(format!("{} counted", first.words.replica))
             .write(&first.words)
-            .text(format!("for {}, who got no OK.", mid_sentence(&client)));
-        draft.add(Role::Decisive, first.accepted, sentence);
+            .text(format!("for {}, {ending}.", mid_sentence(&client)));
+        let entry = draft.add(Role::Decisive, first.accepted, sentence);
+        entry.blame(lost.and_then(|lost| order_of(run, lost)));
         let text = if has_key {
             format!("{client} retried at {replica}, which had not seen the idempotency key.")
         } else {

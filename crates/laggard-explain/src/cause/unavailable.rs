@@ -1,14 +1,17 @@
 //! An operation that failed or timed out.
 
-use laggard_run::check::Anomaly;
-use laggard_sim::{OperationOutcome, protocol::sql::SqlError};
+use laggard_run::check::{Anomaly, run_history::RunOperation};
+use laggard_sim::{
+    OperationOutcome,
+    protocol::{primary::MongoError, sql::SqlError},
+};
 
 use super::{
     CauseKind, RunWords,
     draft::{Draft, Role},
     failure::Obstacle,
     faults::{episodes, last_command},
-    members, retry,
+    lost_message, members, retry,
 };
 use crate::sentences::{mid_sentence, outcome_text, possessive};
 
@@ -49,12 +52,35 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     if outcome.has_met_itself() {
         return retry::of_refusal(run, anomaly);
     }
+    let mut draft = lost_message::of_failure(run, anomaly, operation)
+        .unwrap_or_else(|| of_cluster(run, anomaly, operation, outcome));
+
     let client = run.client(operation.client);
+    let verb = operation.act.verb();
+    let key = run.key_name(anomaly.key);
+    let request = match outcome {
+        // The driver has sent nothing.
+        OperationOutcome::Mongo(MongoError::NoPrimaryFound) => {
+            format!("{client} tried to {verb} {key}.")
+        }
+        _ => format!("{client} asked {} to {verb} {key}.", run.contact(operation)),
+    };
+    draft.add(Role::Context, operation.invoked.position, request);
+    let owner = possessive(&client);
+    draft.question = format!("Why did {} {verb} fail?", mid_sentence(&owner));
+    Some(draft)
+}
+
+/// Explains a failure that began in the cluster, and not on the way to it.
+fn of_cluster(
+    run: RunWords<'_>,
+    anomaly: &Anomaly,
+    operation: &RunOperation,
+    outcome: &OperationOutcome,
+) -> Draft {
     let replica = run.contact(operation);
     let names = run.simulation().names();
     let reason = outcome_text(outcome, &replica, operation.act.kind(), &names).reason;
-    let verb = operation.act.verb();
-    let key = run.key_name(anomaly.key);
 
     let obstacle = Obstacle::of(run, operation, anomaly.position);
     let mut draft = Draft::new(CauseKind::Failure, reason.clone());
@@ -62,8 +88,6 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     if let Some(detail) = obstacle.detail {
         draft.add(Role::Decisive, anomaly.position, detail);
     }
-    let request = format!("{client} asked {replica} to {verb} {key}.");
-    draft.add(Role::Context, operation.invoked.position, request);
     let result = if outcome.is_refusal() || operation.act.is_read() {
         "It failed"
     } else if outcome.last_answer().is_refusal() {
@@ -104,7 +128,5 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
         _ if draft.episodes.is_empty() => draft.episodes.extend(earlier.pop()),
         _ => {}
     }
-    let owner = possessive(&client);
-    draft.question = format!("Why did {} {verb} fail?", mid_sentence(&owner));
-    Some(draft)
+    draft
 }

@@ -1,21 +1,24 @@
 //! Finds the faults that a fix has escaped only because of the way in which they are simulated.
 
 use laggard_run::{Timeline, check::run_history::RunOperation};
-use laggard_sim::{NodeId, Simulation, action::Command, cache::CacheMessageKind};
-use laggard_support::text::capitalize;
+use laggard_sim::{NodeId, RunPosition, action::Command, net::ClientRoute};
 
-use super::{judge::has_succeeded, playback::PlayedRun};
-use crate::sentences::cache_message_text;
+use super::{faulted::FaultedMessage, judge::has_succeeded, playback::PlayedRun};
+use crate::{
+    client_network::{home_at, is_blocked},
+    sentences::{cache_message_text, client_name},
+};
 
 /// What the runs with a fix have not shown.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Caveats {
     /// A message that met a fault in the original run, but met none with the fix.
-    spared: Option<CacheMessageKind>,
+    spared: Option<FaultedMessage>,
     crossing: Option<Crossing>,
 }
 
-/// A request that a fix sends to the other side of a partition, which does not stop clients.
+/// A request that a fix sends to the other side of a partition, and that gets there only because
+/// its client has no home. For a client with a home, the price counts the failure instead.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Crossing {
     client: String,
@@ -39,10 +42,16 @@ impl Caveats {
 
     /// Returns the sentence about the fault that the fix was not tested against, if there is one.
     pub(super) fn untested_text(&self) -> Option<String> {
-        let message = cache_message_text(self.spared?);
-        Some(format!(
-            "Untested: the fault of the {message} has no effect with this fix."
-        ))
+        Some(match self.spared? {
+            FaultedMessage::Cache(kind) => format!(
+                "Untested: the fault of the {} has no effect with this fix.",
+                cache_message_text(kind)
+            ),
+            FaultedMessage::Client { message, .. } => format!(
+                "Untested: with this fix, the same {} is not lost.",
+                message.name()
+            ),
+        })
     }
 
     /// Returns the sentence about a client that must get past a partition, if there is one.
@@ -55,24 +64,37 @@ impl Caveats {
 }
 
 impl Crossing {
-    /// Returns the crossing of `operation`, whose client would otherwise have asked only the
-    /// replicas `usual`. `simulation` has the partitions of that moment.
-    pub(super) fn of(
-        simulation: &Simulation,
-        operation: &RunOperation,
-        usual: &[NodeId],
-    ) -> Option<Self> {
+    /// Returns the crossing of `operation` in `run`, whose client would otherwise have asked only
+    /// the replicas `usual`.
+    pub(super) fn of(run: &Timeline, operation: &RunOperation, usual: &[NodeId]) -> Option<Self> {
         let side = *usual.first()?;
-        let blocks = |from, to| simulation.partitions().blocks(from, to);
-        let mut added = operation
-            .contacts
-            .iter()
-            .filter(|node| !usual.contains(node));
-        let far = added.find(|node| blocks(side, **node) || blocks(**node, side))?;
-        let names = simulation.names();
-        has_succeeded(operation).then(|| Self {
-            client: capitalize(names.client(operation.client)),
-            replica: names.node(*far).to_owned(),
+        let client = operation.client;
+        let contacts = operation.contacted();
+        // The first request leaves when the operation begins, and the last answer ends it.
+        let ends = [
+            (*contacts.first()?, operation.invoked.position),
+            (*contacts.last()?, operation.returned?.position),
+        ];
+        let crosses = |&(node, at): &(NodeId, RunPosition)| {
+            let is_stopped = |place| {
+                is_blocked(
+                    run,
+                    ClientRoute {
+                        client,
+                        place,
+                        node,
+                    },
+                    at,
+                )
+            };
+            !usual.contains(&node) && is_stopped(Some(side)) && !is_stopped(None)
+        };
+        let (far, _) = ends.into_iter().find(crosses)?;
+        let has_home = home_at(run, client, operation.invoked.position).is_some();
+        let names = run.simulation().names();
+        (has_succeeded(operation) && !has_home).then(|| Self {
+            client: client_name(names.client(client)),
+            replica: names.node(far).to_owned(),
         })
     }
 }
@@ -81,15 +103,24 @@ fn first_crossing(fixed: &PlayedRun, original: &PlayedRun) -> Option<Crossing> {
     let mut log = fixed.run.log().iter();
     log.find(|logged| matches!(logged.command, Command::Partition { .. }))?;
 
-    let mut earlier: Option<Timeline> = None;
-    let mut pairs = fixed.operations.iter().zip(&original.operations);
-    pairs.find_map(|(now, before)| {
-        let (now, before) = now.as_ref().zip(before.as_ref())?;
-        if now.contacts == before.contacts {
-            return None;
-        }
-        let earlier = earlier.get_or_insert_with(|| fixed.run.copy(None));
-        earlier.seek(fixed.run.logged_op(now.op)?.position);
-        Crossing::of(earlier.simulation(), now, &before.contacts)
-    })
+    let submitted = fixed.operations.iter().zip(&original.operations);
+    let submitted = submitted.filter_map(|(now, before)| now.as_ref().zip(before.as_ref()));
+    let drawn = fixed.run.history().operations.iter().filter_map(|now| {
+        let is_drawn = fixed.run.logged_op(now.op).is_none();
+        Some((now, is_drawn.then(|| counterpart(&original.run, now))??))
+    });
+    submitted
+        .chain(drawn)
+        .find_map(|(now, before)| Crossing::of(&fixed.run, now, &before.contacts))
+}
+
+/// Returns the operation of `run` for which the workload made the same draw as for `drawn`.
+fn counterpart<'a>(run: &'a Timeline, drawn: &RunOperation) -> Option<&'a RunOperation> {
+    let operations = &run.history().operations;
+    let time = drawn.invoked.time();
+    let first = operations.partition_point(|other| other.invoked.time() < time);
+    (first..operations.len())
+        .filter_map(|index| operations.get(index))
+        .take_while(|other| other.invoked.time() == time)
+        .find(|other| (other.client, other.key) == (drawn.client, drawn.key))
 }

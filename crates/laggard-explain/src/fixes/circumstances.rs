@@ -49,6 +49,10 @@ pub(super) struct Circumstances {
     pub(super) writer: Option<String>,
     /// True if the problem is a read that found no value.
     pub(super) is_miss: bool,
+    /// True if the problem is a retry that was refused because of its own earlier attempt.
+    pub(super) has_met_itself: bool,
+    /// True if the problem is a write whose only attempt lost its request or its answer.
+    pub(super) gave_up_after_loss: bool,
     /// The session guarantees that the problem's operation broke.
     pub(super) broken: Vec<SessionGuarantee>,
     pub(super) handover: Option<Handover>,
@@ -96,7 +100,7 @@ impl Circumstances {
             .rfind(|logged| is_recovery(logged))
             .map(|recovery| recovery.position.time);
         let filled = last_fill(asked, problem.key);
-        let read = problem.op.and_then(|op| asked.history().operation(op));
+        let operation = problem.op.and_then(|op| asked.history().operation(op));
         Self {
             scenario: Arc::clone(simulation.scenario()),
             settings: simulation.settings().clone(),
@@ -109,14 +113,16 @@ impl Circumstances {
             lag: lag(problem, record, ended),
             age: now.since(written),
             fill_delay: filled.since(written),
-            served_after: read.map(|_| now.since(written.max(filled))),
+            served_after: operation.map(|_| now.since(written.max(filled))),
             longest_outage: recovery.unwrap_or(now).since(fault),
             first_outage: first_outage(ended),
             since_recovery: now.since(recovery.unwrap_or(SimTime::ZERO)),
             written_after_fault: written.since(fault),
             lagging: name(problem.node),
             writer: record.map(|record| name(record.coordinator)),
-            is_miss: read.is_some_and(is_miss),
+            is_miss: operation.is_some_and(is_miss),
+            has_met_itself: problem.has_met_itself,
+            gave_up_after_loss: operation.is_some_and(gave_up_after_loss),
             broken: broken_guarantees(problem, asked),
             handover: handover(problem, record, asked, ended),
             failure: Failure::of(problem, asked, ended),
@@ -136,6 +142,15 @@ fn first_outage(ended: &Timeline) -> Option<SimDuration> {
     let fault = commands.find(|logged| is_fault(logged))?;
     let recovery = commands.find(|logged| is_recovery(logged))?;
     Some(recovery.position.time.since(fault.position.time))
+}
+
+fn gave_up_after_loss(operation: &RunOperation) -> bool {
+    !operation.act.is_read()
+        && operation.attempts.is_none()
+        && matches!(
+            operation.answer,
+            Some(OperationOutcome::TimedOut { lost: Some(_), .. })
+        )
 }
 
 fn is_miss(read: &RunOperation) -> bool {

@@ -7,14 +7,14 @@ use laggard_run::{
     script::{has_given, step_command},
 };
 use laggard_sim::{
-    NodeId, OperationOutcome, Simulation,
-    action::{ClientOperation, Command, NodeStatus, RoutingPolicy},
+    ClientId, NodeId, OperationOutcome, Simulation,
+    action::{ClientOperation, Command, NodeStatus, OperationKind, RoutingPolicy},
     protocol::primary::MongoError,
     scenario::StepTiming,
 };
 
 use super::{judge::FAILOVER_TIME, problem::Problem, schedule::has_only_scripted_commands};
-use crate::{cause::Voters, subject::DiagnosisSubject};
+use crate::{cause::Voters, client_network::home_at, subject::DiagnosisSubject};
 
 /// The most steps for which a fork waits for a failover.
 const MAX_STEPS: usize = 20_000;
@@ -74,7 +74,13 @@ impl Failure {
         });
 
         let route = simulation.clients()[operation.client.index()].policy.route;
-        let mut routing = Vec::from_iter(own.map(|index| unaddressed(simulation, index))).concat();
+        let mut routing = match (own, logged.map(|logged| &logged.command)) {
+            (Some(_), Some(Command::Submit(asked))) if steps_place_clients(ended) => {
+                Vec::from_iter(asked.node.map(|_| routed_in_place(asked)))
+            }
+            (Some(index), _) => unaddressed(simulation, index),
+            (None, _) => Vec::new(),
+        };
         let has_searched = *outcome == OperationOutcome::Mongo(MongoError::NoPrimaryFound);
         if route == RoutingPolicy::Fixed && !has_searched {
             routing.insert(0, "every_client.route=sticky".to_owned());
@@ -123,6 +129,22 @@ fn standbys(simulation: &Simulation) -> Vec<String> {
     let names = simulation.names();
     let name = |node: &NodeId| names.node(*node).to_owned();
     nodes.iter().map(name).collect()
+}
+
+/// Returns true if the `at` of a step may decide on which side of a partition its client is.
+fn steps_place_clients(ended: &Timeline) -> bool {
+    let mut clients = (0..ended.simulation().clients().len()).map(ClientId::at);
+    let mut commands = ended.log().iter();
+    commands.any(|logged| matches!(logged.command, Command::Partition { .. }))
+        && clients.any(|client| home_at(ended, client, ended.position()).is_some())
+}
+
+/// Returns the assignment that routes all operations of this kind, and moves no client.
+fn routed_in_place(operation: &ClientOperation) -> String {
+    match operation.action.kind() {
+        OperationKind::Read => "reads=routed".to_owned(),
+        OperationKind::Write => "cluster.routed_writes=true".to_owned(),
+    }
 }
 
 /// Returns the assignments that remove `at` from the step with the index `first`, and from the

@@ -99,9 +99,13 @@ impl Judge<'_> {
                 self.operation(number)
                     .is_none_or(|write| self.write_has_anomaly(kind, write)),
             ),
-            Symptom::Failure(number) => {
-                gone_unless(!self.operation(number).is_some_and(has_succeeded))
-            }
+            Symptom::Failure(number) => match self.operation(number) {
+                // "Unknown" is still an error, but unlike the refusal it is true.
+                Some(write) if self.problem.has_met_itself && gave_up_at_once(write) => {
+                    FixOutcome::ErrorInstead
+                }
+                operation => gone_unless(!operation.is_some_and(has_succeeded)),
+            },
             Symptom::Anywhere(kind) => {
                 let figures = &self.played.figures;
                 let failures = figures[RunCount::Refused] + figures[RunCount::TimedOut];
@@ -191,7 +195,9 @@ impl Judge<'_> {
         let Problem { node, key, .. } = *self.problem;
         let mut look = LastLook::now(&earlier);
         let read = look.plain_read(None, node, key)?;
-        let read = look.read(ClientOperation {
+        let client = look.client_beside(read.client, node);
+        let read = look.read(&ClientOperation {
+            client,
             node: Some(node),
             ..read
         })?;
@@ -206,7 +212,7 @@ impl Judge<'_> {
         let mut log = self.played.run.log().iter();
         log.find(|logged| matches!(logged.command, Command::Partition { .. }))?;
         let (read, look) = self.read_at_replica(after, wait)?;
-        Crossing::of(look.run.simulation(), &read, &[self.problem.node])
+        Crossing::of(&look.run, &read, &[self.problem.node])
     }
 
     /// Returns true if `read` lacks a wanted write that was acknowledged before it began.
@@ -307,12 +313,18 @@ impl Judge<'_> {
             read.node = own.node;
             read.level = own.level;
         }
-        let mut reads = Vec::from_iter(look.read(read.clone()));
+        let mut reads = Vec::from_iter(look.read(&read));
         if !self.allowances.routes_reads {
             reads.extend(look.read_everywhere(&read, node));
         }
         reads
     }
+}
+
+/// Returns true if the first attempt of `write` had an unknown outcome, and no other followed.
+fn gave_up_at_once(write: &RunOperation) -> bool {
+    let answer = write.answer.as_ref();
+    write.attempts.is_none() && answer.is_some_and(OperationOutcome::is_uncertain)
 }
 
 fn is_loss(kind: AnomalyKind) -> bool {

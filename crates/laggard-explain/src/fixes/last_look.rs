@@ -8,12 +8,16 @@ use laggard_run::{
 };
 use laggard_sim::{
     ClientId, KeyId, NodeId, SimDuration,
-    action::{ClientOperation, Command, HealTarget, KeyOperation, NodeFault, NodeStatus},
+    action::{
+        ClientOperation, ClientSpec, Command, HealTarget, KeyOperation, NodeFault, NodeStatus,
+    },
     cache::CacheCommand,
     data::Version,
+    net::ClientRoute,
 };
 
 use super::readers::is_read;
+use crate::client_network::{dropped_messages, is_blocked};
 
 /// The most steps that a fork takes towards one target.
 const MAX_STEPS: usize = 20_000;
@@ -131,8 +135,42 @@ impl LastLook {
         })
     }
 
-    /// Makes a read, and returns it with its answer.
-    pub(super) fn read(&mut self, read: ClientOperation) -> Option<RunOperation> {
+    /// Returns a client that can ask `node`. That is `client`, unless a partition names it and keeps
+    /// it from there. A client with the same settings then joins beside `node`.
+    pub(super) fn client_beside(&mut self, client: ClientId, node: NodeId) -> ClientId {
+        let route = ClientRoute {
+            client,
+            place: None,
+            node,
+        };
+        if !is_blocked(&self.run, route, self.run.position()) {
+            return client;
+        }
+        let clients = self.run.simulation().clients();
+        let newcomer = ClientId::at(clients.len());
+        let spec = ClientSpec {
+            name: format!("reader{}", clients.len()).into(),
+            node,
+            has_home: true,
+            ..clients[client.index()].clone()
+        };
+        self.command(Command::Join(spec));
+        newcomer
+    }
+
+    /// Makes a read, and returns it with its answer. If the run has left an order to drop one of
+    /// the client's messages, the read is repeated, because a timeout shows nothing about the data.
+    pub(super) fn read(&mut self, read: &ClientOperation) -> Option<RunOperation> {
+        loop {
+            let made = self.read_once(read.clone())?;
+            let dropped = dropped_messages(&self.run, &made);
+            if dropped.iter().all(|dropped| dropped.partition.is_some()) {
+                return Some(made);
+            }
+        }
+    }
+
+    fn read_once(&mut self, read: ClientOperation) -> Option<RunOperation> {
         let op = self.run.simulation().next_op();
         let deadline = self.run.position().time + DEFAULT_LIMIT;
         self.run
@@ -162,7 +200,7 @@ impl LastLook {
         let mut reads = Vec::new();
         for node in nodes {
             self.command(Command::Cache(CacheCommand::Evict(read.key)));
-            reads.extend(self.read(ClientOperation {
+            reads.extend(self.read(&ClientOperation {
                 node: Some(node),
                 ..read.clone()
             }));

@@ -14,12 +14,10 @@ use laggard_run::{
 };
 use laggard_sim::{
     EventKind, OperationId, RunPosition, Seed, SimTime,
-    action::MessageFault,
-    cache::{CacheEventKind, CacheMessageKind},
     scenario::{PresetChange, Scenario, StepAction, StepTiming},
 };
 
-use super::problem::is_submit;
+use super::{faulted::FaultedMessage, problem::is_submit};
 use crate::{
     replay::{CommandReplay, TimedCommand, added_waits::AddedWaits},
     statistics::{LatencyRecorder, RunCount, RunFigures},
@@ -39,7 +37,7 @@ pub(super) struct Playback {
     /// The submitted operations that have ended. The history of a busy run forgets them.
     answered: BTreeMap<OperationId, RunOperation>,
     refused_steps: u64,
-    faulted: Vec<CacheMessageKind>,
+    faulted: Vec<FaultedMessage>,
 }
 
 #[derive(Debug)]
@@ -66,8 +64,8 @@ pub(super) struct PlayedRun {
     pub(super) figures: RunFigures,
     /// The number of commands that the simulation refused, or that were never given.
     pub(super) refused_steps: u64,
-    /// The kinds of the cache's messages that a command has dropped, delayed or held.
-    pub(super) faulted: Vec<CacheMessageKind>,
+    /// The messages that a command has dropped, delayed or held, each once.
+    pub(super) faulted: Vec<FaultedMessage>,
     /// The waits that the script needs in order to play as the repeated commands did.
     pub(super) added_waits: AddedWaits,
 }
@@ -165,8 +163,7 @@ impl Playback {
         let run = &self.replay.run;
         run.fact_log().visit_after(self.observed, |fact| {
             self.latencies.observe(fact);
-            if let EventKind::Cache(event) = &fact.kind
-                && let Some(message) = faulted_message(&event.kind)
+            if let Some(message) = FaultedMessage::of(&fact.kind, run)
                 && !self.faulted.contains(&message)
             {
                 self.faulted.push(message);
@@ -215,20 +212,6 @@ impl Playback {
             }
             Stage::Ended => {}
         }
-    }
-}
-
-/// Returns the kind of the message that a command has dropped, delayed or held in `event`.
-fn faulted_message(event: &CacheEventKind) -> Option<CacheMessageKind> {
-    match *event {
-        CacheEventKind::Faulted { message, fault } if fault != MessageFault::Deliver => {
-            Some(message)
-        }
-        CacheEventKind::Dropped {
-            message,
-            client_left: false,
-        } => Some(message),
-        _ => None,
     }
 }
 

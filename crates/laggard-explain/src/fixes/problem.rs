@@ -8,8 +8,8 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind, run_history::RunOperation},
 };
 use laggard_sim::{
-    ClientId, KeyId, NodeId, OperationId, RunPosition, SimDuration, SimTime, WriteId,
-    action::Command,
+    ClientId, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, SimDuration, SimTime,
+    WriteId, action::Command,
 };
 
 use crate::{
@@ -36,6 +36,8 @@ pub(super) struct Problem {
     pub(super) wanted: Vec<usize>,
     /// True if clients must get the initial value in the end, or a later write.
     pub(super) wants_initial_value: bool,
+    /// True if the problem is a retry that was refused because of its own earlier attempt.
+    pub(super) has_met_itself: bool,
 }
 
 /// What shows the problem in a run.
@@ -109,6 +111,7 @@ impl Problem {
             write: None,
             wanted: Vec::new(),
             wants_initial_value: false,
+            has_met_itself: false,
         }
     }
 
@@ -150,15 +153,18 @@ impl Problem {
             _ => lagging_replica(timeline, anomaly),
         };
         let symptom = symptom.unwrap_or(Symptom::Anywhere(kind));
+        let operation = anomaly.op.and_then(|op| timeline.history().operation(op));
+        let answer = operation.and_then(|operation| operation.answer.as_ref());
         let problem = Self {
+            has_met_itself: kind == AnomalyKind::Unavailable
+                && answer.is_some_and(OperationOutcome::has_met_itself),
             client: anomaly.client,
             position: anomaly.position,
             op: anomaly.op,
             ..Self::new(timeline, symptom, node, anomaly.key)
         };
 
-        let read = anomaly.op.and_then(|op| timeline.history().operation(op));
-        match read.and_then(|read| read.staleness.as_ref()) {
+        match operation.and_then(|read| read.staleness.as_ref()) {
             Some(stale) if kind == AnomalyKind::StaleRead => {
                 problem.missing(timeline, &stale.missing)
             }
@@ -201,7 +207,7 @@ pub(super) fn is_submit(command: &Command) -> bool {
     matches!(command, Command::Submit(_))
 }
 
-fn number_of(timeline: &Timeline, op: OperationId) -> Option<usize> {
+pub(super) fn number_of(timeline: &Timeline, op: OperationId) -> Option<usize> {
     let mut submits = timeline
         .log()
         .iter()

@@ -17,7 +17,7 @@ practices:
     name: one key for all attempts
     price: The store must keep the keys.
     leaves_open: An attempt at a replica that has not seen the key.
-    systems:
+    systems: &idempotency_keys
       generic: ["an idempotency key", "Helland, Idempotence Is Not a Medical Condition, ACM Queue 2012"]
       dynamodb: &client_request_token ["TransactWriteItems with ClientRequestToken", "DynamoDB API Reference, TransactWriteItems"]
       dynamodb-global: *client_request_token
@@ -26,6 +26,14 @@ practices:
       postgres: ["a unique id with ON CONFLICT DO NOTHING", common practice]
       mariadb: ["a unique request id in the transaction", common practice]
       mysql: ["a unique request id in the transaction", common practice]
+
+  - change: read_back
+    causes: [retry]
+    name: reading back after a refused retry
+    price: Each write needs a value of its own.
+    leaves_open: Another write that replaces the value before the retry.
+    systems:
+      any: ["look for one's own token in the value", common practice]
 
   - change: no_retry
     causes: [retry]
@@ -812,6 +820,23 @@ practices:
 
   # Answer in spite of faults.
 
+  - change: retry_with_key
+    causes: [lost_message, client_cut_off]
+    family: retries
+    name: retries that all carry one key
+    price: The store must keep the keys.
+    leaves_open: A longer fault, and a replica that has not seen the key.
+    systems: *idempotency_keys
+
+  - change: retry_without_key
+    causes: [lost_message, client_cut_off]
+    family: retries
+    name: retries after a timeout
+    price: A retry can undo a newer write.
+    leaves_open: A longer fault. An increment can count twice.
+    systems:
+      any: ["only for writes that are safe to repeat", "RFC 9110, 9.2.2 Idempotent Methods"]
+
   - change: find_server
     causes: [wrong_server]
     name: clients that look for the right server
@@ -1065,3 +1090,11 @@ not_simulated:
     system: riak
     words: a data type that merges, such as a set
     source: Riak manual, Conflict Resolution
+  - causes: [lost_message]
+    system: any
+    words: another attempt, if the operation is safe to repeat
+    source: RFC 9110, 9.2.2 Idempotent Methods
+  - causes: [client_cut_off]
+    system: any
+    words: a replica that the client can reach, or another attempt after the partition
+    source: common practice

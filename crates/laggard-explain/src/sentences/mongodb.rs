@@ -58,6 +58,8 @@ pub(super) fn add_error_code(
         (OperationOutcome::Mongo(MongoError::SteppedDown), _) => (11_602, label),
         (OperationOutcome::NotPrimary { .. }, OperationKind::Write) => (10_107, "not primary"),
         (OperationOutcome::NotPrimary { .. }, OperationKind::Read) => (13_435, label),
+        // A code would have come in the answer.
+        (OperationOutcome::TimedOut { lost: Some(_), .. }, _) => return general,
         // Without any answer the server is silent, and sends no code either.
         (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Write) => (64, label),
         (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Read) => {

@@ -186,7 +186,7 @@ fn general_outcome_text(
         TimedOut {
             lost: Some(message),
             ..
-        } => coded("TIMEOUT", lost_message_text(*message, replica), unknown),
+        } => coded("TIMEOUT", lost_message_text(*message, replica), unknown).without_name(),
         TimedOut {
             received,
             required,

@@ -80,13 +80,20 @@ fn client_cut_text(names: &DisplayNames, cut: &ClientCut) -> String {
     }
 }
 
+/// Returns `Ann, Ben and Cid`, or the number of the clients if there are more.
+pub(crate) fn client_list(names: &DisplayNames, clients: &[ClientId]) -> String {
+    if clients.len() > 3 {
+        return format!("{} clients", clients.len());
+    }
+    let all = clients
+        .iter()
+        .map(|client| client_name(names.client(*client)));
+    name_list(&all.collect::<Vec<_>>())
+}
+
 /// Says what `cut` has done, as in `the link from oslo to Ann was cut`.
 pub fn client_cut_clause(names: &DisplayNames, cut: &ClientCut) -> String {
-    let clients = cut.clients().iter();
-    let clients: Vec<String> = clients
-        .map(|client| client_name(names.client(*client)))
-        .collect();
-    let client = name_list(&clients);
+    let client = client_list(names, cut.clients());
     let ClientCut::Link { node, only, .. } = cut else {
         return format!("a partition separated {client} from all replicas");
     };

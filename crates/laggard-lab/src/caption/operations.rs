@@ -273,7 +273,9 @@ impl Snapshot {
     /// Returns `text`, followed by the rate of message loss if that may have caused a timeout.
     fn with_message_loss(&self, text: String, outcome: &OperationOutcome) -> String {
         match (outcome, self.view.links.loss) {
-            (OperationOutcome::TimedOut { .. }, Some(share)) if share != Probability::NEVER => {
+            (OperationOutcome::TimedOut { lost: None, .. }, Some(share))
+                if share != Probability::NEVER =>
+            {
                 first_fitting(
                     format!("{text} The links lose {share} of all messages."),
                     text,

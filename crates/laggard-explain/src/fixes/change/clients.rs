@@ -20,6 +20,9 @@ const MAX_DELAY: SimDuration = SimDuration::secs(3_600);
 pub(crate) enum ClientChange {
     NoRetry,
     IdempotencyKey,
+    ReadBack,
+    RetryWithKey,
+    RetryWithoutKey,
     ConditionalWrites,
     ServerTimestamps,
     IncreasingTimestamps,
@@ -44,6 +47,15 @@ impl ClientChange {
                 has_retries().then(|| WrittenChange::of("every_client.on_timeout=give_up"))
             }
             Self::IdempotencyKey => has_retries().then(|| WrittenChange::of("retries=with_key")),
+            Self::ReadBack => run
+                .has_met_itself
+                .then(|| WrittenChange::of("retries=with_read_back")),
+            Self::RetryWithKey => run
+                .gave_up_after_loss
+                .then(|| WrittenChange::of("every_client.on_timeout=retry_with_key")),
+            Self::RetryWithoutKey => run
+                .gave_up_after_loss
+                .then(|| WrittenChange::of("every_client.on_timeout=retry")),
             Self::ConditionalWrites => has_conditions.then(|| WrittenChange::of("if_version=last")),
             Self::ServerTimestamps => run
                 .has_command(has_own_timestamp)

@@ -1,0 +1,14 @@
+# says: Distant writers depend on that place. Here: 3 more failures.
+# never says: must reach
+# one seed: the workload must write on both sides
+title: A fix that sends the writes of a workload to one replica moves none of its clients
+cluster: {replicas: [a, b]}
+clients: [{name: ann, at: a}, {name: ben, at: b}]
+data: {x: 0}
+workload: {rate: 4/s, reads: 0%, stop: 2s}
+script:
+  - isolate: b
+  - {heal: all, after: 3s}
+  - repair: all
+  - until: converged
+expect: [{timed_out: 0}]

@@ -1,0 +1,14 @@
+# why:
+# says: a partition kept Shop from the primary a.
+# never says: Too few replicas in reach
+title: A driver whose client is cut off finds no primary, although there is one
+system: mongodb
+cluster: {replicas: [a, b, c]}
+network: {latency: 2ms}
+clients: [{name: shop}]
+data: {order: open}
+script:
+  - isolate: shop
+  - write: {key: order, value: paid}
+  - pause: 40s
+expect: [{available: 0%}, {replica: a, key: order, holds: open}]

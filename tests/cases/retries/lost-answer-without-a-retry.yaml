@@ -1,0 +1,15 @@
+# why:
+# says: The answer of a was lost.
+# says: although a had accepted the
+# says: every_client.on_timeout=retry_with_key
+# never says: Too few replicas in reach
+title: A write whose answer is lost times out, although it has happened
+system: redis
+cluster: {replicas: 1}
+clients: [{name: worker, timeout: 1s}]
+data: {likes: {counter: 10}}
+script:
+  - drop_answer: worker
+  - increment: {key: likes}
+  - until: {timed_out: 1}
+expect: [{replica: a, key: likes, holds: 11}]
