@@ -5,6 +5,7 @@ mod instants;
 mod judgement;
 mod law;
 mod names;
+mod partitions;
 mod prevention;
 mod replay;
 mod retries;

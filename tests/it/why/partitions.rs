@@ -1,0 +1,129 @@
+//! The law of fixes under a partition, over random presets: a fix that needs the other side shows
+//! its failures, or says that it depends on a client without a home.
+
+use laggard_explain::{
+    diagnosis::DiagnosisSubject,
+    fixes::{FixSearch, TestedFix},
+};
+use laggard_run::{
+    Timeline,
+    check::run_history::{FaultKind, RunOperation},
+};
+use laggard_sim::{
+    NodeId, OperationOutcome,
+    action::Command,
+    net::{ClientMessage, ClientRoute},
+};
+use laggard_testkit::{random_preset, runs};
+
+use crate::why::support::scenario;
+
+#[test]
+fn a_fix_that_needs_the_other_side_shows_its_failures() {
+    let mut crossings = 0;
+    let mut failures = Vec::new();
+    for seed in 0..runs(60, 2_000) {
+        let text = random_preset(seed.into());
+        let preset = scenario(&text);
+        let original = laggard_run::run(&preset, preset.seed).timeline;
+        let mut commands = original.log().iter();
+        if !commands.any(|logged| matches!(logged.command, Command::Partition { .. })) {
+            continue;
+        }
+        let Some(subject) = DiagnosisSubject::worst(&original) else {
+            continue;
+        };
+        let mut search = FixSearch::new(&original, &subject);
+        search.try_everything();
+        let report = search.finish();
+        let all = report.named.iter().chain(&report.others);
+        for tested in all.filter(|tested| tested.outcome.removes_the_problem()) {
+            match check_fix(&original, tested) {
+                Ok(count) => crossings += count,
+                Err(fault) => {
+                    failures.push(format!("{fault}: {:?}\n{text}", tested.fix.change.set))
+                }
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    assert!(crossings > 0, "no fix has crossed a partition");
+    println!("{crossings} requests crossed a partition");
+}
+
+/// Returns the number of operations that the fix sends across a partition.
+fn check_fix(original: &Timeline, tested: &TestedFix) -> Result<usize, &'static str> {
+    let fixed = laggard_run::run(&tested.scenario, original.seed()).timeline;
+    let mut crossings = 0;
+    for ((before, named), (now, _)) in submitted(original).zip(submitted(&fixed)) {
+        // The client is where the unchanged script has put it.
+        let client = &original.simulation().clients()[before.client.index()];
+        let side = if client.has_home {
+            named.unwrap_or(client.node)
+        } else {
+            before.contacts[0]
+        };
+        let Some(&far) = now.contacted().last() else {
+            continue;
+        };
+        if before.contacts.contains(&far) || !is_cut_off(&fixed, now, side, far) {
+            continue;
+        }
+        crossings += 1;
+        let says_so = tested
+            .price_remark()
+            .to_string()
+            .contains("across the partition");
+        match (has_succeeded(now), client.has_home) {
+            (true, true) => return Err("a client with a home gets past the partition"),
+            (true, false) if !says_so => return Err("the price hides the crossing"),
+            (false, _) if has_succeeded(before) && tested.price.failures == 0 => {
+                return Err("the price hides the failure");
+            }
+            _ => {}
+        }
+    }
+    Ok(crossings)
+}
+
+/// Returns the operations of the script, each with the replica that its step names.
+fn submitted(run: &Timeline) -> impl Iterator<Item = (&RunOperation, Option<NodeId>)> {
+    run.log().iter().filter_map(|logged| match &logged.command {
+        Command::Submit(asked) => Some((run.history().operation(logged.op)?, asked.node)),
+        _ => None,
+    })
+}
+
+/// Returns true if one partition keeps a client beside `side` from `node` during all of `operation`.
+fn is_cut_off(run: &Timeline, operation: &RunOperation, side: NodeId, node: NodeId) -> bool {
+    let route = ClientRoute {
+        client: operation.client,
+        place: Some(side),
+        node,
+    };
+    let faults = || run.history().faults.iter();
+    let is_healed = |wanted| {
+        faults().any(|fault| {
+            matches!(fault.kind, FaultKind::Healed { id, .. } if id == wanted)
+                && operation
+                    .returned
+                    .is_none_or(|returned| fault.position < returned)
+        })
+    };
+    faults().any(|fault| match &fault.kind {
+        FaultKind::Partition { id, shape, .. } => {
+            let blocks = |message| shape.blocks_client(route, message);
+            fault.position < operation.invoked
+                && !is_healed(*id)
+                && (blocks(ClientMessage::Request) || blocks(ClientMessage::Answer))
+        }
+        _ => false,
+    })
+}
+
+fn has_succeeded(operation: &RunOperation) -> bool {
+    operation
+        .answer
+        .as_ref()
+        .is_some_and(OperationOutcome::is_ok)
+}
