@@ -55,7 +55,7 @@ fn a_fix_that_needs_the_other_side_shows_its_failures() {
 fn check_fix(original: &Timeline, tested: &TestedFix) -> Result<usize, &'static str> {
     let fixed = laggard_run::run(&tested.scenario, original.seed()).timeline;
     let mut crossings = 0;
-    for ((before, named), (now, _)) in submitted(original).zip(submitted(&fixed)) {
+    for ((before, named), (now, renamed)) in submitted(original).zip(submitted(&fixed)) {
         // The client is where the unchanged script has put it.
         let client = &original.simulation().clients()[before.client.index()];
         let side = if client.has_home {
@@ -74,7 +74,9 @@ fn check_fix(original: &Timeline, tested: &TestedFix) -> Result<usize, &'static 
             .price_remark()
             .to_string()
             .contains("across the partition");
-        match (has_succeeded(now), client.has_home) {
+        // A step that the fix addresses to a new primary moves its client, as any step does.
+        let is_placed = client.has_home && (renamed == named || renamed.is_none());
+        match (has_succeeded(now), is_placed) {
             (true, true) => return Err("a client with a home gets past the partition"),
             (true, false) if !says_so => return Err("the price hides the crossing"),
             (false, _) if has_succeeded(before) && tested.price.failures == 0 => {

@@ -18,7 +18,8 @@ pub struct Caveats {
 }
 
 /// A request that a fix sends to the other side of a partition, and that gets there only because
-/// its client has no home. For a client with a home, the price counts the failure instead.
+/// its client has no home, or because the fix has rewritten the step that says where the client is.
+/// For any other request, the price counts the failure instead.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Crossing {
     client: String,
@@ -90,9 +91,16 @@ impl Crossing {
             !usual.contains(&node) && is_stopped(Some(side)) && !is_stopped(None)
         };
         let (far, _) = ends.into_iter().find(crosses)?;
-        let has_home = home_at(run, client, operation.invoked.position).is_some();
+        let home = home_at(run, client, operation.invoked.position);
+        let named = run
+            .logged_op(operation.op)
+            .and_then(|logged| match &logged.command {
+                Command::Submit(asked) => asked.node,
+                _ => None,
+            });
+        let is_moved = named.is_some_and(|named| !usual.contains(&named));
         let names = run.simulation().names();
-        (has_succeeded(operation) && !has_home).then(|| Self {
+        (has_succeeded(operation) && (home.is_none() || is_moved)).then(|| Self {
             client: client_name(names.client(client)),
             replica: names.node(far).to_owned(),
         })

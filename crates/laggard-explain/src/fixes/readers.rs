@@ -32,9 +32,14 @@ pub(super) fn is_read<'a>(
         Some(named) => named == node,
         None => is_on_route(read.client.index()),
     };
+    let is_spread = |index: usize| {
+        let route = simulation.clients()[index].policy.route;
+        matches!(route, RoutingPolicy::RoundRobin | RoutingPolicy::Random)
+    };
     let has_workload = simulation.scenario().workload.is_some();
     simulation.newest_primary() == Some(node)
-        || has_workload && (0..simulation.clients().len()).any(is_on_route)
+        || (0..simulation.clients().len())
+            .any(|index| is_on_route(index) && (has_workload || is_spread(index)))
         || commands.into_iter().any(|command| {
             matches!(command, Command::Submit(it) if it.action == KeyOperation::Read && may_arrive(it))
         })

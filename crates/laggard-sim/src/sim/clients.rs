@@ -94,7 +94,7 @@ impl Simulation {
         seed_key: u64,
     ) {
         if self.settings.cache.is_none() || !self.submit_to_cache(request, source, seed_key) {
-            self.submit_to_store(request, source, seed_key, None);
+            self.submit_to_store(request, request.node, source, seed_key, None);
         }
     }
 
@@ -105,15 +105,17 @@ impl Simulation {
     }
 
     /// Sends an operation to the store. `begun` is its id if it has been at the cache already.
+    /// `beside` is the replica that it named at first, whereas the cache may have chosen another.
     fn submit_to_store(
         &mut self,
         request: &ClientOperation,
+        beside: Option<NodeId>,
         source: OperationSource,
         seed_key: u64,
         begun: Option<OperationId>,
     ) {
-        let place = self.clients[request.client.index()].place(request, source);
-        let miss = MissState::new(request);
+        let place = self.clients[request.client.index()].place(beside, source);
+        let miss = MissState::new(request, beside);
         let directed = self.directed(request);
         let request = directed.as_ref().unwrap_or(request);
         let server = self.choose_coordinator(request);

@@ -254,8 +254,15 @@ impl Simulation {
         };
         let mut request = request.clone();
         operation.phase = Phase::AtStore { fills: *fills };
+        let beside = request.node;
         self.aim_load(&mut request);
-        self.submit_to_store(&request, caller.source, caller.seed_key, Some(caller.op));
+        self.submit_to_store(
+            &request,
+            beside,
+            caller.source,
+            caller.seed_key,
+            Some(caller.op),
+        );
     }
 
     /// Records the replica that the routing has chosen for a load or a commit.

@@ -102,7 +102,7 @@ impl Simulation {
         };
         let from = open.node;
         // The client may have moved since the last attempt.
-        let place = self.clients[open.client.index()].place(&request, open.source);
+        let place = self.clients[open.client.index()].place(open.miss.beside, open.source);
         open.place = place;
         let request = self.directed(&request).unwrap_or(request);
         let Some(home) = self.choose_coordinator(&request) else {

@@ -28,6 +28,8 @@ pub(super) enum DriverPhase {
 pub(super) struct MissState {
     /// The replica that the operation itself names. A repetition after a pause asks it again.
     pub(super) named_replica: Option<NodeId>,
+    /// The replica beside which the operation has put its client, if it has named one.
+    pub(super) beside: Option<NodeId>,
     /// The number of repetitions so far.
     pub(super) repetitions: u8,
     /// The pause in which the client is, if any.
@@ -43,9 +45,10 @@ pub(super) struct Pause {
 }
 
 impl MissState {
-    pub(super) fn new(request: &ClientOperation) -> Self {
+    pub(super) fn new(request: &ClientOperation, beside: Option<NodeId>) -> Self {
         Self {
             named_replica: request.node,
+            beside,
             ..Self::default()
         }
     }

@@ -5,9 +5,8 @@ use std::sync::Arc;
 use super::repetition::{DriverState, MissState, RetryState};
 use crate::{
     action::{
-        ClientChange, ClientOperation, ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel,
-        KeyOperation, OperationKind, ReplicaWait, SessionGuarantee, SessionMechanism,
-        SharedOperation,
+        ClientChange, ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, KeyOperation,
+        OperationKind, ReplicaWait, SessionGuarantee, SessionMechanism, SharedOperation,
     },
     base::{ClientId, KeyId, NodeId, SimDuration, SimTime},
     data::{CausalDependencies, Version},
@@ -141,16 +140,12 @@ impl ClientState {
         ((u64::from(id.0) + 1) << 40) | self.operation_count
     }
 
-    /// Returns the replica beside which the client is during `request`. A request that names a
+    /// Returns the replica beside which the client is during an operation. One that has `named` a
     /// replica moves a client there, unless it has no home.
     #[inline]
-    pub(super) fn place(
-        &self,
-        request: &ClientOperation,
-        source: OperationSource,
-    ) -> Option<NodeId> {
+    pub(super) fn place(&self, named: Option<NodeId>, source: OperationSource) -> Option<NodeId> {
         let named = match source {
-            OperationSource::Command => request.node,
+            OperationSource::Command => named,
             OperationSource::Workload { drawn } => drawn,
         };
         self.has_home.then(|| named.unwrap_or(self.node))
