@@ -201,13 +201,26 @@ impl<'a> CheckableHistory<'a> {
         initial.any(|(known, _)| *known == key)
     }
 
-    /// Returns true if the call at `index` is a read that found no version of a key which began
-    /// without a value. It may precede all writes.
+    /// Returns true if the call at `index` is a read that found no value of a key which began
+    /// without one, and so may precede all writes. A client cannot tell a tombstone from no version,
+    /// but that matters only until a write of the key has ended.
     pub(super) fn may_precede_all_writes(&self, index: u32) -> bool {
-        self.operations[index as usize].is_some_and(|read| {
-            matches!(&read.answer, Some(laggard_sim::OperationOutcome::Found(held)) if held.is_empty())
-                && !self.has_initial_value(read.key)
-        })
+        let Some(read) = self.operations[index as usize] else {
+            return false;
+        };
+        let Some(laggard_sim::OperationOutcome::Found(held)) = &read.answer else {
+            return false;
+        };
+        if self.has_initial_value(read.key) {
+            return false;
+        }
+        match held.versions() {
+            [] => true,
+            [one] if one.value.is_tombstone() => {
+                !self.is_replaced_before(None, &self.calls[index as usize])
+            }
+            _ => false,
+        }
     }
 
     /// Keeps the calls for which `keep` is true, except writes of unknown outcome that can explain

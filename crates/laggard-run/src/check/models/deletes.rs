@@ -1,6 +1,6 @@
 //! Reads that find a key deleted. A client cannot tell one delete from another, so any delete of
-//! the key may explain such a read, whichever tombstone the replica held. A read that finds no
-//! tombstone either may also precede all writes, if the key began without a value.
+//! the key may explain such a read, whichever tombstone the replica held. Such a read may also
+//! precede all writes, if the key began without a value.
 
 use laggard_history::models::{
     OrderSearchResult, RegisterAction, RegisterHistory, RegisterOperation, SmallestK,
@@ -56,7 +56,7 @@ impl CheckableHistory<'_> {
     }
 
     /// Returns true if another write lies entirely between `delete` and `read`.
-    fn is_replaced_before(&self, delete: Source, read: &RegisterOperation) -> bool {
+    pub(super) fn is_replaced_before(&self, delete: Source, read: &RegisterOperation) -> bool {
         let precedes = |first: &RegisterOperation, second: &RegisterOperation| {
             first
                 .returned
