@@ -1,8 +1,7 @@
-# Only a writer that deletes first sends a commit of its own. Under any other rule, the delay has no effect.
-# says: Untested: the fault of the commit
+# The commit stays slow if the writer deletes afterwards, so the slow fill still wins.
 # never says: 1. A delete after the commit
 # all cures: 1
-title: A slow commit and a slow reader
+title: A fix is tested against the same slow commit
 system: postgres
 cluster: {replicas: 1}
 cache: {on_write: delete_first}

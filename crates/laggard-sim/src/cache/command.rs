@@ -67,8 +67,8 @@ pub enum CacheMessageKind {
     Fill,
     /// A writer deletes or sets the key in the cache.
     Invalidation,
-    /// Under `on_write: delete_first`, a writer that has deleted the key sends its write to the
-    /// store.
+    /// A writer sends its write to the store. This is a message under `on_write: delete_first`, or
+    /// if a fault waits for it. Otherwise the write reaches the store at once.
     Commit,
     /// A writer deletes the key once more. The message is in flight during `delete_again_after`.
     SecondDelete,

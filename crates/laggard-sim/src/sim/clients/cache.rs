@@ -160,8 +160,8 @@ impl Simulation {
         }
     }
 
-    /// Starts an operation whose first step is at the cache. Returns false, and does nothing, if
-    /// its first step is at the store.
+    /// Starts an operation whose first step is at the cache, or whose commit a fault awaits. Returns
+    /// false, and does nothing, if the operation goes straight to the store.
     #[inline(never)]
     pub(super) fn submit_to_cache(
         &mut self,
@@ -170,10 +170,12 @@ impl Simulation {
         seed_key: u64,
     ) -> bool {
         let action = SharedOperation::from(request.action.clone());
-        let first_message = if action.is_read() {
-            CacheMessageKind::Lookup
+        let (first_message, wait) = if action.is_read() {
+            (CacheMessageKind::Lookup, Wait::Cache)
         } else if self.cache_policy().on_write == WriteRule::DeleteFirst {
-            CacheMessageKind::Invalidation
+            (CacheMessageKind::Invalidation, Wait::Cache)
+        } else if self.has_fault_for_commit(request) {
+            (CacheMessageKind::Commit, Wait::Store { fills: false })
         } else {
             return false;
         };
@@ -207,7 +209,7 @@ impl Simulation {
         let phase = Phase::BeforeStore {
             request: request.clone(),
             required,
-            wait: Wait::Cache,
+            wait,
         };
         self.await_cache(caller, phase);
         self.send_cache_message(caller, first_message, None);

@@ -2,9 +2,9 @@
 
 use super::state::{CacheTimer, Caller, SentMessage};
 use crate::{
-    action::MessageFault,
+    action::{ClientOperation, MessageFault},
     base::{ClientId, KeyId, OperationId, RandomPurpose, SimDuration},
-    cache::{CacheEventKind, CacheFault, CacheMessage, CacheMessageKind},
+    cache::{CacheEventKind, CacheFault, CacheMessage, CacheMessageKind, WriteRule},
     data::KeyState,
     sim::{CommandError, Simulation},
 };
@@ -25,7 +25,10 @@ impl Simulation {
         let mut stream = self.seed.stream(RandomPurpose::CacheDelay, identity);
         let latency = policy.latency.sample(&mut stream);
         let wait = match kind {
-            CacheMessageKind::Fill | CacheMessageKind::Commit => policy.pause.sample(&mut stream),
+            CacheMessageKind::Fill => policy.pause.sample(&mut stream),
+            CacheMessageKind::Commit if policy.on_write == WriteRule::DeleteFirst => {
+                policy.pause.sample(&mut stream)
+            }
             // A delete that comes before its commit is the first step, so it has no pause.
             CacheMessageKind::Invalidation if self.wait_of(caller.op).is_none() => {
                 policy.pause.sample(&mut stream)
@@ -44,6 +47,16 @@ impl Simulation {
             is_held: false,
         };
         self.transmit_to_cache(message, Some(caller));
+    }
+
+    /// Returns true if a fault waits for the commit of this write.
+    pub(super) fn has_fault_for_commit(&self, write: &ClientOperation) -> bool {
+        let mut faults = self.cache.iter().flat_map(|cache| &cache.awaiting_faults);
+        faults.any(|fault| {
+            fault.message == CacheMessageKind::Commit
+                && fault.client.is_none_or(|client| client == write.client)
+                && fault.key.is_none_or(|key| key == write.key)
+        })
     }
 
     /// Sends the watcher's delete. `seed_key` identifies it in its random draws.

@@ -18,7 +18,7 @@ impl Simulation {
         open: &OpenOperation,
         outcome: OperationOutcome,
     ) {
-        let has_deleted = self.cache_mut().operations.remove(&caller.op).is_some();
+        let has_waited = self.cache_mut().operations.remove(&caller.op).is_some();
         let Some(policy) = self.settings.cache.clone() else {
             return self.end_cached_operation(caller.op, outcome);
         };
@@ -28,6 +28,7 @@ impl Simulation {
             value: written.clone().unwrap_or_default(),
         };
         self.record_step(caller, committed);
+        let has_deleted = has_waited && policy.on_write == WriteRule::DeleteFirst;
         if has_deleted || policy.on_write == WriteRule::Nothing {
             return self.end_write(caller, outcome);
         }
