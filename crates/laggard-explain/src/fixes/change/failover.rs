@@ -75,15 +75,21 @@ pub(super) fn follow_new_primary(run: &Circumstances) -> Option<WrittenChange> {
     })
 }
 
-/// Makes a standby of the old primary while it is down.
+/// Makes a standby of the old primary while it is down. A standby of MariaDB or MySQL would still
+/// take writes, so it also becomes read-only.
 pub(super) fn demote_old_primary(run: &Circumstances) -> Option<WrittenChange> {
     let promotion = run.handover.as_ref().filter(|it| it.is_promotion)?;
     let old = promotion.crashed_primary.as_deref()?;
     let node = run.scenario.node_named(old)?;
     let returns = run.has_command(|command| *command == Command::Fault(NodeFault::Restart, node));
+    let takes_writes = run
+        .settings
+        .sql()
+        .is_some_and(|it| !it.is_postgres() && !it.mariadb.read_only);
     (returns && needs_repointing(run)).then(|| WrittenChange {
         replica: Some(old.to_owned()),
         ..WrittenChange::of(repointing(&[old], &promotion.successor))
+            .and_if(takes_writes, run.in_section("read_only=true"))
     })
 }
 

@@ -73,7 +73,7 @@ impl SqlChange {
                 .connect_attempts
                 .map(|_| run.setting("source_retry_count=0")),
             Self::FollowNewPrimary => follow_new_primary(run).filter(|own| {
-                demote_old_primary(run).is_none_or(|demotion| demotion.set != own.set)
+                demote_old_primary(run).is_none_or(|demotion| !demotion.set.starts_with(&own.set))
             }),
             Self::DemoteOldPrimary => demote_old_primary(run),
             Self::PatroniSynchronous => (policy.patroni?.synchronous_mode == PatroniSyncMode::Off)
