@@ -20,6 +20,8 @@ pub struct Price {
     pub failures: u64,
     /// True if the fix works by an error that the run does not count, as for a read that nobody made.
     pub would_fail: bool,
+    /// True if the fix was judged by a read that nobody made.
+    pub is_probed: bool,
     /// The number of acknowledged writes that are lost or stranded only with the fix.
     pub abandoned_writes: u64,
     /// The time of the slowest write, if the fix makes it longer.
@@ -54,6 +56,7 @@ impl Price {
                 .saturating_sub(total(original))
                 .max(newly_failed.count() as u64),
             would_fail: false,
+            is_probed: false,
             abandoned_writes: 0,
             write_wait: longer(&fixed.figures.writes, &original.figures.writes),
             read_wait: longer(&fixed.figures.reads, &original.figures.reads),
@@ -80,6 +83,8 @@ impl Price {
         }
         if self.failures > 0 {
             parts.push(pluralize(self.failures, "more failure"));
+        } else if self.would_fail && self.is_probed {
+            parts.push("a read would fail".to_owned());
         } else if self.would_fail {
             parts.push("an error instead".to_owned());
         }

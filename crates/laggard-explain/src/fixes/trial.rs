@@ -218,6 +218,7 @@ impl Runs<'_> {
 
     fn tested(self, outcome: FixOutcome, mut price: Price) -> Progress {
         price.would_fail = outcome == FixOutcome::ErrorInstead && price.failures == 0;
+        price.is_probed = matches!(self.baseline.problem.symptom, Symptom::StaleReplica(..));
         let is_partial = outcome.removes_the_problem()
             && matches!(self.baseline.problem.symptom, Symptom::Write(kind, _)
                 if price.remaining.is_some_and(|(remaining, _)| remaining == kind));
