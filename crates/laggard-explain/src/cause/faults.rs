@@ -2,10 +2,10 @@
 
 use std::ops::RangeInclusive;
 
-use laggard_run::{Timeline, check::run_history::FaultKind};
+use laggard_run::{LoggedCommand, Timeline, check::run_history::FaultKind};
 use laggard_sim::{
-    ClientId, DisplayNames, NodeId, PartitionId, RunPosition, Simulation,
-    action::{Command, NodeFault},
+    ClientId, DisplayNames, NodeId, PartitionId, RunPosition, SimDuration, Simulation,
+    action::{Command, HealTarget, NodeFault},
     net::PartitionShape,
 };
 use laggard_support::text::capitalize;
@@ -165,6 +165,67 @@ pub(super) fn last_command(
         .rev()
         .find(|logged| logged.position.step < at.step && is_wanted(&logged.command))?;
     Some(logged.position)
+}
+
+/// Says which of `episodes` ended first after the error at `failed`. The playhead may stand at that
+/// error, so this reads the commands that the run has recorded beyond it.
+pub(super) fn first_return(
+    run: RunWords<'_>,
+    episodes: &[Episode],
+    failed: RunPosition,
+) -> Option<(RunPosition, String)> {
+    let is_healed = |episode: &Episode, target: &HealTarget| match episode.kind {
+        EpisodeKind::Partition(id, _) => [HealTarget::All, HealTarget::One(id)].contains(target),
+        EpisodeKind::Outage(..) => false,
+    };
+    let mut lasting = episodes.to_vec();
+    lasting.retain(|episode| episode.ended.is_none_or(|ended| ended > failed));
+    let ends_one = |logged: &&LoggedCommand| match &logged.command {
+        Command::Fault(NodeFault::Thaw | NodeFault::Restart, node) => {
+            lasting.iter().any(|episode| episode.stops(*node))
+        }
+        Command::Heal(target) => lasting.iter().any(|episode| is_healed(episode, target)),
+        _ => false,
+    };
+    let later = run
+        .timeline
+        .log()
+        .iter()
+        .filter(|logged| logged.position >= failed);
+    let endings: Vec<&LoggedCommand> = later.filter(ends_one).collect();
+    let first = endings.first()?;
+    let late = first.position.time.since(failed.time);
+    // A script that goes on at once has only waited for the error.
+    if late == SimDuration::ZERO {
+        return None;
+    }
+
+    let what = match first.command {
+        Command::Fault(fault, _) => {
+            let replicas = endings.iter().filter_map(|logged| match logged.command {
+                Command::Fault(own, node)
+                    if own == fault && logged.position.time == first.position.time =>
+                {
+                    Some(node)
+                }
+                _ => None,
+            });
+            let verb = if fault == NodeFault::Thaw {
+                "thawed"
+            } else {
+                "restarted"
+            };
+            format!(
+                "{} {verb}",
+                run.replicas(&laggard_support::distinct(replicas))
+            )
+        }
+        _ => "A partition was healed".to_owned(),
+    };
+    Some((
+        first.position,
+        format!("{what} {} after the error.", short_duration(late)),
+    ))
 }
 
 /// Describes `episodes`, which must be sorted and not empty, as of the time of the first.

@@ -10,7 +10,7 @@ use super::{
     CauseKind, RunWords,
     draft::{Draft, Role},
     failure::Obstacle,
-    faults::{episodes, last_command},
+    faults::{episodes, first_return, last_command},
     lost_message, members, retry,
 };
 use crate::sentences::{mid_sentence, outcome_text, possessive};
@@ -122,6 +122,11 @@ fn of_cluster(
             {
                 let text = format!("{replica} {verb} the cluster.");
                 draft.add(Role::Decisive, command, text).blame([command]);
+            }
+        }
+        OperationOutcome::TimedOut { .. } if !draft.episodes.is_empty() => {
+            if let Some((at, text)) = first_return(run, &draft.episodes, anomaly.position) {
+                draft.add(Role::Detail, at, text);
             }
         }
         // A cluster needs time to recover from a fault that has ended.

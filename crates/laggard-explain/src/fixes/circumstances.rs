@@ -183,7 +183,7 @@ fn is_fault(logged: &LoggedCommand) -> bool {
     )
 }
 
-fn is_recovery(logged: &LoggedCommand) -> bool {
+pub(super) fn is_recovery(logged: &LoggedCommand) -> bool {
     matches!(
         logged.command,
         Command::Heal(_) | Command::Fault(NodeFault::Restart | NodeFault::Thaw, _)

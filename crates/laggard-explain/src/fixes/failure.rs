@@ -7,13 +7,16 @@ use laggard_run::{
     script::{has_given, step_command},
 };
 use laggard_sim::{
-    ClientId, NodeId, OperationOutcome, Simulation,
+    ClientId, NodeId, OperationOutcome, SimDuration, Simulation,
     action::{ClientOperation, Command, NodeStatus, OperationKind, RoutingPolicy},
     protocol::primary::MongoError,
     scenario::StepTiming,
 };
 
-use super::{judge::FAILOVER_TIME, problem::Problem, schedule::has_only_scripted_commands};
+use super::{
+    circumstances::is_recovery, judge::FAILOVER_TIME, problem::Problem,
+    schedule::has_only_scripted_commands,
+};
 use crate::{cause::Voters, client_network::home_at, subject::DiagnosisSubject};
 
 /// The most steps for which a fork waits for a failover.
@@ -38,6 +41,8 @@ pub(super) struct Failure {
     pub(super) standbys: Vec<String>,
     /// The last crash, restart or similar command before it.
     pub(super) last_fault: Option<Command>,
+    /// The time from its request to the first recovery after its error.
+    pub(super) until_recovery: Option<SimDuration>,
 }
 
 impl Failure {
@@ -88,6 +93,9 @@ impl Failure {
         let last_fault = asked.log().iter().rfind(|logged| {
             logged.position < problem.position && matches!(logged.command, Command::Fault(..))
         });
+        let mut commands = ended.log().iter();
+        let recovery =
+            commands.find(|logged| logged.position >= problem.position && is_recovery(logged));
         Some(Self {
             is_repeatable: outcome.is_refusal() || operation.act.is_read(),
             is_timeout: matches!(outcome, OperationOutcome::TimedOut { lost: None, .. }),
@@ -99,6 +107,8 @@ impl Failure {
             voters: Voters::of(simulation),
             standbys: standbys(simulation),
             last_fault: last_fault.map(|logged| logged.command.clone()),
+            until_recovery: recovery
+                .map(|logged| logged.position.time.since(operation.invoked.time())),
         })
     }
 }

@@ -591,7 +591,7 @@ practices:
 
   - change: write_all
     uptake: rare
-    causes: [lag, missed_write, storage_lost, divided_writes]
+    causes: [lag, missed_write, storage_lost, divided_writes, unreachable, unanswered]
     name: writes at ALL, reads at ONE
     price: Each write needs all N answers.
     leaves_open: Concurrent writes that both succeed, and failed ones that stay.
@@ -921,7 +921,7 @@ practices:
       leaderless: ["N = 3", "Dynamo paper, 4.3"]
 
   - change: longer_timeout
-    causes: [unanswered]
+    causes: [unanswered, unreachable]
     name: a timeout of {time}
     price: Clients wait longer for an error.
     leaves_open: Replicas that answer even later, or never.

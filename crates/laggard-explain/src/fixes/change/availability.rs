@@ -28,6 +28,7 @@ const MAX_ADDED: usize = 2;
 /// How long a client repeats a refused request if it waits for no failover.
 const USUAL_RETRY_TIME: SimDuration = SimDuration::secs(10);
 const LONG_TIMEOUT: SimDuration = SimDuration::secs(30);
+const LONGEST_TIMEOUT: SimDuration = SimDuration::secs(120);
 /// The shortest `ttl` that Patroni accepts.
 const SHORTEST_LOCK: SimDuration = SimDuration::secs(20);
 
@@ -59,8 +60,7 @@ impl AvailabilityChange {
         match self {
             Self::FindServer => Some(WrittenChange::default().routed(failure)),
             Self::RetryRefusal => retry_refusal(run, failure),
-            Self::LongerTimeout => (failure.is_timeout && run.settings.timeout < LONG_TIMEOUT)
-                .then(|| run.timed_setting("timeout={time}", LONG_TIMEOUT)),
+            Self::LongerTimeout => longer_timeout(run, failure),
             Self::MoreCopies => more_copies(run),
             _ if failure.has_primary => self.for_waiting_write(run, failure),
             _ => Some(self.for_missing_primary(run, failure)?.routed(failure)),
@@ -147,6 +147,15 @@ fn failover_time(run: &Circumstances) -> Option<SimDuration> {
 
 fn has_promotion(run: &Circumstances) -> bool {
     run.has_command(|command| matches!(command, Command::Promote(..)))
+}
+
+/// The timeout outlasts a fault that ends soon enough for a client to wait.
+fn longer_timeout(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
+    let needed = failure.until_recovery.map(outlasting);
+    let needed = needed.filter(|time| *time <= LONGEST_TIMEOUT);
+    let time = needed.unwrap_or(LONG_TIMEOUT).max(LONG_TIMEOUT);
+    (failure.is_timeout && run.settings.timeout < time)
+        .then(|| run.timed_setting("timeout={time}", time))
 }
 
 /// The refused attempts change nothing, so only the last one is played.

@@ -2,7 +2,9 @@
 
 use laggard_sim::{
     SimDuration,
-    action::{Command, LeaderlessPolicy, MemberChange, NodeFault, Quorum, SettingChange},
+    action::{
+        Command, ConsistencyLevel, LeaderlessPolicy, MemberChange, NodeFault, Quorum, SettingChange,
+    },
     data::ClockKind,
 };
 use serde::Deserialize;
@@ -66,7 +68,13 @@ impl LeaderlessChange {
             }
             Self::Quorum => Some(waiting("quorum")),
             Self::ReadAll => Some(waiting("{write: quorum, read: all}")),
-            Self::WriteAll => Some(waiting("{write: all, read: one}")),
+            Self::WriteAll => match &run.failure {
+                None => Some(waiting("{write: all, read: one}")),
+                // Against a failure, it may only lower the level of the reads.
+                Some(failure) => (!failure.is_write
+                    && settings.write_level == ConsistencyLevel::All)
+                    .then(|| levels("{write: all, read: one}")),
+            },
             Self::LevelOne => Some(levels("one")),
             Self::SloppyQuorum => Some(run.setting("sloppy=true")),
             Self::BlockingReadRepair => Some(run.setting("read_repair=blocking")),
