@@ -141,7 +141,7 @@ fn captions(timeline: &mut Timeline) -> String {
         timeline.seek(first.position);
         lines.push(format!(
             "{} at {}, 1 of {count}:",
-            first.kind.name(),
+            first.name(),
             first.position.time
         ));
         lines.push(caption(timeline, first.key));

@@ -42,7 +42,7 @@ fn anomaly_line(timeline: &Timeline, anomaly: &Anomaly, detail: Detail) -> Event
         }
         Detail::Full => evidence,
     };
-    let Phrase { text, writes } = phrase![anomaly.kind.name().to_uppercase(), ": ", description];
+    let Phrase { text, writes } = phrase![anomaly.name().to_uppercase(), ": ", description];
     EventLine {
         position: anomaly.position,
         category: EventCategory::Anomaly,

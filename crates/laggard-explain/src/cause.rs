@@ -222,7 +222,7 @@ fn general_question(kind: AnomalyKind) -> String {
         AnomalyKind::LostWrite => "Why is the write lost?".into(),
         AnomalyKind::LostUpdate => "Why is the update lost?".into(),
         AnomalyKind::SplitBrain => "Why is this split brain?".into(),
-        AnomalyKind::CountedTwice => "Why was it counted twice?".into(),
+        AnomalyKind::CountedTwice => "Why was it counted more than once?".into(),
         AnomalyKind::Unavailable => "Why did the operation fail?".into(),
         AnomalyKind::Broken(guarantee) => {
             format!("Why is \"{}\" broken?", guarantee_text(guarantee))

@@ -52,6 +52,7 @@ pub use explanations::{
     endless_wait_text, read_text, repair_text,
 };
 pub(crate) use explanations::{FRESH_EMPTY_READ, OutlivedBy, missing_write_text, outlived_text};
+pub use laggard_run::number_words::count_word;
 pub use members::{member_consequence, member_headline};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
 pub use outcome_parts::{OutcomeText, unknown_outcome_advice};
@@ -67,7 +68,7 @@ pub use text::{
 };
 pub(crate) use write_order::{rollback_source_text, write_order_text};
 pub use write_words::{
-    ConflictRule, CopyState, WriteKind, WriteWords, client_name, count_word, is_second_person,
-    mid_sentence, name_list, possessive,
+    ConflictRule, CopyState, WriteKind, WriteWords, client_name, is_second_person, mid_sentence,
+    name_list, possessive, times_label,
 };
 pub use writes::{WriteEnding, WriteFinding};

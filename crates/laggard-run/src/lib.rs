@@ -54,6 +54,7 @@
 
 pub mod check;
 mod headless;
+pub mod number_words;
 mod player;
 pub mod script;
 mod timeline;

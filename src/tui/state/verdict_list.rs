@@ -34,7 +34,7 @@ pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListE
             anomaly.evidence.iter().rev().map(|evidence| &evidence.text),
             "; ",
         );
-        let text = format!("{}{ahead}", anomaly.kind.name());
+        let text = format!("{}{ahead}", anomaly.name());
         let choice = ListChoice::Moment(anomaly.position, anomaly.node);
         entries.push(ListEntry {
             preview: vec![evidence],

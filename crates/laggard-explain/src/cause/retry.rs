@@ -1,6 +1,9 @@
 //! A write that its client sent again, although an earlier attempt had taken effect.
 
-use laggard_run::check::Anomaly;
+use laggard_run::{
+    check::Anomaly,
+    number_words::{count_word, times_text},
+};
 use laggard_sim::{ClientId, RunPosition, action::NodeFault};
 use laggard_support::text::capitalize;
 
@@ -98,10 +101,10 @@ pub(super) fn of_refusal(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> 
     Some(draft)
 }
 
-/// Explains a counter that includes two attempts of one update.
+/// Explains a counter that includes several attempts of one update.
 pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let operation = run.timeline.history().operation(anomaly.op?)?;
-    // The evidence begins with the two attempts that the counter includes.
+    // The evidence begins with the attempts that the counter includes.
     let [first, second] = [0, 1].map(|index| {
         let at = anomaly.evidence.get(index)?.position;
         let attempt = operation
@@ -113,9 +116,13 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
     let (first, second) = first.zip(second)?;
 
     let client = run.client(operation.client);
+    let at_first = anomaly.times_counted()?;
+    let in_all = run.timeline.ledger().times_counted(operation.op);
+    let in_all = in_all.unwrap_or(at_first);
     let summary = format!(
-        "{} retried it, and two attempts took effect",
-        mid_sentence(&client)
+        "{} retried it, and {} attempts took effect",
+        mid_sentence(&client),
+        count_word(in_all)
     );
     let mut draft = Draft::new(CauseKind::Retry, summary);
     let replica = &second.words.replica;
@@ -159,13 +166,27 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
 
     let node = run.replica(anomaly.node);
     let key = run.key_name(anomaly.key);
-    let text = format!("At {node}, {key} includes both attempts.");
+    let included = count_word(at_first);
+    let included = if in_all > at_first {
+        format!(
+            "{included} attempts. Later, {} were counted",
+            count_word(in_all)
+        )
+    } else if operation.all_accepted().len() > at_first {
+        format!("{included} attempts")
+    } else if at_first == 2 {
+        "both attempts".to_owned()
+    } else {
+        format!("all {included} attempts")
+    };
+    let text = format!("At {node}, {key} includes {included}.");
     draft.add(Role::Trouble, anomaly.position, text);
     let owner = possessive(&client);
     draft.question = format!(
-        "Why was {} {} counted twice?",
+        "Why was {} {} counted {}?",
         mid_sentence(&owner),
-        first.words.text
+        first.words.text,
+        times_text(in_all)
     );
     Some(draft)
 }

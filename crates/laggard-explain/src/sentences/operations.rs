@@ -136,7 +136,7 @@ pub fn anomaly_text(anomaly: &Anomaly) -> String {
         .collect();
     format!(
         "{}: {}.",
-        anomaly.kind.name().to_uppercase(),
+        anomaly.name().to_uppercase(),
         evidence.join("; ")
     )
 }

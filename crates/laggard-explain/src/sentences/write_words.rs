@@ -227,14 +227,12 @@ impl ConflictRule {
     }
 }
 
-/// Returns a small number as a word.
-pub fn count_word(count: usize) -> String {
-    const WORDS: [&str; 10] = [
-        "no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine",
+/// Returns the label of an update that a counter includes `count` times, which is at least two.
+pub fn times_label(count: usize) -> &'static str {
+    const LABELS: [&str; 8] = [
+        "TWICE", "3 TIMES", "4 TIMES", "5 TIMES", "6 TIMES", "7 TIMES", "8 TIMES", "9 TIMES",
     ];
-    WORDS
-        .get(count)
-        .map_or_else(|| count.to_string(), |word| (*word).to_owned())
+    LABELS.get(count.saturating_sub(2)).unwrap_or(&"10+ TIMES")
 }
 
 /// Returns `a, b and c`, or `5 replicas` for more than three.

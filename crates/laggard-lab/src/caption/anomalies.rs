@@ -7,11 +7,14 @@ use laggard_explain::{
         CopyState, WriteKind, WriteWords, guarantee_text, mid_sentence, possessive, short_duration,
     },
 };
-use laggard_run::check::{Anomaly, AnomalyKind, run_history::RunOperation};
+use laggard_run::{
+    check::{Anomaly, AnomalyKind, run_history::RunOperation},
+    number_words::times_text,
+};
 use laggard_sim::{
     OperationId, OperationOutcome,
     action::SessionGuarantee,
-    data::{KeyState, Version},
+    data::{ConflictResolution, KeyState, Version},
 };
 use laggard_support::text::capitalize;
 
@@ -31,6 +34,18 @@ impl Snapshot {
         }
     }
 
+    /// Returns how often the replica of a double count includes the update by now.
+    fn times_held(&self, anomaly: &Anomaly) -> usize {
+        let held = self.run.simulation().held(anomaly.node, anomaly.key);
+        let attempts = self
+            .operation_of(anomaly)
+            .map_or(&[][..], RunOperation::all_accepted);
+        let counted = attempts
+            .iter()
+            .filter(|attempt| held.reflects(&attempt.version, ConflictResolution::LogOrder));
+        counted.count().max(anomaly.times_counted().unwrap_or(2))
+    }
+
     pub(super) fn double_count_caption(&self, anomaly: &Anomaly) -> Caption {
         let operation = self.operation_of(anomaly);
         let client = match operation {
@@ -48,9 +63,10 @@ impl Snapshot {
         };
         let replica = self.short_replica_name(anomaly.node);
         let whose = possessive(&client);
+        let times = times_text(self.times_held(anomaly));
         Caption::new(
             CaptionKind::CountedTwice,
-            format!("{replica} counts {} update twice.", mid_sentence(&whose)),
+            format!("{replica} counts {} update {times}.", mid_sentence(&whose)),
             if has_key {
                 "An attempt reached a replica that had not seen its idempotency key."
             } else {

@@ -251,7 +251,7 @@ impl Snapshot {
                     "Without an idempotency key, it looks like a new write."
                 },
             )),
-            Some(_) if self.run.ledger().is_counted_twice(operation.op) => {
+            Some(_) if self.run.ledger().times_counted(operation.op).is_some() => {
                 let mut anomalies = self.run.ledger().anomalies().iter().rev();
                 let anomaly = anomalies.find(|anomaly| {
                     anomaly.kind == AnomalyKind::CountedTwice && anomaly.op == Some(operation.op)

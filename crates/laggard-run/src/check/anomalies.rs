@@ -17,6 +17,7 @@ use laggard_sim::{
 };
 
 use super::{AnomalyKind, Evidence, TimePrecision, anomaly_note::AnomalyNote};
+use crate::number_words::times_text;
 
 /// One thing that went wrong in a run, with the evidence for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -86,12 +87,25 @@ impl Anomaly {
         self.dependency.map_or(self.key, |(key, _)| key)
     }
 
+    /// Returns the number of attempts that a double count included when it appeared.
+    pub fn times_counted(&self) -> Option<usize> {
+        (self.kind == AnomalyKind::CountedTwice).then(|| self.evidence.len().saturating_sub(1))
+    }
+
+    /// Returns the name of its kind, with the real count if it is a double count.
+    pub fn name(&self) -> String {
+        match self.times_counted() {
+            Some(count) => format!("counted {}", times_text(count)),
+            None => self.kind.name().to_owned(),
+        }
+    }
+
     /// Returns one line with the kind, the time and what happened.
     pub fn told(&self) -> String {
         let text = self.evidence.last().map_or("", |evidence| &*evidence.text);
         let times = self.evidence.iter().map(|evidence| evidence.position.time);
         let at = TimePrecision::of_unordered(times).format(self.position.time);
-        format!("{} at {at}: {text}", self.kind.name())
+        format!("{} at {at}: {text}", self.name())
     }
 }
 

@@ -1,6 +1,6 @@
 //! The clients above the cards, each with its last operation and the answer.
 
-use laggard_explain::sentences::{is_second_person, short_duration};
+use laggard_explain::sentences::{is_second_person, short_duration, times_label};
 use laggard_lab::{AnswerCount, Snapshot, sentences::countdown_text};
 use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::{
@@ -528,12 +528,13 @@ impl OperationWords<'_> {
                 words = vec![loss];
             }
         }
-        let is_twice =
-            snapshot.run.ledger().is_counted_twice(operation.op) && !snapshot.has_question();
-        for (applies, verdict) in [(is_lost(snapshot, operation), "LOST"), (is_twice, "TWICE")] {
-            if applies && detail >= Detail::Verdict {
+        let times = snapshot.run.ledger().times_counted(operation.op);
+        let times = times.filter(|_| !snapshot.has_question()).map(times_label);
+        let lost = is_lost(snapshot, operation).then_some("LOST");
+        for verdict in lost.into_iter().chain(times) {
+            if detail >= Detail::Verdict {
                 words = vec![trouble(verdict)];
-            } else if applies {
+            } else {
                 words.push(trouble(&format!("but {verdict}")));
             }
         }

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use laggard_explain::sentences::possessive;
+use laggard_explain::sentences::{possessive, times_label};
 use laggard_lab::Snapshot;
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{ClientId, KeyId, NodeId, OperationOutcome, SharedSort, action::quorum};
@@ -168,8 +168,11 @@ fn verdict_word(snapshot: &Snapshot, operation: &RunOperation) -> Option<&'stati
         _ if !outcome.is_ok() => Some(failure_word(outcome)),
         _ if snapshot.has_question() => None,
         _ if operation.staleness.is_some() => Some("STALE"),
-        _ if snapshot.run.ledger().is_counted_twice(operation.op) => Some("TWICE"),
-        _ => None,
+        _ => snapshot
+            .run
+            .ledger()
+            .times_counted(operation.op)
+            .map(times_label),
     }
 }
 

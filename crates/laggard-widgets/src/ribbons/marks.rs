@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use laggard_explain::sentences::possessive;
+use laggard_explain::sentences::{possessive, times_label};
 use laggard_lab::chart::{MarkKind, OperationMark};
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{
@@ -70,10 +70,10 @@ fn operation(scene: Scene<'_>, mark: &OperationMark) -> Mark {
     let mut who = clip(&scene.snapshot.client_name(mark.client), 12, "…");
     let (what, trouble) = match &mark.kind {
         MarkKind::Wrote(value) => (write_verb(value), None),
-        MarkKind::Repeated(attempt) if is_counted_twice(scene, mark) => {
-            (format!("attempt {attempt}"), Some("TWICE"))
-        }
-        MarkKind::Repeated(attempt) => (format!("attempt {attempt}"), None),
+        MarkKind::Repeated(attempt) => (
+            format!("attempt {attempt}"),
+            times_counted(scene, mark).map(times_label),
+        ),
         MarkKind::Read if is_stale(scene, mark) => ("read".to_owned(), Some("STALE")),
         MarkKind::Read => ("read".to_owned(), None),
         MarkKind::Invalidated => ("deleted".to_owned(), None),
@@ -122,15 +122,15 @@ fn is_stale(scene: Scene<'_>, read: &OperationMark) -> bool {
             .any(|anomaly| anomaly.kind == AnomalyKind::StaleRead && anomaly.op == Some(read.op))
 }
 
-/// Returns true if a counter counted an update twice as soon as this attempt was sent.
-fn is_counted_twice(scene: Scene<'_>, attempt: &OperationMark) -> bool {
+/// Returns the count of a double count that appeared as soon as this attempt was sent.
+fn times_counted(scene: Scene<'_>, attempt: &OperationMark) -> Option<usize> {
     let mut anomalies = scene
         .snapshot
         .run
         .known_anomalies()
         .in_step(attempt.position.step);
-    !scene.snapshot.has_question()
-        && anomalies.any(|anomaly| anomaly.kind == AnomalyKind::CountedTwice)
+    let times = anomalies.find_map(|anomaly| anomaly.times_counted());
+    times.filter(|_| !scene.snapshot.has_question())
 }
 
 fn losses(scene: Scene<'_>) -> Vec<Mark> {

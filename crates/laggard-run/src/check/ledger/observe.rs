@@ -13,7 +13,6 @@ use laggard_sim::{
 
 use super::{
     operations::AskedOperation,
-    retried_writes::CounterState,
     state::Ledger,
     write_record::{DroppedCopy, WriteRecord, WriteStorage},
 };
@@ -73,10 +72,13 @@ impl Ledger {
         !self.suspects.all.is_empty()
     }
 
-    /// Looks for the writes that were lost in the step that has just ended. `facts` is the number
-    /// of facts in that step.
+    /// Looks for the writes that were lost or counted twice in the step that has just ended.
+    /// `facts` is the number of facts in that step.
     #[inline]
     pub fn end_step(&mut self, facts: usize, simulation: &Simulation) {
+        if self.retried.is_some() {
+            self.judge_changed_copies(simulation);
+        }
         if !self.suspects.all.is_empty() && self.suspects.any_is_due(facts, simulation) {
             self.check_suspects(simulation);
         }
@@ -172,7 +174,7 @@ impl Ledger {
         self.on_state(state, position);
         self.judge_order(node, key, held, Some(write), position, simulation);
         if self.retried.is_some() {
-            self.judge_double_counts(node, key, CounterState::Held, position, simulation);
+            self.note_changed_copy(node, key, position);
         }
     }
 

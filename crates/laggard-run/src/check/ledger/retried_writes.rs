@@ -7,14 +7,16 @@ use laggard_sim::{
     data::{ConflictResolution, CrdtUpdate, KeyState, Version},
 };
 
-use crate::check::Evidence;
+use crate::{check::Evidence, number_words::times_text};
 
 /// The latest writes of which an attempt has failed.
 #[derive(Debug, Clone, Default)]
 pub(super) struct RetriedWrites {
     pub(super) writes: BTreeMap<OperationId, RetriedWrite>,
-    /// The updates of counters that have made several versions, and have not been reported.
+    /// The updates of counters that have made more versions than any state has included.
     pub(super) doubled: Vec<OperationId>,
+    /// The copies that have changed in this step while `doubled` was not empty.
+    pub(super) changed: Vec<(NodeId, KeyId, RunPosition)>,
     /// The number of updates of counters that were sent again, including forgotten ones.
     pub(super) repeated_counts: u64,
 }
@@ -28,7 +30,8 @@ pub(super) struct RetriedWrite {
     /// Whether the attempts carry an idempotency key. `None` until the write is repeated.
     pub(super) has_key: Option<bool>,
     pub(super) attempts: Vec<AppliedAttempt>,
-    pub(super) is_reported: bool,
+    /// The most attempts that a state of the counter has included, once there were several.
+    pub(super) times_counted: Option<usize>,
 }
 
 /// An attempt that has made a version.
@@ -54,7 +57,8 @@ impl RetriedWrite {
         versions.find(|version| version.id == write)
     }
 
-    /// Returns the evidence for a double count in `state` at `node`, if there is one.
+    /// Returns the evidence for a double count in `state` at `node`, if there is one: an entry for
+    /// each counted attempt, and one for the state.
     pub(super) fn double_count(
         &self,
         node: NodeId,
@@ -65,22 +69,23 @@ impl RetriedWrite {
             CounterState::Held => (simulation.held(node, self.key), "has"),
             CounterState::Read(found) => (found, "answered a read with"),
         };
-        let mut counted = self
+        let counted: Vec<&AppliedAttempt> = self
             .attempts
             .iter()
-            .filter(|attempt| held.reflects(&attempt.version, ConflictResolution::LogOrder));
-        let first = counted.next()?;
-        let second = counted.next()?;
+            .filter(|attempt| held.reflects(&attempt.version, ConflictResolution::LogOrder))
+            .collect();
+        let (first, later) = counted.split_first().filter(|_| counted.len() > 1)?;
         let names = simulation.names();
-        let mut evidence = self.describe_attempts(first, second, &names)?;
+        let mut evidence = self.describe_attempts(first, later, &names)?;
         evidence.push(Evidence::new(
             simulation.position(),
             format!(
-                "{} {verb} {}={}, which counts one {} twice",
+                "{} {verb} {}={}, which counts one {} {}",
                 names.node(node),
                 names.key(self.key),
                 held.versions().first()?.value,
                 self.count.as_ref()?,
+                times_text(counted.len()),
             ),
         ));
         Some(evidence)
@@ -89,7 +94,7 @@ impl RetriedWrite {
     fn describe_attempts(
         &self,
         first: &AppliedAttempt,
-        second: &AppliedAttempt,
+        later: &[&AppliedAttempt],
         names: &DisplayNames,
     ) -> Option<Vec<Evidence>> {
         let count = self.count.as_ref()?;
@@ -100,16 +105,17 @@ impl RetriedWrite {
             "which had no idempotency key"
         };
         let first_node = names.node(first.node);
-        let second_node = names.node(second.node);
-        Some(vec![
+        let mut evidence = vec![Evidence::new(
+            first.position,
+            format!("{first_node} counted {count} for {client}, who sent it more than once"),
+        )];
+        evidence.extend(later.iter().map(|attempt| {
+            let node = names.node(attempt.node);
             Evidence::new(
-                first.position,
-                format!("{first_node} counted {count} for {client}, who sent it more than once"),
-            ),
-            Evidence::new(
-                second.position,
-                format!("{second_node} counted another attempt, {why}"),
-            ),
-        ])
+                attempt.position,
+                format!("{node} counted another attempt, {why}"),
+            )
+        }));
+        Some(evidence)
     }
 }

@@ -9,7 +9,7 @@ use laggard_sim::{
 };
 
 use super::{
-    retried_writes::{AppliedAttempt, CounterState, RetriedWrite, RetriedWrites},
+    retried_writes::{AppliedAttempt, CounterState, RetriedWrite},
     state::Ledger,
     write_record::WriteReply,
 };
@@ -29,12 +29,9 @@ impl Ledger {
             .map_or(0, |retried| retried.repeated_counts)
     }
 
-    /// Returns true if a counter has included two attempts of `op`.
-    pub fn is_counted_twice(&self, op: OperationId) -> bool {
-        let retried = self.retried.as_ref();
-        retried
-            .and_then(|retried| retried.writes.get(&op))
-            .is_some_and(|write| write.is_reported)
+    /// Returns the most attempts of `op` that a counter has included, if it has included several.
+    pub fn times_counted(&self, op: OperationId) -> Option<usize> {
+        self.retried.as_ref()?.writes.get(&op)?.times_counted
     }
 
     /// Returns true if the client of `op` has sent it again.
@@ -86,7 +83,7 @@ impl Ledger {
             count,
             has_key: None,
             attempts: Vec::from_iter(first),
-            is_reported: false,
+            times_counted: None,
         };
         retried.writes.insert(op, write);
     }
@@ -125,7 +122,7 @@ impl Ledger {
             position,
             version,
         });
-        if write.count.is_some() && write.attempts.len() == 2 {
+        if write.count.is_some() && write.attempts.len() > 1 && !retried.doubled.contains(&op) {
             retried.doubled.push(op);
         }
         true
@@ -169,6 +166,25 @@ impl Ledger {
         }
     }
 
+    /// Notes a changed copy for the end of the step, in which further attempts may take effect.
+    #[cold]
+    pub(super) fn note_changed_copy(&mut self, node: NodeId, key: KeyId, position: RunPosition) {
+        if let Some(retried) = self.retried.as_mut().filter(|it| !it.doubled.is_empty()) {
+            Arc::make_mut(retried).changed.push((node, key, position));
+        }
+    }
+
+    /// Looks for double counts in the copies that the last step has changed.
+    #[cold]
+    pub(super) fn judge_changed_copies(&mut self, simulation: &Simulation) {
+        let Some(retried) = self.retried.as_mut().filter(|it| !it.changed.is_empty()) else {
+            return;
+        };
+        for (node, key, position) in std::mem::take(&mut Arc::make_mut(retried).changed) {
+            self.judge_double_counts(node, key, CounterState::Held, position, simulation);
+        }
+    }
+
     /// Logs each update of which `state`, a state of the counter `key` at `node`, includes two
     /// attempts.
     #[cold]
@@ -183,46 +199,35 @@ impl Ledger {
         let Some(retried) = &mut self.retried else {
             return;
         };
-        let notes: Vec<AnomalyNote> = retried
-            .doubled
-            .iter()
-            .filter_map(|op| {
-                double_count_note(retried, *op, node, key, state, position, simulation)
-            })
-            .collect();
-        for found in notes {
+        let count_of = |op: &OperationId| {
+            let write = retried.writes.get(op).filter(|write| write.key == key)?;
+            let evidence = write.double_count(node, state, simulation)?;
+            let times = Some(evidence.len() - 1);
+            (times > write.times_counted).then_some((*op, times, evidence))
+        };
+        let counts: Vec<_> = retried.doubled.iter().filter_map(count_of).collect();
+        for (op, times, evidence) in counts {
             let retried = Arc::make_mut(retried);
-            retried.doubled.retain(|op| Some(*op) != found.op);
-            if let Some(write) = found.op.and_then(|op| retried.writes.get_mut(&op)) {
-                write.is_reported = true;
+            let Some(write) = retried.writes.get_mut(&op) else {
+                continue;
+            };
+            if times == Some(write.attempts.len()) {
+                retried.doubled.retain(|other| *other != op);
             }
-            self.anomalies.push(found);
+            if std::mem::replace(&mut write.times_counted, times).is_none() {
+                self.anomalies.push(AnomalyNote {
+                    position,
+                    key,
+                    node,
+                    client: Some(write.client),
+                    op: Some(op),
+                    detail: AnomalyDetail::Described {
+                        kind: AnomalyKind::CountedTwice,
+                        write: None,
+                        evidence,
+                    },
+                });
+            }
         }
     }
-}
-
-/// Returns the anomaly if `state`, the counter `key` at `node`, includes two attempts of `op`.
-fn double_count_note(
-    retried: &RetriedWrites,
-    op: OperationId,
-    node: NodeId,
-    key: KeyId,
-    state: CounterState<'_>,
-    position: RunPosition,
-    simulation: &Simulation,
-) -> Option<AnomalyNote> {
-    let write = retried.writes.get(&op).filter(|write| write.key == key)?;
-    let detail = AnomalyDetail::Described {
-        kind: AnomalyKind::CountedTwice,
-        write: None,
-        evidence: write.double_count(node, state, simulation)?,
-    };
-    Some(AnomalyNote {
-        position,
-        key,
-        node,
-        client: Some(write.client),
-        op: Some(op),
-        detail,
-    })
 }
