@@ -11,9 +11,9 @@ use laggard_explain::{
 use laggard_lab::TimePrecision;
 use laggard_practice::ProblemError;
 use laggard_run::{
-    ExpectationResult, REST_LIMIT, RunReport,
+    ExpectationResult, RunReport,
     check::{AnomalyKind, Availability, Verdict, convergence_blocker},
-    is_cut_off,
+    is_cut_off, rest_limit,
     script::LessonPrompt,
 };
 use laggard_sim::{RunPosition, Seed, SharedSort, scenario::Scenario};
@@ -147,8 +147,9 @@ fn summary_lines(report: &RunReport) -> Vec<String> {
     }
     if !simulation.settled() && !is_cut_off(&report.timeline) {
         lines.push(format!(
-            "Data may still change. The program looked only {REST_LIMIT} beyond the script; a last \
-             `pause` makes it look further."
+            "Data may still change. The program looked only {} beyond the script; a last \
+             `pause` makes it look further.",
+            rest_limit(&report.timeline)
         ));
     }
 

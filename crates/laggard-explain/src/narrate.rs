@@ -219,7 +219,9 @@ impl Narrator<'_> {
             | EventKind::ReadBack { .. }
             | EventKind::JobWaits { .. } => EventCategory::HeldBack,
             EventKind::ClientMessageDropped { .. } => EventCategory::MessageDropped,
-            EventKind::DropOrdered { .. } => EventCategory::SettingChanged,
+            EventKind::DropOrdered { .. }
+            | EventKind::ProgramPrinted { .. }
+            | EventKind::ProgramFailed(_) => EventCategory::SettingChanged,
             Dropped {
                 kind, to, carries, ..
             } => {

@@ -16,6 +16,7 @@ use insertion::{EntryOrigin, insert_steps};
 pub use insertion::{Placement, written_entries};
 use laggard_sim::{
     action::OperationKind,
+    protocol::program::NotForPrograms,
     scenario::{DEFAULT_CLIENT, Scenario, limits::MAX_STEPS},
 };
 use serde_yaml::{Mapping, Value};
@@ -146,6 +147,9 @@ pub enum ChangeProblem {
         "`retries` can only be set to `with_key` or `with_read_back`; clients.NAME.on_timeout makes a client retry"
     )]
     UnknownRetriesValue,
+    /// The changed preset does not suit the user's program.
+    #[error(transparent)]
+    NotForPrograms(#[from] NotForPrograms),
     /// The short form `stamps` has a value other than `server`.
     #[error("`stamps` can only be set to `server`")]
     UnknownStampsValue,
@@ -276,7 +280,9 @@ impl WithChanges for Scenario {
             }
         }
         restore_lines(&mut scenario, self, &origins);
-        Ok(scenario)
+        scenario
+            .with_program_of(self)
+            .map_err(|reason| inapplicable(&written.join(" "), reason.into()))
     }
 }
 

@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 
 use crate::{
-    check::Verdict,
+    check::{Evidence, Verdict},
     player::{COUNTED_WORKLOAD_LIMIT, Player, Progress, WORKLOAD_LIMIT},
     script::{JudgedChoice, LessonPrompt, StepResult},
     timeline::{LoggedCommand, QuietTime, Timeline},
@@ -189,10 +189,11 @@ fn play(
     }
 }
 
-/// Returns true if [`run`] stopped this timeline at its limit of steps, or because messages piled up.
+/// Returns true if [`run`] stopped this timeline at its limit of steps, because messages piled up,
+/// or because its program failed.
 pub fn is_cut_off(timeline: &Timeline) -> bool {
     let simulation = timeline.simulation();
-    simulation.performed_steps() >= MAX_STEPS || simulation.is_flooded()
+    simulation.performed_steps() >= MAX_STEPS || simulation.is_halted()
 }
 
 /// Returns the average number of operations that the workload submits in [`run`]. Steps that wait
@@ -314,13 +315,18 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         }
 
         while let Progress::StepDone(result) = self.play_on() {
+            if self.timeline.simulation().program_failure().is_some() {
+                break;
+            }
             always_true.retain(|step| claim_holds(*step, &self.timeline));
             self.record_step(result);
         }
 
         if let Some(next) = self.player.next_step() {
-            let what = ExpectationName::Other(format!("step {} and all after it", next + 1));
-            self.report(scenario.script[next].line, what, cut_off(&self.timeline));
+            if self.timeline.simulation().program_failure().is_none() {
+                let what = ExpectationName::Other(format!("step {} and all after it", next + 1));
+                self.report(scenario.script[next].line, what, cut_off(&self.timeline));
+            }
             self.player.give_up_waiting(&self.timeline);
         }
         for step in always_true {
@@ -361,6 +367,14 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
     }
 
     fn judge_expectations(&mut self, scenario: &Scenario) {
+        // The failure of a program is the only finding from then on.
+        let simulation = self.timeline.simulation();
+        if let Some(failure) = simulation.program_failure() {
+            let what = format!("the program at {}", simulation.names().node(failure.node));
+            let evidence = Evidence::new(self.timeline.position(), failure.to_string());
+            let verdict = Verdict::violated(vec![evidence]);
+            return self.report(0, ExpectationName::Other(what), verdict);
+        }
         let is_complete = self.steps_left() > 0;
         for (number, expectation) in (1..).zip(&scenario.expect) {
             let verdict = if is_complete {
@@ -402,9 +416,9 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         }
     }
 
-    /// Returns how many more steps the run may take, which is none once it is flooded.
+    /// Returns how many more steps the run may take, which is none once it is halted.
     fn steps_left(&self) -> u64 {
-        if self.timeline.simulation().is_flooded() {
+        if self.timeline.simulation().is_halted() {
             return 0;
         }
         let performed = self.timeline.simulation().performed_steps();

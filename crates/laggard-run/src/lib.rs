@@ -63,7 +63,7 @@ pub use headless::{
     ExpectationName, ExpectationResult, RunDetail, RunOptions, RunReport, is_cut_off, replay, run,
     run_with, workload_operations,
 };
-pub use player::{Player, Progress, REST_LIMIT, approach};
+pub use player::{Player, Progress, approach, rest_limit};
 pub use timeline::{
     Branch, CannotTravel, CommandSource, FactLog, KEYFRAME_LOOKBACK, LoggedCommand,
     MAX_KEYFRAME_INTERVAL, QuietTime, RewriteKind, Timeline, TimelineRewrite,

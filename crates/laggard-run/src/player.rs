@@ -5,6 +5,7 @@ use std::sync::Arc;
 use laggard_sim::{
     SimDuration, SimTime,
     action::{Command, Condition, WorkloadSwitch},
+    protocol::program::ProgramPolicy,
 };
 
 use crate::{
@@ -17,7 +18,7 @@ pub(crate) const WORKLOAD_LIMIT: SimDuration = SimDuration::secs(10);
 /// The same limit for a workload that stops after a number of operations.
 pub(crate) const COUNTED_WORKLOAD_LIMIT: SimDuration = SimDuration::secs(600);
 /// After the script, the run waits at most this long until nothing changes any more.
-pub const REST_LIMIT: SimDuration = SimDuration::secs(3_600);
+const REST_LIMIT: SimDuration = SimDuration::secs(3_600);
 
 /// Plays a run in small moves, so that its caller can watch it, pause it, or give it up.
 ///
@@ -77,7 +78,7 @@ pub enum Progress {
     ScriptEnded,
     /// The run has ended.
     Ended,
-    /// Nothing was done, because the budget is spent or messages pile up without bound.
+    /// Nothing was done, because the budget is spent or the run is [halted](laggard_sim::Simulation::is_halted).
     OutOfSteps,
 }
 
@@ -140,7 +141,7 @@ impl Player {
     /// After [`Progress::OutOfSteps`], a call with a new budget resumes the run.
     pub fn advance(&mut self, timeline: &mut Timeline, budget: &mut u64) -> Progress {
         let is_waiting = self.is_waiting(timeline);
-        if is_waiting && (*budget == 0 || timeline.simulation().is_flooded()) {
+        if is_waiting && (*budget == 0 || timeline.simulation().is_halted()) {
             return Progress::OutOfSteps;
         }
         let before = timeline.simulation().performed_steps();
@@ -234,9 +235,9 @@ impl RunTarget {
         simulation.workload_running().then_some(end)
     }
 
-    /// Returns the point at which no data changes any more. It is missed after [`REST_LIMIT`].
+    /// Returns the point at which no data changes any more. It is missed after [`rest_limit`].
     pub fn rest(timeline: &Timeline) -> Self {
-        Self::settled_within(REST_LIMIT, timeline)
+        Self::settled_within(rest_limit(timeline), timeline)
     }
 
     fn settled_within(limit: SimDuration, timeline: &Timeline) -> Self {
@@ -244,6 +245,14 @@ impl RunTarget {
             condition: Condition::Settled,
             deadline: timeline.position().time + limit,
         }
+    }
+}
+
+/// Returns how long a run waits after its script until nothing changes any more.
+pub fn rest_limit(timeline: &Timeline) -> SimDuration {
+    match timeline.simulation().settings().program() {
+        Some(_) => ProgramPolicy::REST_LIMIT,
+        None => REST_LIMIT,
     }
 }
 

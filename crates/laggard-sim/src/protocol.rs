@@ -14,7 +14,8 @@
 //! - [`leaderless`]: all replicas are equals, as in Dynamo and Cassandra;
 //! - [`primary`]: replica sets as in Redis and MongoDB, and regions made of such sets;
 //! - [`chain`]: chain replication;
-//! - [`sql`]: PostgreSQL, MariaDB and MySQL.
+//! - [`sql`]: PostgreSQL, MariaDB and MySQL;
+//! - [`program`]: a user's own code.
 //!
 //! # Seed keys
 //!
@@ -39,6 +40,7 @@ mod message_info;
 mod output;
 mod placement;
 pub mod primary;
+pub mod program;
 mod protocol_state;
 mod replica;
 mod replica_protocol;

@@ -310,7 +310,7 @@ impl ConflictRule {
 impl From<ConflictResolution> for ConflictRule {
     fn from(rule: ConflictResolution) -> Self {
         match rule {
-            ConflictResolution::LastWriteWins => Self::LastWriteWins,
+            ConflictResolution::LastWriteWins | ConflictResolution::Opaque => Self::LastWriteWins,
             ConflictResolution::Siblings | ConflictResolution::VectorSiblings => Self::Siblings,
             ConflictResolution::Winner => Self::Winner,
             ConflictResolution::LogOrder => Self::LogOrder,

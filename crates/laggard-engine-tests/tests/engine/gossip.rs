@@ -85,6 +85,8 @@ impl Cluster {
     ) -> Vec<(NodeId, ProtocolMessage)> {
         let mut next_write = WriteId(1);
         let mut around = ReplicaInputs {
+            keys: &[],
+            program_failure: &mut None,
             attempts: None,
             etcd: &mut LockStore::default(),
             partitions: &ActivePartitions::new(0),

@@ -43,6 +43,7 @@ pub(super) fn of(run: RunWords<'_>, write: WriteId, position: RunPosition) -> Op
         LossReason::TombstonePurged => tombstone::of_loss(loss),
         LossReason::StorageLost => storage_lost(loss),
         LossReason::NeverStored => never_stored(loss),
+        LossReason::Replaced => return None,
         LossReason::Concurrent
         | LossReason::ClockSkew
         | LossReason::EqualStamps

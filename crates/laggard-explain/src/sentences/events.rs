@@ -351,6 +351,13 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> Phrase {
                 ClientMessage::Answer => format!("the next answer to {client} will be lost").into(),
             }
         }
+        EventKind::ProgramPrinted { node, text } => {
+            let lines: Vec<&str> = text.lines().collect();
+            format!("{} printed: {}", name(node), lines.join(" | ")).into()
+        }
+        EventKind::ProgramFailed(failure) => {
+            format!("the program failed at {}: {failure}", name(&failure.node)).into()
+        }
         EventKind::ReadBack { node, .. } => format!(
             "{} refused the retry of {client}, who found their own write there",
             name(node)
@@ -385,6 +392,10 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> Phrase {
                 }
                 DiscardReason::CleanedUp => {
                     phrase![node, " deleted ", gone, ": it no longer replicates the key"]
+                }
+                DiscardReason::NoLongerShown => phrase![node, " no longer shows ", gone],
+                DiscardReason::Crashed if names.scenario().settings.program().is_some() => {
+                    phrase![node, " lost ", gone, " from its memory"]
                 }
                 DiscardReason::Crashed => {
                     phrase![node, " lost ", gone, " from its memory; the disk has ", now]

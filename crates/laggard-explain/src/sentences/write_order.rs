@@ -9,13 +9,14 @@ pub(crate) fn write_order_text(protocol: &Protocol) -> &'static str {
         Protocol::Primary(policy) if policy.regions.is_some() => "the log decides",
         Protocol::Primary(_) | Protocol::Sql(_) => "the primary's log decides",
         Protocol::Chain(_) => "the chain's order decides",
+        Protocol::Program(_) => "the program decides",
     }
 }
 
 /// Returns the words for the replicas that never had a write which is rolled back.
 pub(crate) fn rollback_source_text(protocol: &Protocol) -> &'static str {
     match protocol {
-        Protocol::Leaderless(_) => "nobody else",
+        Protocol::Leaderless(_) | Protocol::Program(_) => "nobody else",
         Protocol::Primary(_) | Protocol::Sql(_) => "its primary",
         Protocol::Chain(_) => "the chain",
     }

@@ -286,6 +286,9 @@ impl WriteEnding {
             Self::Discarded(DiscardReason::Crashed) => {
                 format!("{places} lost it in a crash: it was only in memory.")
             }
+            Self::Discarded(DiscardReason::NoLongerShown) => {
+                format!("{places} stopped showing it.")
+            }
             Self::Discarded(DiscardReason::CleanedUp) => {
                 format!("{places} deleted it in a cleanup.")
             }

@@ -13,7 +13,7 @@ use super::settings::Setting;
 /// Returns the setting that says how a cluster gets a new leader, or `None` if every replica takes writes.
 pub fn failover_setting(protocol: &Protocol) -> Option<Setting> {
     let name_and_meaning = match protocol {
-        Protocol::Leaderless(_) => return None,
+        Protocol::Leaderless(_) | Protocol::Program(_) => return None,
         Protocol::Primary(policy) => primary_failover(policy),
         Protocol::Sql(policy) => sql_failover(policy),
         Protocol::Chain(policy) => (

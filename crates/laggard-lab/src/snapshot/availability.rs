@@ -119,6 +119,8 @@ impl Snapshot {
             Protocol::Primary(policy) => self.replica_set_availability(policy, &running),
             Protocol::Sql(policy) => self.sql_availability(policy, &running),
             Protocol::Chain(_) => self.chain_availability(&running),
+            // Only the program knows when it answers.
+            Protocol::Program(_) => None,
         }
     }
 
@@ -454,7 +456,7 @@ impl Snapshot {
         let are_rivals = |one: NodeId, other: NodeId| match protocol {
             Protocol::Primary(policy) => policy.group_of(one) == policy.group_of(other),
             Protocol::Sql(_) => true,
-            Protocol::Leaderless(_) | Protocol::Chain(_) => false,
+            Protocol::Leaderless(_) | Protocol::Chain(_) | Protocol::Program(_) => false,
         };
         if protocol.has_no_leader() {
             return Vec::new();

@@ -141,4 +141,6 @@ pub enum LossReason {
     StorageLost,
     /// It was acknowledged while it was only a hint or held back, and no replica ever stored it.
     NeverStored,
+    /// A user's program kept another value instead, by a rule of its own.
+    Replaced,
 }

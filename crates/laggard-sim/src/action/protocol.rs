@@ -15,6 +15,7 @@ use crate::{
             SpeculationDelay, TombstoneRules,
         },
         primary::policy::{PrimaryPolicy, RegionPolicy, ReplicaSet},
+        program::ProgramPolicy,
         sql::policy::SqlPolicy,
     },
 };
@@ -83,7 +84,7 @@ impl Protocol {
         match self {
             Self::Primary(policy) => policy.group_of(node),
             Self::Sql(policy) => Some(&policy.servers),
-            Self::Leaderless(_) | Self::Chain(_) => None,
+            Self::Leaderless(_) | Self::Chain(_) | Self::Program(_) => None,
         }
     }
 
@@ -166,6 +167,16 @@ impl ClusterSettings {
     #[inline]
     pub fn sql(&self) -> Option<&SqlPolicy> {
         if let Protocol::Sql(policy) = &self.protocol {
+            Some(policy)
+        } else {
+            None
+        }
+    }
+
+    /// Returns the user's program, or `None` under a built-in protocol.
+    #[inline]
+    pub fn program(&self) -> Option<&ProgramPolicy> {
+        if let Protocol::Program(policy) = &self.protocol {
             Some(policy)
         } else {
             None

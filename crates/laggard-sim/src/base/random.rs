@@ -70,6 +70,8 @@ pub enum RandomPurpose {
     TaskDuration,
     /// Whether a commit ends at the boundary of a page of the log.
     PageBoundary,
+    /// The seed that a user's program gets with a call.
+    ProgramCall = 200,
     /// The trial runs of a prediction. The run itself never uses this stream.
     Prediction = 80,
     /// The delay of a message of the cache.

@@ -29,6 +29,10 @@ pub enum ConflictResolution {
     /// and its replicas follow that order.
     #[serde(skip)]
     LogOrder,
+    /// A user's program keeps one value by a rule that is unknown. Only ancestry and real time then
+    /// order two writes.
+    #[serde(skip)]
+    Opaque,
 }
 
 impl ConflictResolution {
@@ -52,6 +56,11 @@ impl ConflictResolution {
         self == Self::LogOrder
     }
 
+    /// Returns true if it is unknown which of two concurrent versions the replicas keep.
+    pub fn is_opaque(self) -> bool {
+        self == Self::Opaque
+    }
+
     /// Returns true if a replica with both versions shows `one`, although `one` was not written on
     /// top of `other`.
     #[inline]
@@ -59,7 +68,7 @@ impl ConflictResolution {
         match self {
             Self::LastWriteWins => one.last_write_order(other).is_gt(),
             Self::Winner => revision_beats(one, other),
-            Self::Siblings | Self::VectorSiblings | Self::LogOrder => false,
+            Self::Siblings | Self::VectorSiblings | Self::LogOrder | Self::Opaque => false,
         }
     }
 

@@ -442,7 +442,9 @@ impl KeyState {
         conflicts: ConflictResolution,
     ) -> VersionVector {
         let mut context = match conflicts {
-            ConflictResolution::LastWriteWins | ConflictResolution::LogOrder => self.history(),
+            ConflictResolution::LastWriteWins
+            | ConflictResolution::LogOrder
+            | ConflictResolution::Opaque => self.history(),
             // Hidden versions are not part of the winner's history, even if the client saw them
             // elsewhere.
             ConflictResolution::Winner => return self.history(),
@@ -450,7 +452,7 @@ impl KeyState {
                 VersionVector::EMPTY
             }
         };
-        if conflicts.uses_timestamps() {
+        if conflicts.uses_timestamps() || conflicts.is_opaque() {
             context.raise(dot.node, dot.counter - 1);
         }
         if let Some(seen) = seen {

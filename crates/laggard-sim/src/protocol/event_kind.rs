@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::{
     CoordinatorAction, Liveness, MemberNews, MessageKind, OperationOutcome,
     primary::{DiscardReason, ReplicationEvent},
+    program::ProgramFailure,
 };
 use crate::{
     action::{
@@ -379,6 +380,15 @@ pub enum EventKind {
         /// What happened.
         news: MemberNews,
     },
+    /// A replica's program has printed something.
+    ProgramPrinted {
+        /// The replica.
+        node: NodeId,
+        /// The lines of one call, with version numbers in place of marks.
+        text: Arc<str>,
+    },
+    /// The program has failed. The call has no effect, and no further call is made.
+    ProgramFailed(Arc<ProgramFailure>),
 }
 
 /// The reason why a message did not arrive.

@@ -15,6 +15,7 @@ use crate::{
 use super::{
     Placement, WriteAttempts,
     chain::ChainMaster,
+    program::ProgramFailure,
     sql::{CommitToken, LockStore},
 };
 
@@ -52,6 +53,10 @@ pub struct ReplicaInputs<'a> {
     pub network: &'a Network,
     /// The versions that belong to each idempotency key. `None` until a client repeats a write.
     pub attempts: Option<&'a WriteAttempts>,
+    /// The names of the keys. Only a program reads them.
+    pub keys: &'a [Arc<str>],
+    /// The first failure of the program at any replica.
+    pub program_failure: &'a mut Option<Arc<ProgramFailure>>,
 }
 
 impl ReplicaInputs<'_> {

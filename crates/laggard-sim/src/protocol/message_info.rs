@@ -208,6 +208,9 @@ pub enum MessageKind {
     /// The data of some keys, for the replica that takes them over.
     #[strum(serialize = "copy")]
     RangeCopy,
+    /// A message of a user's program.
+    #[strum(serialize = "message")]
+    Program,
 }
 
 impl MessageKind {
@@ -235,6 +238,7 @@ impl MessageKind {
                 | Self::Compare
                 | Self::Connect
                 | Self::Close
+                | Self::Program
         )
     }
 }

@@ -9,6 +9,7 @@ use super::{
     detector::FailureDetector,
     leaderless::LeaderlessReplica,
     primary::ReplicaSetMember,
+    program::replica::ProgramReplica,
     protocol_state::ProtocolState,
     replica_protocol::{Reconfiguration, ReplicaContext},
     sql::SqlServer,
@@ -253,6 +254,15 @@ impl Replica {
     pub(crate) fn sql(&self) -> Option<&SqlServer> {
         if let ProtocolState::Sql(server) = &self.protocol {
             Some(server)
+        } else {
+            None
+        }
+    }
+
+    /// Returns the state of a replica that runs a program, or `None` under another protocol.
+    pub(crate) fn program(&self) -> Option<&ProgramReplica> {
+        if let ProtocolState::Program(replica) = &self.protocol {
+            Some(replica)
         } else {
             None
         }

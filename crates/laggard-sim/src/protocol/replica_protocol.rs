@@ -49,11 +49,12 @@ impl ReplicaContext<'_, '_> {
     /// Reports the version that this replica has made for a client's write.
     pub(super) fn accept(&mut self, op: OperationId, version: Version) -> Arc<Version> {
         let version = Arc::new(version);
-        self.out.push(ReplicaOutput::Accepted {
-            op,
-            version: Arc::clone(&version),
-        });
+        self.report_accepted(op, Arc::clone(&version));
         version
+    }
+
+    pub(super) fn report_accepted(&mut self, op: OperationId, version: Arc<Version>) {
+        self.out.push(ReplicaOutput::Accepted { op, version });
     }
 
     pub(super) fn report(&mut self, event: EventKind) {

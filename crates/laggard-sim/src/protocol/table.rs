@@ -36,6 +36,11 @@ macro_rules! each_protocol {
                 message: boxed SqlMessage,
                 replica: SqlServer,
             }
+            Program program {
+                policy: ProgramPolicy,
+                message: boxed ProgramMessage,
+                replica: ProgramReplica,
+            }
         }
     };
 }

@@ -161,6 +161,7 @@ impl Simulation {
             || arriving().any(has_data)
             || self.has_pending_deliveries()
             || self.has_hidden_writes()
+            || (self.settings.program().is_some() && self.program_hides_writes())
             || self.transfer.is_some()
             || has_difference_to_repair();
         !has_data_to_move

@@ -202,7 +202,7 @@ impl Simulation {
         match &mut self.settings.protocol {
             Protocol::Primary(policy) => policy.add_member(node),
             Protocol::Sql(policy) => policy.add_server(node),
-            Protocol::Leaderless(_) | Protocol::Chain(_) => {}
+            Protocol::Leaderless(_) | Protocol::Chain(_) | Protocol::Program(_) => {}
         }
         self.add_machine(replica, zone);
         self.reconfigure(None, primary);
@@ -297,7 +297,7 @@ impl Simulation {
             Protocol::Primary(policy) => policy.remove_member(node),
             Protocol::Sql(policy) => policy.servers.members.retain(|member| *member != node),
             Protocol::Chain(_) => self.master.remove_node(node),
-            Protocol::Leaderless(_) => {}
+            Protocol::Leaderless(_) | Protocol::Program(_) => {}
         }
         self.switch_rings();
         self.reconfigure(Some(node), primary);
@@ -419,7 +419,7 @@ impl Simulation {
             return;
         };
         let has_copy = match &self.settings.protocol {
-            Protocol::Leaderless(_) => false,
+            Protocol::Leaderless(_) | Protocol::Program(_) => false,
             Protocol::Primary(_) => self
                 .member(node)
                 .is_some_and(ReplicaSetMember::has_first_copy),

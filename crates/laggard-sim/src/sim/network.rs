@@ -42,6 +42,12 @@ const BASE_BACKLOG: u64 = 50_000;
 const BACKLOG_PER_COPY: u64 = 8;
 
 impl Simulation {
+    /// Returns true if the run should not go on, because it is flooded or its program has failed.
+    #[inline]
+    pub fn is_halted(&self) -> bool {
+        self.program_failure.is_some() || self.is_flooded()
+    }
+
     /// Returns true if far more messages are in flight than the clients can have caused. Replicas
     /// then send heartbeats faster than the links deliver them, so going on would only fill the
     /// memory.

@@ -115,6 +115,8 @@ impl Simulation {
             partitions: &self.partitions,
             network: &self.network,
             attempts: self.attempts.as_deref(),
+            keys: &self.keys,
+            program_failure: &mut self.program_failure,
         };
         let commit_point = replica.commit_point();
         replica.handle(event, &mut inputs, &mut outputs);
@@ -128,6 +130,11 @@ impl Simulation {
         self.outputs = outputs;
         if self.transfer.is_some() {
             self.finish_join_if_copied();
+        }
+        if self.settings.program().is_some()
+            && let Some(failure) = self.flood_of_program(node, self.queue.len())
+        {
+            self.record(failure);
         }
         if (stored || has_committed) && self.waiting_operations > 0 {
             self.resume_operations(node);

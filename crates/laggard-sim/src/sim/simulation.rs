@@ -35,7 +35,7 @@ use crate::{
     net::{ActivePartitions, Network},
     protocol::{
         EventKind, Placement, ReplicaOutput, Timer, Topology, WriteAttempts, chain::ChainMaster,
-        sql::LockStore,
+        program::ProgramFailure, sql::LockStore,
     },
     scenario::Scenario,
 };
@@ -104,6 +104,8 @@ pub struct Simulation {
     pub(crate) master: ChainMaster,
     /// Patroni's etcd.
     pub(crate) etcd: LockStore,
+    /// The first failure of a user's program.
+    pub(crate) program_failure: Option<Arc<ProgramFailure>>,
     /// The load balancer's checks of each server, for each pool. Empty without Patroni.
     pub(super) health_checks: Vec<[HealthCheck; 2]>,
 
@@ -174,6 +176,7 @@ impl Simulation {
             keys: Arc::new(scenario.keys.clone()),
             names: DisplayNames::new(&scenario),
             etcd: LockStore::new(scenario.settings.sql()),
+            program_failure: None,
             health_checks: Vec::new(),
             cache: CacheState::new(scenario.settings.cache.as_ref()),
             scenario,

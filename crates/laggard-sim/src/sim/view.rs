@@ -16,6 +16,10 @@ use crate::{
     data::{KeyState, Timestamp},
     net::{DeliveryOrder, LinkProfile, Network, Partition},
     protocol::{MessageKind, ReplicaRole},
+    protocol::{
+        ProtocolMessage,
+        program::{ProgramView, replica::ProgramReplica},
+    },
 };
 
 /// The cluster at one instant.
@@ -183,6 +187,8 @@ pub struct ReplicaView {
     /// The last timestamp that the replica issued. A logical clock also counts the timestamps of
     /// messages that the replica sent or received.
     pub last_timestamp: Timestamp,
+    /// The data and the output of its program, or `None` under a built-in protocol.
+    pub program: Option<ProgramView>,
     /// Versions that wait for their dependencies, oldest first.
     pub held_back: Vec<HeldBackView>,
     /// Writes that it keeps for others, by target and key.
@@ -214,6 +220,8 @@ pub struct MessageView {
     pub sent: SimTime,
     /// The time at which it arrives or is dropped.
     pub arrives: SimTime,
+    /// The content of a program's message, or `None` under a built-in protocol.
+    pub content: Option<Arc<str>>,
     /// The obstacle that will stop it, as things are now.
     pub blocked_by: Option<BlockedBy>,
 }
@@ -302,7 +310,12 @@ fn message_view(
     arrives: SimTime,
     blocked_by: Option<BlockedBy>,
 ) -> MessageView {
+    let content = match &message.body {
+        ProtocolMessage::Program(body) => Some(Arc::clone(&body.text)),
+        _ => None,
+    };
     MessageView {
+        content,
         id: message.id,
         from: message.from,
         to: message.to,
@@ -354,6 +367,10 @@ fn replica_view(simulation: &Simulation, id: NodeId) -> ReplicaView {
         .member_ids()
         .filter(|about| !simulation.believes_up(id, *about));
     ReplicaView {
+        program: simulation
+            .replica_at(id)
+            .program()
+            .map(ProgramReplica::view),
         name: Arc::clone(&spec.name),
         zone: spec.zone.clone(),
         status: node.status,

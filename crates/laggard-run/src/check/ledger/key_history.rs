@@ -334,7 +334,7 @@ impl KeyHistory {
     /// update of a counter or a set do not stand for each other, because each one takes effect.
     #[inline]
     pub(super) fn reflects_any_attempt(&self, held: &KeyState, version: &Version) -> bool {
-        if held.reflects(version, self.conflicts) {
+        if held.reflects(version, self.conflicts) || self.may_have_beaten(held, version) {
             return true;
         }
         if !self.has_repeated_writes || self.is_crdt {
@@ -345,6 +345,13 @@ impl KeyHistory {
         };
         let mut attempts = self.writes.iter().filter(|other| other.op == record.op);
         attempts.any(|attempt| held.reflects(&attempt.version, self.conflicts))
+    }
+
+    /// True if an unknown rule may rightly prefer `held` to `version`. That is so unless `held` is
+    /// empty or an ancestor of `version`.
+    #[inline]
+    fn may_have_beaten(&self, held: &KeyState, version: &Version) -> bool {
+        self.conflicts.is_opaque() && held.versions().iter().any(|shown| !version.covers(shown))
     }
 
     pub(super) fn acknowledge(&mut self, write: WriteId, time: SimTime) {
@@ -388,9 +395,13 @@ impl KeyHistory {
         relation: CausalOrder,
         position: RunPosition,
     ) {
-        let reason = || Some(self.record(winner)?.reason_for_beating(&self.writes[index]));
+        let loser = &self.writes[index];
+        let reason = || Some(self.record(winner)?.reason_for_beating(loser));
         let reason = match relation {
             CausalOrder::After | CausalOrder::Same => None,
+            _ if self.conflicts.is_opaque() => reason()
+                .filter(|reason| *reason == LossReason::Rewritten)
+                .or(Some(LossReason::Replaced)),
             CausalOrder::Before => reason().or(Some(LossReason::ClockSkew)),
             CausalOrder::Concurrent => reason().or(Some(LossReason::Concurrent)),
         };

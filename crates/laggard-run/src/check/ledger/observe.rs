@@ -336,7 +336,7 @@ impl Ledger {
             record.removal = Some(LossReason::RolledBack);
             history.blame_rollback(write, simulation.held(node, key), simulation);
         }
-        if simulation.settings().protocol.has_no_leader() {
+        if simulation.settings().protocol.has_no_leader() || history.conflicts.is_opaque() {
             // The replica has fallen back to the content of its disk, so it reflects only
             // the writes that are on the disk.
             history.wipe(node);
@@ -519,7 +519,7 @@ impl Ledger {
 
 fn discard_after(why: DiscardReason) -> DiscardKind {
     match why {
-        DiscardReason::Crashed => DiscardKind::MemoryLost,
+        DiscardReason::Crashed | DiscardReason::NoLongerShown => DiscardKind::MemoryLost,
         DiscardReason::CleanedUp => DiscardKind::CleanedUp,
         DiscardReason::Resynced | DiscardReason::RolledBack => DiscardKind::RolledBack,
     }
@@ -527,7 +527,7 @@ fn discard_after(why: DiscardReason) -> DiscardKind {
 
 fn gap_after(discard: DiscardReason) -> GapKind {
     match discard {
-        DiscardReason::Crashed => GapKind::MemoryLost,
+        DiscardReason::Crashed | DiscardReason::NoLongerShown => GapKind::MemoryLost,
         DiscardReason::CleanedUp => GapKind::CleanedUp,
         DiscardReason::Resynced | DiscardReason::RolledBack => GapKind::RolledBack,
     }
@@ -536,7 +536,9 @@ fn gap_after(discard: DiscardReason) -> GapKind {
 /// Returns why a value is lost if its last copy is discarded for this reason.
 fn loss_after(why: DiscardReason) -> LossReason {
     match why {
-        DiscardReason::Crashed | DiscardReason::CleanedUp => LossReason::StorageLost,
+        DiscardReason::Crashed | DiscardReason::CleanedUp | DiscardReason::NoLongerShown => {
+            LossReason::StorageLost
+        }
         DiscardReason::Resynced | DiscardReason::RolledBack => LossReason::RolledBack,
     }
 }

@@ -123,6 +123,10 @@ impl Ledger {
             self.times_to_consistency.push(SimDuration::ZERO);
             self.suspect(version.key, version.id);
         }
+        if self.keys[version.key.index()].conflicts.is_opaque() {
+            // A program may acknowledge a write that it never shows.
+            self.suspect(version.key, version.id);
+        }
         self.note_origin(op, version, simulation.skew(node));
         if let Some(group) = simulation.settings().protocol.group_of(node) {
             self.judge_split_brain(op, &group.members, node, version, at, simulation);

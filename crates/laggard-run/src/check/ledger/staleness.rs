@@ -152,7 +152,9 @@ impl KeyHistory {
     /// True if the replicas will not give up `version` for the concurrent version `shown`.
     fn wins_conflict(&self, version: &Version, shown: &Version) -> bool {
         // A log has no conflicts, because the later of two writes was made on top of the other.
-        !self.conflicts.uses_log_order() && !self.conflicts.prefers(shown, version)
+        !self.conflicts.uses_log_order()
+            && !self.conflicts.is_opaque()
+            && !self.conflicts.prefers(shown, version)
     }
 
     /// True if a copy of the write exists. A finished delete lives on in the replicas that have no

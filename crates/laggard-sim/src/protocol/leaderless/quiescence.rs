@@ -178,6 +178,8 @@ impl Simulation {
                 self.keeps_for_later(&node.replica, write) || node.inbox.iter().any(spreads)
             })
             || self.read_may_restore(write)
+            || (self.settings().program().is_some()
+                && self.node_ids().any(|node| self.program_keeps(node, write)))
     }
 
     /// Returns true if last-write-wins applies, and every replica of the key holds a later write.
@@ -209,6 +211,8 @@ impl Simulation {
         match &message.body {
             ProtocolMessage::Leaderless(Message::Write { key, .. }) if *key != write.key => false,
             _ if !message.carries_write(write) => false,
+            // A program may take a write that it has refused before.
+            ProtocolMessage::Program(_) => true,
             // The receiver will keep this write as a hint. Its target may be down for now.
             ProtocolMessage::Leaderless(Message::Write {
                 key,

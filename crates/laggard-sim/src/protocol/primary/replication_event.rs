@@ -167,6 +167,8 @@ pub enum DiscardReason {
     Crashed,
     /// The replica no longer replicates the key, and an operator has cleaned it up.
     CleanedUp,
+    /// A user's program has stopped showing any value of the key.
+    NoLongerShown,
 }
 
 /// The role that a member of a replica set believes it has.

@@ -18,6 +18,7 @@ use crate::{
         PartitionShape,
     },
     protocol::primary::MemberRole,
+    protocol::program::NotForPrograms,
     scenario::limits::{
         MAX_CLIENTS, MAX_KEYS, MAX_NAME_LENGTH, MAX_REPLICAS, MAX_SPAN, MAX_TOTAL_CLIENTS,
     },
@@ -75,6 +76,9 @@ impl<'a> CommandChecker<'a> {
     }
 
     pub(super) fn check_command(&self, command: &Command) -> Result<(), CommandError> {
+        if self.simulation.settings.program().is_some() {
+            NotForPrograms::check_command(command)?;
+        }
         match command {
             Command::Submit(request) => self.check_request(request),
             Command::AddKey(name) => {
@@ -171,6 +175,9 @@ impl<'a> CommandChecker<'a> {
 
     /// Checks an operation whose client and key need not exist yet.
     pub(super) fn check_operation(&self, request: &ClientOperation) -> Result<(), CommandError> {
+        if self.simulation.settings.program().is_some() {
+            NotForPrograms::check_operation(request)?;
+        }
         if let Some(level) = request.level {
             let has_levels = self
                 .simulation

@@ -8,6 +8,7 @@ use crate::{
     action::{LevelError, NodeStatus},
     base::NodeId,
     data::ValueKind,
+    protocol::program::NotForPrograms,
     scenario::limits::{MAX_CLIENTS, MAX_NAME_LENGTH, MAX_TOTAL_CLIENTS},
     sim::MemberError,
 };
@@ -18,6 +19,9 @@ pub enum CommandError {
     /// The replica does not exist.
     #[error("there is no such replica in this cluster")]
     NoSuchReplica(NodeId),
+    /// The command does not apply to a user's program.
+    #[error(transparent)]
+    NotForPrograms(#[from] NotForPrograms),
     /// The client does not exist.
     #[error("no such client")]
     NoSuchClient,

@@ -45,7 +45,9 @@ impl AwaitedChange {
     fn matches(self, fact: &Fact) -> bool {
         match self {
             _ if matches!(fact.kind, EventKind::Membership { .. }) => true,
-            Self::Data => fact.kind.changes_data(),
+            Self::Data => {
+                fact.kind.changes_data() || matches!(fact.kind, EventKind::ProgramFailed(_))
+            }
             Self::Status => matches!(
                 fact.kind,
                 EventKind::Replication { .. }
@@ -63,7 +65,13 @@ impl AwaitedChange {
 
     /// Returns true if the state of `simulation` alone shows that this change never comes.
     fn is_ruled_out(self, simulation: &Simulation) -> bool {
-        self == Self::Data && simulation.has_no_data_to_move()
+        match self {
+            Self::Data => {
+                simulation.program_failure().is_some() || simulation.has_no_data_to_move()
+            }
+            // The replicas of a program have no roles, beliefs or hints.
+            Self::Status => simulation.settings.program().is_some(),
+        }
     }
 }
 
@@ -154,7 +162,8 @@ impl LookAhead {
     /// Runs on from the checkpoint.
     fn finds_later_change(mut self) -> bool {
         let is_data = self.awaited == AwaitedChange::Data;
-        let has_leader = !self.copy.settings.protocol.has_no_leader();
+        let settings = &self.copy.settings;
+        let has_leader = !settings.protocol.has_no_leader() && settings.program().is_none();
         let budget = if is_data && has_leader {
             STEP_BUDGET_WITH_LEADER
         } else {
@@ -210,7 +219,10 @@ impl LookAhead {
 
     /// Runs the rounds in which everything that replicas retry succeeds.
     fn ideal_rounds_find_change(mut self, last_step: u64) -> bool {
-        self.copy.network.remove_chance();
+        // Without delays, a program that answers every message would never let time pass.
+        if self.copy.settings.program().is_none() {
+            self.copy.network.remove_chance();
+        }
         self.copy.spread_heartbeats();
         let gossip = self.copy.settings.anti_entropy.take();
         let needs_gossip = gossip.is_some()

@@ -1,0 +1,92 @@
+//! The program of a cluster, and the limits within which it must stay.
+
+use std::sync::Arc;
+
+use super::Program;
+use crate::{
+    action::{IdleRhythm, ProtocolPolicy, SettingGroup},
+    base::{NodeId, SimDuration},
+    data::ConflictResolution,
+};
+
+/// The time between two ticks of a replica.
+pub(super) const TICK: SimDuration = SimDuration::secs(1);
+/// The largest state or message, in bytes.
+pub(super) const MAX_BYTES: usize = 64_000;
+
+/// A user's program as the protocol of a cluster.
+#[derive(Debug, Clone)]
+pub struct ProgramPolicy {
+    /// The code of every replica.
+    pub program: Arc<dyn Program>,
+    /// The names of the replicas, indexed by [`NodeId`].
+    names: Arc<[Arc<str>]>,
+}
+
+impl ProgramPolicy {
+    /// How long a run goes on after its script if the program's replicas keep changing.
+    pub const REST_LIMIT: SimDuration = SimDuration::secs(40);
+
+    pub(super) fn new(program: Arc<dyn Program>, names: Arc<[Arc<str>]>) -> Self {
+        Self { program, names }
+    }
+
+    pub(super) fn name_of(&self, node: NodeId) -> &str {
+        &self.names[node.index()]
+    }
+
+    pub(super) fn peers_of(&self, me: NodeId) -> Vec<&str> {
+        let mut names: Vec<&str> = self.names.iter().map(|name| &**name).collect();
+        names.remove(me.index());
+        names
+    }
+
+    pub(super) fn peer_named(&self, name: &str, me: NodeId) -> Option<NodeId> {
+        let index = self.names.iter().position(|known| &**known == name)?;
+        Some(NodeId::at(index)).filter(|node| *node != me)
+    }
+
+    /// Returns the most messages of one call. A large cluster may send a few to each peer.
+    pub(super) fn max_messages_per_call(&self) -> usize {
+        (4 * self.names.len()).max(100)
+    }
+
+    /// Returns the most messages in flight. A large cluster may have ten on each link.
+    pub(crate) fn max_messages_in_flight(&self) -> usize {
+        (10 * self.names.len().pow(2)).max(1_000)
+    }
+}
+
+impl PartialEq for ProgramPolicy {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.program, &other.program) && self.names == other.names
+    }
+}
+
+/// `has_no_leader` stays false, because it stands for rings, quorums and repairs.
+impl ProtocolPolicy for ProgramPolicy {
+    fn leader_role(&self) -> Option<&'static str> {
+        None
+    }
+
+    fn supports(&self, _settings: SettingGroup) -> bool {
+        false
+    }
+
+    fn conflicts(&self) -> Option<ConflictResolution> {
+        Some(ConflictResolution::Opaque)
+    }
+
+    fn changes_actor_after_crash(&self) -> bool {
+        true
+    }
+
+    /// This is an assumption, because nothing is known about the program's timers.
+    fn reaction_time(&self) -> SimDuration {
+        TICK * 10
+    }
+
+    fn idle_rhythm(&self, _others: u64) -> Option<IdleRhythm> {
+        None
+    }
+}

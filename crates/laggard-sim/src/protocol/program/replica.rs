@@ -1,0 +1,316 @@
+//! One replica that runs a program. It calls the program, and reports the changes of the shown
+//! values as any other protocol reports those of its store.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use super::{
+    CallEvent, CallResult, FailureCause, ProgramCall, ProgramFailure, ProgramPolicy,
+    marks::VersionSet,
+    message::ProgramMessage,
+    result::{CheckedMessage, CheckedResult, PendingRequest, ResultChecker},
+};
+use crate::{
+    base::{KeyId, LocalTime, NodeId, RandomPurpose, Seed, WriteId},
+    data::{KeyState, Version},
+    protocol::{EventKind, primary::DiscardReason, replica_protocol::ReplicaContext},
+};
+
+/// One in this many ticks and messages is called twice, to notice an irregular program.
+const REPETITION_INTERVAL: u64 = 16;
+/// The number of writes of which a replica remembers that it has received them.
+const MAX_RECEIVED: usize = 512;
+
+/// One replica that runs a program.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct ProgramReplica {
+    /// `None` until the program has started, and after a crash.
+    pub(super) memory: Option<Memory>,
+    /// False until the first timer since the start, which only starts the program.
+    pub(super) is_ticking: bool,
+    pub(super) pending: Vec<PendingRequest>,
+    /// The latest text that the program has printed.
+    printed: Option<Arc<str>>,
+    pub(super) calls: u64,
+    /// The number of messages that were sent to each peer.
+    sent: BTreeMap<NodeId, u64>,
+    /// The clock's reading at the latest write.
+    last_write: Option<LocalTime>,
+    /// The number of earlier writes with that reading.
+    writes_of_instant: u32,
+}
+
+/// What a crash erases.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Memory {
+    state: Arc<str>,
+    text: Arc<str>,
+    /// The writes whose marks are in the state.
+    pub(super) kept: VersionSet,
+    /// The latest writes that have reached the program, whether it kept them or not.
+    received: Arc<[WriteId]>,
+}
+
+/// What a person can see of a replica's program.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ProgramView {
+    /// The program's data, or `None` while it has none because it has not started or has crashed.
+    pub state: Option<Arc<str>>,
+    /// What it has printed in the latest call that printed anything. This may be several lines.
+    pub printed: Option<Arc<str>>,
+}
+
+/// What an event brings to the program.
+#[derive(Default)]
+pub(super) struct Arrival {
+    /// The writes in the event.
+    pub(super) writes: VersionSet,
+    pub(super) request: Option<PendingRequest>,
+}
+
+impl Memory {
+    /// Returns true if `write` has reached the program since its start. A write that is too old to
+    /// be remembered counts as received.
+    pub(super) fn has_received(&self, write: WriteId) -> bool {
+        match self.received.binary_search(&write) {
+            Ok(_) => true,
+            Err(index) => index == 0 && self.received.len() == MAX_RECEIVED,
+        }
+    }
+
+    fn receive(&mut self, writes: &[Arc<Version>]) {
+        if writes.is_empty() {
+            return;
+        }
+        let mut received = self.received.to_vec();
+        received.extend(writes.iter().map(|version| version.id));
+        received.sort_unstable();
+        self.received = received[received.len().saturating_sub(MAX_RECEIVED)..].into();
+    }
+}
+
+impl ProgramReplica {
+    pub(in crate::protocol) fn new(_me: NodeId, _policy: &ProgramPolicy, _seed: Seed) -> Self {
+        Self::default()
+    }
+
+    pub(crate) fn view(&self) -> ProgramView {
+        ProgramView {
+            state: self.memory.as_ref().map(|memory| Arc::clone(&memory.text)),
+            printed: self.printed.clone(),
+        }
+    }
+
+    /// Counts a write at this instant.
+    pub(super) fn count_write(&mut self, clock: LocalTime) {
+        if self.last_write.replace(clock) == Some(clock) {
+            self.writes_of_instant += 1;
+        } else {
+            self.writes_of_instant = 0;
+        }
+    }
+
+    /// Returns the program's clock in seconds. A real clock advances between two writes, so each
+    /// further write of one instant adds a nanosecond.
+    #[expect(
+        clippy::cast_precision_loss,
+        reason = "the reading is exact for a hundred days"
+    )]
+    fn seconds(&self, clock: LocalTime) -> f64 {
+        let is_same_instant = self.last_write == Some(clock);
+        let added = if is_same_instant {
+            self.writes_of_instant
+        } else {
+            0
+        };
+        clock.0.saturating_add(added.into()) as f64 / 1e9
+    }
+
+    /// Calls the program, after starting it if necessary. A call that fails has no effect.
+    pub(super) fn handle(&mut self, event: CallEvent, arrival: Arrival, ctx: &mut ReplicaContext) {
+        if self.memory.is_none() && !matches!(event, CallEvent::Start) {
+            self.handle(CallEvent::Start, Arrival::default(), ctx);
+        }
+        let settings = ctx.inputs.settings;
+        let Some(policy) = settings.program() else {
+            return;
+        };
+        if ctx.inputs.program_failure.is_some() {
+            return;
+        }
+
+        let handler = handler_name(&event);
+        let kept = self.memory.iter().flat_map(|memory| memory.kept.all());
+        let known = VersionSet::of(kept.chain(arrival.writes.all()));
+        self.pending.extend(arrival.request.clone());
+        let result = self.call(event, policy, ctx);
+        let checker = ResultChecker {
+            me: ctx.me,
+            policy,
+            keys: ctx.inputs.keys,
+            known: &known,
+            pending: &self.pending,
+        };
+        let printed = result
+            .as_ref()
+            .map(|result| checker.text_for_people(&result.printed, ""))
+            .unwrap_or_default();
+        let checked = result.and_then(|result| checker.check(&result));
+
+        self.print(printed, ctx);
+        match checked {
+            Ok(result) => self.take_over(result, arrival, ctx),
+            Err(cause) => {
+                let failure = Arc::new(ProgramFailure {
+                    node: ctx.me,
+                    program: policy.program.name().into(),
+                    handler: Some(handler),
+                    cause,
+                });
+                *ctx.inputs.program_failure = Some(Arc::clone(&failure));
+                ctx.report(EventKind::ProgramFailed(failure));
+            }
+        }
+    }
+
+    fn call(
+        &mut self,
+        event: CallEvent,
+        policy: &ProgramPolicy,
+        ctx: &ReplicaContext,
+    ) -> Result<CallResult, FailureCause> {
+        self.calls += 1;
+        // Starts and writes are rare, and are where a program takes the time or makes an id.
+        let is_repeated = self.calls.is_multiple_of(REPETITION_INTERVAL)
+            || matches!(event, CallEvent::Start | CallEvent::Write { .. });
+        let seed = ctx.draws(RandomPurpose::ProgramCall, self.calls).bits() >> u32::BITS;
+        let call = ProgramCall {
+            event,
+            state: self.memory.as_ref().map_or("", |memory| &memory.state),
+            name: policy.name_of(ctx.me),
+            peers: policy.peers_of(ctx.me),
+            keys: ctx.inputs.keys,
+            now: self.seconds(ctx.inputs.clock),
+            seed: u32::try_from(seed).unwrap_or_default(),
+        };
+        let result = policy.program.call(&call);
+        let needs_repetition = is_repeated && result.error.is_none();
+        if needs_repetition && !policy.program.call(&call).has_effect_of(&result) {
+            return Err(FailureCause::Irregular);
+        }
+        Ok(result)
+    }
+
+    fn print(&mut self, text: Arc<str>, ctx: &mut ReplicaContext) {
+        if !text.is_empty() {
+            self.printed = Some(Arc::clone(&text));
+            ctx.report(EventKind::ProgramPrinted { node: ctx.me, text });
+        }
+    }
+
+    /// Carries out a result.
+    fn take_over(&mut self, result: CheckedResult, arrival: Arrival, ctx: &mut ReplicaContext) {
+        if let Some(request) = arrival.request
+            && let Some(version) = request.version
+        {
+            ctx.report_accepted(request.op, version);
+        }
+        let memory = self.memory.get_or_insert_default();
+        let mut new_writes = arrival.writes.all().to_vec();
+        new_writes.retain(|version| !memory.has_received(version.id));
+        memory.receive(&new_writes);
+        memory.state = result.state;
+        memory.text = result.text;
+        memory.kept = result.kept;
+
+        for (index, version) in result.shown.into_iter().enumerate() {
+            show(KeyId::at(index), version, DiscardReason::NoLongerShown, ctx);
+        }
+        for version in &new_writes {
+            if !memory.kept.contains(version.id) {
+                report_rejection(version, ctx);
+            }
+        }
+        for message in result.messages {
+            self.send(message, ctx);
+        }
+        for (op, answer) in result.answers {
+            self.pending.retain(|request| request.op != op);
+            ctx.reply(op, answer);
+        }
+    }
+
+    fn send(&mut self, message: CheckedMessage, ctx: &mut ReplicaContext) {
+        let count = self.sent.entry(message.to).or_default();
+        let body = ProgramMessage {
+            body: message.body,
+            text: message.text,
+            writes: message.writes,
+            number: *count,
+        };
+        *count += 1;
+        ctx.send(message.to, Box::new(body));
+    }
+}
+
+/// Makes the store hold `version` for `key`, and reports the change. `why` is the reason if the key
+/// loses its value.
+pub(super) fn show(
+    key: KeyId,
+    version: Option<Arc<Version>>,
+    why: DiscardReason,
+    ctx: &mut ReplicaContext,
+) {
+    let node = ctx.me;
+    let old = ctx.store.held(key).versions().first().cloned();
+    match (old, version) {
+        (None, None) => {}
+        (Some(old), Some(new)) if old.id == new.id => {}
+        (Some(old), None) => {
+            ctx.store.set(key, KeyState::Empty);
+            ctx.report(EventKind::Discarded {
+                node,
+                key,
+                write: old.id,
+                why,
+                content: ctx.store.held(key).digest(),
+                instead: None,
+            });
+        }
+        (old, Some(new)) => {
+            let write = new.id;
+            let over = old.map(|old| (old.id, new.relation(&old)));
+            ctx.store.set(key, KeyState::One(new));
+            ctx.report(EventKind::Stored {
+                node,
+                key,
+                write,
+                content: ctx.store.held(key).digest(),
+                over,
+            });
+        }
+    }
+}
+
+/// Reports that the program has received `version` and has kept another value instead.
+fn report_rejection(version: &Version, ctx: &mut ReplicaContext) {
+    let Some(winner) = ctx.store.held(version.key).versions().first() else {
+        return;
+    };
+    ctx.report(EventKind::Rejected {
+        node: ctx.me,
+        key: version.key,
+        write: version.id,
+        winner: winner.id,
+        relation: version.relation(winner),
+    });
+}
+
+fn handler_name(event: &CallEvent) -> &'static str {
+    match event {
+        CallEvent::Start => "__init__",
+        CallEvent::Read { .. } => "on_read",
+        CallEvent::Write { .. } => "on_write",
+        CallEvent::Message { .. } => "on_message",
+        CallEvent::Tick => "on_tick",
+    }
+}

@@ -1,0 +1,185 @@
+//! Checks the result of a call and finds its writes, before any of it has an effect.
+
+use std::sync::Arc;
+
+use super::{
+    CallResult, FailureCause, OutgoingMessage, ProgramPolicy,
+    marks::{VersionSet, marked_value, split_mark},
+    policy::MAX_BYTES,
+};
+use crate::{
+    base::{KeyId, NodeId, OperationId},
+    data::{KeyState, Version},
+    protocol::OperationOutcome,
+};
+
+/// The most characters that are kept of a text for people.
+const MAX_TEXT_LENGTH: usize = 2_000;
+
+/// A request that the program has not answered yet.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct PendingRequest {
+    pub(super) op: OperationId,
+    pub(super) key: KeyId,
+    /// The version of a write, or `None` for a read.
+    pub(super) version: Option<Arc<Version>>,
+}
+
+/// A result that keeps all rules.
+pub(super) struct CheckedResult {
+    pub(super) state: Arc<str>,
+    pub(super) text: Arc<str>,
+    /// The writes in the new state.
+    pub(super) kept: VersionSet,
+    /// The version that each key shows, indexed by [`KeyId`].
+    pub(super) shown: Vec<Option<Arc<Version>>>,
+    pub(super) messages: Vec<CheckedMessage>,
+    pub(super) answers: Vec<(OperationId, OperationOutcome)>,
+}
+
+pub(super) struct CheckedMessage {
+    pub(super) to: NodeId,
+    pub(super) body: Arc<str>,
+    pub(super) text: Arc<str>,
+    pub(super) writes: VersionSet,
+}
+
+/// What a result is checked against.
+pub(super) struct ResultChecker<'a> {
+    pub(super) me: NodeId,
+    pub(super) policy: &'a ProgramPolicy,
+    pub(super) keys: &'a [Arc<str>],
+    /// The writes in the old state and in the event. The call can know no others.
+    pub(super) known: &'a VersionSet,
+    pub(super) pending: &'a [PendingRequest],
+}
+
+impl ResultChecker<'_> {
+    pub(super) fn check(&self, result: &CallResult) -> Result<CheckedResult, FailureCause> {
+        if let Some(mut error) = result.error.clone() {
+            error.text = self.text_for_people(&error.text, "").to_string();
+            if let Some(at) = &mut error.at {
+                at.function = self.text_for_people(&at.function, "").to_string();
+                at.source = self.text_for_people(&at.source, "").to_string();
+            }
+            return Err(FailureCause::Reported(error));
+        }
+        check_size(&result.state, "the replica's data")?;
+        let kept = self.known.marked_in(&result.state);
+        Ok(CheckedResult {
+            state: result.state.as_str().into(),
+            text: self.text_for_people(&result.text, &result.state),
+            shown: self.shown(result, &kept)?,
+            messages: self.messages(&result.send)?,
+            answers: self.answers(result)?,
+            kept,
+        })
+    }
+
+    /// Returns `text`, or `fallback` if that is empty, with version numbers for marks. The result is
+    /// short, and has no control characters besides line breaks.
+    pub(super) fn text_for_people(&self, text: &str, fallback: &str) -> Arc<str> {
+        let text = if text.is_empty() { fallback } else { text };
+        let readable = self.known.readable(text);
+        let harmless = |c: char| if c.is_control() && c != '\n' { ' ' } else { c };
+        let characters = readable.trim_end().chars().take(MAX_TEXT_LENGTH);
+        characters.map(harmless).collect::<String>().into()
+    }
+
+    fn shown(
+        &self,
+        result: &CallResult,
+        kept: &VersionSet,
+    ) -> Result<Vec<Option<Arc<Version>>>, FailureCause> {
+        let mut shown = Vec::with_capacity(self.keys.len());
+        for (index, name) in self.keys.iter().enumerate() {
+            let value = result.shows.get(&**name).and_then(Option::as_deref);
+            shown.push(self.version_of(value, KeyId::at(index), kept)?);
+        }
+        Ok(shown)
+    }
+
+    fn messages(&self, sent: &[OutgoingMessage]) -> Result<Vec<CheckedMessage>, FailureCause> {
+        let limit = self.policy.max_messages_per_call();
+        if sent.len() > limit {
+            let count = sent.len();
+            return Err(FailureCause::TooManyMessages { count, limit });
+        }
+        sent.iter().map(|message| self.message(message)).collect()
+    }
+
+    fn message(&self, message: &OutgoingMessage) -> Result<CheckedMessage, FailureCause> {
+        let Some(to) = self.policy.peer_named(&message.to, self.me) else {
+            return Err(FailureCause::UnknownPeer(self.excerpt(&message.to)));
+        };
+        check_size(&message.body, "a message")?;
+        Ok(CheckedMessage {
+            to,
+            body: message.body.as_str().into(),
+            text: self.text_for_people(&message.text, &message.body),
+            writes: self.known.marked_in(&message.body),
+        })
+    }
+
+    /// Returns the answers for which a client still waits. Late and repeated ones are left out.
+    fn answers(
+        &self,
+        result: &CallResult,
+    ) -> Result<Vec<(OperationId, OperationOutcome)>, FailureCause> {
+        let mut pending: Vec<&PendingRequest> = self.pending.iter().collect();
+        let mut answers = Vec::new();
+        for reply in &result.reply {
+            let Some(index) = pending.iter().position(|request| request.op.0 == reply.id) else {
+                continue;
+            };
+            let request = pending.remove(index);
+            let outcome = if let Some(version) = &request.version {
+                OperationOutcome::Written(version.id)
+            } else {
+                let found = self.version_of(reply.value.as_deref(), request.key, self.known)?;
+                OperationOutcome::Found(found.map(KeyState::One).unwrap_or_default())
+            };
+            answers.push((request.op, outcome));
+        }
+        Ok(answers)
+    }
+
+    /// Returns the version of `key` that has this marked value. It must be among `allowed`.
+    fn version_of(
+        &self,
+        marked: Option<&str>,
+        key: KeyId,
+        allowed: &VersionSet,
+    ) -> Result<Option<Arc<Version>>, FailureCause> {
+        let Some(marked) = marked else {
+            return Ok(None);
+        };
+        let name = Arc::clone(&self.keys[key.index()]);
+        if let Some((value, write)) = split_mark(marked) {
+            let Some(version) = allowed.get(write) else {
+                let value = self.excerpt(value);
+                return Err(FailureCause::SharedValue { key: name, value });
+            };
+            if version.key == key && marked_value(version) == marked {
+                return Ok(Some(Arc::clone(version)));
+            }
+        }
+        let value = self.excerpt(marked);
+        Err(FailureCause::InventedValue { key: name, value })
+    }
+
+    /// Returns the beginning of `text`, for an error message.
+    fn excerpt(&self, text: &str) -> String {
+        let readable = self.text_for_people(text, "an empty text");
+        let line = readable.lines().next().unwrap_or_default();
+        line.chars().take(60).collect()
+    }
+}
+
+fn check_size(text: &str, what: &'static str) -> Result<(), FailureCause> {
+    if text.len() > MAX_BYTES {
+        let limit = MAX_BYTES;
+        return Err(FailureCause::TooLarge { what, limit });
+    }
+    Ok(())
+}
