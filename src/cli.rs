@@ -53,6 +53,8 @@ mod native;
 #[cfg(feature = "native")]
 mod notes;
 #[cfg(feature = "native")]
+mod program;
+#[cfg(feature = "native")]
 mod serve;
 #[cfg(feature = "native")]
 mod staleness;
@@ -242,6 +244,7 @@ fn run_preset(args: &RunArgs) -> CliResult {
         return Err(UsageError::WhyWithoutPreset.into());
     }
     let scenario = apply_changes(load(preset)?, &args.set)?;
+    let scenario = edition::with_program(scenario, args.code.program.as_deref())?;
     let seed = args.seed.map_or(scenario.seed, Seed);
     match (question, args.seeds) {
         (Some(what), _) => why::why(&scenario, seed, what, args),

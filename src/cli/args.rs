@@ -109,6 +109,9 @@ pub(super) struct ScreenArgs {
     pub(super) seed: Option<u64>,
 
     #[command(flatten)]
+    pub(super) code: ProgramArgs,
+
+    #[command(flatten)]
     pub(super) presentation: PresentationArgs,
 
     /// Read commands and print plain lines instead of a screen, for screen readers and pipes
@@ -157,6 +160,14 @@ pub(super) struct PresentationArgs {
     /// this version.
     #[arg(skip)]
     pub(super) link_version: Option<String>,
+}
+
+/// The option that makes the user's own code the protocol.
+#[derive(Debug, clap::Args)]
+pub(super) struct ProgramArgs {
+    /// Run this file as every replica, without a sandbox: a .py file or an executable
+    #[arg(long, value_name = "FILE")]
+    pub(super) program: Option<PathBuf>,
 }
 
 /// The option that sets which web page links open.
@@ -340,6 +351,8 @@ pub(super) struct RunArgs {
     /// A built-in name, a YAML file, or - for standard input
     #[arg(required_unless_present = "why")]
     preset: Option<String>,
+    #[command(flatten)]
+    pub(super) code: ProgramArgs,
     /// Print JSON lines: the header, every event and the verdicts, or with --seeds one line per run
     #[arg(long)]
     pub(super) json: bool,

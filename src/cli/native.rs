@@ -22,6 +22,7 @@ pub(super) use super::{
     grade::grade,
     measured::{expand_changes, find_preset},
     notes::notes,
+    program::with_program,
     serve::{Server, serve},
     staleness::staleness,
     sweep::{merge, sweep},
@@ -53,6 +54,9 @@ pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunAr
 /// Checks the arguments that came from a link. Links come from other people, so they must not write
 /// files or open ports.
 pub(super) fn check_link(args: &mut Args) -> CliResult<()> {
+    if args.screen.code.program.is_some() {
+        return Err(ForbiddenLink.into());
+    }
     let is_game = matches!(&args.command, Some(CliCommand::Play(play)) if play.class.is_none());
     match args.presentation() {
         Some(presentation) if presentation.watch => Err(WatchError::Link.into()),

@@ -1,6 +1,6 @@
 //! `laggard [PRESET]` and `laggard lesson`: the commands that open the screen.
 
-use std::sync::Arc;
+use std::{path::Path, sync::Arc};
 
 use clap::Parser as _;
 use laggard_lab::{
@@ -44,6 +44,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let course = lesson_names().collect();
     let options = LaunchOptions {
         preset,
+        program: args.code.program.as_deref(),
         seed: args.seed.map(Seed),
         course,
         practice_seed: 0,
@@ -59,6 +60,7 @@ pub(super) fn run_preset_list(error: &CliError) -> CliResult {
     let reason = message.lines().next().unwrap_or_default();
     let options = LaunchOptions {
         preset: DEFAULT_PRESET,
+        program: None,
         seed: None,
         course: lesson_names().collect(),
         practice_seed: 0,
@@ -80,6 +82,8 @@ enum Opening<'a> {
 /// The preset that a screen opens first, and the course that the preset belongs to.
 struct LaunchOptions<'a> {
     preset: &'a str,
+    /// The file that `--program` names.
+    program: Option<&'a Path>,
     seed: Option<Seed>,
     /// The lessons in their order.
     course: Vec<String>,
@@ -98,6 +102,7 @@ pub(super) fn run_lessons(
     {
         let options = LaunchOptions {
             preset: DEFAULT_PRESET,
+            program: None,
             seed: None,
             course: bookmark.course.clone(),
             practice_seed,
@@ -110,6 +115,7 @@ pub(super) fn run_lessons(
     open_screen(
         LaunchOptions {
             preset: &first,
+            program: None,
             seed: None,
             course,
             practice_seed,
@@ -157,6 +163,7 @@ pub(super) fn run_homework(
 ) -> CliResult {
     let options = LaunchOptions {
         preset: DEFAULT_PRESET,
+        program: None,
         seed: None,
         course: lesson_names().collect(),
         practice_seed: 0,
@@ -168,6 +175,7 @@ pub(super) fn run_homework(
 fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult {
     let LaunchOptions {
         preset,
+        program,
         seed,
         course,
         opening,
@@ -175,7 +183,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     } = options;
     let appearance = resolve_appearance(&args.appearance)?;
     // The preset may come from standard input, so it is read before the screen takes the terminal.
-    let scenario = load(preset)?;
+    let scenario = edition::with_program(load(preset)?, program)?;
     let watcher = if args.watch {
         Some(edition::watcher(preset, &course, seed)?)
     } else {

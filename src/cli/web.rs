@@ -7,6 +7,7 @@ use std::{
     convert::Infallible,
     io,
     net::{Ipv4Addr, SocketAddr},
+    path::Path,
     sync::Arc,
 };
 
@@ -32,6 +33,8 @@ use crate::tui::files::watch::PresetWatcher;
 enum Unavailable {
     #[error("a web page cannot play many runs; the program in a terminal can")]
     ManyRuns,
+    #[error("a web page cannot run a program of your own; the installed laggard can")]
+    Program,
     #[error("`find` works only in a terminal")]
     Find,
     #[error("the web page cannot grade")]
@@ -49,6 +52,16 @@ enum Unavailable {
          help: `laggard new mine` writes a file to begin with; then `laggard mine.yaml --watch`"
     )]
     Watch,
+}
+
+pub(super) fn with_program(
+    scenario: Arc<Scenario>,
+    program: Option<&Path>,
+) -> CliResult<Arc<Scenario>> {
+    match program {
+        Some(_) => Err(Unavailable::Program.into()),
+        None => Ok(scenario),
+    }
 }
 
 pub(super) fn cures(_: &CuresArgs) -> CliResult {

@@ -1,0 +1,160 @@
+//! Finds out how to start a file. A Python file runs inside our runner, and any other file is
+//! started as it is.
+
+use std::{
+    fs::{self, File},
+    io::{self, Read as _},
+    path::{self, Path, PathBuf},
+    process::{Command, Stdio},
+    sync::LazyLock,
+};
+
+use thiserror::Error;
+
+const RUNNER: &str = include_str!("runner.py");
+/// The largest Python file, in bytes.
+const MAX_SOURCE_BYTES: u64 = 1_000_000;
+
+/// A program and its first arguments.
+type CommandWords = &'static [&'static str];
+
+/// The usual names of Python. On Windows, `python3` may only open the Microsoft Store.
+const PYTHON_COMMANDS: &[CommandWords] = if cfg!(windows) {
+    &[&["py", "-3"], &["python"], &["python3"]]
+} else {
+    &[&["python3"], &["python"]]
+};
+
+const HOW_TO_INSTALL: &str = if cfg!(windows) {
+    "install it from python.org, or with `winget install Python.Python.3.13`"
+} else if cfg!(target_os = "macos") {
+    "install it from python.org, or with `xcode-select --install`"
+} else {
+    "install your system's package for it, for example with `sudo apt install python3`"
+};
+
+static PYTHON: LazyLock<Option<CommandWords>> =
+    LazyLock::new(|| PYTHON_COMMANDS.iter().copied().find(is_recent_python));
+
+/// The reason why a file cannot be used as a program.
+#[derive(Debug, Error)]
+pub enum LoadError {
+    /// The file does not exist.
+    #[error("there is no file {}\nhelp: `laggard new replica.py` writes a template", .0.display())]
+    Missing(PathBuf),
+    /// The file cannot be read.
+    #[error("{} cannot be read: {source}", .path.display())]
+    Unreadable {
+        /// The file.
+        path: PathBuf,
+        /// The error of the system.
+        source: io::Error,
+    },
+    /// The path is a folder or a device.
+    #[error("{} is not a file\nhelp: name one program, such as replica.py", .0.display())]
+    NotAFile(PathBuf),
+    /// A Python file is too large.
+    #[error("{} is larger than 1 MB, which is too much for a replica", .0.display())]
+    TooLarge(PathBuf),
+    /// A Python file has another encoding.
+    #[error("{} is not text in UTF-8\nhelp: save it as UTF-8", .0.display())]
+    NotUtf8(PathBuf),
+    /// No Python 3.9 or later is installed.
+    #[error("a .py program needs Python 3.9 or later, but none was found\nhelp: {HOW_TO_INSTALL}")]
+    NoPython,
+}
+
+/// The way to start the processes of one program.
+#[derive(Debug)]
+pub(crate) enum Launcher {
+    /// The runner gets the file's text, so that saving the file does not change a run.
+    Python {
+        python: CommandWords,
+        greeting: String,
+    },
+    Executable(PathBuf),
+}
+
+/// Returns true if the name of `path` ends in `.py`, in any case.
+pub fn is_python_file(path: &Path) -> bool {
+    path.extension()
+        .is_some_and(|ending| ending.eq_ignore_ascii_case("py"))
+}
+
+impl Launcher {
+    pub(crate) fn of(path: &Path) -> Result<Self, LoadError> {
+        let unreadable = |source: io::Error| match source.kind() {
+            io::ErrorKind::NotFound => LoadError::Missing(path.into()),
+            _ => LoadError::Unreadable {
+                path: path.into(),
+                source,
+            },
+        };
+        if !fs::metadata(path).map_err(unreadable)?.is_file() {
+            return Err(LoadError::NotAFile(path.into()));
+        }
+        // A bare name would be searched in `PATH`.
+        let absolute = path::absolute(path).map_err(unreadable)?;
+        if !is_python_file(path) {
+            return Ok(Self::Executable(absolute));
+        }
+
+        let mut bytes = Vec::new();
+        let mut file = File::open(path).map_err(unreadable)?.take(MAX_SOURCE_BYTES);
+        file.read_to_end(&mut bytes).map_err(unreadable)?;
+        if file.limit() == 0 {
+            return Err(LoadError::TooLarge(path.into()));
+        }
+        let text = String::from_utf8(bytes).map_err(|_| LoadError::NotUtf8(path.into()))?;
+        let greeting = serde_json::json!({
+            "path": absolute.to_string_lossy(),
+            "source": text.trim_start_matches('\u{feff}'),
+        });
+        Ok(Self::Python {
+            python: PYTHON.ok_or(LoadError::NoPython)?,
+            greeting: format!("{greeting}\n"),
+        })
+    }
+
+    pub(crate) fn command(&self) -> Command {
+        match self {
+            Self::Executable(path) => Command::new(path),
+            Self::Python { python, .. } => {
+                let mut command = command_of(python);
+                // The order of a set of texts depends on the seed of their hashes.
+                command
+                    .args(["-B", "-c", RUNNER])
+                    .env("PYTHONHASHSEED", "0");
+                command
+            }
+        }
+    }
+
+    /// Returns what a new process must read before its first call.
+    pub(crate) fn greeting(&self) -> &str {
+        match self {
+            Self::Python { greeting, .. } => greeting,
+            Self::Executable(_) => "",
+        }
+    }
+}
+
+fn command_of(words: CommandWords) -> Command {
+    let mut command = Command::new(words[0]);
+    command.args(&words[1..]);
+    command
+}
+
+fn is_recent_python(words: &CommandWords) -> bool {
+    command_of(words)
+        .args([
+            "-S",
+            "-c",
+            "import sys; sys.exit(sys.version_info < (3, 9))",
+        ])
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .status()
+        .is_ok_and(|status| status.success())
+}

@@ -1,0 +1,27 @@
+//! Runs a user's own code in child processes, as a [`Program`](laggard_sim::protocol::program::Program)
+//! for the simulation. There is no sandbox: the code has all the rights of the user.
+//!
+//! ```no_run
+//! use std::{path::Path, sync::Arc};
+//!
+//! let program = Arc::new(laggard_program::ChildProgram::load(Path::new("replica.py"))?);
+//! # Ok::<(), laggard_program::LoadError>(())
+//! ```
+//!
+//! ```text
+//! launcher  finds out how to start a file, and finds Python
+//! worker    one child process, and the lines that go in and out
+//! pool      gives each thread a process, and replaces those that fail
+//! ```
+
+#![warn(missing_docs)]
+
+mod launcher;
+mod pool;
+mod worker;
+
+pub use launcher::{LoadError, is_python_file};
+pub use pool::ChildProgram;
+
+/// The Python program from which a student starts. It answers clients, but replicates nothing.
+pub const TEMPLATE: &str = include_str!("template.py");
