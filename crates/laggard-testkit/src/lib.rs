@@ -1,9 +1,10 @@
 //! Helpers for the tests of several crates: the number of random cases, the presets of the
-//! repository, the table of keys and the workload of the benchmarks.
+//! repository, the table of keys, programs for replicas, and the workload of the benchmarks.
 
 pub mod keys;
 mod missing;
 mod presets;
+pub mod programs;
 mod random_preset;
 mod runs;
 mod workload;
