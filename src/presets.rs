@@ -39,6 +39,7 @@ presets! {
     "lesson-redis" "lesson-cassandra" "lesson-dynamo" "lesson-consensus"
     "lesson-clocks" "lesson-merging" "lesson-levels" "lesson-retries" "lesson-gossip"
     "lesson-caches" "lesson-ring"
+    "lab-1" "lab-2" "lab-3" "lab-4" "lab-5"
     "cart" "split-brain" "quorum"
     "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
     "riak-siblings" "couchdb-notes" "dynamo-sloppy"

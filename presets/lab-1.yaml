@@ -1,0 +1,34 @@
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+#
+# `laggard lab-1 --program replica.py`: a write must reach the other replicas.
+#
+# The program replaces anti-entropy. Each sentence must be true for any program, and each wait must
+# be long enough for one that gossips with one random peer a second.
+
+title: "Lab 1: A read elsewhere"
+about: Write a replica that lets a client read what another client wrote elsewhere.
+
+key: color
+cluster:
+  replicas: [oslo, lima, tokyo]
+  replication:
+    leaderless: {timeout: 10s, anti_entropy: {every: 1s}}
+network: {latency: {uniform: {min: 400ms, max: 900ms}}}
+clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}]
+
+script:
+  - say: "Your task: a write at one replica must reach the others within 15 s. Ann will write green at oslo, and then Ben will read at lima."
+  - write: {by: ann, key: color, value: green}
+  - until:
+      all:
+        - {replica: oslo, key: color, holds: green}
+        - {replica: lima, key: color, holds: green}
+        - {replica: tokyo, key: color, holds: green}
+    within: 15s
+  - read: {by: ben, key: color}
+    claim: {read: last, returns: green}
+  - say: "This stage is passed if Ben has read green, and all three cards show it."
+  - hint: "replicas share no memory. How can lima learn of a write that only oslo has received?"
+  - say: "Without --program, a built-in protocol runs. To test your own code, start: laggard lab-1 --program replica.py --watch"
+
+expect: [converged, {timed_out: 0}]

@@ -1,0 +1,49 @@
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+#
+# `laggard lab-2 --program replica.py`: all replicas must choose the same of two concurrent writes.
+#
+# The program replaces anti-entropy. Each sentence must be true for any program, and each wait must
+# be long enough for one that gossips with one random peer a second.
+
+title: "Lab 2: Two writes at once"
+about: Write a replica that agrees with the others when two clients write at the same time.
+
+key: color
+cluster:
+  replicas: [oslo, lima, tokyo]
+  replication:
+    leaderless: {timeout: 10s, anti_entropy: {every: 1s}}
+network: {latency: {uniform: {min: 400ms, max: 900ms}}}
+clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}]
+
+script:
+  - say: "Your task: all replicas must choose the same of two concurrent writes. Ben and Cleo will write in the same instant, and either of them may win."
+  - write: {by: ben, key: color, value: green}
+  - write: {by: cleo, key: color, value: red}
+  - until:
+      any:
+        - all:
+            - {replica: oslo, key: color, holds: green}
+            - {replica: lima, key: color, holds: green}
+            - {replica: tokyo, key: color, holds: green}
+        - all:
+            - {replica: oslo, key: color, holds: red}
+            - {replica: lima, key: color, holds: red}
+            - {replica: tokyo, key: color, holds: red}
+    within: 15s
+  - {pause: 3s, claim: converged}
+  - say: "All three cards must now show the same value. Next, Ann writes pink. It comes after both writes, so it must replace them."
+  - write: {by: ann, key: color, value: pink}
+  - until:
+      all:
+        - {replica: oslo, key: color, holds: pink}
+        - {replica: lima, key: color, holds: pink}
+        - {replica: tokyo, key: color, holds: pink}
+    within: 15s
+  - read: {by: ben, key: color}
+    claim: {read: last, returns: pink}
+  - say: "This stage is passed if the replicas agreed first on green or red, and then on pink."
+  - hint: "messages arrive in a different order at each replica. What could travel with a value, so that all choose the same one, even in a tie?"
+  - say: "Without --program, a built-in protocol runs. To test your own code, start: laggard lab-2 --program replica.py --watch"
+
+expect: [converged, {timed_out: 0}]

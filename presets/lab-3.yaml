@@ -1,0 +1,51 @@
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+#
+# `laggard lab-3 --program replica.py`: writes must spread after a partition has healed.
+#
+# The program replaces anti-entropy. Each sentence must be true for any program, and each wait must
+# be long enough for one that gossips with one random peer a second.
+
+title: "Lab 3: A partition"
+about: Write a replica that works during a partition, and catches up afterwards.
+
+key: color
+cluster:
+  replicas: [oslo, lima, tokyo]
+  replication:
+    leaderless: {timeout: 10s, anti_entropy: {every: 1s}}
+network: {latency: {uniform: {min: 400ms, max: 900ms}}}
+clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}]
+
+script:
+  - say: "Your task: accept writes during a partition, and spread them after it. First, Ann writes green while the network is whole."
+  - write: {by: ann, key: color, value: green}
+  - until:
+      all:
+        - {replica: oslo, key: color, holds: green}
+        - {replica: lima, key: color, holds: green}
+        - {replica: tokyo, key: color, holds: green}
+    within: 15s
+  - isolate: lima
+  - write: {by: ann, key: color, value: red}
+  - write: {by: ben, key: pet, value: cat}
+  - pause: 12s
+  - say: "Lima is cut off. Ann has sent the color red to oslo, and Ben the pet cat to lima. The partition will now heal, and nobody will write again."
+  - heal: all
+  - until:
+      all:
+        - {replica: oslo, key: color, holds: red}
+        - {replica: lima, key: color, holds: red}
+        - {replica: tokyo, key: color, holds: red}
+        - {replica: oslo, key: pet, holds: cat}
+        - {replica: lima, key: pet, holds: cat}
+        - {replica: tokyo, key: pet, holds: cat}
+    within: 20s
+  - read: {by: cleo, key: pet}
+    claim: {read: last, returns: cat}
+  - read: {by: ben, key: color}
+    claim: {read: last, returns: red}
+  - say: "This stage is passed if both writes were acknowledged, and all three replicas show the color red and the pet cat."
+  - hint: "a partition drops messages, and no replica is told when it heals. Which of your methods runs even if nothing arrives?"
+  - say: "Without --program, a built-in protocol runs. To test your own code, start: laggard lab-3 --program replica.py --watch"
+
+expect: [converged, {timed_out: 0}]
