@@ -244,6 +244,18 @@ struct WhyQuestion {
 /// Parses the argument of `--why`. For a read or a lost write, it also rewinds `timeline` to that
 /// moment.
 fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, QuestionError> {
+    if what.is_empty()
+        && let Some(failure) = timeline.simulation().program_failure()
+    {
+        let replica = timeline.simulation().names().node(failure.node).to_owned();
+        let mut sentences = vec![format!("The program failed at {replica}: {failure}")];
+        let line = failure.location().filter(|at| !at.source.is_empty());
+        sentences.extend(line.map(|at| format!("Line {} is: {}", at.line, at.source)));
+        return Ok(WhyQuestion {
+            sentences,
+            ..WhyQuestion::default()
+        });
+    }
     if what.is_empty() {
         return Ok(worst_question(timeline));
     }

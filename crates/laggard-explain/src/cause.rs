@@ -17,6 +17,7 @@
 //! | `retry`, `unavailable` | an update that counts twice, and an operation that fails |
 //! | `failure` | the state of the cluster that made an operation fail |
 //! | `lost_message` | a request or an answer that the network dropped, and a client that is cut off |
+//! | `program` | all of these under a user's own program |
 //! | `missing_write`, `loss`, `origin` | what the rules know about a missing or a lost write |
 //! | `faults`, `experiment` | the partitions and outages of a run, and the test of their effect |
 
@@ -38,6 +39,7 @@ mod lost_write;
 mod members;
 mod missing_write;
 mod origin;
+mod program;
 mod retry;
 mod stale_read;
 mod standby;
@@ -179,6 +181,9 @@ fn anomaly_draft(timeline: &Timeline, anomaly: &Anomaly) -> Draft {
         AnomalyKind::LostUpdate => lost_update::of(run, anomaly),
         AnomalyKind::CountedTwice => retry::of_double_count(run, anomaly),
         AnomalyKind::SplitBrain => failover::of_split_brain(run, anomaly),
+        AnomalyKind::Unavailable if run.has_program() => {
+            program::of_timeout(run, anomaly).or_else(|| unavailable::of(run, anomaly))
+        }
         AnomalyKind::Unavailable => unavailable::of(run, anomaly),
         AnomalyKind::Broken(guarantee) if !guarantee.is_read_guarantee() => {
             write_order::of(run, anomaly)

@@ -59,7 +59,10 @@ impl FixList<'_> {
             }
             SearchState::Searching(Some(fix)) => format!("Trying {fix} …"),
             SearchState::Searching(None) => "Playing the run again …".to_owned(),
-            SearchState::Harmless | SearchState::TooLong | SearchState::Done => {
+            SearchState::Harmless
+            | SearchState::TooLong
+            | SearchState::OwnProgram
+            | SearchState::Done => {
                 return self.detail_lines(width);
             }
         };

@@ -17,7 +17,7 @@ use super::{
     lost_write, members,
     missing_write::MissingWrite,
     origin::add_origin,
-    standby, tiebreak, tombstone,
+    program, standby, tiebreak, tombstone,
 };
 use crate::sentences::{CopyState, short_duration};
 
@@ -38,6 +38,9 @@ const RULES: [fn(MissingWrite<'_>) -> Option<Draft>; 7] = [
 /// Returns the steps up to the moment at which the write was found to be missing.
 pub(super) fn of(missing: MissingWrite<'_>) -> Draft {
     let MissingWrite { run, write, .. } = missing;
+    if run.has_program() {
+        return program::of_missing_write(missing);
+    }
     let loss = loss_of(run.timeline, write.version.id);
     let of_loss = loss.and_then(|loss| lost_write::of(run, write.version.id, loss.position));
     let mut draft = Draft::default();
@@ -73,6 +76,8 @@ pub(super) fn add_copy(
             }
             CopyState::TooLate(at)
         }
+        // The cause has said where the copy was, and no arrival promises that a program shows it.
+        state if now.has_program() && !matches!(state, CopyState::CaughtUp(_)) => return,
         state @ (CopyState::InFlight(_) | CopyState::Gossiped(_) | CopyState::CaughtUp(_)) => state,
         _ if draft.has_decisive_step() => return,
         CopyState::BehindPartition | CopyState::Dropped(DropReason::Partition(_), _)

@@ -31,6 +31,9 @@ pub fn copy_state(timeline: &Timeline, version: &Version, node: NodeId) -> CopyS
     match simulation.status(node) {
         NodeStatus::Crashed => CopyState::ReceiverDown,
         NodeStatus::Frozen => CopyState::ReceiverFrozen,
+        NodeStatus::Up if simulation.settings().program().is_some() => {
+            state_at_program(timeline, version, node)
+        }
         NodeStatus::Up if simulation.hiding(version).any(|other| other == node) => {
             if simulation.is_primary(node) {
                 CopyState::Uncommitted
@@ -51,6 +54,23 @@ pub fn copy_state(timeline: &Timeline, version: &Version, node: NodeId) -> CopyS
     }
 }
 
+/// Returns the state of a copy for a running program, about whose plans nothing is known.
+fn state_at_program(timeline: &Timeline, version: &Version, node: NodeId) -> CopyState {
+    let simulation = timeline.simulation();
+    if simulation.program_has_received(node, version) {
+        return CopyState::NotShown;
+    }
+    let trace = trace_write(version.id, node, version.key, simulation, timeline.ledger());
+    let Some(mut trace) = trace else {
+        return CopyState::NotReceived;
+    };
+    trace.absence = None;
+    match traced_state(simulation, &trace) {
+        CopyState::Missing => CopyState::NotReceived,
+        state => state,
+    }
+}
+
 /// Names the write of `trace`, which `node` lacks, and says where its copy is. Returns `None` if the
 /// run has forgotten the write.
 pub(crate) fn missing_write_line(
@@ -61,9 +81,10 @@ pub(crate) fn missing_write_line(
     let key = trace.name.key;
     let write = RunWords::new(timeline, key).write(key, trace.write)?;
     // A replica that lost its data, or never copied it, waits for no message.
+    let has_program = timeline.simulation().settings().program().is_some();
     let copy = match trace.absence {
-        Some(cause) => CopyState::Absent(cause),
-        None => copy_state(timeline, write.version, node),
+        Some(cause) if !has_program => CopyState::Absent(cause),
+        _ => copy_state(timeline, write.version, node),
     };
     let names = timeline.simulation().names();
     Some(missing_write_text(node, trace, &write.words, copy, &names))

@@ -211,11 +211,11 @@ impl Draft {
             self.add(Role::Faults, began, text).blame(commands);
         } else if let Some(first) = self.redundant_episodes.first() {
             let text = episodes_text(&self.redundant_episodes, timeline.simulation());
-            self.add(
-                Role::Faults,
-                first.began,
-                format!("{text} Lag alone would do the same."),
-            );
+            let remark = match timeline.simulation().settings().program() {
+                Some(_) => "The same happens without that.",
+                None => "Lag alone would do the same.",
+            };
+            self.add(Role::Faults, first.began, format!("{text} {remark}"));
         }
         self.entries.shared_sort_by_key(|entry| entry.role);
         self.entries.truncate(MAX_STEPS);

@@ -13,7 +13,7 @@ use super::{
     loss::{Loss, Removal},
     members,
     origin::add_origin,
-    tiebreak, tombstone,
+    program, tiebreak, tombstone,
     words::Write,
 };
 use crate::sentences::{WriteKind, mid_sentence, possessive};
@@ -39,11 +39,12 @@ pub(super) fn of(run: RunWords<'_>, write: WriteId, position: RunPosition) -> Op
         .conflict_resolution(key)
         .uses_log_order();
     let mut draft = match reason {
+        LossReason::Replaced => program::of_loss(loss),
+        _ if run.has_program() => program::of_loss(loss),
         LossReason::RolledBack => failover::of_rollback(loss),
         LossReason::TombstonePurged => tombstone::of_loss(loss),
         LossReason::StorageLost => storage_lost(loss),
         LossReason::NeverStored => never_stored(loss),
-        LossReason::Replaced => return None,
         LossReason::Concurrent
         | LossReason::ClockSkew
         | LossReason::EqualStamps

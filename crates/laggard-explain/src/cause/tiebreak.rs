@@ -75,7 +75,7 @@ pub(crate) fn overwrite_clause(
     detail: Detail,
 ) -> Phrase {
     let run = RunWords::new(timeline, key);
-    if run.conflict_rule(key) == ConflictRule::LogOrder {
+    if [ConflictRule::LogOrder, ConflictRule::Opaque].contains(&run.conflict_rule(key)) {
         return write_order_text(&run.simulation().settings().protocol).into();
     }
     let (Some(winner), Some(loser)) = (&run.write(key, winner), &run.write(key, loser)) else {

@@ -101,6 +101,8 @@ impl<'a> RunWords<'a> {
             ConflictRule::LastWriteWins
         } else if resolution.uses_log_order() {
             ConflictRule::LogOrder
+        } else if resolution.is_opaque() {
+            ConflictRule::Opaque
         } else if resolution.keeps_revisions() {
             ConflictRule::Winner
         } else {
@@ -116,6 +118,10 @@ impl<'a> RunWords<'a> {
 
     pub(super) fn simulation(self) -> &'a Simulation {
         self.timeline.simulation()
+    }
+
+    pub(super) fn has_program(self) -> bool {
+        self.simulation().settings().program().is_some()
     }
 
     pub(super) fn ledger(self) -> &'a Ledger {

@@ -4,6 +4,7 @@ use std::{fmt, sync::Arc};
 
 use laggard_sim::{
     SimDuration,
+    protocol::program::NotForPrograms,
     scenario::{PresetChange, Scenario},
     units::write_duration,
 };
@@ -81,6 +82,8 @@ pub enum SearchState {
     Harmless,
     /// The run is too long to be played again.
     TooLong,
+    /// The run has a user's program, which no setting can fix.
+    OwnProgram,
     /// The named fixes may still change. The text names the fix that is being tried.
     Searching(Option<String>),
     /// The named fixes are final.
@@ -331,6 +334,9 @@ impl FixReport {
     pub fn apology(&self) -> Option<String> {
         let mut text = match (&self.state, self.avoiding()) {
             (SearchState::TooLong, _) => "The run is too long to try fixes on it.".to_owned(),
+            (SearchState::OwnProgram, _) => {
+                format!("{}.", capitalize(&NotForPrograms::Fixes.to_string()))
+            }
             (SearchState::Done, _) if !self.named.is_empty() => return None,
             (SearchState::Done, None) if self.is_about_workload => {
                 "No single change removes every anomaly of this kind from the workload. Some may \

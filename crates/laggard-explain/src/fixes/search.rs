@@ -52,10 +52,11 @@ impl FixSearch {
         let problem = Problem::of(timeline, subject);
         let state = match problem {
             None => SearchState::Harmless,
+            Some(_) if has_program(timeline) => SearchState::OwnProgram,
             Some(_) if timeline.pruned().is_some() => SearchState::TooLong,
             Some(_) => SearchState::Searching(None),
         };
-        let problem = problem.filter(|_| timeline.pruned().is_none());
+        let problem = problem.filter(|_| matches!(state, SearchState::Searching(_)));
         Self {
             report: FixReport {
                 state,
@@ -253,9 +254,16 @@ impl FixSearch {
 
 /// Returns every change that the system of `timeline` has, the safest first. None has been tried.
 pub fn possible_changes(timeline: &Timeline, key: KeyId) -> Vec<PresetChange> {
+    if has_program(timeline) {
+        return Vec::new();
+    }
     let circumstances = Circumstances::of(&Problem::any(timeline, key), timeline, timeline);
     let fixes = all_fixes(&circumstances, &[]);
     fixes.into_iter().map(|fix| fix.change).collect()
+}
+
+fn has_program(timeline: &Timeline) -> bool {
+    timeline.simulation().settings().program().is_some()
 }
 
 fn all_fixes(run: &Circumstances, causes: &[CauseKind]) -> Vec<Fix> {

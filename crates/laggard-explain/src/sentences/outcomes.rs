@@ -187,6 +187,11 @@ fn general_outcome_text(
             lost: Some(message),
             ..
         } => coded("TIMEOUT", lost_message_text(*message, replica), unknown).without_name(),
+        TimedOut { lost: None, .. } if names.scenario().settings.program().is_some() => coded(
+            "TIMEOUT",
+            format!("{replica} did not reply in time"),
+            unknown,
+        ),
         TimedOut {
             received,
             required,

@@ -114,6 +114,10 @@ pub enum CopyState {
     NotCommitted,
     /// No copy is in flight, and the replica lacks the write for this reason.
     Absent(AbsenceCause),
+    /// The write has reached the replica's program, which shows something else.
+    NotShown,
+    /// The write has not reached the replica's program since its start, and no copy is in flight.
+    NotReceived,
     /// The replica lacks the write, and nothing more is known.
     Missing,
 }
@@ -192,6 +196,12 @@ impl CopyState {
                 format!("{replica} had {version}, but did not know that a majority has it.")
             }
             Self::Absent(cause) => format!("{}.", absence_clause(cause, replica)),
+            Self::NotShown => {
+                format!("{replica} has received {version}, but its program does not show it.")
+            }
+            Self::NotReceived => {
+                format!("No message with {version} has reached {replica} since it started.")
+            }
             Self::Missing => format!("{replica} lacks {version}."),
         }
     }
@@ -208,6 +218,8 @@ pub enum ConflictRule {
     Winner,
     /// The leader's log decides.
     LogOrder,
+    /// A user's program decides, by a rule that is unknown.
+    Opaque,
 }
 
 impl ConflictRule {
@@ -222,6 +234,7 @@ impl ConflictRule {
             Self::LastWriteWins => "The later timestamp will win.",
             Self::Siblings => "Both are kept, as siblings.",
             Self::Winner => "One will show, and the other is kept hidden.",
+            Self::Opaque => "The program decides which one stays.",
             Self::LogOrder => "Only one log can stay.",
         }
     }
