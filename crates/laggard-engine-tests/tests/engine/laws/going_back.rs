@@ -54,6 +54,7 @@ fn steps_back(plan: &Plan, mut each: impl FnMut(&[Fact])) -> Vec<StepBack> {
                     now.all_versions()
                         .iter()
                         .any(|new| match settings.conflict_resolution(key) {
+                            ConflictResolution::Opaque => unreachable!("see `programs`"),
                             _ if is_crdt => new.context.includes(&old.context),
                             ConflictResolution::LastWriteWins => new.last_write_order(old).is_ge(),
                             ConflictResolution::Siblings

@@ -91,6 +91,7 @@ pub(crate) fn judge(
             let is_crdt = settings.kind(read.key).is_crdt();
             let fresh = found.all_versions().iter().any(|returned| {
                 match settings.conflict_resolution(read.key) {
+                    ConflictResolution::Opaque => unreachable!("see `programs`"),
                     _ if is_crdt => includes(returned),
                     // Compare by real time, because the timestamps may be wrong.
                     ConflictResolution::LastWriteWins => accepted(returned.id) >= write.asked,

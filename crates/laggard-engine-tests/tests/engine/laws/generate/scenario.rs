@@ -482,6 +482,7 @@ fn any_kind(dice: &mut Dice<'_>) -> ValueKind {
         _ => ValueKind::Set,
     };
     let generated = match kind {
+        ValueKind::Register(ConflictResolution::Opaque) => unreachable!("see `programs`"),
         ValueKind::Value => 0,
         ValueKind::Register(ConflictResolution::LastWriteWins) => 1,
         ValueKind::Register(ConflictResolution::Siblings) => 2,

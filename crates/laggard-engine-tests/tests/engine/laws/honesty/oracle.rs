@@ -669,6 +669,7 @@ impl Oracle {
             };
             let overlap = !write.follows(other) && !other.follows(write);
             let wins = match conflicts {
+                ConflictResolution::Opaque => unreachable!("see `programs`"),
                 ConflictResolution::LastWriteWins => write.version.last_write_order(shown).is_gt(),
                 ConflictResolution::Siblings | ConflictResolution::VectorSiblings => true,
                 ConflictResolution::Winner => !conflicts.prefers(shown, &write.version),
