@@ -55,6 +55,8 @@ mod notes;
 #[cfg(feature = "native")]
 mod program;
 #[cfg(feature = "native")]
+mod progress;
+#[cfg(feature = "native")]
 mod serve;
 #[cfg(feature = "native")]
 mod staleness;

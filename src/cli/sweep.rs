@@ -1,7 +1,5 @@
 //! `laggard sweep`, `merge` and `run --seeds`.
 
-mod progress;
-
 use std::{
     collections::BTreeSet,
     convert::Infallible,
@@ -20,7 +18,6 @@ use laggard_support::survive_file_size_limit;
 use laggard_term::platform::exit_on_termination;
 use serde_yaml::{Mapping, Value as Yaml};
 
-use self::progress::ProgressLine;
 use super::{
     args::{MergeArgs, RunArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
     error::{CliError, CliResult},
@@ -28,6 +25,7 @@ use super::{
     given::{apply_changes, apply_option, load},
     headless::expectation_text,
     output::{FileError, flush, print, print_error, set_failed_write_status},
+    progress::ProgressLine,
     threads::thread_count,
 };
 
