@@ -29,6 +29,7 @@ mod manual;
 mod new;
 mod output;
 mod play;
+mod program;
 mod questions;
 mod repeated_lines;
 mod screen;
@@ -52,8 +53,6 @@ mod measured;
 mod native;
 #[cfg(feature = "native")]
 mod notes;
-#[cfg(feature = "native")]
-mod program;
 #[cfg(feature = "native")]
 mod progress;
 #[cfg(feature = "native")]
@@ -80,7 +79,7 @@ use clap::{
 #[cfg(feature = "native")]
 pub use cures::{CuresScope, cures_text};
 use error::{CliError, CliResult, EXIT_REFUSED};
-use given::{apply_changes, hint, is_name, load};
+use given::{hint, is_name, load};
 pub use headless::{RunText, run_text};
 use laggard_preset::{problem::quoted, schema::schema};
 use laggard_sim::Seed;
@@ -117,7 +116,10 @@ pub fn run() -> u8 {
     laggard_postgres::run_child_role();
 
     let _output = OutputGuard;
-    run_command_line().unwrap_or_else(|error| {
+    let result = run_command_line();
+    #[cfg(feature = "native")]
+    laggard_program::end_all_processes();
+    result.unwrap_or_else(|error| {
         if is_page_address()
             && let Ok(status) = screen::run_preset_list(&error)
         {
@@ -217,7 +219,11 @@ fn dispatch(args: &Args) -> CliResult {
         Some(CliCommand::Cures(args)) => edition::cures(args),
         Some(CliCommand::Sweep(args)) => edition::sweep(args),
         Some(CliCommand::Merge(args)) => edition::merge(args),
-        Some(CliCommand::Check { presets, seed }) => Ok(headless::check(presets, *seed)),
+        Some(CliCommand::Check {
+            presets,
+            seed,
+            code,
+        }) => headless::check(presets, *seed, code),
         Some(CliCommand::Find(args)) => edition::find(args),
         Some(CliCommand::Serve(args)) => edition::serve(args),
         Some(CliCommand::With(args)) => edition::with(args),
@@ -245,8 +251,7 @@ fn run_preset(args: &RunArgs) -> CliResult {
     if preset.is_empty() && question.is_some() {
         return Err(UsageError::WhyWithoutPreset.into());
     }
-    let scenario = apply_changes(load(preset)?, &args.set)?;
-    let scenario = edition::with_program(scenario, args.code.program.as_deref())?;
+    let scenario = args.code.apply(&load(preset)?, &args.set)?;
     let seed = args.seed.map_or(scenario.seed, Seed);
     match (question, args.seeds) {
         (Some(what), _) => why::why(&scenario, seed, what, args),

@@ -14,7 +14,7 @@ use laggard_preset::{
     document::DocumentTree,
     problem::{DocumentError, DocumentErrors, quoted},
 };
-use laggard_sim::scenario::Scenario;
+use laggard_sim::{protocol::program::NotForPrograms, scenario::Scenario};
 pub use levels::{builtin_level, builtin_level_names};
 #[cfg(feature = "native")]
 pub use measured::{find_preset, find_preset_with_notes};
@@ -56,10 +56,35 @@ presets! {
     "two-waves"
 }
 
+/// A preset has something that does not apply to the user's program.
+#[derive(Debug, thiserror::Error)]
+#[error("this preset cannot run with --program: {0}")]
+pub(crate) struct UnsuitablePreset(#[from] NotForPrograms);
+
+/// The reason why a preset cannot take the place of the open one.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum OpenError {
+    #[error("{0}")]
+    Invalid(DocumentErrors),
+    #[error(transparent)]
+    Unsuitable(UnsuitablePreset),
+}
+
+/// Loads the preset that `argument` names. If the `open` preset has a program, it gets that too.
+pub(crate) fn find_in_place_of(argument: &str, open: &Scenario) -> Result<Scenario, OpenError> {
+    let scenario = find_preset(argument).map_err(OpenError::Invalid)?;
+    scenario
+        .with_program_of(open)
+        .map_err(|reason| OpenError::Unsuitable(reason.into()))
+}
+
 /// Returns the name and the title of each built-in preset.
 pub fn builtin_presets() -> impl Iterator<Item = (&'static str, String)> {
     PRESETS.iter().map(|(name, text)| (*name, title(text)))
 }
+
+/// The presets of the lab, in which students write a replica.
+pub const LAB_STAGES: [&str; 5] = ["lab-1", "lab-2", "lab-3", "lab-4", "lab-5"];
 
 /// The preset of the lesson `quorum` is called `lesson-quorum`.
 pub const LESSON_PREFIX: &str = "lesson-";

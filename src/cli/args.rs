@@ -31,7 +31,7 @@ pub(super) use self::{
 };
 #[cfg(feature = "native")]
 pub(super) use self::{
-    find::DEFAULT_RUNS,
+    find::{DEFAULT_PROGRAM_RUNS, DEFAULT_RUNS},
     grade::{GradeFormat, NameSource},
     sweep::{SweepFormatArg, SweepOutputArgs},
 };
@@ -99,7 +99,7 @@ pub(super) struct ServeArgs {
 
 #[derive(Debug, clap::Args)]
 pub(super) struct ScreenArgs {
-    /// The scenario to open on the screen [default: favorite-color]
+    /// The scenario to open on the screen [default: favorite-color, or lab-1 with --program]
     ///
     /// A built-in name, a YAML file, a link, or - for standard input.
     pub(super) preset: Option<String>,
@@ -137,7 +137,7 @@ pub(super) struct PresentationArgs {
     #[arg(long, value_enum, value_name = "VERSION")]
     pub(super) cast: Option<AsciicastVersion>,
 
-    /// Replay the preset up to the same moment whenever its file is saved, and show its mistakes
+    /// Replay the run up to the same moment whenever the preset or the program is saved, and show its mistakes
     #[arg(long)]
     pub(super) watch: bool,
 
@@ -255,9 +255,10 @@ pub(super) enum CliCommand {
     #[command(display_order = CommandGroup::Teach.order())]
     Handout(HandoutArgs),
 
-    /// Create a first lesson of your own to edit
+    /// Create a first lesson or a replica of your own to edit
     ///
-    /// See docs/writing-lessons.md.
+    /// A name that ends in .py gets the template of a replica, for --program. For lessons, see
+    /// docs/writing-lessons.md.
     #[command(display_order = CommandGroup::Teach.order())]
     New {
         /// The file to create, which must not exist yet [default: my-lesson.yaml]
@@ -270,12 +271,14 @@ pub(super) enum CliCommand {
         /// Built-in names or YAML files
         #[arg(required = true)]
         presets: Vec<String>,
+        #[command(flatten)]
+        code: ProgramArgs,
         /// Run with this seed instead of each preset's own
         #[arg(long, value_name = "N")]
         seed: Option<u64>,
     },
 
-    /// Grade the homework that students hand in
+    /// Grade the homework or the programs that students hand in
     ///
     /// See docs/homework.md.
     #[command(display_order = CommandGroup::Teach.order())]
@@ -404,6 +407,9 @@ Exit status: 0 written, 2 refused. Use `laggard check` to test the preset's expe
 pub(super) struct ExportArgs {
     /// A built-in name, a YAML file, or - for standard input
     pub(super) preset: String,
+
+    #[command(flatten)]
+    pub(super) code: ProgramArgs,
 
     /// What to write
     #[arg(long, value_enum)]

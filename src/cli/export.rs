@@ -6,14 +6,14 @@ use std::sync::Arc;
 
 use laggard_export::{ExportError, ExportFormat, ExportedRun};
 use laggard_preset::problem::{nearest, quoted};
-use laggard_run::check::run_history::Unmodelled;
+use laggard_run::{Timeline, check::run_history::Unmodelled};
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_term::cast::AsciicastVersion;
 
 use super::{
     args::{ExportArgs, ExportFormatArg, PictureArgs},
     error::{CliError, CliResult},
-    given::{apply_changes, load},
+    given::load,
     long_run::with_progress_message,
     output::{print_error, write_output},
 };
@@ -86,9 +86,19 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
 
 /// Returns the preset with the changes of `--set`, and the seed of its run.
 fn changed_preset(args: &ExportArgs) -> CliResult<(Arc<Scenario>, Seed)> {
-    let scenario = apply_changes(load(&args.preset)?, &args.set)?;
+    let scenario = args.code.apply(&load(&args.preset)?, &args.set)?;
     let seed = args.seed.map_or(scenario.seed, Seed);
     Ok((scenario, seed))
+}
+
+/// Says so if the run has ended because its program failed.
+fn warn_of_program_failure(timeline: &Timeline) {
+    if let Some(failure) = timeline.simulation().program_failure() {
+        let end = timeline.position().time;
+        print_error(&format!(
+            "warning: the run ends at {end}, because the program has failed: {failure}"
+        ));
+    }
 }
 
 fn refuse_picture_options(args: &ExportArgs) -> CliResult<()> {
@@ -108,7 +118,9 @@ fn export_history(args: &ExportArgs, format: ExportFormat) -> CliResult {
     let run = with_progress_message(&args.preset, &scenario, || {
         ExportedRun::from_scenario(&scenario, seed, format)
     });
-    if laggard_run::is_cut_off(&run.timeline) {
+    if run.timeline.simulation().program_failure().is_some() {
+        warn_of_program_failure(&run.timeline);
+    } else if laggard_run::is_cut_off(&run.timeline) {
         let end = run.timeline.position().time;
         print_error(&format!(
             "warning: the run is too long, so the export ends at {end}"

@@ -18,18 +18,19 @@ use laggard_support::{
     files::{WriteMode, write_whole_file},
     text::pluralize,
 };
-use laggard_term::shell::{set_options, shell_quote};
+use laggard_term::shell::{set_options, shell_quote, with_program_option};
 use strum::VariantArray;
 
 use super::{
-    args::{DEFAULT_RUNS, FindArgs},
+    args::{DEFAULT_PROGRAM_RUNS, DEFAULT_RUNS, FindArgs},
     error::{CliError, CliResult},
-    given::{apply_changes, load},
-    output::{FileError, print, print_error, write_output},
+    given::load,
+    output::{FileError, print, print_error},
     threads::thread_count,
 };
 
 const EXIT_NOT_FOUND: u8 = 1;
+const EXIT_PROGRAM_FAILED: u8 = 3;
 /// The greatest number of characters that the preset and the goal each add to a file name.
 const MAX_NAME_PART: usize = 40;
 
@@ -57,7 +58,7 @@ fn exists_error(path: &Path) -> CliError {
 
 pub(super) fn find(args: &FindArgs) -> CliResult {
     let faults = allowed_faults(&args.faults)?;
-    let is_piped = args.output.as_deref() == Some(Path::new("-"));
+    let is_piped = args.is_piped();
     if let Some(path) = &args.output
         && !is_piped
         && path.exists()
@@ -66,19 +67,20 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
     }
 
     let preset = without_script(&*load(&args.preset)?)?;
-    let preset = apply_changes(Arc::new(preset), &args.set)?;
+    let preset = args.code.apply(&Arc::new(preset), &args.set)?;
+    let runs = args.runs.unwrap_or(args.default_runs());
     let threads = thread_count(args.threads);
     let options = SearchOptions {
-        runs: args.runs,
+        runs,
         seed: args.seed.map_or(preset.seed, Seed),
         faults,
         threads,
     };
     let search = ScriptSearch::new(&args.goal, &preset, options)?;
 
-    match run_with_progress(&search, args.runs)? {
+    match run_with_progress(&search, runs)? {
         SearchOutcome::NotFound { cut_off } => {
-            let text = not_found_text(&search, args.runs, cut_off);
+            let text = not_found_text(&search, runs, cut_off);
             if is_piped {
                 print_error(&text);
             } else {
@@ -87,20 +89,52 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
             Ok(EXIT_NOT_FOUND)
         }
         SearchOutcome::Found { run, preset } => {
-            let command = command_line(args);
-            let text = format!(
-                "# Found in run {run}, then shortened, by\n#   {command}\n\n{}",
-                preset.text
-            );
+            report(args, search.goal_name(), run, &preset)?;
+            Ok(0)
+        }
+        SearchOutcome::ProgramFailed { run, preset } => {
             if is_piped {
-                return write_output(&text, None);
+                print_error(&format!("The program fails: {}", preset.sentence));
             }
-            print(&found_text(&search, run, &preset));
-            let file = shell_quote(&save(&text, args, search.goal_name())?.to_string_lossy());
-            print("Saved. Watch it (n plays the script), or read every event:\n");
-            write_output(&format!("  laggard {file}\n  laggard run {file}\n"), None)
+            report(args, "the program fails", run, &preset)?;
+            Ok(EXIT_PROGRAM_FAILED)
         }
     }
+}
+
+impl FindArgs {
+    /// Returns true if the found preset goes to standard output.
+    fn is_piped(&self) -> bool {
+        self.output.as_deref() == Some(Path::new("-"))
+    }
+
+    fn default_runs(&self) -> u64 {
+        match self.code.path() {
+            Some(_) => DEFAULT_PROGRAM_RUNS,
+            None => DEFAULT_RUNS,
+        }
+    }
+}
+
+/// Prints and saves the preset that shows what was `found`.
+fn report(args: &FindArgs, found: &str, run: u64, preset: &FoundPreset) -> CliResult<()> {
+    let command = command_line(args);
+    let text = format!(
+        "# Found in run {run}, then shortened, by\n#   {command}\n\n{}",
+        preset.text
+    );
+    if args.is_piped() {
+        print(&text);
+        return Ok(());
+    }
+    print(&found_text(found, run, preset));
+    let file = shell_quote(&save(&text, args, found)?.to_string_lossy());
+    let arguments = with_program_option(&file, args.code.path());
+    print("Saved. Watch it (n plays the script), or read every event:\n");
+    print(&format!(
+        "  laggard {arguments}\n  laggard run {arguments}\n"
+    ));
+    Ok(())
 }
 
 fn allowed_faults(names: &[String]) -> Result<Vec<FaultKind>, UnknownFault> {
@@ -131,17 +165,16 @@ fn run_with_progress(search: &ScriptSearch, runs: u64) -> Result<SearchOutcome, 
     outcome
 }
 
-fn found_text(search: &ScriptSearch, run: u64, preset: &FoundPreset) -> String {
+fn found_text(found: &str, run: u64, preset: &FoundPreset) -> String {
     let steps: Vec<String> = preset
         .steps
         .iter()
         .map(|step| format!("  - {step}\n"))
         .collect();
-    let goal = search.goal_name();
     let commands = pluralize(preset.commands as u64, "command");
     let steps = steps.concat();
     let sentence = &preset.sentence;
-    format!("Found in run {run}: {goal}. Shortened to {commands}:\n\n{steps}\n{sentence}\n\n")
+    format!("Found in run {run}: {found}. Shortened to {commands}:\n\n{steps}\n{sentence}\n\n")
 }
 
 fn not_found_text(search: &ScriptSearch, runs: u64, cut_off: u64) -> String {
@@ -171,6 +204,7 @@ fn command_line(args: &FindArgs) -> String {
     } else {
         shell_quote(&args.preset)
     };
+    let preset = with_program_option(&preset, args.code.path());
     let mut words = vec![format!("laggard find {} {preset}", shell_quote(&args.goal))];
     if !args.set.is_empty() {
         words.push(set_options(&args.set));
@@ -178,8 +212,8 @@ fn command_line(args: &FindArgs) -> String {
     if !args.faults.is_empty() {
         words.push(format!("--faults {}", args.faults.join(",")));
     }
-    if args.runs != DEFAULT_RUNS {
-        words.push(format!("--runs {}", args.runs));
+    if let Some(runs) = args.runs.filter(|runs| *runs != args.default_runs()) {
+        words.push(format!("--runs {runs}"));
     }
     if let Some(seed) = args.seed {
         words.push(format!("--seed {seed}"));

@@ -11,19 +11,23 @@ use laggard_explain::{
 use laggard_lab::TimePrecision;
 use laggard_practice::ProblemError;
 use laggard_run::{
-    ExpectationResult, RunReport,
+    ExpectationResult, RunReport, Timeline,
     check::{AnomalyKind, Availability, Verdict, convergence_blocker},
     is_cut_off, rest_limit,
     script::LessonPrompt,
 };
-use laggard_sim::{RunPosition, Seed, SharedSort, scenario::Scenario};
+use laggard_sim::{
+    RunPosition, Seed, SharedSort, SimDuration, protocol::program::Program, scenario::Scenario,
+};
 use laggard_support::text::pluralize;
 
 use super::{
-    error::{CliError, EXIT_REFUSED},
+    args::ProgramArgs,
+    error::{CliError, CliResult, EXIT_REFUSED},
     given::load_with_seed,
     long_run::with_progress_message,
     output::print,
+    program::with_program,
     questions::check_questions,
     repeated_lines::{BackgroundPattern, RunLine, fold_repetitions},
     script_warnings::script_warnings,
@@ -58,7 +62,11 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, why_command: &str) -> u8
     }
     print(&format!("\n{}\n", text.summary.join("\n")));
     if DiagnosisSubject::worst(&text.report.timeline).is_some() {
-        print(&format!("\nFor the cause and the fixes: {why_command}\n"));
+        let answer = match scenario.settings.program() {
+            Some(_) => "the cause",
+            None => "the cause and the fixes",
+        };
+        print(&format!("\nFor {answer}: {why_command}\n"));
     }
     text.report.exit_code()
 }
@@ -146,11 +154,7 @@ fn summary_lines(report: &RunReport) -> Vec<String> {
         }
     }
     if !simulation.settled() && !is_cut_off(&report.timeline) {
-        lines.push(format!(
-            "Data may still change. The program looked only {} beyond the script; a last \
-             `pause` makes it look further.",
-            rest_limit(&report.timeline)
-        ));
+        lines.push(unsettled_text(&report.timeline));
     }
 
     let initial_values = match ledger.lost_initial_values() {
@@ -193,6 +197,25 @@ fn summary_lines(report: &RunReport) -> Vec<String> {
     }
     lines.push(verdict_text(&report.findings));
     lines
+}
+
+/// Says how long a run has waited for data that may still change.
+fn unsettled_text(timeline: &Timeline) -> String {
+    let simulation = timeline.simulation();
+    let limit = rest_limit(timeline);
+    if simulation.settings().program().is_none() {
+        return format!(
+            "Data may still change. The program looked only {limit} beyond the script; a last \
+             `pause` makes it look further."
+        );
+    }
+    let seconds = limit.as_nanos() / SimDuration::secs(1).as_nanos();
+    let advice = "A last `pause` in the script waits longer.";
+    if simulation.converged() {
+        format!("Data may still change after {seconds} s. {advice}")
+    } else {
+        format!("There is no agreement after {seconds} s, and data may still change. {advice}")
+    }
 }
 
 fn lost_write_lines(report: &RunReport) -> Vec<String> {
@@ -295,11 +318,13 @@ fn with_position(text: &str, position: RunPosition) -> String {
 }
 
 /// Checks each preset, prints the checks that did not hold, and returns the worst exit status.
-pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
+pub(super) fn check(presets: &[String], seed: Option<u64>, code: &ProgramArgs) -> CliResult {
+    let program = code.load()?;
     let mut worst = 0;
     let mut course = Vec::new();
     for preset in presets {
-        let Ok((scenario, seed)) = load_with_seed(preset, seed).inspect_err(CliError::print) else {
+        let loaded = load_for_check(preset, seed, program.as_ref());
+        let Ok((scenario, seed)) = loaded.inspect_err(CliError::print) else {
             worst = EXIT_REFUSED;
             continue;
         };
@@ -348,7 +373,16 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
         print(&format!("FAILS    {early}\n"));
         worst = worse_exit_code(worst, 1);
     }
-    worst
+    Ok(worst)
+}
+
+fn load_for_check(
+    preset: &str,
+    seed: Option<u64>,
+    program: Option<&Arc<dyn Program>>,
+) -> CliResult<(Arc<Scenario>, Seed)> {
+    let (scenario, seed) = load_with_seed(preset, seed)?;
+    Ok((with_program(scenario, program)?, seed))
 }
 
 /// Judges the goal of a lesson and the claims of a level.

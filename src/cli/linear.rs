@@ -1,16 +1,18 @@
 //! `laggard --linear [PRESET]`: reads commands and prints sentences. It needs no terminal and reads
 //! no configuration, so the same input always gives the same output.
 
-use std::ops::ControlFlow;
+use std::{ops::ControlFlow, path::Path};
 
 use laggard_term::platform::for_each_line;
 
 use super::{
     args::ScreenArgs,
+    edition,
     error::CliResult,
     given::load_with_seed,
     output::{flush, print},
-    screen::{DEFAULT_PRESET, choose_course},
+    program::with_program,
+    screen::choose_course,
 };
 use crate::tui::{linear::Repl, state::Assignment};
 
@@ -25,8 +27,7 @@ enum InputError {
 }
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
-    let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
-    let mut linear = open(preset, args.seed)?;
+    let mut linear = open(args.preset(), args.seed, args.code.path())?;
     if let Some(warning) = args.presentation.version_warning() {
         print(&format!("{warning}\n"));
     }
@@ -36,7 +37,7 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
 
 pub(super) fn run_lessons(wanted: &[String], practice_seed: u64) -> CliResult {
     let (first, course) = choose_course(wanted)?;
-    let mut linear = open(&first, None)?;
+    let mut linear = open(&first, None, None)?;
     linear.join_course(first, course, practice_seed);
     print(&linear.greeting());
     answer_lines(move |line| linear.execute(line, &mut print_line))
@@ -47,12 +48,14 @@ pub(super) fn run_homework(assignment: Assignment) -> CliResult {
     answer_lines(move |line| linear.execute(line, &mut print_line))
 }
 
-fn open(preset: &str, seed: Option<u64>) -> CliResult<Repl> {
+fn open(preset: &str, seed: Option<u64>, program: Option<&Path>) -> CliResult<Repl> {
     if preset == "-" {
         return Err(InputError::PresetOnStandardInput.into());
     }
     let (scenario, seed) = load_with_seed(preset, seed)?;
-    Ok(Repl::new(scenario, seed))
+    let code = program.map(edition::load_program).transpose()?;
+    let scenario = with_program(scenario, code.as_ref())?;
+    Ok(Repl::new(scenario, seed).with_program_file(program))
 }
 
 fn print_line(sentence: &str) {

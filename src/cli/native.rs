@@ -3,11 +3,15 @@
 //! The rest of the command line reaches them only through this module, under the name `edition`.
 //! Without the feature, the module `web` takes that name.
 
-use std::sync::Arc;
+use std::{path::Path, sync::Arc};
 
 pub(super) use laggard_http::{parse_address, parse_host_name, parse_join_code};
+use laggard_program::ChildProgram;
 use laggard_search::sweep::SeedRange;
-use laggard_sim::scenario::Scenario;
+use laggard_sim::{
+    protocol::program::{NotForPrograms, Program},
+    scenario::Scenario,
+};
 
 #[cfg(unix)]
 pub(super) use super::with::with;
@@ -22,7 +26,6 @@ pub(super) use super::{
     grade::grade,
     measured::{expand_changes, find_preset},
     notes::notes,
-    program::with_program,
     serve::{Server, serve},
     staleness::staleness,
     sweep::{merge, sweep},
@@ -46,16 +49,25 @@ pub(super) fn with(_: &super::args::WithArgs) -> CliResult {
     Err(NeedsUnix.into())
 }
 
+pub(super) fn load_program(path: &Path) -> CliResult<Arc<dyn Program>> {
+    Ok(Arc::new(ChildProgram::load(path)?))
+}
+
+/// Returns the text of a new file called `name`, if that is the name of a Python program.
+pub(super) fn program_template(name: &str) -> Option<&'static str> {
+    laggard_program::is_python_file(Path::new(name)).then_some(laggard_program::TEMPLATE)
+}
+
 #[expect(clippy::unnecessary_wraps, reason = "it fails in the web page")]
 pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunArgs) -> CliResult {
     Ok(super::sweep::run_seeds(scenario, seeds, args))
 }
 
-/// Checks the arguments that came from a link. Links come from other people, so they must not write
-/// files or open ports.
+/// Checks the arguments that came from a link. Links come from other people, so they must not run
+/// code, write files or open ports.
 pub(super) fn check_link(args: &mut Args) -> CliResult<()> {
     if args.screen.code.program.is_some() {
-        return Err(ForbiddenLink.into());
+        return Err(NotForPrograms::Records.into());
     }
     let is_game = matches!(&args.command, Some(CliCommand::Play(play)) if play.class.is_none());
     match args.presentation() {

@@ -1,14 +1,16 @@
-//! `laggard new`: writes a first lesson to a file, for the user to edit.
+//! `laggard new`: writes a first lesson or the template of a replica to a file, for the user to edit.
 
 use std::{io::ErrorKind, path::Path};
 
 use laggard_support::files::{WriteMode, write_whole_file};
-use laggard_term::shell::shell_quote;
+use laggard_term::shell::{shell_quote, with_program_option};
 
 use super::{
+    edition,
     error::CliResult,
     output::{FileError, print, write_output},
 };
+use crate::presets::LAB_STAGES;
 
 /// A short but complete lesson. Its comments say where to change it.
 const LESSON: &str = include_str!("../../assets/first-lesson.yaml");
@@ -17,6 +19,27 @@ const NAME: &str = "my-lesson.yaml";
 
 pub(super) fn new(name: Option<&str>) -> CliResult {
     let name = name.unwrap_or(NAME);
+    match edition::program_template(name) {
+        Some(template) => new_program(name, template),
+        None => new_lesson(name),
+    }
+}
+
+fn new_program(name: &str, template: &str) -> CliResult {
+    create(name, template)?;
+    let first_stage = with_program_option(LAB_STAGES[0], Some(Path::new(name)));
+    let typed = shell_quote(name);
+    print(&format!(
+        "{name} is a replica that answers clients, but tells its peers nothing.\n\
+         Watch it fail the first stage of the lab, then edit it:\n"
+    ));
+    write_output(
+        &format!("  laggard {first_stage} --watch\n  laggard grade lab {typed}\n"),
+        None,
+    )
+}
+
+fn new_lesson(name: &str) -> CliResult {
     let is_yaml = Path::new(name)
         .extension()
         .is_some_and(|ending| ending == "yaml" || ending == "yml");
@@ -26,17 +49,7 @@ pub(super) fn new(name: Option<&str>) -> CliResult {
         format!("{name}.yaml")
     };
 
-    let path = Path::new(&name);
-    write_whole_file(path, &LESSON.replace(NAME, &name), WriteMode::New).map_err(|source| {
-        let path = path.to_owned();
-        match source.kind() {
-            ErrorKind::AlreadyExists => FileError::Exists {
-                path,
-                help: "`laggard new NAME` writes to another file",
-            },
-            _ => FileError::Write { path, source },
-        }
-    })?;
+    create(&name, &LESSON.replace(NAME, &name))?;
 
     let typed = shell_quote(&name);
     print(&format!(
@@ -46,4 +59,18 @@ pub(super) fn new(name: Option<&str>) -> CliResult {
         &format!("  laggard {typed}\n  laggard check {typed}\n"),
         None,
     )
+}
+
+fn create(name: &str, text: &str) -> Result<(), FileError> {
+    let path = Path::new(name);
+    write_whole_file(path, text, WriteMode::New).map_err(|source| {
+        let path = path.to_owned();
+        match source.kind() {
+            ErrorKind::AlreadyExists => FileError::Exists {
+                path,
+                help: "`laggard new NAME` writes to another file",
+            },
+            _ => FileError::Write { path, source },
+        }
+    })
 }

@@ -62,6 +62,8 @@ pub(super) fn flush() {
 /// closed pipe does not count as an error.
 fn write_or_exit(write: impl FnOnce(&mut BufWriter<Stdout>) -> io::Result<()>) {
     if let Err(error) = write(&mut STDOUT.lock().unwrap_or_else(PoisonError::into_inner)) {
+        #[cfg(feature = "native")]
+        laggard_program::end_all_processes();
         if error.kind() == io::ErrorKind::BrokenPipe {
             std::process::exit(0);
         }

@@ -1,25 +1,63 @@
-//! The option `--program`, which is the only way in which laggard runs a user's code as a replica.
+//! The option `--program`, which makes a user's code the protocol. Only the command line can name
+//! such code, here and in `laggard grade`.
 
 use std::{path::Path, sync::Arc};
 
-use laggard_program::ChildProgram;
-use laggard_sim::{protocol::program::NotForPrograms, scenario::Scenario};
+use laggard_sim::{
+    action::ClusterSettings,
+    protocol::program::{NotForPrograms, Program},
+    scenario::Scenario,
+};
 
-use super::error::CliResult;
+use super::{args::ProgramArgs, edition, error::CliResult, given::apply_changes};
+use crate::presets::UnsuitablePreset;
+
+impl ProgramArgs {
+    /// Returns the file that the option names.
+    pub(super) fn path(&self) -> Option<&Path> {
+        self.program.as_deref()
+    }
+
+    /// Prepares the program, without running any of it.
+    pub(super) fn load(&self) -> CliResult<Option<Arc<dyn Program>>> {
+        self.path().map(edition::load_program).transpose()
+    }
+
+    /// Applies the `changes` of `--set` to `preset`, and then makes the program its protocol.
+    pub(super) fn apply(
+        &self,
+        preset: &Arc<Scenario>,
+        changes: &[String],
+    ) -> CliResult<Arc<Scenario>> {
+        let changed = apply_changes(Arc::clone(preset), changes)?;
+        let Some(program) = self.load()? else {
+            return Ok(changed);
+        };
+        let scenario = with_program(Arc::clone(&changed), Some(&program))?;
+        if changes_protocol(&preset.settings, &changed.settings) {
+            return Err(UselessChange(NotForPrograms::Setting).into());
+        }
+        Ok(scenario)
+    }
+}
 
 #[derive(Debug, thiserror::Error)]
-#[error("this preset cannot run with --program: {0}")]
-struct UnsuitablePreset(NotForPrograms);
+#[error("--set cannot change this with --program: {0}")]
+struct UselessChange(NotForPrograms);
 
-/// Makes the file `program`, if there is one, the protocol of `scenario`.
+/// Returns true if a setting differs that a program replaces.
+fn changes_protocol(old: &ClusterSettings, new: &ClusterSettings) -> bool {
+    old.anti_entropy != new.anti_entropy || old.protocol != new.protocol
+}
+
+/// Makes `program`, if there is one, the protocol of `scenario`.
 pub(super) fn with_program(
     scenario: Arc<Scenario>,
-    program: Option<&Path>,
-) -> CliResult<Arc<Scenario>> {
-    let Some(path) = program else {
+    program: Option<&Arc<dyn Program>>,
+) -> Result<Arc<Scenario>, UnsuitablePreset> {
+    let Some(program) = program else {
         return Ok(scenario);
     };
-    let program = Arc::new(ChildProgram::load(path)?);
-    let scenario = Arc::unwrap_or_clone(scenario).with_program(program);
-    Ok(Arc::new(scenario.map_err(UnsuitablePreset)?))
+    let scenario = Arc::unwrap_or_clone(scenario).with_program(Arc::clone(program))?;
+    Ok(Arc::new(scenario))
 }

@@ -25,11 +25,12 @@ use super::{
     given::{EmptyLessonList, expand_lesson_lists, find_lesson, load},
     homework,
     output::{failure, flush, print},
+    program::with_program,
 };
 use crate::{
     course::{bookmark::Bookmark, parts::Part},
     link::RunLink,
-    presets::{lesson_names, problems_of},
+    presets::{LAB_STAGES, lesson_names, problems_of},
     tui::{
         app,
         state::{Assignment, Effect, Toggle, Ui, UiOptions},
@@ -37,14 +38,25 @@ use crate::{
 };
 
 /// The preset that opens if the command names none.
-pub(super) const DEFAULT_PRESET: &str = "favorite-color";
+const DEFAULT_PRESET: &str = "favorite-color";
+
+impl ScreenArgs {
+    /// Returns the preset that the command names, or else the default.
+    pub(super) fn preset(&self) -> &str {
+        let default = match self.code.path() {
+            Some(_) => LAB_STAGES[0],
+            None => DEFAULT_PRESET,
+        };
+        self.preset.as_deref().unwrap_or(default)
+    }
+}
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
-    let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
+    let preset = args.preset();
     let course = lesson_names().collect();
     let options = LaunchOptions {
         preset,
-        program: args.code.program.as_deref(),
+        program: args.code.path(),
         seed: args.seed.map(Seed),
         course,
         practice_seed: 0,
@@ -183,9 +195,10 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     } = options;
     let appearance = resolve_appearance(&args.appearance)?;
     // The preset may come from standard input, so it is read before the screen takes the terminal.
-    let scenario = edition::with_program(load(preset)?, program)?;
+    let code = program.map(edition::load_program).transpose()?;
+    let scenario = with_program(load(preset)?, code.as_ref())?;
     let watcher = if args.watch {
-        Some(edition::watcher(preset, &course, seed)?)
+        Some(edition::watcher(preset, &course, seed, program)?)
     } else {
         None
     };
@@ -212,6 +225,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         course: course.into(),
         practice_seed,
         page: args.page.local_address(),
+        program: program.map(Path::to_owned),
         ..appearance.options
     };
     let mut ui = Ui::new(appearance.theme, appearance.glyphs)

@@ -414,7 +414,7 @@ fn print_summary(scenario: &Arc<Scenario>, seeds: SeedRange, pooled: &PooledFigu
     print(&format!(
         "\n{}\n{}",
         table_text("", &[row]),
-        findings_text(pooled)
+        findings_text(pooled, scenario)
     ));
 
     let failed = pooled.affected(RunCount::FailedExpectations);
@@ -432,7 +432,11 @@ fn print_summary(scenario: &Arc<Scenario>, seeds: SeedRange, pooled: &PooledFigu
 }
 
 /// Returns a line for each kind of failure, with the number of affected runs and the first seed.
-fn findings_text(pooled: &PooledFigures) -> String {
+fn findings_text(pooled: &PooledFigures, scenario: &Scenario) -> String {
+    let early_end = match scenario.settings.program() {
+        Some(_) => "The program fails or runs too long",
+        None => "The run is too long and cut off",
+    };
     let findings = [
         (RunCount::StaleReads, "A read is stale"),
         (RunCount::BrokenGuarantees, "A session guarantee breaks"),
@@ -444,7 +448,7 @@ fn findings_text(pooled: &PooledFigures) -> String {
         (RunCount::Diverged, "Replicas differ at the end"),
         (RunCount::Refused, "An operation is refused"),
         (RunCount::TimedOut, "An operation times out"),
-        (RunCount::CutOff, "The run is too long and cut off"),
+        (RunCount::CutOff, early_end),
         (RunCount::UnknownExpectations, "A verdict is unknown"),
         (RunCount::FailedExpectations, "The preset's own checks fail"),
     ];

@@ -1,9 +1,10 @@
-//! `--watch`: which presets the screen may watch.
+//! `--watch`: which files the screen may watch.
 
-use std::path::Path;
+use std::{path::Path, sync::Arc};
 
-use laggard_preset::problem::quoted;
-use laggard_sim::Seed;
+use laggard_preset::{ReportLine, problem::quoted};
+use laggard_program::ChildProgram;
+use laggard_sim::{Seed, protocol::program::Program};
 
 use super::{error::CliResult, given::is_journal};
 use crate::tui::files::watch::PresetWatcher;
@@ -27,17 +28,21 @@ pub(super) enum WatchError {
     BuiltIn(String),
 }
 
-/// Returns a watcher for every preset in `preset` and `course` that is a file. `seed` overrides the
-/// seeds of these presets.
+/// Returns a watcher for every preset in `preset` and `course` that is a file, and for the
+/// `program`. `seed` overrides the seeds of these presets.
 pub(super) fn watcher(
     preset: &str,
     course: &[String],
     seed: Option<Seed>,
+    program: Option<&Path>,
 ) -> CliResult<PresetWatcher> {
     let is_preset_file =
         |name: &&str| *name != "-" && Path::new(name).is_file() && !is_journal(name);
     let names = course.iter().map(String::as_str).chain([preset]);
     let files: Vec<String> = names.filter(is_preset_file).map(str::to_owned).collect();
+    if let Some(path) = program {
+        return Ok(PresetWatcher::new(files, seed).with_program(path, load_program));
+    }
     if !files.is_empty() {
         return Ok(PresetWatcher::new(files, seed));
     }
@@ -49,4 +54,18 @@ pub(super) fn watcher(
         _ => WatchError::BuiltIn(preset.to_owned()),
     };
     Err(error.into())
+}
+
+fn load_program(path: &Path) -> Result<Arc<dyn Program>, Vec<ReportLine>> {
+    match ChildProgram::load(path) {
+        Ok(program) => Ok(Arc::new(program)),
+        Err(error) => {
+            let mut lines = vec![ReportLine::Title(error.problem())];
+            lines.extend(error.help().map(|help| ReportLine::Note {
+                indent: 0,
+                text: format!("help: {help}"),
+            }));
+            Err(lines)
+        }
+    }
 }

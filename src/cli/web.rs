@@ -16,7 +16,7 @@ use laggard_lab::{
     sentences::Refusal,
 };
 use laggard_search::sweep::SeedRange;
-use laggard_sim::{Seed, scenario::Scenario};
+use laggard_sim::{Seed, protocol::program::Program, scenario::Scenario};
 
 use super::{
     args::{
@@ -54,14 +54,13 @@ enum Unavailable {
     Watch,
 }
 
-pub(super) fn with_program(
-    scenario: Arc<Scenario>,
-    program: Option<&Path>,
-) -> CliResult<Arc<Scenario>> {
-    match program {
-        Some(_) => Err(Unavailable::Program.into()),
-        None => Ok(scenario),
-    }
+pub(super) fn load_program(_: &Path) -> CliResult<Arc<dyn Program>> {
+    Err(Unavailable::Program.into())
+}
+
+/// Returns `None`, because a page could not run the program.
+pub(super) fn program_template(_: &str) -> Option<&'static str> {
+    None
 }
 
 pub(super) fn cures(_: &CuresArgs) -> CliResult {
@@ -104,7 +103,12 @@ pub(super) fn with(_: &WithArgs) -> CliResult {
     Err(Unavailable::RealServers.into())
 }
 
-pub(super) fn watcher(_: &str, _: &[String], _: Option<Seed>) -> CliResult<PresetWatcher> {
+pub(super) fn watcher(
+    _: &str,
+    _: &[String],
+    _: Option<Seed>,
+    _: Option<&Path>,
+) -> CliResult<PresetWatcher> {
     Err(Unavailable::Watch.into())
 }
 

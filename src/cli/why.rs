@@ -28,7 +28,7 @@ use laggard_sim::{
 };
 use laggard_term::{
     paint::{wrap, wrap_indented},
-    shell::{set_options, shell_quote},
+    shell::{set_options, shell_quote, with_program_option},
 };
 use thiserror::Error;
 
@@ -110,8 +110,8 @@ pub(super) fn command(args: &RunArgs) -> String {
         words.push(set_options(&args.set));
     }
     words.extend(args.seed.map(|seed| format!("--seed {seed}")));
-    words.push("--why".to_owned());
-    words.join(" ")
+    let command = with_program_option(&words.join(" "), args.code.path());
+    format!("{command} --why")
 }
 
 pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunArgs) -> CliResult {

@@ -7,6 +7,7 @@ use laggard_lab::{
     ActorHandle, JournalFolder, LaboratoryRequest, Snapshot, class::participants::ClassState,
     sentences::Refusal,
 };
+use laggard_sim::protocol::program::NotForPrograms;
 use laggard_term::{
     backdrop::BackgroundQuery,
     clipboard,
@@ -35,7 +36,7 @@ use super::{
 };
 use crate::{
     course::bookmark::{BookmarkWriter, OpenLesson},
-    presets::find_preset,
+    presets::find_in_place_of,
 };
 
 /// The time between two frames while only the clock moves, which shows tenths of a second.
@@ -49,7 +50,8 @@ pub(crate) async fn run(
     backdrop: BackgroundQuery,
     watcher: Option<PresetWatcher>,
 ) -> io::Result<u8> {
-    let journals = JournalFolder::of_user();
+    // No session is offered that `:resume` would refuse.
+    let journals = JournalFolder::of_user().filter(|_| ui.options.program.is_none());
     let mut app = App::new(ui, actor, watcher, journals.as_ref(), BookmarkWriter::new());
     let status = event_loop::run_on_terminal(guard, backdrop, &mut app).await?;
     // Pausing first lets the journal record the exact time at which the session ended.
@@ -274,8 +276,8 @@ impl App {
         match effect {
             Effect::Request(request) => send(&self.actor, request),
             Effect::OpenPreset(name) => {
-                let scenario =
-                    Arc::new(find_preset(&name).map_err(|problems| problems.to_string())?);
+                let found = find_in_place_of(&name, &snapshot.scenario);
+                let scenario = Arc::new(found.map_err(|error| error.to_string())?);
                 send(
                     &self.actor,
                     LaboratoryRequest::Load(Arc::clone(&scenario), scenario.seed),
@@ -283,8 +285,11 @@ impl App {
                 self.ui.reset();
                 self.ui.preset = Some(name);
             }
+            Effect::Resume if self.ui.options.program.is_some() => {
+                return Err(NotForPrograms::Records.to_string().into());
+            }
             Effect::Resume => self.resumer.resume(&self.actor)?,
-            Effect::SaveSession => self.report(save::session(snapshot)),
+            Effect::SaveSession => self.report(save::session(snapshot, &self.ui.options)),
             Effect::SaveVotes => self.report(save::votes(&self.ui.vote_log)),
             Effect::SaveHomework => {
                 if let Exercise::Homework(assignment) = &mut self.ui.exercise {

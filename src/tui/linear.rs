@@ -19,7 +19,7 @@ mod output;
 mod state;
 mod words;
 
-use std::ops::ControlFlow;
+use std::{ops::ControlFlow, path::Path};
 
 use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Headline};
 use laggard_preset::problem::quoted;
@@ -39,6 +39,13 @@ use words::ReplCommand;
 const MAX_LINE_LENGTH: usize = 4_096;
 
 impl Repl {
+    /// Names the file of `--program`, for the commands that the session prints.
+    #[must_use]
+    pub(crate) fn with_program_file(mut self, file: Option<&Path>) -> Self {
+        self.ui.options.program = file.map(Path::to_owned);
+        self
+    }
+
     /// Returns the lines that introduce the preset at the start of a session.
     pub fn greeting(&mut self) -> String {
         let snapshot = self.snapshot();

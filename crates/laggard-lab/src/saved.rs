@@ -183,6 +183,10 @@ fn check_replay(
             None => EncodeSessionError::InvalidPreset { problem },
         }
     })?;
+    let read = read.with_program_of(scenario).map_err(|reason| {
+        let problem = reason.to_string();
+        EncodeSessionError::InvalidPreset { problem }
+    })?;
     for (step, logged) in read.script.iter().zip(log) {
         let is_same = matches!(&step.timing, StepTiming::AtPosition(at) if *at == logged.position)
             && matches!(&step.action, StepAction::Do(command) if *command == logged.command);

@@ -2,6 +2,7 @@
 //! started as it is.
 
 use std::{
+    fmt,
     fs::{self, File},
     io::{self, Read as _},
     path::{self, Path, PathBuf},
@@ -40,10 +41,8 @@ static PYTHON: LazyLock<Option<CommandWords>> =
 #[derive(Debug, Error)]
 pub enum LoadError {
     /// The file does not exist.
-    #[error("there is no file {}\nhelp: `laggard new replica.py` writes a template", .0.display())]
     Missing(PathBuf),
     /// The file cannot be read.
-    #[error("{} cannot be read: {source}", .path.display())]
     Unreadable {
         /// The file.
         path: PathBuf,
@@ -51,17 +50,51 @@ pub enum LoadError {
         source: io::Error,
     },
     /// The path is a folder or a device.
-    #[error("{} is not a file\nhelp: name one program, such as replica.py", .0.display())]
     NotAFile(PathBuf),
     /// A Python file is too large.
-    #[error("{} is larger than 1 MB, which is too much for a replica", .0.display())]
     TooLarge(PathBuf),
     /// A Python file has another encoding.
-    #[error("{} is not text in UTF-8\nhelp: save it as UTF-8", .0.display())]
     NotUtf8(PathBuf),
     /// No Python 3.9 or later is installed.
-    #[error("a .py program needs Python 3.9 or later, but none was found\nhelp: {HOW_TO_INSTALL}")]
     NoPython,
+}
+
+impl LoadError {
+    /// Returns what is wrong, in one line.
+    pub fn problem(&self) -> String {
+        match self {
+            Self::Missing(path) => format!("there is no file {}", path.display()),
+            Self::Unreadable { path, source } => {
+                format!("{} cannot be read: {source}", path.display())
+            }
+            Self::NotAFile(path) => format!("{} is not a file", path.display()),
+            Self::TooLarge(path) => format!(
+                "{} is larger than 1 MB, which is too much for a replica",
+                path.display()
+            ),
+            Self::NotUtf8(path) => format!("{} is not text in UTF-8", path.display()),
+            Self::NoPython => "a .py program needs Python 3.9 or later, but none was found".into(),
+        }
+    }
+
+    /// Returns what the user can do about it.
+    pub fn help(&self) -> Option<&'static str> {
+        match self {
+            Self::Missing(_) => Some("`laggard new replica.py` writes a template"),
+            Self::NotAFile(_) => Some("name one program, such as replica.py"),
+            Self::NotUtf8(_) => Some("save it as UTF-8"),
+            Self::NoPython => Some(HOW_TO_INSTALL),
+            Self::Unreadable { .. } | Self::TooLarge(_) => None,
+        }
+    }
+}
+
+impl fmt::Display for LoadError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.problem())?;
+        self.help()
+            .map_or(Ok(()), |help| write!(f, "\nhelp: {help}"))
+    }
 }
 
 /// The way to start the processes of one program.

@@ -22,6 +22,7 @@ mod worker;
 
 pub use launcher::{LoadError, is_python_file};
 pub use pool::ChildProgram;
+pub use worker::end_all_processes;
 
 /// The Python program from which a student starts. It answers clients, but replicates nothing.
 pub const TEMPLATE: &str = include_str!("template.py");

@@ -24,6 +24,23 @@ const MAX_LINE_BYTES: u64 = 16_000_000;
 /// How much of the end of standard error is kept, in bytes.
 const MAX_COMPLAINT_BYTES: usize = 300;
 
+/// The processes of all programs, for [`end_all_processes`].
+static PROCESSES: Mutex<Vec<Weak<Shared>>> = Mutex::new(Vec::new());
+
+/// Ends the processes of all programs. Call it before the exit, which does not drop the programs
+/// that other threads still hold.
+pub fn end_all_processes() {
+    for shared in lock(&PROCESSES).iter().filter_map(Weak::upgrade) {
+        shared.end_process();
+    }
+}
+
+fn register_process(shared: &Arc<Shared>) {
+    let mut processes = lock(&PROCESSES);
+    processes.retain(|process| process.strong_count() > 0);
+    processes.push(Arc::downgrade(shared));
+}
+
 /// The reason why a process has given no result.
 #[derive(Debug, Error)]
 pub(crate) enum WorkerError {
@@ -85,6 +102,7 @@ impl Worker {
             has_timed_out: AtomicBool::new(false),
             complaint: Mutex::default(),
         });
+        register_process(&shared);
         let watched = Arc::downgrade(&shared);
         let heard = Arc::downgrade(&shared);
         let spawn = thread::Builder::new;

@@ -1,5 +1,7 @@
 //! Quotes arguments for command lines that the user pastes into a shell.
 
+use std::path::Path;
+
 /// Quotes a file name if a shell would split or expand it, or a program would take it for an
 /// option.
 pub fn shell_quote(word: &str) -> String {
@@ -18,6 +20,14 @@ pub fn set_options(changes: &[String]) -> String {
         .map(|change| format!("--set {}", shell_quote(change)))
         .collect::<Vec<_>>()
         .join(" ")
+}
+
+/// Returns `arguments`, followed by the option `--program` if there is a `program`.
+pub fn with_program_option(arguments: &str, program: Option<&Path>) -> String {
+    match program.map(Path::to_string_lossy) {
+        Some(file) => format!("{arguments} --program {}", shell_quote(&file)),
+        None => arguments.to_owned(),
+    }
 }
 
 #[cfg(test)]

@@ -2,9 +2,14 @@
 
 use std::path::PathBuf;
 
+use super::ProgramArgs;
 use crate::cli::threads::threads_parser;
 
+#[cfg(feature = "native")]
 pub(crate) const DEFAULT_RUNS: u64 = 100_000;
+/// Each event of a program's run is a call to another process, so these runs are much slower.
+#[cfg(feature = "native")]
+pub(crate) const DEFAULT_PROGRAM_RUNS: u64 = 1_000;
 
 const HELP: &str = "\
 The search keeps the preset's system, cluster, network, clients and data. It ignores its script, lesson, workload and
@@ -13,8 +18,9 @@ expectations.
   laggard find 'violated: monotonic_reads' favorite-color
   laggard find 'lost write' redis-failover --faults partition
   laggard find 'stale read' quorum --set levels=quorum --faults none
+  laggard find 'stale read' lab-1 --program replica.py
 
-Exit status: 0 found, 1 not found (which proves nothing), 2 input refused.";
+Exit status: 0 found, 1 not found (which proves nothing), 2 input refused, 3 the program of --program has failed.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP)]
@@ -24,15 +30,17 @@ pub(crate) struct FindArgs {
     pub(crate) goal: String,
     /// A built-in name, a YAML file, or - for standard input
     pub(crate) preset: String,
+    #[command(flatten)]
+    pub(in crate::cli) code: ProgramArgs,
     /// Change the preset first, such as levels=quorum; may be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     pub(crate) set: Vec<String>,
     /// The faults that scripts may have: none, or some of partition,crash,freeze,skew,promote,destroy [default: all]
     #[arg(long, value_name = "LIST", value_delimiter = ',')]
     pub(crate) faults: Vec<String>,
-    /// Give up after this many runs
-    #[arg(long, value_name = "N", default_value_t = DEFAULT_RUNS, value_parser = clap::value_parser!(u64).range(1..))]
-    pub(crate) runs: u64,
+    /// Give up after this many runs [default: 100000, or 1000 with --program]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    pub(crate) runs: Option<u64>,
     /// Search with this seed instead of the preset's
     #[arg(long, value_name = "N")]
     pub(crate) seed: Option<u64>,

@@ -14,6 +14,10 @@ const PROGRAM: &[Example] = &[
         "run split-brain --why",
         "explain what went wrong, and list the fixes",
     ),
+    (
+        "lab-1 --program replica.py",
+        "watch a replica that you wrote",
+    ),
     ("--version", "print the version"),
 ];
 
@@ -23,6 +27,10 @@ const SUBCOMMANDS: &[Example] = &[
     ("run split-brain", "print every event and the verdict"),
     ("run split-brain --why", "explain the worst problem"),
     ("run quorum --seeds 1..100", "count the runs that go wrong"),
+    (
+        "run lab-1 --program replica.py",
+        "test a replica that you wrote",
+    ),
     ("play", "choose a level from the list"),
     ("play github-2018", "begin at this level"),
     (
@@ -51,6 +59,7 @@ const SUBCOMMANDS: &[Example] = &[
         "the answers to that part",
     ),
     ("new photo", "create photo.yaml"),
+    ("new replica.py", "create a replica in Python"),
     ("check photo.yaml", "check a file of your own"),
     (
         "cures postgres-saved-profile --seeds 1..100",

@@ -2,7 +2,8 @@
 
 use laggard_lab::{Snapshot, sentences::Refusal};
 use laggard_run::CommandSource;
-use laggard_term::shell::shell_quote;
+use laggard_sim::protocol::program::NotForPrograms;
+use laggard_term::shell::{shell_quote, with_program_option};
 
 use crate::{
     link::RunLink,
@@ -12,6 +13,7 @@ use crate::{
     },
 };
 
+const RESTART: &str = "the command that begins this run again";
 const LINK: &str = "the link to this moment";
 
 impl Ui {
@@ -43,8 +45,14 @@ impl Ui {
     }
 
     /// In the web page, copies the link to this moment. In a terminal, offers a choice between that
-    /// link and a command line.
+    /// link and a command line. A run with a program has only the command line.
     pub(super) fn copy_run(&mut self, snapshot: &Snapshot) -> ActionResult {
+        let restart = self.restart_command(snapshot);
+        if snapshot.scenario.settings.program().is_some() {
+            let text = restart.ok_or_else(|| NotForPrograms::Records.to_string())?;
+            let what = RESTART.into();
+            return Ok(vec![Effect::Copy { what, text }]);
+        }
         let link = RunLink::to_moment(snapshot)
             .map_err(|error| Refusal::NotRepeatable(error.to_string()))?;
         let address = format!("{}{link}", self.options.page);
@@ -54,14 +62,9 @@ impl Ui {
                 text: address,
             }]);
         }
-        let mut given = snapshot.run.log().iter().take(snapshot.commands.so_far);
-        let by_hand = given.any(|entry| matches!(entry.cause, CommandSource::Key(_)));
-        let (what, command) = match &self.preset {
-            Some(preset) if !by_hand => (
-                "the command that begins this run again",
-                format!("laggard {} --seed {}", shell_quote(preset), snapshot.seed.0),
-            ),
-            _ => (
+        let (what, command) = match restart {
+            Some(command) => (RESTART, command),
+            None => (
                 "the command that opens this moment",
                 format!("laggard '{link}'"),
             ),
@@ -69,5 +72,15 @@ impl Ui {
         let entry = |(label, what, text)| ListEntry::new(ListChoice::Copy(what, text), label, what);
         let entries = [("command", what, command), ("link", LINK, address)];
         Ok(self.open_list(ListKind::Copy, entries.map(entry).into()))
+    }
+
+    /// Returns the command that begins the run again, unless the user has given commands by hand.
+    fn restart_command(&self, snapshot: &Snapshot) -> Option<String> {
+        let mut given = snapshot.run.log().iter().take(snapshot.commands.so_far);
+        let by_hand = given.any(|entry| matches!(entry.cause, CommandSource::Key(_)));
+        let preset = self.preset.as_ref().filter(|_| !by_hand)?;
+        let program = self.options.program_of(&snapshot.scenario);
+        let arguments = with_program_option(&shell_quote(preset), program);
+        Some(format!("laggard {arguments} --seed {}", snapshot.seed.0))
     }
 }

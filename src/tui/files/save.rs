@@ -7,13 +7,16 @@ use std::{
     path::Path,
 };
 
-use laggard_lab::{JOURNAL_ENDING, Snapshot, encode_journal, encode_session};
+use laggard_lab::{
+    JOURNAL_ENDING, Snapshot, encode_journal, encode_session, saved::EncodeSessionError,
+};
 use laggard_practice::SheetError;
 use laggard_preset::io::describe_io_error;
 use laggard_support::files::{WriteMode, write_whole_file};
 use laggard_term::{
     cast::{AsciicastVersion, AsciicastWriter},
     input::now,
+    shell::with_program_option,
     svg,
 };
 use ratatui::layout::Size;
@@ -21,7 +24,7 @@ use tokio::time::Instant;
 
 use crate::tui::{
     frame::still::render_for_export,
-    state::{Assignment, Ui, VoteLog},
+    state::{Assignment, Ui, UiOptions, VoteLog},
 };
 
 /// The reason why a file was not saved, or why a recording ended.
@@ -29,6 +32,9 @@ use crate::tui::{
 pub(crate) enum SaveError {
     #[error("nothing is saved: {reason}")]
     CommandsUnavailable { reason: String },
+    /// No preset can express the session, and a journal cannot run its program.
+    #[error(transparent)]
+    NotAPreset(#[from] EncodeSessionError),
     #[error("there are no votes to save; let the class vote and reveal the answer first")]
     NoVotes,
     #[error("not saved: {} ({name})", describe_io_error(.source))]
@@ -62,7 +68,7 @@ pub(crate) fn screenshot(
 
 /// Saves the session up to the playhead as a preset, or as a journal if no preset can express it.
 /// Returns the confirmation for the user.
-pub(crate) fn session(snapshot: &Snapshot) -> Result<String, SaveError> {
+pub(crate) fn session(snapshot: &Snapshot, options: &UiOptions) -> Result<String, SaveError> {
     let log = snapshot
         .commands_so_far()
         .map_err(|why| SaveError::CommandsUnavailable {
@@ -72,6 +78,7 @@ pub(crate) fn session(snapshot: &Snapshot) -> Result<String, SaveError> {
     let end = snapshot.view.position;
     let (ending, text) = match encode_session(scenario, snapshot.seed, log, end) {
         Ok(preset) => ("yaml", preset),
+        Err(error) if scenario.settings.program().is_some() => return Err(error.into()),
         Err(_) => (
             JOURNAL_ENDING,
             encode_journal(scenario, snapshot.seed, log, end),
@@ -79,7 +86,10 @@ pub(crate) fn session(snapshot: &Snapshot) -> Result<String, SaveError> {
     };
     let stem = format!("laggard-{}", file_stem(&scenario.title));
     let (name, _) = write_new(&stem, ending, text.as_bytes())?;
-    Ok(format!("saved {name}; `laggard {name}` does it all again"))
+    let arguments = with_program_option(&name, options.program_of(scenario));
+    Ok(format!(
+        "saved {name}; `laggard {arguments}` does it all again"
+    ))
 }
 
 /// Saves the finished votes as CSV. Returns the confirmation for the user.

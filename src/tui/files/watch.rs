@@ -1,5 +1,5 @@
-//! `--watch` polls the file of the open preset a few times a second. After a save, the laboratory
-//! plays the run again.
+//! `--watch` polls the files of the open preset and of the program a few times a second. After a
+//! save, the laboratory plays the run again.
 //!
 //! Editors save in steps. They first empty the file or move it away, and then write it. So a file
 //! is loaded only once it has stopped changing, and a broken or truncated file is loaded only after
@@ -7,17 +7,18 @@
 
 use std::{
     fs,
-    path::Path,
+    path::{Path, PathBuf},
     sync::Arc,
     time::{Duration, SystemTime},
 };
 
 use laggard_lab::{LaboratoryRequest, ReloadReport, Snapshot};
-use laggard_preset::document::read_bytes;
-use laggard_sim::{KeyId, Seed, scenario::Scenario};
+use laggard_preset::{ReportLine, document::read_bytes};
+use laggard_run::Timeline;
+use laggard_sim::{KeyId, Seed, SimTime, protocol::program::Program, scenario::Scenario};
 
 use crate::{
-    presets::find_preset,
+    presets::{UnsuitablePreset, find_preset},
     tui::state::{Ui, WatchNotice},
 };
 
@@ -25,21 +26,22 @@ pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(150);
 /// A file that may be incomplete must stay the same for this many polls.
 const PATIENT_POLLS: u32 = 7;
 
-/// Reloads the open preset when its file changes.
+/// The lines that say why a file cannot be used.
+type Mistake = Vec<ReportLine>;
+
+/// Prepares the program in a file, or says why it cannot be used.
+pub type ProgramLoader = fn(&Path) -> Result<Arc<dyn Program>, Vec<ReportLine>>;
+
+/// Reloads the open run when its preset or its program changes.
 #[derive(Debug)]
 pub struct PresetWatcher {
     /// The watched files, as the command line names them. Only the open one is read.
     files: Vec<String>,
     /// The seed from the command line, which overrides the preset's seed.
     seed: Option<Seed>,
-    /// The file at the last poll.
-    seen: Option<FileVersion>,
-    /// The number of polls since `seen` changed, up to [`PATIENT_POLLS`].
-    unchanged_polls: u32,
-    /// The last file that was loaded or refused.
-    judged: Option<FileVersion>,
-    /// The contents of the last good file.
-    good: Vec<u8>,
+    /// The saves of the open preset.
+    saves: SaveDetector,
+    program: Option<WatchedProgram>,
     /// The preset of the last snapshot.
     shown: Option<Arc<Scenario>>,
     /// The reload report of the last snapshot.
@@ -48,7 +50,32 @@ pub struct PresetWatcher {
     key: Option<Arc<str>>,
 }
 
-/// The state of a file. Both fields are empty if it cannot be read.
+/// The file of `--program`.
+#[derive(Debug)]
+struct WatchedProgram {
+    path: PathBuf,
+    load: ProgramLoader,
+    saves: SaveDetector,
+    /// The program of the last good save.
+    latest: Option<Arc<dyn Program>>,
+}
+
+/// Finds out when a save of one file is complete.
+#[derive(Debug, Default)]
+struct SaveDetector {
+    /// The file at the last poll.
+    seen: Option<FileVersion>,
+    /// The number of polls since `seen` changed, up to [`PATIENT_POLLS`].
+    unchanged_polls: u32,
+    /// The last file that was loaded or refused.
+    judged: Option<FileVersion>,
+    /// Why `judged` was refused.
+    mistake: Option<Mistake>,
+    /// The contents of the last good file.
+    good: Vec<u8>,
+}
+
+/// The state of a file. It has no bytes if it cannot be read or is large, as an executable may be.
 ///
 /// The modification time is included so that saving the file unchanged also counts as a new
 /// version. This matters because a file of latencies that the preset refers to may have changed.
@@ -69,16 +96,14 @@ pub(crate) enum WatchEvent {
 impl FileVersion {
     /// Reads the file. Returns `None` if it is not a regular file, because reading a pipe could
     /// block the screen.
-    fn read(path: &str) -> Option<Self> {
+    fn read(path: &Path) -> Option<Self> {
         let Ok(metadata) = fs::metadata(path) else {
             return Some(Self::default());
         };
         if !metadata.is_file() {
             return None;
         }
-        let Ok(bytes) = read_bytes(Path::new(path)) else {
-            return Some(Self::default());
-        };
+        let bytes = read_bytes(path).unwrap_or_default();
         let modified = metadata.modified().ok();
         Some(Self { bytes, modified })
     }
@@ -94,29 +119,14 @@ fn last_line(bytes: &[u8]) -> Option<&[u8]> {
     bytes.trim_ascii_end().rsplit(|byte| *byte == b'\n').next()
 }
 
-impl PresetWatcher {
-    pub fn new(files: Vec<String>, seed: Option<Seed>) -> Self {
-        Self {
-            files,
-            seed,
-            seen: None,
-            unchanged_polls: 0,
-            judged: None,
-            good: Vec::new(),
-            shown: None,
-            report: None,
-            key: None,
-        }
-    }
-
-    /// Looks at the file once. The event loop calls this every [`POLL_INTERVAL`].
-    pub(crate) fn poll(&mut self, ui: &mut Ui, snapshot: &Snapshot) -> Option<WatchEvent> {
-        let path = ui.preset.clone()?;
-        if !self.files.contains(&path) || snapshot.replay_status.is_some() {
-            return None;
-        }
-
-        let version = FileVersion::read(&path)?;
+impl SaveDetector {
+    /// Looks at the file once. If it has been saved, returns the result of `load`.
+    fn poll<T>(
+        &mut self,
+        path: &Path,
+        load: impl FnOnce() -> Result<T, Mistake>,
+    ) -> Option<Result<T, Mistake>> {
+        let version = FileVersion::read(path)?;
         if self.seen.as_ref() == Some(&version) {
             self.unchanged_polls = (self.unchanged_polls + 1).min(PATIENT_POLLS);
         } else {
@@ -130,41 +140,162 @@ impl PresetWatcher {
             return None;
         }
 
-        let loaded = find_preset(&path);
-        if FileVersion::read(&path)? != version || (loaded.is_err() && !is_final) {
+        let loaded = load();
+        if FileVersion::read(path)? != version || (loaded.is_err() && !is_final) {
             return None;
         }
-        self.judged = Some(version.clone());
-        let scenario = match loaded {
-            Ok(scenario) => scenario,
-            Err(errors) => {
-                ui.status.clear();
-                ui.watch_notice = Some(WatchNotice::Mistake(errors.report_lines()));
-                return Some(WatchEvent::Redraw);
-            }
+        if loaded.is_ok() {
+            self.good.clone_from(&version.bytes);
+        }
+        self.mistake = loaded.as_ref().err().cloned();
+        self.judged = Some(version);
+        Some(loaded)
+    }
+}
+
+fn with_program(scenario: Scenario, program: &Arc<dyn Program>) -> Result<Scenario, Mistake> {
+    scenario
+        .with_program(Arc::clone(program))
+        .map_err(|reason| {
+            vec![ReportLine::Title(
+                UnsuitablePreset::from(reason).to_string(),
+            )]
+        })
+}
+
+/// Fails if the program cannot even start its replicas, as with a syntax error.
+fn check_start(scenario: &Arc<Scenario>, seed: Seed) -> Result<(), Mistake> {
+    let mut timeline = Timeline::new(Arc::clone(scenario), seed);
+    while timeline.simulation().program_failure().is_none() && timeline.step_within(SimTime::ZERO) {
+    }
+    let Some(failure) = timeline.simulation().program_failure() else {
+        return Ok(());
+    };
+    let mut lines = vec![ReportLine::Title(failure.to_string())];
+    if let Some(at) = failure.location() {
+        lines.push(ReportLine::Excerpt(format!("{} | {}", at.line, at.source)));
+    }
+    Err(lines)
+}
+
+fn show_mistake(mistake: Mistake, ui: &mut Ui) -> WatchEvent {
+    ui.status.clear();
+    ui.watch_notice = Some(WatchNotice::Mistake(mistake));
+    WatchEvent::Redraw
+}
+
+impl PresetWatcher {
+    pub fn new(files: Vec<String>, seed: Option<Seed>) -> Self {
+        Self {
+            files,
+            seed,
+            saves: SaveDetector::default(),
+            program: None,
+            shown: None,
+            report: None,
+            key: None,
+        }
+    }
+
+    /// Also watches the program at `path`, which the open run already has.
+    #[must_use]
+    pub fn with_program(self, path: &Path, load: ProgramLoader) -> Self {
+        let version = FileVersion::read(path);
+        let program = WatchedProgram {
+            path: path.to_owned(),
+            load,
+            saves: SaveDetector {
+                good: version.clone().unwrap_or_default().bytes,
+                judged: version,
+                ..SaveDetector::default()
+            },
+            latest: None,
         };
-        self.good = version.bytes;
-        self.on_good_file(scenario, ui, snapshot)
+        Self {
+            program: Some(program),
+            ..self
+        }
+    }
+
+    /// Looks at the files once. The event loop calls this every [`POLL_INTERVAL`].
+    pub(crate) fn poll(&mut self, ui: &mut Ui, snapshot: &Snapshot) -> Option<WatchEvent> {
+        if snapshot.replay_status.is_some() {
+            return None;
+        }
+        self.poll_program(ui, snapshot)
+            .or_else(|| self.poll_preset(ui, snapshot))
+    }
+
+    fn poll_program(&mut self, ui: &mut Ui, snapshot: &Snapshot) -> Option<WatchEvent> {
+        // A practice problem has taken the place of the run with the program.
+        snapshot.scenario.settings.program()?;
+        let WatchedProgram {
+            path,
+            load,
+            saves,
+            latest,
+        } = self.program.as_mut()?;
+        let loaded = saves.poll(path, || {
+            let program = load(path)?;
+            let scenario = with_program(Scenario::clone(&snapshot.scenario), &program)?;
+            let scenario = Arc::new(scenario);
+            check_start(&scenario, snapshot.seed)?;
+            Ok((program, scenario))
+        })?;
+        match loaded {
+            Ok((program, scenario)) => {
+                *latest = Some(program);
+                Some(self.reload(scenario, snapshot.seed, ui, snapshot))
+            }
+            Err(mistake) => Some(show_mistake(mistake, ui)),
+        }
+    }
+
+    fn poll_preset(&mut self, ui: &mut Ui, snapshot: &Snapshot) -> Option<WatchEvent> {
+        let path = ui.preset.clone().filter(|path| self.files.contains(path))?;
+        let latest = self.program.as_ref().and_then(|file| file.latest.as_ref());
+        let running = snapshot.scenario.settings.program();
+        let program = latest.or(running.map(|policy| &policy.program));
+        let loaded = self.saves.poll(Path::new(&path), || {
+            let scenario = find_preset(&path).map_err(|errors| errors.report_lines())?;
+            match program {
+                Some(program) => with_program(scenario, program),
+                None => Ok(scenario),
+            }
+        })?;
+        match loaded {
+            Ok(scenario) => self.on_good_preset(scenario, ui, snapshot),
+            Err(mistake) => Some(show_mistake(mistake, ui)),
+        }
     }
 
     /// Removes the notice of an earlier mistake, and reloads the run if the preset has changed.
-    fn on_good_file(
+    fn on_good_preset(
         &mut self,
         scenario: Scenario,
         ui: &mut Ui,
         snapshot: &Snapshot,
     ) -> Option<WatchEvent> {
-        let had_mistake = matches!(ui.watch_notice, Some(WatchNotice::Mistake(_)));
-        if scenario.text == snapshot.scenario.text {
-            if !had_mistake {
-                return None;
-            }
-            // The run stays as it is, so its problems are shown again.
-            ui.watch_notice = self.report.as_deref().and_then(WatchNotice::of_report);
-            return Some(WatchEvent::Redraw);
+        if scenario.text != snapshot.scenario.text {
+            let seed = self.seed.unwrap_or(scenario.seed);
+            return Some(self.reload(Arc::new(scenario), seed, ui, snapshot));
         }
+        if !matches!(ui.watch_notice, Some(WatchNotice::Mistake(_))) {
+            return None;
+        }
+        // The run stays as it is, so its problems are shown again.
+        ui.watch_notice = self.notice();
+        Some(WatchEvent::Redraw)
+    }
 
-        if had_mistake {
+    fn reload(
+        &mut self,
+        scenario: Arc<Scenario>,
+        seed: Seed,
+        ui: &mut Ui,
+        snapshot: &Snapshot,
+    ) -> WatchEvent {
+        if matches!(ui.watch_notice, Some(WatchNotice::Mistake(_))) {
             ui.watch_notice = None;
         }
         self.key = snapshot
@@ -172,11 +303,19 @@ impl PresetWatcher {
             .keys
             .get(ui.selection.key(snapshot).index())
             .cloned();
-        let seed = self.seed.unwrap_or(scenario.seed);
-        Some(WatchEvent::Reload(LaboratoryRequest::Reload(
-            Arc::new(scenario),
-            seed,
-        )))
+        WatchEvent::Reload(LaboratoryRequest::Reload(scenario, seed))
+    }
+
+    /// Returns the mistake that a file still has, or else the problems of the last reload.
+    fn notice(&self) -> Option<WatchNotice> {
+        let of_program = self
+            .program
+            .as_ref()
+            .and_then(|file| file.saves.mistake.as_ref());
+        match of_program.or(self.saves.mistake.as_ref()) {
+            Some(mistake) => Some(WatchNotice::Mistake(mistake.clone())),
+            None => self.report.as_deref().and_then(WatchNotice::of_report),
+        }
     }
 
     /// Adapts the screen to a reloaded run. If a new run began for any other reason, the file is
@@ -187,14 +326,12 @@ impl PresetWatcher {
         if before.is_some_and(|before| Arc::ptr_eq(&before, &snapshot.scenario)) {
             return;
         }
-        let Some(report) = &self.report else {
-            self.seen = None;
-            self.judged = None;
-            self.good = Vec::new();
+        if self.report.is_none() {
+            self.saves = SaveDetector::default();
             return;
-        };
+        }
         ui.forget_old_run();
-        ui.watch_notice = WatchNotice::of_report(report);
+        ui.watch_notice = self.notice();
 
         // Show the same key as before, unless a sentence of the script decides which key is shown.
         if let Some(name) = self.key.take()

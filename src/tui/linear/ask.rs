@@ -21,7 +21,7 @@ use super::{
     words::{parse_restart, parse_setting_change},
 };
 use crate::{
-    presets::find_preset,
+    presets::find_in_place_of,
     tui::{
         files::save,
         keys::Action,
@@ -44,19 +44,22 @@ impl Repl {
         for effect in effects {
             match effect {
                 Effect::Request(request) => self.handle_request(request, say),
-                Effect::OpenPreset(preset) => match find_preset(&preset) {
-                    Ok(scenario) => {
-                        let seed = scenario.seed;
-                        let old = mem::replace(self, Self::new(Arc::new(scenario), seed));
-                        self.ui.vote_log = old.ui.vote_log;
-                        self.ui.options = old.ui.options;
-                        self.ui.preset = Some(preset);
-                        say(self.greeting().trim_end());
+                Effect::OpenPreset(preset) => {
+                    match find_in_place_of(&preset, &self.snapshot().scenario) {
+                        Ok(scenario) => {
+                            let seed = scenario.seed;
+                            let old = mem::replace(self, Self::new(Arc::new(scenario), seed));
+                            self.ui.vote_log = old.ui.vote_log;
+                            self.ui.options = old.ui.options;
+                            self.ui.preset = Some(preset);
+                            say(self.greeting().trim_end());
+                        }
+                        Err(problems) => say(&problems.to_string()),
                     }
-                    Err(problems) => say(&problems.to_string()),
-                },
+                }
                 Effect::SaveSession => {
-                    say(&save::session(&self.snapshot()).unwrap_or_else(|error| error.to_string()));
+                    let saved = save::session(&self.snapshot(), &self.ui.options);
+                    say(&saved.unwrap_or_else(|error| error.to_string()));
                 }
                 Effect::SaveVotes => {
                     say(&save::votes(&self.ui.vote_log).unwrap_or_else(|error| error.to_string()));

@@ -1,8 +1,13 @@
 //! Options of the screen. They stay as they are when the user opens another preset.
 
-use std::{sync::Arc, time::Duration};
+use std::{
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Duration,
+};
 
 use laggard_lab::ServerInfo;
+use laggard_sim::scenario::Scenario;
 use laggard_term::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard::MouseCapture};
 use strum::{IntoStaticStr, VariantArray};
 
@@ -23,6 +28,15 @@ pub struct UiOptions {
     pub practice_seed: u64,
     /// The address of the web page that links open.
     pub page: String,
+    /// The file that `--program` names.
+    pub program: Option<PathBuf>,
+}
+
+impl UiOptions {
+    /// Returns the file that must be given to `--program` to run `scenario` again.
+    pub(crate) fn program_of(&self, scenario: &Scenario) -> Option<&Path> {
+        scenario.settings.program().and(self.program.as_deref())
+    }
 }
 
 /// The state of an option that is switched on and off.

@@ -194,7 +194,9 @@ impl JournalWriter {
 
     fn begin(&mut self, laboratory: &Laboratory) {
         let timeline = laboratory.timeline();
-        if self.journal.is_none() && self.folder.is_some() {
+        // A journal never names a program, so it could not replay such a run.
+        let has_program = timeline.simulation().settings().program().is_some();
+        if self.journal.is_none() && self.folder.is_some() && !has_program {
             let mut journal = RunJournal {
                 state: Json::Object(serde_json::Map::new()),
                 ..RunJournal::default()

@@ -1,6 +1,6 @@
-//! Replays the script of a changed preset up to the same step. The user's own commands are not
-//! repeated. A fresh laboratory does this, and the current one stays unchanged until the replay is
-//! complete.
+//! Replays the script of a changed preset up to the same step. The user's own commands are
+//! repeated only in a run with a program. A fresh laboratory does this, and the current one stays
+//! unchanged until the replay is complete.
 
 mod script_alignment;
 
@@ -16,7 +16,7 @@ use script_alignment::align_scripts;
 
 use super::{
     lesson::is_by_user,
-    reload_plan::{Anchor, ReloadPlan, Waypoint, WaypointAction},
+    reload_plan::{Anchor, InterruptedReload, ReloadPlan, Waypoint, WaypointAction},
     state::{Breakpoint, Laboratory, PendingReplay, PerformedStep, ReplaySource, ScriptAdvance},
 };
 use crate::{
@@ -41,15 +41,62 @@ impl Laboratory {
     /// Returns the waypoints of this run, for a laboratory with the changed preset to follow.
     fn plan_reload(&mut self, scenario: &Scenario) -> ReloadPlan {
         self.skip_passed_steps();
-        let waypoints = if self.timeline.pruned().is_none() {
-            self.script_waypoints(self.steps_on_branch(), scenario)
-        } else {
-            Vec::new()
-        };
-        ReloadPlan {
-            waypoints,
-            ..ReloadPlan::default()
+        let mut plan = ReloadPlan::default();
+        if self.timeline.pruned().is_none() {
+            plan.waypoints = self
+                .interrupted_waypoints(scenario)
+                .unwrap_or_else(|| self.all_waypoints(scenario));
         }
+
+        let loss = if scenario.settings.program().is_none() {
+            Some(ReloadProblem::OwnCommandsGone)
+        } else {
+            (!has_same_names(&self.scenario, scenario)).then_some(ReloadProblem::NamesChanged)
+        };
+        let is_own = |waypoint: &Waypoint| matches!(waypoint.action, WaypointAction::Repeat(_));
+        let has_own_commands =
+            self.timeline.log().iter().any(is_by_user) || plan.waypoints.iter().any(is_own);
+        if loss.is_some() && has_own_commands {
+            plan.waypoints.retain(|waypoint| !is_own(waypoint));
+            plan.lost_commands = loss;
+        }
+        plan
+    }
+
+    /// Returns the waypoints of the script and of the user's own commands, in order.
+    fn all_waypoints(&self, new: &Scenario) -> Vec<Waypoint> {
+        let mut waypoints = self.script_waypoints(self.steps_on_branch(), new);
+        for logged in self
+            .timeline
+            .log()
+            .iter()
+            .filter(|logged| is_by_user(logged))
+        {
+            let given = logged.position;
+            let index =
+                waypoints.partition_point(|other| other.position.by_time() <= given.by_time());
+            let action = WaypointAction::Repeat(Box::new(logged.clone()));
+            waypoints.insert(index, Waypoint::new(given, action));
+        }
+        waypoints
+    }
+
+    /// Returns the waypoints that the last reload could not follow to their end, unless the user
+    /// has given other commands since.
+    fn interrupted_waypoints(&self, new: &Scenario) -> Option<Vec<Waypoint>> {
+        let interrupted = self.interrupted_reload.as_ref()?;
+        if interrupted.log != self.timeline.log() {
+            return None;
+        }
+        let counterparts = align_scripts(&self.scenario.script, &new.script);
+        let mut waypoints = interrupted.waypoints.clone();
+        for waypoint in &mut waypoints {
+            if let WaypointAction::BeginStep(end) = &mut waypoint.action {
+                let step = end.and_then(|end| counterparts[end - 1]);
+                *end = step.map(|index| index + 1);
+            }
+        }
+        Some(waypoints)
     }
 
     /// Returns the performed steps up to the first step whose command is on another branch.
@@ -120,8 +167,12 @@ impl Laboratory {
         waypoints
     }
 
-    /// Performs one step of the reload. Returns false if all waypoints have been passed.
+    /// Performs one step of the reload. Returns false if all waypoints have been passed, or if the
+    /// program has failed.
     pub(super) fn reload_step(&mut self, plan: &mut ReloadPlan) -> bool {
+        if self.timeline.simulation().program_failure().is_some() {
+            return false;
+        }
         let has_waypoint = plan.passed < plan.waypoints.len();
         if has_waypoint && !self.approach_waypoint(plan) {
             self.pass_waypoint(plan);
@@ -139,8 +190,7 @@ impl Laboratory {
         };
         let awaited = match poll {
             Some(RunnerPoll::StepDone(result)) => {
-                plan.script_problems
-                    .extend(problems_of(&result, &self.timeline));
+                plan.problems.extend(problems_of(&result, &self.timeline));
                 self.finish_repeated_step(result);
                 return true;
             }
@@ -192,8 +242,25 @@ impl Laboratory {
                 plan.playhead = here;
                 plan.steps_before_playhead = self.performed_steps.len();
             }
+            WaypointAction::Repeat(logged) => plan.problems.extend(self.repeat_command(logged)),
             WaypointAction::BeginStep(None) | WaypointAction::End => {}
         }
+    }
+
+    /// Gives one of the user's commands again. Returns the problem if this run refuses it.
+    fn repeat_command(&mut self, logged: &LoggedCommand) -> Option<ReloadProblem> {
+        let command = logged.command.clone();
+        let cause = logged.cause.clone();
+        let result = if logged.continues_action {
+            self.timeline.continue_action(command, cause)
+        } else {
+            self.timeline.apply(command, cause)
+        };
+        result.err().map(|error| ReloadProblem::CommandRefused {
+            command: logged.command.name(),
+            at: logged.position.time,
+            why: error.to_string(),
+        })
     }
 
     /// Restores the playhead, the script and the controls as they are in `old`.
@@ -205,12 +272,23 @@ impl Laboratory {
             self.script = ScriptView::default();
         }
         self.continue_script_at(self.runner.position);
-        self.return_to(
-            plan.playhead,
-            plan.steps_before_playhead.min(self.performed_steps.len()),
-        );
+        let has_failed = self.timeline.simulation().program_failure().is_some();
+        // A failure comes into view even if it lies beyond the playhead.
+        if !has_failed {
+            self.return_to(
+                plan.playhead,
+                plan.steps_before_playhead.min(self.performed_steps.len()),
+            );
+        }
         self.notify(StatusMessage::Reloaded(self.timeline.position().time));
         self.take_over_controls(old, plan.script_end);
+        if has_failed {
+            self.stop();
+            self.interrupted_reload = Some(InterruptedReload {
+                waypoints: plan.waypoints.clone(),
+                log: self.timeline.log().to_vec(),
+            });
+        }
         self.reload_report = Some(Arc::new(old.report_reload(plan)));
     }
 
@@ -267,10 +345,8 @@ impl Laboratory {
     }
 
     fn report_reload(&self, plan: ReloadPlan) -> ReloadReport {
-        let mut problems = plan.script_problems;
-        if self.timeline.log().iter().any(is_by_user) {
-            problems.push(ReloadProblem::OwnCommandsGone);
-        }
+        let mut problems = plan.problems;
+        problems.extend(plan.lost_commands);
         if self.timeline.pruned().is_some() {
             problems.push(ReloadProblem::TooLong);
         }
@@ -303,6 +379,17 @@ fn restore_order(waypoints: &mut [Waypoint], playhead_index: usize) {
         earliest = std::cmp::max_by_key(earliest, waypoint.position, |at| at.by_time());
         waypoint.position = earliest;
     }
+}
+
+/// Returns true if the ids in a command mean the same replicas, clients and keys in both presets.
+fn has_same_names(old: &Scenario, new: &Scenario) -> bool {
+    fn replicas(scenario: &Scenario) -> impl Iterator<Item = &str> {
+        scenario.replicas.iter().map(|replica| &*replica.name)
+    }
+    fn clients(scenario: &Scenario) -> impl Iterator<Item = &str> {
+        scenario.clients.iter().map(|client| &*client.name)
+    }
+    old.keys == new.keys && replicas(old).eq(replicas(new)) && clients(old).eq(clients(new))
 }
 
 fn script_line(logged: &LoggedCommand) -> Option<usize> {

@@ -7,6 +7,7 @@
 //! new    write ─────────── OK  say ── 2 s ── playhead        with a higher latency
 //! ```
 
+use laggard_run::LoggedCommand;
 use laggard_sim::RunPosition;
 
 use crate::sentences::ReloadProblem;
@@ -38,12 +39,23 @@ pub(crate) enum WaypointAction {
     BeginStep(Option<usize>),
     /// The run waits for the script, however long that takes now.
     FinishStep,
+    /// A command that the user gave by hand.
+    Repeat(Box<LoggedCommand>),
     Playhead,
     /// The position of the playhead, which was in the middle of a script step. If the edit has
     /// shortened that step, the playhead goes to the end of the step.
     PlayheadInStep,
     /// The end of the run, if the playhead was before it.
     End,
+}
+
+/// The waypoints of a reload that has ended early, because the program failed. The next reload
+/// follows them again, so that a mistake in the code does not cost the user's commands.
+#[derive(Debug)]
+pub(crate) struct InterruptedReload {
+    pub(crate) waypoints: Vec<Waypoint>,
+    /// The commands of the run at that time. If they have changed, the user has gone another way.
+    pub(crate) log: Vec<LoggedCommand>,
 }
 
 #[derive(Debug, Default)]
@@ -59,7 +71,10 @@ pub(crate) struct ReloadPlan {
     /// The position of the playhead in the new run.
     pub(crate) playhead: RunPosition,
     pub(crate) steps_before_playhead: usize,
-    pub(crate) script_problems: Vec<ReloadProblem>,
+    /// The problems of the repeated steps and commands.
+    pub(crate) problems: Vec<ReloadProblem>,
+    /// The reason why none of the user's own commands are repeated.
+    pub(crate) lost_commands: Option<ReloadProblem>,
 }
 
 impl ReloadPlan {

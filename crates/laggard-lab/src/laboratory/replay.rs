@@ -243,7 +243,11 @@ impl Laboratory {
                     }
                     #[cfg(feature = "reload")]
                     ReplaySource::Reload(plan) => {
-                        ("with the changed preset", plan.passed, plan.waypoints.len())
+                        let what = match fresh.scenario.settings.program() {
+                            Some(_) => "with the saved file",
+                            None => "with the changed preset",
+                        };
+                        (what, plan.passed, plan.waypoints.len())
                     }
                 };
                 (what.into(), (done * 100 / all.max(1)) as u64)

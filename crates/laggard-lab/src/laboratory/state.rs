@@ -208,6 +208,8 @@ pub struct Laboratory {
     /// The replay in progress. Until it is done, time stands still and requests are deferred.
     pub(super) replay: Option<PendingReplay>,
     pub(super) reload_report: Option<Arc<ReloadReport>>,
+    #[cfg(feature = "reload")]
+    pub(super) interrupted_reload: Option<super::reload_plan::InterruptedReload>,
     pub(super) deferred_requests: Vec<LaboratoryRequest>,
     /// The number of steps in one slice of a replay. With `None`, replays run to their end at once.
     pub(super) slice: Option<usize>,
@@ -291,6 +293,8 @@ impl Laboratory {
             fast_forward_to: None,
             replay: None,
             reload_report: None,
+            #[cfg(feature = "reload")]
+            interrupted_reload: None,
             deferred_requests: Vec::new(),
             slice: None,
             scenario,

@@ -1,5 +1,6 @@
 //! What went wrong when the run was played again with a changed preset.
 
+use laggard_sim::SimTime;
 use thiserror::Error;
 
 /// A problem that appeared when the run was replayed with a changed preset.
@@ -24,6 +25,14 @@ pub enum ReloadProblem {
     StepFails { line: usize, why: String },
     #[error("not repeated: your own commands, because a save plays only the script again")]
     OwnCommandsGone,
+    #[error("not repeated: your own commands, because the replicas, clients or keys have changed")]
+    NamesChanged,
+    #[error("not repeated: your {command} at {at}: {why}")]
+    CommandRefused {
+        command: &'static str,
+        at: SimTime,
+        why: String,
+    },
     #[error("not repeated: the branches of the old run")]
     BranchesGone,
     #[error("not repeated: the old run was so long that its beginning is no longer kept")]

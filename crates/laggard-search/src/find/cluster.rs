@@ -24,7 +24,17 @@ pub fn without_script(scenario: &Scenario) -> Result<Scenario, SearchError> {
         to_inline_yaml(&scenario.title),
         scenario.seed.0
     );
-    parse(&(head + &PresetSections::of(scenario)?.text(&scenario.keys)))
+    parse_like(
+        scenario,
+        &(head + &PresetSections::of(scenario)?.text(&scenario.keys)),
+    )
+}
+
+/// Reads a preset that the search has generated from `original`, and gives it the same program.
+pub(super) fn parse_like(original: &Scenario, text: &str) -> Result<Scenario, SearchError> {
+    parse(text)?
+        .with_program_of(original)
+        .map_err(|reason| SearchError::invalid_preset(&reason))
 }
 
 /// Reads a preset that the search has generated.

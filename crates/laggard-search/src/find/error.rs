@@ -48,6 +48,12 @@ pub enum SearchError {
     /// A run reached the goal, but the preset written from it does not. This is a bug.
     #[error("the search reached the goal, but a preset does not repeat that run")]
     NotReproduced,
+    /// The user's program has behaved differently when a run was repeated.
+    #[error(
+        "the program behaved differently when the search repeated a run\n\
+         help: keep all data in self, and take the time from node.now()"
+    )]
+    IrregularProgram,
 }
 
 /// Why the text of a goal cannot be parsed.

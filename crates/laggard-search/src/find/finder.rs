@@ -20,7 +20,7 @@ use laggard_support::threads;
 use strum::VariantArray;
 
 use super::{
-    cluster::{PresetSections, at_least_two_keys, parse},
+    cluster::{PresetSections, at_least_two_keys, parse_like},
     error::SearchError,
     fault_kind::{FaultKind, FaultSeverity},
     generator::{MAX_COMMANDS, ScheduleGenerator},
@@ -40,6 +40,8 @@ const COMMANDS: RangeInclusive<usize> = 3..=MAX_COMMANDS;
 /// commands.
 const SHORT_SCRIPTS: RangeInclusive<usize> = 3..=5;
 const PROGRESS_INTERVAL: u64 = 500;
+/// A run with a user's program is about this many times as costly as other runs.
+const PROGRAM_COST: u64 = 25;
 
 /// The limits of a [`ScriptSearch`].
 #[derive(Debug, Clone)]
@@ -65,6 +67,13 @@ pub enum SearchOutcome {
         /// The simplest script that was found, as a preset.
         preset: FoundPreset,
     },
+    /// The user's program failed before any run reached the goal.
+    ProgramFailed {
+        /// The number of the run, counted from 1.
+        run: u64,
+        /// A preset in which the program fails. Its sentence names the failure.
+        preset: FoundPreset,
+    },
     /// No run reached the goal.
     NotFound {
         /// The number of runs that ended early because they had too many events.
@@ -72,7 +81,7 @@ pub enum SearchOutcome {
     },
 }
 
-/// A preset whose script reaches the goal.
+/// A preset whose script reaches the goal, or makes the program fail.
 #[derive(Debug)]
 pub struct FoundPreset {
     /// The whole file, without a comment about its origin.
@@ -81,7 +90,7 @@ pub struct FoundPreset {
     pub steps: Vec<String>,
     /// The number of steps that are not pauses.
     pub commands: usize,
-    /// A sentence that says what went wrong. The script shows it at its end.
+    /// A sentence that says what went wrong.
     pub sentence: String,
 }
 
@@ -109,6 +118,8 @@ struct SearchRound {
 enum RoundResult {
     /// The index of the first run that reaches the goal, and its schedule up to that point.
     Found { run: u64, schedule: Schedule },
+    /// The index of the first run in which the program fails, and its schedule up to that point.
+    ProgramFailed { run: u64, schedule: Schedule },
     /// No run reaches the goal, and this many were cut off.
     NotFound { cut_off: u64 },
 }
@@ -127,10 +138,10 @@ impl ScriptSearch {
         let sections = PresetSections::of(preset)?
             .with_two_clients(preset)
             .text(&at_least_two_keys(preset));
-        let cluster = Arc::new(parse(&format!(
-            "title: search\nseed: {}\n{sections}",
-            options.seed.0
-        ))?);
+        let cluster = Arc::new(parse_like(
+            preset,
+            &format!("title: search\nseed: {}\n{sections}", options.seed.0),
+        )?);
 
         let written = goal.to_owned();
         let goal = SearchGoal::parse(goal, &cluster)?;
@@ -193,6 +204,10 @@ impl ScriptSearch {
                 run: run + 1,
                 preset: self.write_preset(&self.simplest(schedule))?,
             },
+            RoundResult::ProgramFailed { run, schedule } => SearchOutcome::ProgramFailed {
+                run: run + 1,
+                preset: self.write_failing_preset(&self.shrink_failure(schedule))?,
+            },
             RoundResult::NotFound { cut_off } => SearchOutcome::NotFound { cut_off },
         })
     }
@@ -206,7 +221,7 @@ impl ScriptSearch {
             number += 1;
             let round = SearchRound {
                 number,
-                runs: runs.min(self.options.runs),
+                runs: self.affordable(runs).min(self.options.runs),
                 faults: self.faults_up_to(severity),
                 commands,
             };
@@ -234,6 +249,28 @@ impl ScriptSearch {
         best
     }
 
+    /// Returns the number of this cluster's runs that cost as much as `runs` ordinary ones.
+    fn affordable(&self, runs: u64) -> u64 {
+        match self.cluster.settings.program() {
+            Some(_) => runs / PROGRAM_COST,
+            None => runs,
+        }
+    }
+
+    /// Removes each step without which the program still fails.
+    fn shrink_failure(&self, mut schedule: Schedule) -> Schedule {
+        for index in (0..schedule.steps.len()).rev() {
+            if index < schedule.steps.len() {
+                let mut shorter = schedule.clone();
+                shorter.steps.remove(index);
+                schedule = shorter
+                    .up_to_failure(&self.cluster, &self.goal)
+                    .unwrap_or(schedule);
+            }
+        }
+        schedule
+    }
+
     fn faults_up_to(&self, severity: FaultSeverity) -> Vec<FaultKind> {
         let faults = self.faults().iter().copied();
         faults
@@ -244,11 +281,12 @@ impl ScriptSearch {
     fn search_and_shrink(&self, round: &SearchRound) -> Option<Schedule> {
         match self.first_success(round, &|_| ()) {
             RoundResult::Found { schedule, .. } => Some(self.shrink(schedule)),
-            RoundResult::NotFound { .. } => None,
+            RoundResult::ProgramFailed { .. } | RoundResult::NotFound { .. } => None,
         }
     }
 
-    /// Plays the runs of a round until it knows the first one that reaches the goal.
+    /// Plays the runs of a round until it knows the first one that reaches the goal, or in which
+    /// the program fails.
     fn first_success(
         &self,
         round: &SearchRound,
@@ -261,11 +299,13 @@ impl ScriptSearch {
             while let run = next.fetch_add(1, Relaxed)
                 && run < first.load(Relaxed)
             {
-                if run > 0 && run % PROGRESS_INTERVAL == 0 {
+                if run > 0 && run % self.affordable(PROGRESS_INTERVAL) == 0 {
                     on_progress(run);
                 }
                 match self.schedule(round, run).play(&self.cluster, &self.goal) {
-                    PlayResult::Reached { .. } => _ = first.fetch_min(run, Relaxed),
+                    PlayResult::Reached { .. } | PlayResult::ProgramFailed { .. } => {
+                        first.fetch_min(run, Relaxed);
+                    }
                     PlayResult::CutOff => _ = cut_off.fetch_add(1, Relaxed),
                     PlayResult::Missed => {}
                 }
@@ -273,12 +313,15 @@ impl ScriptSearch {
         };
         threads::run(self.options.threads, work);
         let run = first.into_inner();
-        if run < round.runs
-            && let Some(schedule) = self
-                .schedule(round, run)
-                .up_to_goal(&self.cluster, &self.goal)
-        {
-            return RoundResult::Found { run, schedule };
+        if run < round.runs {
+            let whole = self.schedule(round, run);
+            if let Some(schedule) = whole.clone().up_to_goal(&self.cluster, &self.goal) {
+                return RoundResult::Found { run, schedule };
+            }
+            // A program with hidden state may not fail again. Writing the preset then says so.
+            let shorter = whole.clone().up_to_failure(&self.cluster, &self.goal);
+            let schedule = shorter.unwrap_or(whole);
+            return RoundResult::ProgramFailed { run, schedule };
         }
         RoundResult::NotFound {
             cut_off: cut_off.into_inner(),

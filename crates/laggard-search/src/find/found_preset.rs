@@ -6,7 +6,7 @@ use laggard_preset::file::to_inline_yaml;
 use laggard_sim::action::Command;
 
 use super::{
-    cluster::{PresetSections, parse},
+    cluster::{PresetSections, parse_like},
     error::SearchError,
     finder::{FoundPreset, ScriptSearch},
     schedule::{PlayResult, Schedule, ScheduleStep},
@@ -21,7 +21,7 @@ impl ScriptSearch {
             timeline: reached, ..
         } = schedule.play(&self.cluster, &self.goal)
         else {
-            return Err(SearchError::NotReproduced);
+            return Err(self.not_reproduced());
         };
         let steps: Option<Vec<String>> =
             schedule.steps.iter().map(|step| self.line(step)).collect();
@@ -36,7 +36,7 @@ impl ScriptSearch {
         script.push(format!("  - say: {}\n", to_inline_yaml(&sentence)));
         script.extend(claim.iter().map(|claim| format!("    claim: {claim}\n")));
         let script = script.concat();
-        let head = self.head(schedule);
+        let head = self.head(&self.goal.name, schedule);
 
         // Try the preset with an expectation first. Some goals hold only for a moment, so also try it
         // without one.
@@ -63,11 +63,42 @@ impl ScriptSearch {
                 }
             }
         }
-        Err(SearchError::NotReproduced)
+        Err(self.not_reproduced())
     }
 
-    fn head(&self, schedule: &Schedule) -> String {
-        let title = to_inline_yaml(&format!("Found: {}", self.goal.name));
+    /// Writes `schedule`, in which the program fails, as a preset.
+    pub(super) fn write_failing_preset(
+        &self,
+        schedule: &Schedule,
+    ) -> Result<FoundPreset, SearchError> {
+        let steps: Option<Vec<String>> =
+            schedule.steps.iter().map(|step| self.line(step)).collect();
+        let steps = steps.ok_or(SearchError::NotReproduced)?;
+        let script: Vec<String> = steps.iter().map(|step| format!("  - {step}\n")).collect();
+        let head = self.head("the program fails", schedule);
+        let sections = PresetSections::of(&self.cluster)?.text(&self.cluster.keys);
+        let text = format!("{head}\n{sections}\nscript:\n{}", script.concat());
+
+        let scenario = Arc::new(parse_like(&self.original, &text)?);
+        let timeline = laggard_run::run(&scenario, scenario.seed).timeline;
+        let failure = timeline.simulation().program_failure();
+        Ok(FoundPreset {
+            sentence: failure.ok_or_else(|| self.not_reproduced())?.to_string(),
+            text,
+            steps,
+            commands: schedule.commands().count(),
+        })
+    }
+
+    fn not_reproduced(&self) -> SearchError {
+        match self.cluster.settings.program() {
+            Some(_) => SearchError::IrregularProgram,
+            None => SearchError::NotReproduced,
+        }
+    }
+
+    fn head(&self, found: &str, schedule: &Schedule) -> String {
+        let title = to_inline_yaml(&format!("Found: {found}"));
         let about = format!(
             "A search found this script. Its cluster is from: {}",
             self.original.title
@@ -113,7 +144,7 @@ impl ScriptSearch {
 
     /// True if `laggard check` accepts the text, and its run has the same evidence at the end of the script.
     fn is_proven(&self, text: &str, evidence: Option<&str>) -> bool {
-        let Ok(scenario) = parse(text).map(Arc::new) else {
+        let Ok(scenario) = parse_like(&self.original, text).map(Arc::new) else {
             return false;
         };
         let mut report = laggard_explain::run(&scenario, scenario.seed, |_, _| ());

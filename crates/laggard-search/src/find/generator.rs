@@ -244,7 +244,10 @@ impl<'a> ScheduleDraft<'a> {
             }
         }
         let reads = [0, 35, 50, 65][random.index(4)];
-        let deletes = [0, 0, 0, 30][random.index(4)];
+        let deletes = match cluster.settings.program() {
+            Some(_) => 0,
+            None => [0, 0, 0, 30][random.index(4)],
+        };
         let writes = 0;
         let recoveries = Vec::new();
         Self {

@@ -41,6 +41,10 @@ pub(super) enum PlayResult {
     Missed,
     /// The run needed more than [`MAX_RUN_STEPS`].
     CutOff,
+    /// The user's program has failed within the first `steps` steps of the schedule.
+    ProgramFailed {
+        steps: usize,
+    },
 }
 
 /// The reason why a schedule cannot be played to its end.
@@ -50,7 +54,7 @@ enum PlayError {
     NoAnswer,
     /// A write would get the timestamp of an earlier one.
     EqualStamp,
-    /// The run has reached [`MAX_RUN_STEPS`].
+    /// The run has reached [`MAX_RUN_STEPS`], or its program has failed.
     TooLong,
 }
 
@@ -73,7 +77,11 @@ impl Schedule {
     pub(super) fn play(&self, cluster: &Arc<Scenario>, goal: &SearchGoal) -> PlayResult {
         let mut timeline = Timeline::new(Arc::clone(cluster), self.seed);
         for (index, step) in self.steps.iter().enumerate() {
-            match perform(step, &mut timeline) {
+            let result = perform(step, &mut timeline);
+            if timeline.simulation().program_failure().is_some() {
+                return PlayResult::ProgramFailed { steps: index + 1 };
+            }
+            match result {
                 Ok(()) => {}
                 Err(PlayError::NoAnswer | PlayError::EqualStamp) => return PlayResult::Missed,
                 Err(PlayError::TooLong) => return PlayResult::CutOff,
@@ -86,6 +94,19 @@ impl Schedule {
             }
         }
         PlayResult::Missed
+    }
+
+    /// Returns the schedule up to the step in which the program fails, or `None` if it does not.
+    pub(super) fn up_to_failure(
+        mut self,
+        cluster: &Arc<Scenario>,
+        goal: &SearchGoal,
+    ) -> Option<Self> {
+        let PlayResult::ProgramFailed { steps } = self.play(cluster, goal) else {
+            return None;
+        };
+        self.steps.truncate(steps);
+        Some(self)
     }
 
     /// Returns the schedule up to the step after which the goal holds, or `None` if it never does.
@@ -164,7 +185,9 @@ fn has_equal_stamp(command: &Command, timeline: &Timeline) -> bool {
 }
 
 fn reach(target: &RunTarget, timeline: &mut Timeline) -> Result<(), PlayError> {
-    while timeline.position().step < MAX_RUN_STEPS {
+    while timeline.position().step < MAX_RUN_STEPS
+        && timeline.simulation().program_failure().is_none()
+    {
         match target.state(timeline) {
             TargetState::Reached => return Ok(()),
             TargetState::Missed => return Err(PlayError::NoAnswer),

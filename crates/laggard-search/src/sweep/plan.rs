@@ -274,6 +274,7 @@ impl SweepPlan {
             if is_worthwhile
                 && !scenario.is_saved_session()
                 && let Ok(parsed) = laggard_preset::parse("", scenario.text.as_bytes())
+                && let Ok(parsed) = parsed.with_program_of(scenario)
             {
                 *scenario = Arc::new(parsed);
             }
