@@ -134,15 +134,21 @@ fn linked_preset(link: &str) -> CliResult<Scenario> {
     })
 }
 
+/// Returns true if `argument` names a list of lessons or presets.
+pub(super) fn is_list(argument: &str) -> bool {
+    Path::new(argument)
+        .extension()
+        .is_some_and(|ending| ending == "txt")
+}
+
 /// Replaces each `.txt` file among `lessons` by the lessons that it lists, and each part of the
 /// course by its lessons.
 pub(super) fn expand_lesson_lists(lessons: &[String]) -> Vec<String> {
     let mut expanded = Vec::new();
     for name in lessons {
-        let is_list = Path::new(name)
-            .extension()
-            .is_some_and(|ending| ending == "txt");
-        if is_list && let Ok(text) = fs::read_to_string(name) {
+        if is_list(name)
+            && let Ok(text) = fs::read_to_string(name)
+        {
             expanded.extend(listed_lessons(&text).map(|lesson| beside(name, lesson)));
         } else {
             expanded.push(name.clone());

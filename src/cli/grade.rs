@@ -1,6 +1,7 @@
-//! `laggard grade`: grades homework on all cores. Every file gets a row, whatever it holds.
+//! `laggard grade`: grades homework or programs on all cores. Every file gets a row, whatever it holds.
 
 mod files;
+mod lab;
 mod table;
 
 use std::{
@@ -17,7 +18,7 @@ use laggard_support::{text::join, threads};
 use strum::{Display, VariantArray};
 
 use self::{
-    files::{SubmissionError, SubmissionFiles, read_submission, student_name},
+    files::{SubmissionError, SubmissionFiles, SubmissionKind, read_submission, student_name},
     table::{format_rows, printable},
 };
 use super::{
@@ -38,8 +39,8 @@ const COLUMNS: [&str; 6] = ["file", "student", "result", "right", "questions", "
 enum GradeError {
     #[error("there is no file or folder `{}`", printable(&.0.to_string_lossy()))]
     NotFound(PathBuf),
-    #[error("there is no submission\nhelp: name YAML files, or folders that hold them")]
-    NoSubmission,
+    #[error("there is no submission\nhelp: name {0} files, or folders that hold them")]
+    NoSubmission(SubmissionKind),
 }
 
 /// The verdict on a submission.
@@ -48,7 +49,7 @@ enum GradeError {
 enum GradeResult {
     Pass,
     Fail,
-    /// The file has no score, because of a [`Refusal`].
+    /// The file has no score, because it cannot be read or run, or is not what was asked for.
     Refused,
 }
 
@@ -82,8 +83,11 @@ impl GradedFile {
 }
 
 pub(super) fn grade(args: &GradeArgs) -> CliResult {
+    if let Some(stages) = lab::stages(&args.homework)? {
+        return lab::grade(&stages, args);
+    }
     let problems = ProblemSet::of(from_ref(&args.homework))?.problems;
-    let paths = list_files(args)?;
+    let paths = list_files(args, SubmissionKind::Homework)?.into_paths();
     let seed = Seed(args.seed);
     let grades = threads::map(&paths, thread_count(args.threads), |path| {
         match read(path, args) {
@@ -106,8 +110,8 @@ pub(super) fn grade(args: &GradeArgs) -> CliResult {
     Ok(print_grades(&rows, &results, args.format))
 }
 
-fn list_files(args: &GradeArgs) -> Result<Vec<PathBuf>, GradeError> {
-    let mut files = SubmissionFiles::default();
+fn list_files(args: &GradeArgs, kind: SubmissionKind) -> Result<SubmissionFiles, GradeError> {
+    let mut files = SubmissionFiles::new(kind);
     for path in &args.submissions {
         let metadata = path.symlink_metadata();
         if metadata.is_err_and(|error| error.kind() == ErrorKind::NotFound) {
@@ -116,11 +120,11 @@ fn list_files(args: &GradeArgs) -> Result<Vec<PathBuf>, GradeError> {
         files.add(path.clone());
     }
 
-    let paths = files.into_paths_without(Path::new(&args.homework));
-    if paths.is_empty() {
-        return Err(GradeError::NoSubmission);
+    files.remove(Path::new(&args.homework));
+    if files.paths.is_empty() && files.others.is_empty() {
+        return Err(GradeError::NoSubmission(kind));
     }
-    Ok(paths)
+    Ok(files)
 }
 
 /// Prints the rows, and below a table the count of each result. Returns the exit status.

@@ -10,6 +10,8 @@ use laggard_sim::units::group_digits;
 
 /// The time between two updates of the line, and before the first.
 const INTERVAL: Duration = Duration::from_millis(250);
+/// The number of cells in the bar.
+const BAR_WIDTH: u64 = 20;
 const ERASE_LINE: &str = "\r\x1b[K";
 
 #[derive(Debug)]
@@ -60,9 +62,14 @@ impl ProgressLine {
         };
         let done = group_digits(self.done);
         let total = group_digits(self.total);
+        let cells = (1..=BAR_WIDTH)
+            .map(|cell| cell <= self.done.saturating_mul(BAR_WIDTH) / self.total.max(1));
+        let bar: String = cells
+            .map(|is_done| if is_done { '#' } else { '-' })
+            .collect();
         let _ = write!(
             io::stderr(),
-            "{ERASE_LINE}{done} of {total} runs, about {time} left"
+            "{ERASE_LINE}[{bar}] {done} of {total} runs, about {time} left"
         );
     }
 }

@@ -10,20 +10,26 @@ const HELP: &str = "\
 A submission is the file that `laggard lesson part1 --student NAME
 --seed N` writes.
 
-Example:
+For `lab`, a submission is a program, as for --program. It must pass each stage
+with ten seeds, from --seed on. In a folder, only .py files are run. A .txt list
+of presets without problems names other stages. There is no sandbox: the
+programs can do all that you can, so grade them in a container.
+
+Examples:
   laggard grade part1 answers/ --seed 2027 --format csv    a table for the folder
+  laggard grade lab replica.py                             all stages of the lab
 
 Exit status: 0 all pass, 1 some fail or are refused, 2 an argument is wrong.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP)]
 pub(crate) struct GradeArgs {
-    /// A part of the course (part1), a lesson, or a .txt list of lessons
+    /// A part of the course (part1), a lesson, `lab`, or a .txt list of lessons or stages
     pub(crate) homework: String,
     /// Files, or folders with files at any depth
     #[arg(required = true)]
     pub(crate) submissions: Vec<PathBuf>,
-    /// The seed that you gave the students
+    /// The seed that you gave the students, or the first of the ten seeds of the lab
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub(crate) seed: u64,
     /// Where the name of a student comes from

@@ -1,12 +1,13 @@
 //! Finds and reads the submissions that the arguments of `laggard grade` name.
 
 use std::{
-    ffi::OsString,
+    ffi::{OsStr, OsString},
     fs,
     path::{Path, PathBuf},
 };
 
 use laggard_preset::{document::read_bytes, problem::DocumentErrors};
+use laggard_program::is_python_file;
 use laggard_sim::SharedSort;
 
 use crate::cli::args::NameSource;
@@ -20,15 +21,44 @@ pub(super) enum SubmissionError {
     Unreadable(DocumentErrors),
 }
 
-#[derive(Debug, Default)]
+/// What the students hand in. It is displayed as the format of their files.
+#[derive(Debug, Clone, Copy, strum::Display)]
+pub(super) enum SubmissionKind {
+    #[strum(serialize = "YAML")]
+    Homework,
+    #[strum(serialize = "Python")]
+    Program,
+}
+
+impl SubmissionKind {
+    /// Returns true if `path` has the ending of such a submission.
+    fn matches(self, path: &Path) -> bool {
+        let ending = path.extension().unwrap_or_default().to_ascii_lowercase();
+        match self {
+            Self::Homework => ending == "yaml" || ending == "yml",
+            Self::Program => is_python_file(path),
+        }
+    }
+}
+
+#[derive(Debug)]
 pub(super) struct SubmissionFiles {
+    kind: SubmissionKind,
     /// The submissions, in the order of the arguments. The files of a folder are sorted by name.
-    paths: Vec<PathBuf>,
-    /// Files in folders whose names do not end in `.yaml` or `.yml`.
-    others: Vec<PathBuf>,
+    pub(super) paths: Vec<PathBuf>,
+    /// Files in folders whose names have another ending than a submission.
+    pub(super) others: Vec<PathBuf>,
 }
 
 impl SubmissionFiles {
+    pub(super) fn new(kind: SubmissionKind) -> Self {
+        Self {
+            kind,
+            paths: Vec::new(),
+            others: Vec::new(),
+        }
+    }
+
     /// Adds a file, or the files of a folder. A folder that cannot be listed counts as a
     /// submission, so that the report has a row for it.
     pub(super) fn add(&mut self, path: PathBuf) {
@@ -36,16 +66,15 @@ impl SubmissionFiles {
         else {
             return self.paths.push(path);
         };
-        entries.retain(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
+        entries.retain(|entry| !is_left_by_tool(&entry.file_name()));
         entries.shared_sort_by_key(fs::DirEntry::file_name);
 
         for entry in entries {
             let path = entry.path();
-            let ending = path.extension().unwrap_or_default().to_ascii_lowercase();
             // Symbolic links are not followed as folders, so they cannot cause a loop.
             if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
                 self.add(path);
-            } else if ending == "yaml" || ending == "yml" {
+            } else if self.kind.matches(&path) {
                 self.paths.push(path);
             } else {
                 self.others.push(path);
@@ -53,15 +82,25 @@ impl SubmissionFiles {
         }
     }
 
-    /// Returns all files, YAML first. It leaves out `homework`, the teacher's own file, which may be
-    /// in the same folder as the submissions.
-    pub(super) fn into_paths_without(self, homework: &Path) -> Vec<PathBuf> {
-        let mut paths = [self.paths, self.others].concat();
-        if let Ok(homework) = homework.canonicalize() {
-            paths.retain(|path| !path.canonicalize().is_ok_and(|path| path == homework));
+    /// Leaves out the teacher's own `file`, which may be in the same folder as the submissions.
+    pub(super) fn remove(&mut self, file: &Path) {
+        let Ok(file) = file.canonicalize() else {
+            return;
+        };
+        for paths in [&mut self.paths, &mut self.others] {
+            paths.retain(|path| !path.canonicalize().is_ok_and(|path| path == file));
         }
-        paths
     }
+
+    /// Returns all files, with those of the expected kind first.
+    pub(super) fn into_paths(self) -> Vec<PathBuf> {
+        [self.paths, self.others].concat()
+    }
+}
+
+/// Returns true for hidden files, and for the folders that Python and the archiver of macOS add.
+fn is_left_by_tool(name: &OsStr) -> bool {
+    name.as_encoded_bytes().starts_with(b".") || name == "__pycache__" || name == "__MACOSX"
 }
 
 pub(super) fn student_name(path: &Path, source: NameSource) -> String {
