@@ -20,6 +20,8 @@ script:
   - say: "Your task: all replicas must choose the same of two concurrent writes. Ben and Cleo will write in the same instant, and either of them may win."
   - write: {by: ben, key: color, value: green}
   - write: {by: cleo, key: color, value: red}
+  # Replicas may agree for a moment while the first messages are in flight.
+  - pause: 2s
   - until:
       any:
         - all:
@@ -31,7 +33,7 @@ script:
             - {replica: lima, key: color, holds: red}
             - {replica: tokyo, key: color, holds: red}
     within: 15s
-  - {pause: 3s, claim: converged}
+  - pause: 2s
   - say: "All three cards must now show the same value. Next, Ann writes pink. It comes after both writes, so it must replace them."
   - write: {by: ann, key: color, value: pink}
   - until:
