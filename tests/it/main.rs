@@ -9,6 +9,7 @@ mod handout;
 mod homework;
 mod http;
 mod judge;
+mod lab;
 mod linear;
 mod links;
 mod many_runs;

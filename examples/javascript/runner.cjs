@@ -1,0 +1,102 @@
+// Runs a class as a replica for laggard, with the calls of docs/program-calls.md.
+// It needs Node.js, and no packages.
+"use strict";
+
+const readline = require("node:readline");
+const util = require("node:util");
+
+const MAX_PRINTED = 2000;
+
+/** Answers each call on standard input with one line on standard output. */
+function run(Replica) {
+  readline.createInterface({ input: process.stdin }).on("line", (line) => {
+    process.stdout.write(JSON.stringify(answer(Replica, JSON.parse(line))) + "\n");
+  });
+}
+
+function answer(Replica, call) {
+  let printed = "";
+  console.log = console.info = console.debug = console.warn = console.error = (...parts) => {
+    printed = (printed + util.format(...parts) + "\n").slice(0, MAX_PRINTED);
+  };
+  Math.random = randomNumbers(call.seed);
+  Date.now = () => call.now * 1000;
+
+  try {
+    const result = perform(Replica, call);
+    return { ...result, printed };
+  } catch (error) {
+    return { error: { text: String(error), at: locate(error) }, printed };
+  }
+}
+
+function perform(Replica, call) {
+  const send = [];
+  const reply = [];
+  const node = {
+    name: call.name,
+    peers: call.peers,
+    now: () => call.now,
+    send: (peer, message) => void send.push({ to: String(peer), body: pack(message ?? null) }),
+    reply: (request, value) => void reply.push({ id: request.id, value: asValue(value) }),
+  };
+
+  const replica = call.event === "start" ? new Replica(node) : unpack(Replica, call.state);
+  switch (call.event) {
+    case "read":
+      replica.onRead(node, call.request);
+      break;
+    case "write":
+      replica.onWrite(node, call.request);
+      break;
+    case "message":
+      replica.onMessage(node, call.sender, JSON.parse(call.body));
+      break;
+    case "tick":
+      replica.onTick(node);
+      break;
+  }
+
+  const state = pack(replica);
+  const shows = Object.fromEntries(call.keys.map((key) => [key, asValue(replica.shows(key))]));
+  return { state, shows, send, reply };
+}
+
+/** Returns `data` as JSON, and refuses what JSON would silently lose. */
+function pack(data) {
+  return JSON.stringify(data, (_, value) => {
+    if (value instanceof Map || value instanceof Set || typeof value === "function") {
+      throw new TypeError("a Map, a Set or a function cannot be saved, so use objects and arrays");
+    }
+    return value;
+  });
+}
+
+function unpack(Replica, state) {
+  return Object.assign(Object.create(Replica.prototype), JSON.parse(state));
+}
+
+/** Anything but a string is no client's value, which laggard then reports. */
+function asValue(value) {
+  if (value === undefined || value === null) return null;
+  return typeof value === "string" ? value : util.inspect(value);
+}
+
+/** Returns the innermost line of the replica's own file in the stack of `error`. */
+function locate(error) {
+  const file = `${require.main.filename}:`;
+  const frame = String(error?.stack).split("\n").find((line) => line.includes(file));
+  const position = frame?.match(/:(\d+):\d+\)?$/);
+  return position ? { line: Number(position[1]) } : null;
+}
+
+/** Returns a generator of numbers from 0 to 1. It is linear congruential, which is enough here. */
+function randomNumbers(seed) {
+  let state = seed;
+  return () => {
+    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
+    return state / 2 ** 32;
+  };
+}
+
+module.exports = { run };

@@ -1,0 +1,91 @@
+//! The stages of the lab tell right programs from wrong ones. The first comment of each program in
+//! `tests/programs` begins with `Passes:`, or with the first stage that it fails: `Fails lab-3:`.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+use laggard_program::{ChildProgram, TEMPLATE};
+use laggard_sim::Seed;
+use laggard_testkit::repository;
+
+const STAGES: [&str; 5] = ["lab-1", "lab-2", "lab-3", "lab-4", "lab-5"];
+const SEEDS: [Seed; 3] = [Seed(1), Seed(2), Seed(3)];
+
+/// Asserts that the program fails `failing_stage` with every seed, and passes the stages before it.
+/// Without such a stage, it must pass all.
+fn check(path: &Path, failing_stage: Option<&str>) {
+    let program = ChildProgram::load(path).unwrap_or_else(|error| panic!("{error}"));
+    let program = Arc::new(program);
+    for stage in STAGES {
+        let preset = laggard::presets::find(stage).expect("built in");
+        let scenario = Arc::new(preset.with_program(program.clone()).expect("suitable"));
+        let must_fail = failing_stage == Some(stage);
+        for seed in SEEDS {
+            let report = laggard_explain::run(&scenario, seed, |_, _| {});
+            assert_eq!(
+                report.exit_code() != 0,
+                must_fail,
+                "laggard run {stage} --seed {} --program {}",
+                seed.0,
+                path.display()
+            );
+        }
+        if must_fail {
+            return;
+        }
+    }
+    assert_eq!(failing_stage, None, "{}", path.display());
+}
+
+/// Checks each program of `folder` against its first comment, and returns their number.
+fn check_folder(folder: &str) -> usize {
+    let entries = fs::read_dir(repository().join("tests/programs").join(folder));
+    let paths: Vec<PathBuf> = entries
+        .expect("a folder")
+        .map(|entry| entry.expect("an entry").path())
+        .collect();
+    for path in &paths {
+        let text = fs::read_to_string(path).expect("a program");
+        let comment = text.lines().find(|line| !line.starts_with("#!"));
+        let (verdict, _) = comment
+            .and_then(|line| line.trim_start_matches(['#', '/', ' ']).split_once(':'))
+            .expect("a first comment");
+        let failing_stage = verdict.strip_prefix("Fails ");
+        assert!(failing_stage.is_some() || verdict == "Passes", "{verdict}");
+        check(path, failing_stage);
+    }
+    paths.len()
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn each_solution_passes_its_stages_and_fails_the_next() {
+    let template = Path::new(env!("CARGO_TARGET_TMPDIR")).join("lab-template.py");
+    fs::write(&template, TEMPLATE).expect("a file");
+    check(&template, Some("lab-1"));
+    assert_eq!(check_folder("stages"), STAGES.len());
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn right_programs_pass_every_stage() {
+    assert!(check_folder("right") >= 6);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn each_wrong_program_fails_the_stage_that_it_names() {
+    assert!(check_folder("wrong") >= 15);
+}
+
+#[test]
+#[cfg(unix)]
+#[ignore = "needs Node.js"]
+fn in_javascript_the_template_fails_and_the_solution_passes() {
+    let template = repository().join("examples/javascript/replica.cjs");
+    check(&template, Some("lab-1"));
+    assert_eq!(check_folder("javascript"), 1);
+}

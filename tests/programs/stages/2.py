@@ -1,0 +1,26 @@
+# Fails lab-3: it counts versions and breaks ties by name, but sends each write only once.
+class Replica:
+    def __init__(self, node):
+        self.entries = {}
+
+    def shows(self, key):
+        return self.entries[key][1] if key in self.entries else None
+
+    def on_write(self, node, request):
+        count = self.entries[request.key][0][0] if request.key in self.entries else 0
+        version = (count + 1, node.name)
+        self.entries[request.key] = (version, request.value)
+        for peer in node.peers:
+            node.send(peer, self.entries)
+        node.reply(request)
+
+    def on_read(self, node, request):
+        node.reply(request, self.shows(request.key))
+
+    def on_message(self, node, sender, message):
+        for key, entry in message.items():
+            if key not in self.entries or entry[0] > self.entries[key][0]:
+                self.entries[key] = entry
+
+    def on_tick(self, node):
+        pass

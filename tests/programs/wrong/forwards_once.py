@@ -1,0 +1,27 @@
+# Fails lab-3: it forwards what is new to it, but never sends anything again.
+class Replica:
+    def __init__(self, node):
+        self.entries = {}
+
+    def shows(self, key):
+        return self.entries[key][1] if key in self.entries else None
+
+    def on_write(self, node, request):
+        version = (node.now(), node.name)
+        self.entries[request.key] = (version, request.value)
+        for peer in node.peers:
+            node.send(peer, self.entries)
+        node.reply(request)
+
+    def on_read(self, node, request):
+        node.reply(request, self.shows(request.key))
+
+    def on_message(self, node, sender, message):
+        for key, entry in message.items():
+            if key not in self.entries or entry[0] > self.entries[key][0]:
+                self.entries[key] = entry
+                for peer in node.peers:
+                    node.send(peer, {key: entry})
+
+    def on_tick(self, node):
+        pass

@@ -1,0 +1,29 @@
+# Fails lab-3: it sends only for five ticks after a write.
+class Replica:
+    def __init__(self, node):
+        self.entries = {}
+        self.tries = 0
+
+    def shows(self, key):
+        return self.entries[key][1] if key in self.entries else None
+
+    def on_write(self, node, request):
+        version = (node.now(), node.name)
+        self.entries[request.key] = (version, request.value)
+        self.tries = 5
+        node.reply(request)
+
+    def on_read(self, node, request):
+        node.reply(request, self.shows(request.key))
+
+    def on_message(self, node, sender, message):
+        for key, entry in message.items():
+            if key not in self.entries or entry[0] > self.entries[key][0]:
+                self.entries[key] = entry
+
+    def on_tick(self, node):
+        if self.tries == 0:
+            return
+        self.tries -= 1
+        for peer in node.peers:
+            node.send(peer, self.entries)
