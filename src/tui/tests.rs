@@ -33,6 +33,7 @@ mod live;
 mod members;
 mod network_laws;
 mod operations;
+mod own_replica;
 mod picture_laws;
 pub(crate) mod pictures;
 mod practice;

@@ -7,7 +7,10 @@ use std::sync::Arc;
 
 use laggard_lab::{AccessCodes, ClockMode, ServerInfo};
 
-use crate::tui::{state::Effect, tests::stage::Stage};
+use crate::tui::{
+    state::Effect,
+    tests::{own_replica::before_solving, stage::Stage},
+};
 
 /// The seconds for which the reader waits for a quoted text.
 const PATIENCE: u64 = 12;
@@ -83,6 +86,7 @@ impl Reader<'_> {
         let mut stage = match words[..] {
             ["laggard"] => Stage::launched("favorite-color"),
             ["laggard", "lesson", name, ..] => Stage::built_in(&format!("lesson-{name}")),
+            ["laggard", stage, "--program", ..] => Stage::for_newcomer(before_solving(stage)),
             ["laggard", file] => {
                 let marker = format!("<!-- file: {file} -->");
                 let Some((_, rest)) = self.page.split_once(&marker) else {

@@ -1,0 +1,76 @@
+//! Draws the pictures of the lab, which need Python.
+//! `UPDATE_DOCS=1 cargo test -p laggard --lib own_replica -- --ignored` writes them again.
+
+use std::{fs, sync::Arc};
+
+use laggard_program::{ChildProgram, TEMPLATE};
+use laggard_sim::scenario::Scenario;
+use laggard_term::{
+    svg::svg,
+    theme::{ColourDepth, ThemeKind},
+};
+use laggard_testkit::repository;
+
+use super::{gallery::check_drawn, stage::Stage};
+
+/// Returns the solution of the stage with this number.
+fn solution(number: u8) -> String {
+    let path = repository().join(format!("tests/programs/stages/{number}.py"));
+    fs::read_to_string(path).expect("a solution")
+}
+
+/// Returns the preset `stage` with `source` as the file `replica.py`.
+fn with_source(stage: &str, source: &str) -> Scenario {
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = folder.path().join("replica.py");
+    fs::write(&path, source).expect("a file");
+    let program = ChildProgram::load(&path).unwrap_or_else(|error| panic!("{error}"));
+    let preset = crate::presets::find(stage).expect("built in");
+    preset.with_program(Arc::new(program)).expect("suitable")
+}
+
+/// Returns the preset `stage` with the program that a student has on arriving there.
+pub(super) fn before_solving(stage: &str) -> Scenario {
+    let number = stage.trim_start_matches("lab-").parse::<u8>();
+    match number.expect("a stage of the lab") {
+        1 => with_source(stage, TEMPLATE),
+        number => with_source(stage, &solution(number - 1)),
+    }
+}
+
+/// Checks the picture `name`, which shows `scenario` after `keys`. Each `n` waits for the script.
+fn check_picture(name: &str, title: &str, scenario: Scenario, keys: &str) {
+    let mut stage = Stage::for_newcomer(scenario);
+    stage.theme(ThemeKind::Dark, ColourDepth::True);
+    for key in keys.chars() {
+        stage.keys(&key.to_string());
+        if key == 'n' {
+            stage.wait_for_script();
+        }
+    }
+    stage.frame();
+    println!("{}", stage.text(80, 24));
+    let title = format!("laggard: {title}");
+    let picture = svg(&stage.buffer(80, 24), ThemeKind::Dark, &title);
+    check_drawn(&format!("docs/pictures/lab/{name}.svg"), &picture);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn the_pictures_of_the_lab_show_what_the_program_draws() {
+    let alone = before_solving("lab-1");
+    check_picture("alone", "a write stays at one replica", alone, "nn");
+
+    let mistake = TEMPLATE.replace("self.values[request.key]", "self.value[request.key]");
+    let error = with_source("lab-1", &mistake);
+    check_picture("error", "an exception stops the clock", error, "nn");
+
+    let spread = with_source("lab-1", &solution(1));
+    check_picture("spread", "the write reaches every replica", spread, "nn");
+
+    let swapped = before_solving("lab-2");
+    check_picture("swapped", "two replicas swap their values", swapped, "nn");
+
+    let agreed = with_source("lab-2", &solution(2));
+    check_picture("agreed", "all replicas choose one write", agreed, "nn");
+}
