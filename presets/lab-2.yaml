@@ -23,15 +23,9 @@ script:
   # Replicas may agree for a moment while the first messages are in flight.
   - pause: 2s
   - until:
-      any:
-        - all:
-            - {replica: oslo, key: color, holds: green}
-            - {replica: lima, key: color, holds: green}
-            - {replica: tokyo, key: color, holds: green}
-        - all:
-            - {replica: oslo, key: color, holds: red}
-            - {replica: lima, key: color, holds: red}
-            - {replica: tokyo, key: color, holds: red}
+      all:
+        - converged
+        - any: [{replica: oslo, key: color, holds: green}, {replica: oslo, key: color, holds: red}]
     within: 15s
   - pause: 2s
   - say: "All three cards must now show the same value. Next, Ann writes pink. It comes after both writes, so it must replace them."
