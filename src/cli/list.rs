@@ -14,7 +14,10 @@ const LIST_ALL: &str = "`laggard list` shows every preset";
 /// The first preset and the heading of each group, apart from the parts of the course.
 const GROUPS: [(&str, &str); 9] = [
     ("favorite-color", "A first example"),
-    ("lab-1", "The course's lab: write a replica (--program)"),
+    (
+        "lab-1",
+        "The lab of the course: write a replica (--program)",
+    ),
     ("cart", "Partitions, quorums and conflicts"),
     (
         "riak-siblings",
