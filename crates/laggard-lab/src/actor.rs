@@ -15,6 +15,7 @@
 //! which may be secret.
 
 pub(crate) mod journal_writer;
+pub(crate) mod own_thread;
 
 use std::{sync::Arc, time::Duration};
 

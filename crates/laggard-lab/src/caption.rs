@@ -161,6 +161,8 @@ pub enum CaptionKind {
     },
     /// The replicas have converged on another value of this key than the cache holds.
     StaleCacheEntry(KeyId),
+    /// The user's program has failed at this replica.
+    ProgramFailed(NodeId),
     /// Too much happens for each event to get a caption.
     Busy {
         /// Whether the run has had a stale read or a lost write.

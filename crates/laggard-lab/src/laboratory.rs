@@ -15,6 +15,7 @@ mod diagnoses;
 mod external_calls;
 mod invitation;
 mod lesson;
+mod program;
 #[cfg(feature = "reload")]
 mod reload;
 #[cfg(feature = "reload")]
@@ -288,7 +289,9 @@ impl Laboratory {
     /// Returns true if no scheduled event can change what is shown, so the driver may sleep until
     /// the next request.
     pub(crate) fn is_idle(&self) -> bool {
-        self.replay.is_none()
+        // A program may print, send or fail at any tick.
+        !self.runs_program()
+            && self.replay.is_none()
             && !self.timeline.is_in_past()
             && self.run_until.is_none()
             && !self.timeline.simulation().has_lag_report_in_flight()
@@ -358,6 +361,9 @@ impl Laboratory {
 
     fn execute(&mut self, request: LaboratoryRequest) {
         use LaboratoryRequest as Request;
+        if self.is_blocked_by_failure(&request) {
+            return self.notify(StatusMessage::ProgramFailed);
+        }
         if request.changes_the_run() && !request.only_sets_the_clock() {
             self.diagnoses.kept_problem = None;
         }
@@ -419,7 +425,13 @@ impl Laboratory {
             first_stale_read: self.stops.first_stale_read,
             clock: ClockState::Running,
         };
-        self.load(scenario, options);
+        match self.with_own_program(&scenario) {
+            Ok(scenario) => self.load(scenario, options),
+            Err(without_program) => {
+                self.load(scenario, options);
+                self.notify(without_program);
+            }
+        }
     }
 
     fn give_commands(&mut self, commands: Vec<Command>, cause: &CommandSource) {

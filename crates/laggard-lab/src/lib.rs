@@ -84,7 +84,10 @@ mod speed;
 
 pub use laggard_run::check::TimePrecision;
 
-pub use actor::{ActorHandle, journal_writer::JournalWriter, spawn, spawn_with_journal};
+pub use actor::{
+    ActorHandle, journal_writer::JournalWriter, own_thread::spawn_on_own_thread, spawn,
+    spawn_with_journal,
+};
 pub use class::{
     copy::{CopyCall, CopyOperation},
     server_info::{AccessCodes, ClockMode, ServerInfo},

@@ -12,6 +12,7 @@ pub(crate) mod client_messages;
 pub(crate) mod events;
 pub(crate) mod freshness;
 pub(crate) mod gossip_scaling;
+mod program;
 pub(crate) mod question_outcome;
 pub(crate) mod related_keys;
 pub(crate) mod replicas;

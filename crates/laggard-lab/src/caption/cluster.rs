@@ -88,6 +88,10 @@ impl Snapshot {
     fn node_fault_caption(&self, node: NodeId, fault: NodeFault) -> Caption {
         const DOWN: &str = "It answers nothing until it restarts.";
         let (event, rest) = match fault {
+            NodeFault::Crash if self.runs_program() => (
+                "has crashed",
+                "Its program has lost all its data, and starts empty after a restart.",
+            ),
             NodeFault::Crash => ("has crashed", DOWN),
             NodeFault::Stop => ("was shut down", DOWN),
             NodeFault::Destroy => ("has lost its disk", DOWN),

@@ -53,6 +53,11 @@ impl Event<'_> {
 impl Snapshot {
     /// Returns the caption for the latest notable event of the run.
     pub fn caption(&self) -> Caption {
+        if let Some(failure) = self.program_failure() {
+            let source = failure.location().map_or("", |line| line.source.trim());
+            let kind = CaptionKind::ProgramFailed(failure.node);
+            return Caption::new(kind, failure.to_string(), source);
+        }
         if self.is_busy() {
             return self.busy_caption();
         }

@@ -147,7 +147,9 @@ impl ActiveDiagnoses {
     /// Works for one slice on the user's question, and then on the plan for convergence.
     pub(super) fn advance(&mut self, timeline: &Timeline, clock: ClockState) {
         self.advance_subject(timeline, clock);
-        if timeline.is_in_past() || timeline.simulation().converged() {
+        // The search for a plan would call a user's program thousands of times.
+        let runs_program = timeline.simulation().settings().program().is_some();
+        if runs_program || timeline.is_in_past() || timeline.simulation().converged() {
             self.convergence = None;
             return;
         }

@@ -85,7 +85,7 @@ impl Laboratory {
         self.perform_script_step();
     }
 
-    fn is_before_script(&self) -> bool {
+    pub(super) fn is_before_script(&self) -> bool {
         let applied = &self.timeline.log()[..self.timeline.applied_commands()];
         // The user may have rewound to the beginning of the script, and given commands there.
         let is_own_run =
@@ -268,6 +268,9 @@ impl Laboratory {
 
     /// Returns true if the script may go on at once.
     fn perform_one_step(&mut self) -> bool {
+        if self.has_program_failed() {
+            return false;
+        }
         // A step that is already in progress has started the clock itself, so keep the clock state
         // from before the step began.
         let clock_before = self

@@ -251,6 +251,11 @@ impl Laboratory {
     fn why_never(&self, condition: &Condition) -> Option<StatusMessage> {
         match self.unconverged_other_run(condition) {
             Some(other) => other.why_never(condition),
+            None if self.runs_program()
+                && *condition == (Condition::Converged { within: None }) =>
+            {
+                self.look_ahead_for(condition)
+            }
             None => why_never(condition, &self.timeline).map(StatusMessage::from),
         }
     }
@@ -365,7 +370,7 @@ impl Laboratory {
     /// If the awaited event has happened or can no longer happen, reports that or continues the
     /// script.
     pub(super) fn finish_reached_run(&mut self) {
-        if self.replay.is_some() {
+        if self.replay.is_some() || self.stop_at_failure() {
             return;
         }
         if self.awaits_other_run() {
@@ -440,6 +445,10 @@ impl Laboratory {
         if self.clock == ClockState::Stopped || self.awaited_state().is_decided() {
             return;
         }
+        // A look ahead at every frame would cost too many calls.
+        if self.runs_program() {
+            return;
+        }
         let why = match target {
             RunTarget::Condition { condition, .. } => self.why_never(condition),
             RunTarget::Event { .. } => {
@@ -479,7 +488,8 @@ impl Laboratory {
             return self.advance_comparison(steps);
         }
         for _ in 0..steps {
-            let ends = self.awaited_state().is_decided() || self.check_stops();
+            let ends =
+                self.stop_at_failure() || self.awaited_state().is_decided() || self.check_stops();
             if ends || !self.step(until) {
                 let now = self.timeline.position().time;
                 // After a fast-forward, a running clock goes on from here.

@@ -1,11 +1,13 @@
 //! The messages of the status line, which say what the laboratory did or why it could not.
 
 use laggard_run::{CannotTravel, check::AnomalyKind, script::AwaitedEvent};
-use laggard_sim::{CommandError, SimDuration, SimTime, action::Command};
+use laggard_sim::{
+    CommandError, SimDuration, SimTime, action::Command, protocol::program::NotForPrograms,
+};
 use thiserror::Error;
 
 use laggard_explain::EndlessWait;
-use laggard_explain::sentences::command_error_text;
+use laggard_explain::sentences::{command_error_text, short_duration};
 
 /// The longest virtual time for which the laboratory searches for the next anomaly.
 pub(crate) const ANOMALY_SEARCH_LIMIT: SimDuration = SimDuration::secs(60);
@@ -71,6 +73,14 @@ pub enum StatusMessage {
     /// Replicas will never agree unless a user gives one of these commands.
     #[error("the replicas will not agree by themselves{words}")]
     NeverConverges { helps: Vec<Command>, words: String },
+    /// A copy of a program's run has not converged within this time.
+    #[error("no agreement after {} more, in a copy of this run that went ahead", short_duration(*.0))]
+    NoAgreement(SimDuration),
+    #[error("the run cannot go on after the program's error. Press , to step back.")]
+    ProgramFailed,
+    /// The preset that was opened does not suit the user's program.
+    #[error("this preset runs without {name}. With a program, {why}")]
+    WithoutProgram { name: String, why: NotForPrograms },
     #[error("this run has converged, but the other run never will by itself")]
     OtherRunNeverConverges,
     #[error("not reached in time: {0}")]

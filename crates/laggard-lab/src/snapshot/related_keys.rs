@@ -14,7 +14,9 @@ const RECENT_OPERATIONS: usize = 8;
 /// version.
 pub(crate) fn related_key(timeline: &Timeline, key: KeyId) -> Option<KeyId> {
     let simulation = timeline.simulation();
-    if simulation.scenario().workload.is_some() || !simulation.settings().protocol.has_no_leader() {
+    if simulation.scenario().workload.is_some()
+        || simulation.settings().protocol.leader_role().is_some()
+    {
         return None;
     }
     let operations = timeline.history().operations.iter().rev();
