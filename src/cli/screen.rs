@@ -5,7 +5,7 @@ use std::{path::Path, sync::Arc};
 use clap::Parser as _;
 use laggard_lab::{
     ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, ServerInfo,
-    StaleReadAction, spawn_with_journal,
+    StaleReadAction, spawn_on_own_thread, spawn_with_journal,
 };
 use laggard_practice::StudentName;
 use laggard_sim::Seed;
@@ -269,6 +269,9 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         let class = Arc::clone(&ui.class);
         let handle = match server {
             Some(server) => server.spawn(scenario, start, folder, class)?,
+            None if scenario.settings.program().is_some() => {
+                spawn_on_own_thread(scenario, start, JournalWriter::new(folder, class))?
+            }
             None => spawn_with_journal(scenario, start, JournalWriter::new(folder, class)).0,
         };
         for effect in first_effects {
@@ -278,7 +281,11 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         }
         app::run(&mut guard, ui, handle, appearance.backdrop, watcher).await
     };
-    Ok(run_screen(screen))
+    let status = run_screen(screen);
+    // The actor's thread may still wait for a call, and then never drops its program.
+    #[cfg(feature = "native")]
+    laggard_program::end_all_processes();
+    Ok(status)
 }
 
 /// Returns the sentence that says who can reach the server, and where.

@@ -30,8 +30,8 @@ use super::{
     keys::Action,
     state::{
         ActionResult, CommandPlan, Effect, Exercise, ListKind, PromptKind, SidePanel, Ui,
-        WatchNotice, next_removal, next_write, palette_entries, preset_entries, refusal,
-        session_entries, verdict_entries,
+        WatchNotice, next_removal, next_write, palette_entries, preset_entries, program_obstacle,
+        refusal, session_entries, verdict_entries,
     },
     views,
 };
@@ -134,6 +134,9 @@ impl Ui {
 
         if let Some(result) = self.offer_to_panel_or_view(action, snapshot) {
             return result;
+        }
+        if let Some(why) = program_obstacle(action, snapshot) {
+            return Err(refusal(why));
         }
         let selection = &self.selection;
         Ok(match action {

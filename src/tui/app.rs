@@ -22,7 +22,10 @@ use laggard_term::{
     theme::Theme,
 };
 use ratatui::layout::Size;
-use tokio::{sync::watch, time::Instant};
+use tokio::{
+    sync::watch,
+    time::{Instant, timeout},
+};
 
 use super::{
     files::{
@@ -42,6 +45,9 @@ use crate::{
 /// The time between two frames while only the clock moves, which shows tenths of a second.
 const CLOCK_INTERVAL: Duration = Duration::from_millis(100);
 
+/// The longest time for which the screen ignores keys while the actor calls a user's program.
+const PROGRAM_PATIENCE: Duration = Duration::from_millis(400);
+
 /// Runs the screen until the user quits. Returns the exit status.
 pub(crate) async fn run(
     guard: &mut TerminalGuard,
@@ -56,7 +62,7 @@ pub(crate) async fn run(
     let status = event_loop::run_on_terminal(guard, backdrop, &mut app).await?;
     // Pausing first lets the journal record the exact time at which the session ended.
     send(&app.actor, LaboratoryRequest::Pause);
-    app.actor.append_journal().await;
+    wait_for_actor(app.actor.append_journal(), &app.shown, &mut app.ui).await;
     if let Some(recording) = app.recording {
         // A recording plays even without its last line, so a failure to write it is harmless.
         drop(recording.finish(app.size));
@@ -148,7 +154,7 @@ impl Application for App {
         if has_request {
             // Wait for the result, because the next key acts on it. `advance` notices if the actor
             // is gone.
-            self.actor.fresh_snapshot().await;
+            wait_for_actor(self.actor.fresh_snapshot(), &self.shown, &mut self.ui).await;
         }
         ControlFlow::Continue(())
     }
@@ -169,7 +175,10 @@ impl Application for App {
         }
         let next_poll = self.watched.as_ref().map(|file| file.next_poll);
         tokio::select! {
-            _ = self.actor.snapshots.changed() => self.is_outdated = true,
+            _ = self.actor.snapshots.changed() => {
+                self.ui.program.is_awaited = false;
+                self.is_outdated = true;
+            }
             Ok(()) = self.class.changed() => self.is_outdated = true,
             () = sleep_until(next_poll) => {}
         }
@@ -185,7 +194,9 @@ impl Application for App {
         }
         let is_running = self.actor.snapshots.borrow().is_running();
         if is_running && (self.is_outdated || self.is_moving()) {
-            self.actor.publish_frame(self.frame_interval()).await;
+            let frame = self.actor.publish_frame(self.frame_interval());
+            wait_for_actor(frame, &self.shown, &mut self.ui).await;
+            self.is_outdated |= self.ui.program.is_awaited;
         }
         match self.actor.snapshots.has_changed() {
             Ok(has_changed) => Ok(has_changed || self.is_outdated),
@@ -250,13 +261,17 @@ impl App {
             return snapshot;
         };
         send(&self.actor, request);
-        self.actor.fresh_snapshot().await;
+        wait_for_actor(self.actor.fresh_snapshot(), &snapshot, &mut self.ui).await;
         self.follow_actor()
     }
 
     /// Passes the actor's latest snapshot to the watcher and the UI. Returns the snapshot to draw.
     fn follow_actor(&mut self) -> Snapshot {
-        let published = Arc::clone(&self.actor.snapshots.borrow_and_update());
+        let published = {
+            let latest = self.actor.snapshots.borrow_and_update();
+            self.ui.program.is_awaited &= !latest.has_changed();
+            Arc::clone(&latest)
+        };
         if let Some(file) = &mut self.watched {
             file.watcher.on_snapshot(&mut self.ui, &published);
         }
@@ -374,8 +389,18 @@ async fn poll_file(file: &mut Option<WatchedFile>, ui: &mut Ui, actor: &ActorHan
     };
     send(actor, request);
     // Wait for the new run, because the next key acts on it.
-    actor.fresh_snapshot().await;
+    wait_for_actor(actor.fresh_snapshot(), &snapshot, ui).await;
     true
+}
+
+/// Waits for an answer of the actor. A call of a user's program may hang, so the screen then goes on
+/// without the answer, and asks for no other until the next snapshot has come.
+async fn wait_for_actor(answer: impl Future, snapshot: &Snapshot, ui: &mut Ui) {
+    if !snapshot.runs_program() {
+        answer.await;
+    } else if !ui.program.is_awaited {
+        ui.program.is_awaited = timeout(PROGRAM_PATIENCE, answer).await.is_err();
+    }
 }
 
 /// Writes to the recording, if there is one. An error ends the recording and warns the user.

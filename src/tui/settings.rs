@@ -23,6 +23,7 @@ use laggard_sim::{
     action::{
         CoordinatorRule, PrimaryAccess, ReadPreference, ReadRepair, SemiSyncMode, SynchronousCommit,
     },
+    protocol::program::NotForPrograms,
 };
 pub(super) use links::parse_probability;
 pub(super) use requests::parse_level;
@@ -43,6 +44,9 @@ macro_rules! settings {
             }
 
             pub(super) fn state(self, snapshot: &Snapshot) -> SettingResult {
+                if let Some(why) = self.program_obstacle().filter(|_| snapshot.runs_program()) {
+                    return Err(MissingSetting::Program(why));
+                }
                 let state: fn(&Snapshot) -> SettingResult = match self { $(Self::$setting => $state),* };
                 state(snapshot)
             }
@@ -95,6 +99,17 @@ settings! {
 }
 
 impl SettingId {
+    /// Returns the reason why a run with a program lacks the setting, or `None` if it has it.
+    fn program_obstacle(self) -> Option<NotForPrograms> {
+        match self {
+            Self::Timeout | Self::Latency | Self::Loss | Self::Duplication | Self::Order => None,
+            Self::WriteLevel | Self::ReadLevel => Some(NotForPrograms::Levels),
+            Self::Cache | Self::CacheTtl => Some(NotForPrograms::Cache),
+            Self::Copies => Some(NotForPrograms::Copies),
+            _ => Some(NotForPrograms::Setting),
+        }
+    }
+
     /// Returns true if the setting refines an earlier one, below which the screen indents it.
     pub(super) fn is_detail(self) -> bool {
         matches!(
@@ -110,7 +125,12 @@ impl SettingId {
             .iter()
             .map(|setting| (*setting, setting.state(snapshot)))
             .collect();
-        settings.retain(|(_, state)| !matches!(state, Err(MissingSetting::NotInSystem)));
+        settings.retain(|(_, state)| {
+            !matches!(
+                state,
+                Err(MissingSetting::NotInSystem | MissingSetting::Program(_))
+            )
+        });
         settings.shared_sort_by_key(|(_, state)| state.is_err());
         settings
     }

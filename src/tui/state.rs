@@ -42,6 +42,7 @@ mod message_list;
 mod network_plan;
 mod options;
 mod overlay;
+mod program;
 mod prompt;
 mod prompt_parser;
 mod question_panel;
@@ -89,6 +90,7 @@ pub(super) use message_list::{message_entries, message_fault_entries};
 pub(super) use network_plan::Sides;
 pub use options::{Motion, Toggle, UiOptions};
 pub(super) use overlay::{ListKind, Overlay};
+pub(crate) use program::{ProgramState, hide_actions_not_for_program, program_obstacle};
 pub(super) use prompt::{Prompt, PromptKind};
 pub(super) use prompt_parser::find_replica;
 pub(super) use question_panel::{
@@ -124,6 +126,7 @@ pub struct Ui {
     /// The action of the last key, unless the mouse has been used since. Some keys mean something
     /// else directly after another one.
     pub(crate) previous_action: Option<Action>,
+    pub(crate) program: ProgramState,
     /// The replica on whose card the mouse button went down, until it is released.
     pub(crate) dragged_card: Option<NodeId>,
     pub(crate) side_panel: SidePanel,

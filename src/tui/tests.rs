@@ -38,6 +38,7 @@ mod picture_laws;
 pub(crate) mod pictures;
 mod practice;
 mod presenter;
+mod programs;
 mod prompts;
 mod properties;
 mod random;

@@ -35,6 +35,7 @@ mod marks;
 mod network;
 mod other_keys;
 mod placement;
+mod printed;
 mod quorum;
 pub mod real_pair;
 mod remarks;

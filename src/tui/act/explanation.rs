@@ -1,10 +1,11 @@
 //! Keys in the explanation panel, which `e` opens, and in the details panel, which Enter opens.
 
 use laggard_lab::{CompareWith, LaboratoryRequest, PauseKind, Snapshot};
+use laggard_sim::protocol::program::NotForPrograms;
 
 use crate::tui::{
     keys::{self, Action, ActionGroup},
-    state::{Effect, SidePanel, Ui},
+    state::{Effect, SidePanel, Ui, refusal},
 };
 
 impl Ui {
@@ -96,6 +97,9 @@ impl Ui {
     /// Compares the run with a second run that has the chosen change. The last entry opens the list
     /// of all changes instead.
     fn accept_change(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        if snapshot.runs_program() {
+            return self.refuse_action(refusal(NotForPrograms::Fixes));
+        }
         let named = &snapshot.explanation.fixes.named;
         let Some(tested) = named.get(self.explanation.chosen) else {
             return self.open_fixes(snapshot);

@@ -11,7 +11,7 @@ use crate::tui::{
     keys::Action,
     state::{
         Effect, FilterList, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel, Ui, View,
-        action_entries, glossary_entries,
+        action_entries, glossary_entries, hide_actions_not_for_program,
     },
 };
 
@@ -28,7 +28,8 @@ impl Ui {
 
     /// Opens help, which lists the keys and the glossary. In a lesson the glossary comes first.
     pub(super) fn open_help(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let keys = action_entries();
+        let mut keys = action_entries();
+        hide_actions_not_for_program(&mut keys, snapshot);
         let terms = glossary_entries(&visible_text(self, snapshot), snapshot);
         let parts = if snapshot.scenario.lesson.is_some() {
             [terms, keys]

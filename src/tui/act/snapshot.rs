@@ -11,6 +11,7 @@ impl Ui {
     /// Updates the selection, the status line, open lists and the class from a new snapshot.
     pub fn on_snapshot(&mut self, snapshot: &Snapshot) {
         self.follow_script(snapshot);
+        self.follow_failure(snapshot);
         if self.side_panel == SidePanel::Closed {
             self.explanation.restart();
         }
@@ -24,12 +25,27 @@ impl Ui {
         self.update_class(snapshot);
     }
 
+    /// Selects the replica whose program has just failed, so that Enter shows its data.
+    fn follow_failure(&mut self, snapshot: &Snapshot) {
+        let failure = snapshot.program_failure();
+        if let Some(failure) = failure
+            && !self.program.has_failed
+        {
+            self.select_replica(failure.node.index());
+        }
+        self.program.has_failed = failure.is_some();
+    }
+
     /// Rebuilds the entries of an open list that depend on the run.
     fn refresh_lists(&mut self, snapshot: &Snapshot) {
         let Overlay::Choice(kind, _) = self.overlay else {
             return;
         };
-        let has_previews = || !snapshot.is_running() && !snapshot.delivery_previews.is_empty();
+        let has_previews = || {
+            !snapshot.is_running()
+                && !snapshot.runs_program()
+                && !snapshot.delivery_previews.is_empty()
+        };
         let entries = match kind {
             ListKind::Messages if has_previews() => {
                 message_entries(self.selection.client, snapshot)

@@ -12,7 +12,10 @@ use laggard_lab::{
     sentences::{self, Headline, split_first_sentence},
 };
 use laggard_run::script::LessonPrompt;
-use laggard_term::theme::{ColourRole, Styles};
+use laggard_term::{
+    paint::{cells, wrap_words},
+    theme::{ColourRole, Styles},
+};
 use laggard_widgets::flow::flow;
 use ratatui::{
     buffer::Buffer,
@@ -21,7 +24,10 @@ use ratatui::{
     widgets::{Paragraph, Widget},
 };
 
-use super::{coach, notice};
+use super::{
+    coach,
+    notice::{self, Notice},
+};
 use crate::tui::{keys::Action, state::Ui};
 
 /// The rows that are kept for a caption, even if it needs fewer.
@@ -29,6 +35,11 @@ const MIN_HEIGHT: u16 = 2;
 /// The minimum height on a screen narrower than [`NARROW_WIDTH`], where most captions wrap.
 const MIN_NARROW_HEIGHT: u16 = 4;
 const NARROW_WIDTH: u16 = 58;
+/// The most rows for the cause of a program's failure. The details panel has all of it.
+const MAX_CAUSE_ROWS: usize = 4;
+/// The most rows for the line of code at which a program has failed.
+const MAX_CODE_ROWS: usize = 2;
+const CODE_INDENT: &str = "    ";
 
 #[derive(Debug, Clone)]
 pub(crate) struct Caption<'a> {
@@ -36,6 +47,8 @@ pub(crate) struct Caption<'a> {
     pub(crate) headline: Headline,
     /// True if the lead reports a fault.
     is_trouble: bool,
+    /// True if the lead is the failure of a program, and the rest is its line of code.
+    quotes_code: bool,
     /// What to try next. It is left out if it would need an extra row.
     pub(crate) advice: Option<String>,
     /// The response to a key, or what the clock waits for. It replaces the advice, and also the
@@ -50,6 +63,9 @@ impl<'a> Caption<'a> {
         let styles = ui.styles();
         if ui.is_export {
             return Self::of_snapshot(snapshot, styles);
+        }
+        if let Some(caption) = Self::of_program(ui, snapshot) {
+            return caption;
         }
         if let Some(replay) = &snapshot.replay_status {
             return Self::plain(styles, replay, "Any key stops it.");
@@ -80,6 +96,28 @@ impl<'a> Caption<'a> {
             status,
             ..Self::of_headline(styles, headline)
         }
+    }
+
+    /// Returns the caption of a program that keeps the run waiting, or that has failed.
+    fn of_program(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
+        let program = snapshot.program_name()?;
+        if ui.program.is_awaited {
+            let lead = format!("The run waits for {program}.");
+            let rest = "A call that does not return is stopped, and reported as an error.";
+            return Some(Self::plain(ui.styles(), lead, rest));
+        }
+        let replica = snapshot.replica_name(snapshot.program_failure()?.node);
+        // A refusal takes the row of the advice.
+        let has_free_row = !matches!(Notice::of(ui, snapshot), Some(Notice::Trouble(_)));
+        Some(Self {
+            quotes_code: true,
+            advice: has_free_row.then(|| {
+                format!(
+                    "The run has stopped at {replica}. Mend {program}, or press , to step back."
+                )
+            }),
+            ..Self::of_headline(ui.styles(), snapshot.caption().into())
+        })
     }
 
     /// Returns the state of the picked link, unless an anomaly has happened since the last key.
@@ -122,6 +160,7 @@ impl<'a> Caption<'a> {
             styles,
             headline,
             is_trouble: false,
+            quotes_code: false,
             advice: None,
             status: None,
         }
@@ -148,7 +187,31 @@ impl<'a> Caption<'a> {
         self
     }
 
+    /// Returns the cause of a failure, the line of code and the advice, each in rows of its own.
+    fn failure_lines(&self, width: u16) -> Vec<Line<'static>> {
+        let line = |text: String, role| Line::from(self.styles.span(text, role));
+        let mut lines = Vec::new();
+        for text in wrap_words(
+            &self.headline.lead.replace('\n', " "),
+            width,
+            MAX_CAUSE_ROWS,
+        ) {
+            lines.push(line(text, ColourRole::Title));
+        }
+        let code_width = width.saturating_sub(cells(CODE_INDENT.len()));
+        for code in wrap_words(&self.headline.rest, code_width, MAX_CODE_ROWS) {
+            lines.push(line(format!("{CODE_INDENT}{code}"), ColourRole::Text));
+        }
+        if let Some(advice) = &self.advice {
+            lines.extend(flow(&[self.styles.span(advice, ColourRole::Dim)], width));
+        }
+        lines
+    }
+
     pub(crate) fn lines(&self, width: u16) -> Vec<Line<'static>> {
+        if self.quotes_code {
+            return self.failure_lines(width);
+        }
         let styles = self.styles;
         let lead = if self.is_trouble {
             styles.span(format!("× {}", self.headline.lead), ColourRole::Trouble)

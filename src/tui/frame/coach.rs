@@ -61,7 +61,7 @@ pub(crate) fn advised_action(ui: &Ui, snapshot: &Snapshot) -> Option<Action> {
 }
 
 fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    if ui.exercise.is_active() {
+    if ui.exercise.is_active() || snapshot.program_failure().is_some() {
         return None;
     }
     if let Some(lesson) = &snapshot.scenario.lesson
@@ -212,7 +212,13 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         && snapshot.tally.reads == 0
         && let Some(node) = stale.filter(|node| !has_lost_copy(snapshot, *node))
     {
-        let purpose = format!("read at {} before it catches up", name(snapshot, node));
+        // A program need not ever catch up.
+        let when = if snapshot.runs_program() {
+            "while it is behind"
+        } else {
+            "before it catches up"
+        };
+        let purpose = format!("read at {} {when}", name(snapshot, node));
         return Some(Advice::new(Action::Read, purpose).at(node));
     }
 

@@ -202,7 +202,9 @@ impl<'a> Header<'a> {
     /// Returns true during an automatic pause, except at a prompt, where the key line says how to
     /// go on.
     fn needs_pause_note(&self) -> bool {
-        self.snapshot.pause() == Some(PauseKind::Automatic) && self.snapshot.script.said.is_none()
+        self.snapshot.pause() == Some(PauseKind::Automatic)
+            && self.snapshot.script.said.is_none()
+            && self.snapshot.program_failure().is_none()
     }
 
     /// Returns true if the header says how the pause ends. It does so only if the note fits into
@@ -307,6 +309,7 @@ fn convergence_text(snapshot: &Snapshot) -> Option<String> {
     let view = &snapshot.view;
     let is_calm = view.open.is_empty()
         && view.transfer.is_none()
+        && snapshot.program_failure().is_none()
         && view.partitions.is_empty()
         && !snapshot.run.simulation().workload_running()
         && !snapshot.is_cache_wrong(snapshot.focus)

@@ -309,6 +309,10 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             }
             hints.add_all(&[Action::Undo, Action::Close], snapshot);
         }
+        SidePanel::Closed if ui.view == View::Replicas && snapshot.program_failure().is_some() => {
+            hints.add(Action::Inspect, "its data");
+            hints.add_all(&[Action::StepBack, Action::Undo, Action::Quit], snapshot);
+        }
         SidePanel::Closed => {
             add_script_keys(hints, ui, snapshot);
             add_tab_keys(hints, ui, snapshot);

@@ -62,6 +62,14 @@ impl Fields {
         self.0.push(Field::plain(name, text));
     }
 
+    /// Adds a field that keeps the line breaks of `text`.
+    fn add_lines(&mut self, mut name: &'static str, text: &str) {
+        for line in text.lines().filter(|line| !line.trim().is_empty()) {
+            self.add(name, line);
+            name = "";
+        }
+    }
+
     fn add_trouble(&mut self, name: &'static str, text: &str) {
         self.0.push(Field::trouble(name, text));
     }
@@ -78,6 +86,7 @@ pub(crate) fn replica_fields(ui: &Ui, snapshot: &Snapshot) -> Vec<Field> {
     if let Some(word) = membership_words(snapshot, node).first() {
         fields.add("cluster", word);
     }
+    add_program(&mut fields, node, snapshot);
     add_contents(&mut fields, node, snapshot);
     fields.0.push(freshness_field(node, snapshot));
     match SqlStatus::of(node, snapshot) {
@@ -108,6 +117,31 @@ pub(crate) fn replica_fields(ui: &Ui, snapshot: &Snapshot) -> Vec<Field> {
     fields.add("messages", &traffic_text(node, snapshot));
     fields.add("run", &run_text(snapshot));
     fields.0
+}
+
+/// Adds the failure, the data and the latest output of the replica's program, if it has one.
+fn add_program(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
+    let Some(program) = &snapshot.replica(node).program else {
+        return;
+    };
+    if let Some(failure) = snapshot.program_failure()
+        && failure.node == node
+    {
+        fields.add_trouble("error", &failure.to_string());
+        if let Some(line) = failure.location().filter(|line| !line.source.is_empty()) {
+            fields.add("", &line.source);
+        }
+    }
+    if snapshot.hidden_replica() == Some(node) {
+        return;
+    }
+    let state = match program.state.as_deref() {
+        None => "none, because the program is not running",
+        Some("") => "empty",
+        Some(state) => state,
+    };
+    fields.add_lines("self", state);
+    fields.add_lines("printed", program.printed.as_deref().unwrap_or("nothing"));
 }
 
 /// Adds each version with its timestamp and its origin, and the version vector.
@@ -141,6 +175,10 @@ fn add_contents(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
         fields.add("value", text);
     }
 
+    // A program never sees the vectors and timestamps of its writes.
+    if snapshot.runs_program() {
+        return;
+    }
     let vector = snapshot.vector(node);
     let entry = |(actor, counter)| format!("{} {counter}", snapshot.actor_name(actor));
     fields.add(
@@ -157,6 +195,9 @@ fn version_list(writes: &[WriteId], snapshot: &Snapshot) -> String {
 }
 
 fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
+    if snapshot.runs_program() {
+        return snapshot.version_text(version.id);
+    }
     let mut parts = vec![snapshot.version_text(version.id)];
     if version.dot.counter == 0 {
         parts.push("the initial value".into());

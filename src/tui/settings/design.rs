@@ -5,6 +5,7 @@ use laggard_lab::Snapshot;
 use laggard_sim::{
     action::Protocol,
     data::{ConflictResolution, ValueKind},
+    protocol::program::NotForPrograms,
     scenario::Scenario,
 };
 use laggard_support::text::pluralize;
@@ -76,6 +77,8 @@ pub(crate) enum RestartObstacle {
     System,
     #[error("the preset gives the shown key a rule of its own")]
     OtherKey,
+    #[error(transparent)]
+    Program(NotForPrograms),
 }
 
 impl Design {
@@ -83,7 +86,7 @@ impl Design {
         let settings = &scenario.settings;
         let replication = match &settings.protocol {
             Protocol::Chain(_) => Replication::Chain,
-            protocol if protocol.has_no_leader() => Replication::Leaderless,
+            protocol if protocol.leader_role().is_none() => Replication::Leaderless,
             _ => Replication::Primary,
         };
         let conflicts = match settings.kind(scenario.focus) {
@@ -178,7 +181,19 @@ impl DesignSetting {
         }
     }
 
+    /// Returns the reason why a run with a program lacks the setting, or `None` if it has it.
+    fn program_obstacle(self) -> Option<NotForPrograms> {
+        match self {
+            Self::Replicas => None,
+            Self::Replication => Some(NotForPrograms::OtherProtocol),
+            Self::Conflicts | Self::Zones => Some(NotForPrograms::Setting),
+        }
+    }
+
     pub(crate) fn obstacle(self, snapshot: &Snapshot) -> Option<RestartObstacle> {
+        if let Some(why) = self.program_obstacle().filter(|_| snapshot.runs_program()) {
+            return Some(RestartObstacle::Program(why));
+        }
         let preset = opened_preset(snapshot);
         if preset.lesson.is_some() || preset.goal.is_some() {
             return Some(RestartObstacle::Lesson);

@@ -4,7 +4,7 @@ use laggard_lab::sentences::{
     ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION,
 };
 use laggard_preset::problem::quoted;
-use laggard_sim::units::UnitError;
+use laggard_sim::{protocol::program::NotForPrograms, units::UnitError};
 use thiserror::Error;
 
 /// The reason why the present cluster does not have a setting.
@@ -31,6 +31,9 @@ pub(crate) enum MissingSetting {
     AntiEntropyOff,
     #[error("there is no cache")]
     CacheOff,
+    /// A user's program is the protocol. Lists leave such a setting out.
+    #[error(transparent)]
+    Program(NotForPrograms),
 }
 
 /// A mistake in a value that the user typed.

@@ -165,10 +165,12 @@ impl Restart {
         }
 
         let text = serde_yaml::to_string(&yaml)?;
-        laggard_preset::parse("the preset", text.as_bytes()).map_err(|errors| {
+        let scenario = laggard_preset::parse("the preset", text.as_bytes()).map_err(|errors| {
             let first_problem = errors.list()[0].message.clone();
             RestartFailure::InvalidPreset { first_problem }
-        })
+        })?;
+        let scenario = scenario.with_program_of(&snapshot.scenario);
+        Ok(scenario.map_err(RestartObstacle::Program)?)
     }
 }
 
@@ -334,7 +336,7 @@ fn resize(preset: &mut Value, count: usize, old: &Scenario) {
         // The names that a mere number gives depend on that number, so they are written out.
         None => cluster["replicas"] = names.clone().into(),
     }
-    if old.settings.protocol.has_no_leader() {
+    if old.settings.protocol.leader_role().is_none() {
         // If every replica held a copy of each key before the change, the same is true afterwards.
         let copies = usize::from(old.settings.copies);
         let had_all = copies == old.replicas.len();

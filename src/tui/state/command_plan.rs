@@ -76,6 +76,8 @@ impl CommandPlan {
             fault.destroys_disk() && snapshot.scenario.system == Some(DatabaseSystem::Cassandra);
         let outcome = if needs_replacement {
             "is gone, and its disk with it; :replace-replica brings a new one, u undoes"
+        } else if fault == NodeFault::Stop && snapshot.runs_program() {
+            "is shut down; C starts it again"
         } else {
             fault_confirmation(fault)
         };

@@ -9,7 +9,7 @@ use laggard_term::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind
 use strum::VariantArray;
 
 use super::{
-    ListChoice, ListEntry, Motion, UiOptions,
+    ListChoice, ListEntry, Motion, UiOptions, hide_actions_not_for_program,
     topics::{rare, term_entry, topic_entries},
 };
 use crate::{
@@ -129,6 +129,7 @@ fn preset_preview(name: &str, scenario: &Scenario) -> Vec<String> {
 /// Returns the entries of the palette: the actions, and the settings of the cluster and of the screen.
 pub(crate) fn palette_entries(options: &UiOptions, snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = palette_actions();
+    hide_actions_not_for_program(&mut entries, snapshot);
     entries.extend(with_heading(
         "Settings of the cluster",
         topic_entries(snapshot),

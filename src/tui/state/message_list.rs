@@ -7,9 +7,13 @@ use laggard_sim::{
     action::{Command, MessageFault},
     net::ClientMessage,
 };
+use laggard_support::text::{clip, join};
 
 use super::{CommandPlan, ListChoice, ListEntry, cache_messages::cache_message_entries};
 use crate::tui::keys::Action;
+
+/// A longer content would leave the list no rows.
+const MAX_CONTENT_WIDTH: usize = 400;
 
 /// Returns the messages in flight, in the order of their arrival. Those of the cache come first,
 /// and the next messages of `client` come last.
@@ -67,10 +71,21 @@ fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {
         Some(BlockedBy::AwaitingRetry) => ": then it is tried again",
         Some(BlockedBy::Partition) => ": a partition will drop it",
     };
+    // A preview would call the program, which may hang, on the thread of the screen.
+    if let Some(content) = content_text(message) {
+        let text = format!("{due}{obstacle}: {content}");
+        return ListEntry::new(ListChoice::Message(message.id), link + &write, text);
+    }
     let preview = snapshot.delivery_previews.get(&message.id);
     let preview = preview.map_or_else(String::new, |preview| format!(": {preview}"));
     let text = format!("{}{write}, {due}{obstacle}{preview}", message.kind.name());
     ListEntry::new(ListChoice::Message(message.id), link, text)
+}
+
+/// Returns the content of a program's message in one line.
+fn content_text(message: &MessageView) -> Option<String> {
+    let content = join(message.content.as_ref()?.lines(), " ");
+    Some(clip(&content, MAX_CONTENT_WIDTH, "…"))
 }
 
 /// Returns the faults that the user can apply to one message.
@@ -78,10 +93,17 @@ pub(crate) fn message_fault_entries(id: MessageId, snapshot: &Snapshot) -> Vec<L
     let link_delay = snapshot.view.links.delay.unwrap_or(SimDuration::secs(1));
     let delay = link_delay.max(SimDuration::millis(1));
     let later = format!("it comes {delay} later");
+    let mut messages = snapshot.view.messages.iter();
+    let content = messages
+        .find(|message| message.id == id)
+        .and_then(content_text);
     let entry = |fault, label: &str, text: &str| {
         let command = Command::Message { id, fault };
         let plan = CommandPlan::new(command, "done; u undoes it");
-        ListEntry::new(ListChoice::Plan(Action::Messages, plan), label, text)
+        ListEntry {
+            preview: content.iter().cloned().collect(),
+            ..ListEntry::new(ListChoice::Plan(Action::Messages, plan), label, text)
+        }
     };
     vec![
         entry(

@@ -54,8 +54,11 @@ impl SettingRow {
     /// Returns the value of the setting, or the reason why the user cannot change it.
     pub(crate) fn current_value(self, snapshot: &Snapshot) -> Result<String, Refusal> {
         match self {
-            // Where no new run can begin, replicas still join and leave, except in regions.
-            Self::Design(DesignSetting::Replicas) if snapshot.view.settings.regions().is_none() => {
+            // Where no new run can begin, replicas still join and leave, except in regions and
+            // under a program.
+            Self::Design(DesignSetting::Replicas)
+                if snapshot.view.settings.regions().is_none() && !snapshot.runs_program() =>
+            {
                 Ok(staying_replicas(snapshot).len().to_string())
             }
             Self::Design(setting) => match setting.obstacle(snapshot) {

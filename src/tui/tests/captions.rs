@@ -573,6 +573,7 @@ impl Judge<'_> {
             CaptionKind::Healed => {
                 self.rest.contains("other cut") != snapshot.view.partitions.is_empty()
             }
+            CaptionKind::ProgramFailed(_) => unreachable!("no preset runs a program"),
             CaptionKind::Busy { has_anomalies } => self.is_true_of_totals(has_anomalies),
         }
     }

@@ -4,11 +4,13 @@
 use laggard_term::platform::events::{
     KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEventKind,
 };
+use laggard_testkit::programs::{Faulty, Gossip, Template};
 use proptest::prelude::*;
 
 use super::{
     members::on_ring,
     pictures::{crowded, hinting, lesson, monitored, opinionated},
+    programs::running,
     regions::stage as of_preset,
     stage::{Stage, favourite_colour, key_event},
 };
@@ -110,6 +112,20 @@ proptest! {
         failure_persistence: None,
         ..ProptestConfig::default()
     })]
+
+    #[test]
+    fn no_sequence_of_events_panics_or_drops_a_program(
+        inputs in prop::collection::vec(input(), 200..300),
+    ) {
+        let stages = [running(Gossip::default(), ""), running(Template, ""), running(Faulty, "")];
+        for mut stage in stages {
+            for input in &inputs {
+                perform(&mut stage, input);
+            }
+            stage.text(80, 24);
+            prop_assert!(stage.snapshot().runs_program());
+        }
+    }
 
     #[test]
     fn no_sequence_of_events_panics_and_escape_leads_back(

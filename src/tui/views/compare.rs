@@ -93,7 +93,10 @@ impl Ui {
 /// Returns the list of all runs that this one can be compared with.
 fn comparison_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = with_heading("What would have prevented it", prevention_entries(snapshot));
-    let mut changes: Vec<_> = cluster_wide_candidates(snapshot).collect();
+    let mut changes = Vec::new();
+    if !snapshot.runs_program() {
+        changes.extend(cluster_wide_candidates(snapshot));
+    }
     changes.extend(setting_candidates(snapshot));
     changes.retain(|change| entries.iter().all(|known| known.text != change.text));
     for change in changes.iter_mut().skip(COMMON_CHANGES) {

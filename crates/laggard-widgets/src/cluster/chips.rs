@@ -138,6 +138,8 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             }
             Cargo::Write => !is_resent_in_vain(snapshot, message),
             Cargo::Gossip => true,
+            // Only the program knows which of its messages matter.
+            Cargo::Signal(_) if message.kind == MessageKind::Program => true,
             Cargo::Answer | Cargo::Signal(_) => waiting.includes(message),
         };
         if is_shown && message.from != message.to {
@@ -156,8 +158,8 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
 /// Returns true if a log is sent again to a follower that has the write already. The chip would
 /// suggest that the follower lacks it.
 fn is_resent_in_vain(snapshot: &Snapshot, message: &MessageView) -> bool {
-    let is_log =
-        !snapshot.view.settings.protocol.has_no_leader() && message.kind != MessageKind::Forward;
+    let is_log = snapshot.view.settings.protocol.leader_role().is_some()
+        && message.kind != MessageKind::Forward;
     let record = || snapshot.run.ledger().find(message.carries?);
     is_log
         && !snapshot.has_question()
@@ -192,6 +194,7 @@ fn cargo(kind: MessageKind, carries: Option<WriteId>) -> Cargo {
         Write | Hint | PartialResync | Stream | Forward | Repair | RegionWrites if has_data => {
             Cargo::Write
         }
+        MessageKind::Program if has_data => Cargo::Write,
         Sync | SyncReply if has_data => Cargo::Gossip,
         ReadReply | ForwardReply => Cargo::Answer,
         WriteAck | HintAck | StreamAck | RepairAck | RegionAck => Cargo::Signal("ok"),
@@ -247,7 +250,8 @@ impl Chip {
             forms: vec![clip(text, MAX_VALUE_WIDTH, "…"), clip(text, 5, "…")],
         };
         if let Cargo::Signal(word) = self.cargo() {
-            return grey(word);
+            let content = self.message.content.as_deref();
+            return grey(content.and_then(|text| text.lines().next()).unwrap_or(word));
         }
         let carried = self.message.carries;
         let Some(version) = carried.and_then(|write| find_version(snapshot, write)) else {

@@ -263,6 +263,8 @@ impl<'a> CardRow<'a> {
         } else {
             LOW_CARD_HEIGHT
         };
+        // The last row of a program's card has its printed line.
+        let usual = usual + row_if(scene.snapshot.runs_program());
         heights.cards += budget.take_up_to(usual - heights.cards);
 
         budget.take_up_to((FULL_HEIGHT_BELOW * row_if(has_wires)).saturating_sub(below + 1));

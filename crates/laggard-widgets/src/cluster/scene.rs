@@ -26,6 +26,7 @@ use super::{
     logs::ReplicaLogs,
     other_keys::draw_bands,
     placement::Placement,
+    printed::draw_printed_lines,
     slide::Slide,
     verdict::{Verdict, VerdictPlace, verdicts},
 };
@@ -308,6 +309,7 @@ impl<'a> Scene<'a> {
         labels: &CardLabels,
         buffer: &mut Buffer,
     ) {
+        let placements = &draw_printed_lines(self.snapshot, placements, self.styles, buffer);
         let height = placements.first().map_or(0, |place| place.area.height);
         let count = cells(self.views.len());
         if count == 1 || height < count {

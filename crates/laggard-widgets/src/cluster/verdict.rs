@@ -53,7 +53,7 @@ pub(super) fn verdicts(views: &[KeyView]) -> Vec<Verdict> {
     }
     dated.shared_sort_by_key(|dated| Reverse(dated.step));
 
-    let mut verdicts: Vec<Verdict> = Vec::new();
+    let mut verdicts: Vec<Verdict> = of_program_failure(&views[0]).into_iter().collect();
     for DatedVerdict { verdict, .. } in dated {
         let is_hidden = |newer: &Verdict| (newer.place, newer.key) == (verdict.place, verdict.key);
         if !verdicts.iter().any(is_hidden) {
@@ -62,6 +62,14 @@ pub(super) fn verdicts(views: &[KeyView]) -> Vec<Verdict> {
     }
     verdicts.extend(of_rival_primaries(&views[0]));
     verdicts
+}
+
+fn of_program_failure(view: &KeyView) -> Option<Verdict> {
+    Some(Verdict {
+        key: view.key(),
+        place: VerdictPlace::Replica(view.snapshot.program_failure()?.node),
+        banner: Banner::new(Tone::Alarm, ["ERROR"]),
+    })
 }
 
 fn of_rival_primaries(view: &KeyView) -> Vec<Verdict> {

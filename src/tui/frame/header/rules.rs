@@ -66,7 +66,13 @@ impl Rules {
 
         let write = Level::of(OperationKind::Write, snapshot, selection);
         let read = Level::of(OperationKind::Read, snapshot, selection);
-        if let Some(sql) = settings.sql() {
+        if let Some(program) = snapshot.program_name() {
+            let long = match snapshot.view.replicas.len() {
+                1 => format!("1 replica runs {program}"),
+                count => format!("{count} replicas run {program}"),
+            };
+            rules.add(long, program);
+        } else if let Some(sql) = settings.sql() {
             rules.add_sql(sql, settings);
         } else if let Some(primary) = settings.primary() {
             rules.add_primary(primary, &write, &read, snapshot, selection);

@@ -215,7 +215,7 @@ fn purpose(snapshot: &Snapshot, [one, other]: [NodeId; 2]) -> Purpose {
         && is_leader(snapshot, one)
         && is_leader(snapshot, other)
         && snapshot.zone_of(one) != snapshot.zone_of(other);
-    if settings.protocol.has_no_leader() || joins_regions {
+    if settings.protocol.leader_role().is_none() || joins_regions {
         Purpose::Peers
     } else {
         Purpose::None

@@ -1,0 +1,48 @@
+//! What the screen remembers about a user's program, and the actions that do not apply to one.
+
+use laggard_lab::Snapshot;
+use laggard_sim::protocol::program::NotForPrograms;
+
+use super::{ListChoice, ListEntry};
+use crate::tui::keys::Action;
+
+/// The state of the user's program, as the screen last saw it.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct ProgramState {
+    /// True while the laboratory does not answer, because it waits for the program.
+    pub(crate) is_awaited: bool,
+    pub(crate) has_failed: bool,
+}
+
+/// Returns the reason why `action` does not apply, if the run has a program.
+pub(crate) fn program_obstacle(action: Action, snapshot: &Snapshot) -> Option<NotForPrograms> {
+    if !snapshot.runs_program() {
+        return None;
+    }
+    Some(match action {
+        Action::Delete => NotForPrograms::Deletes,
+        Action::WriteLevel | Action::ReadLevel => NotForPrograms::Levels,
+        Action::RepairNow => NotForPrograms::Fixes,
+        Action::Promote => NotForPrograms::Orders,
+        Action::AddReplica
+        | Action::AddEmptyReplica
+        | Action::RemoveReplica
+        | Action::ReplaceReplica
+        | Action::Cleanup => NotForPrograms::Members,
+        Action::CopyCommand | Action::Resume => NotForPrograms::Records,
+        _ => return None,
+    })
+}
+
+/// Hides the actions that do not apply to the run's program. A search finds them with the reason.
+pub(crate) fn hide_actions_not_for_program(entries: &mut [ListEntry], snapshot: &Snapshot) {
+    for entry in entries {
+        if let ListChoice::Action(action) = entry.choice
+            && let Some(why) = program_obstacle(action, snapshot)
+        {
+            entry.is_rare = true;
+            entry.text = why.to_string();
+            entry.short_texts.clear();
+        }
+    }
+}

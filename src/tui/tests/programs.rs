@@ -1,0 +1,122 @@
+//! The screen while a user's program is the protocol.
+
+use std::sync::Arc;
+
+use laggard_lab::LaboratoryRequest;
+use laggard_sim::{
+    SimDuration, SimTime,
+    protocol::program::{NotForPrograms, Program},
+    scenario::Scenario,
+};
+use laggard_testkit::programs::{Faulty, Gossip, Template};
+
+use super::stage::Stage;
+
+const PRESET: &str = "title: My replica
+cluster: {replicas: [oslo, lima, pune]}
+network: {latency: 1500ms}
+clients: [{name: ann, at: oslo}]
+script:
+  - write: {by: ann, key: x, value: green}
+  - pause: 5s
+  - read: {by: ann, key: x}";
+
+fn preset() -> Scenario {
+    laggard_preset::parse("mine.yaml", PRESET.as_bytes()).expect("a preset")
+}
+
+/// Opens a cluster of three replicas that run `program`, and presses `keys`.
+pub(super) fn running(program: impl Program + 'static, keys: &str) -> Stage {
+    let scenario = preset().with_program(Arc::new(program));
+    Stage::played(scenario.expect("it suits a program"), keys)
+}
+
+fn now(stage: &Stage) -> SimTime {
+    stage.snapshot().run.position().time
+}
+
+#[test]
+fn a_card_shows_the_printed_line() {
+    insta::assert_snapshot!(running(Gossip::default(), "w|·").text(80, 24));
+}
+
+#[test]
+fn the_printed_line_rewinds_with_the_run() {
+    let mut stage = running(Gossip::default(), "|w|");
+    stage.assert_shows(&["> writing green"]);
+    stage.run("to-start");
+    assert!(!stage.text(80, 24).contains("> writing"));
+}
+
+#[test]
+fn enter_shows_the_data_and_the_output() {
+    insta::assert_snapshot!(running(Gossip::default(), "w|·⏎").text(80, 24));
+}
+
+#[test]
+fn a_message_shows_its_content() {
+    insta::assert_snapshot!(running(Gossip::default(), "wd").text(80, 24));
+}
+
+#[test]
+fn an_error_shows_its_place_its_cause_and_its_line() {
+    insta::assert_snapshot!(running(Faulty, "w|||").text(80, 24));
+}
+
+#[test]
+fn an_error_stops_every_way_of_going_on() {
+    let failed_at = SimTime::ZERO + SimDuration::millis(1_500);
+    let mut seeking = running(Faulty, "w");
+    seeking.request(LaboratoryRequest::SeekTime(
+        failed_at + SimDuration::secs(9),
+    ));
+    let stages = ["w|||", "wg|||", "n|||", "w|||, |||"].map(|keys| running(Faulty, keys));
+    for mut stage in stages.into_iter().chain([seeking]) {
+        assert!(!stage.snapshot().is_running());
+        for key in [" ", "w", ".", "g"] {
+            stage.keys(key);
+            assert!(stage.status().contains("cannot go on"), "{key}");
+            stage.keys("|");
+            assert_eq!(now(&stage), failed_at);
+        }
+        stage.keys(",");
+        assert!(stage.snapshot().program_failure().is_none());
+    }
+}
+
+#[test]
+fn g_says_how_far_it_has_looked() {
+    let stage = running(Template, "wg");
+    assert!(stage.status().starts_with("no agreement after 40 s"));
+}
+
+#[test]
+fn an_action_that_does_not_apply_gives_its_reason() {
+    for (keys, why) in [
+        ("f", NotForPrograms::Fixes),
+        (":delete⏎", NotForPrograms::Deletes),
+        (":write-level⏎", NotForPrograms::Levels),
+        (":promote⏎", NotForPrograms::Orders),
+        (":add-replica⏎", NotForPrograms::Members),
+    ] {
+        assert_eq!(running(Template, keys).status(), why.to_string());
+    }
+}
+
+#[test]
+fn the_settings_begin_a_new_run_with_the_program() {
+    insta::assert_snapshot!(running(Template, "K►►").text(80, 24));
+}
+
+#[test]
+fn another_preset_keeps_the_program_or_says_why_not() {
+    let mut stage = running(Template, "");
+    let seed = preset().seed;
+    stage.request(LaboratoryRequest::Load(Arc::new(preset()), seed));
+    assert!(stage.snapshot().runs_program());
+
+    let unsuitable = crate::presets::find("counter").expect("built in");
+    stage.request(LaboratoryRequest::Load(Arc::new(unsuitable), seed));
+    assert!(!stage.snapshot().runs_program());
+    stage.assert_shows(&["runs without replica.py"]);
+}
