@@ -281,11 +281,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         }
         app::run(&mut guard, ui, handle, appearance.backdrop, watcher).await
     };
-    let status = run_screen(screen);
-    // The actor's thread may still wait for a call, and then never drops its program.
-    #[cfg(feature = "native")]
-    laggard_program::end_all_processes();
-    Ok(status)
+    Ok(run_screen(screen))
 }
 
 /// Returns the sentence that says who can reach the server, and where.
