@@ -425,12 +425,10 @@ impl Laboratory {
             first_stale_read: self.stops.first_stale_read,
             clock: ClockState::Running,
         };
-        match self.with_own_program(&scenario) {
-            Ok(scenario) => self.load(scenario, options),
-            Err(without_program) => {
-                self.load(scenario, options);
-                self.notify(without_program);
-            }
+        let loss = self.loss_of_program(&scenario);
+        self.load(scenario, options);
+        if let Some(message) = loss {
+            self.notify(message);
         }
     }
 

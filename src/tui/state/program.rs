@@ -29,7 +29,7 @@ pub(crate) fn program_obstacle(action: Action, snapshot: &Snapshot) -> Option<No
         | Action::RemoveReplica
         | Action::ReplaceReplica
         | Action::Cleanup => NotForPrograms::Members,
-        Action::CopyCommand | Action::Resume => NotForPrograms::Records,
+        Action::Resume => NotForPrograms::Records,
         _ => return None,
     })
 }

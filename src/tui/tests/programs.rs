@@ -109,14 +109,8 @@ fn the_settings_begin_a_new_run_with_the_program() {
 }
 
 #[test]
-fn another_preset_keeps_the_program_or_says_why_not() {
+fn a_run_that_lacks_the_program_says_so() {
     let mut stage = running(Template, "");
-    let seed = preset().seed;
-    stage.request(LaboratoryRequest::Load(Arc::new(preset()), seed));
-    assert!(stage.snapshot().runs_program());
-
-    let unsuitable = crate::presets::find("counter").expect("built in");
-    stage.request(LaboratoryRequest::Load(Arc::new(unsuitable), seed));
-    assert!(!stage.snapshot().runs_program());
-    stage.assert_shows(&["runs without replica.py"]);
+    stage.request(LaboratoryRequest::Load(Arc::new(preset()), preset().seed));
+    stage.assert_shows(&["a built-in protocol, and not replica.py"]);
 }

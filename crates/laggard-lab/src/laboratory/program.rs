@@ -1,8 +1,6 @@
 //! What differs while a user's program is the protocol. Its failure stops the clock, and nothing is
 //! known about its future without calling it.
 
-use std::sync::Arc;
-
 use laggard_sim::{action::Condition, protocol::program::ProgramPolicy, scenario::Scenario};
 
 use super::{request::LaboratoryRequest, state::Laboratory};
@@ -79,24 +77,11 @@ impl Laboratory {
         None
     }
 
-    /// Returns `scenario` with the program of this run.
-    ///
-    /// # Errors
-    /// Returns the message that says why `scenario` must run without the program.
-    pub(super) fn with_own_program(
-        &self,
-        scenario: &Arc<Scenario>,
-    ) -> Result<Arc<Scenario>, StatusMessage> {
-        let policy = self.scenario.settings.program();
-        let Some(policy) = policy.filter(|_| scenario.settings.program().is_none()) else {
-            return Ok(Arc::clone(scenario));
-        };
-        Scenario::clone(scenario)
-            .with_program_of(&self.scenario)
-            .map(Arc::new)
-            .map_err(|why| StatusMessage::WithoutProgram {
-                name: policy.program.name().to_owned(),
-                why,
-            })
+    /// Returns the message that says that `next`, such as a practice problem, lacks the program of
+    /// this run.
+    pub(super) fn loss_of_program(&self, next: &Scenario) -> Option<StatusMessage> {
+        let name = self.scenario.settings.program()?.program.name();
+        let is_lost = next.settings.program().is_none();
+        is_lost.then(|| StatusMessage::WithoutProgram(name.to_owned()))
     }
 }

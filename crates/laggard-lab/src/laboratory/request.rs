@@ -95,7 +95,7 @@ pub enum LaboratoryRequest {
     Comparison(Option<CompareWith>),
     /// Does nothing but publish a snapshot, for an animation between two events.
     Frame,
-    /// Opens another scenario. It keeps the user's program if it suits programs.
+    /// Opens another scenario.
     Load(Arc<Scenario>, Seed),
     /// Begins a new run from a changed preset. [`Self::Undo`] returns to the present run.
     Restart(NewRun),

@@ -1,9 +1,7 @@
 //! The messages of the status line, which say what the laboratory did or why it could not.
 
 use laggard_run::{CannotTravel, check::AnomalyKind, script::AwaitedEvent};
-use laggard_sim::{
-    CommandError, SimDuration, SimTime, action::Command, protocol::program::NotForPrograms,
-};
+use laggard_sim::{CommandError, SimDuration, SimTime, action::Command};
 use thiserror::Error;
 
 use laggard_explain::EndlessWait;
@@ -78,9 +76,9 @@ pub enum StatusMessage {
     NoAgreement(SimDuration),
     #[error("the run cannot go on after the program's error. Press , to step back.")]
     ProgramFailed,
-    /// The preset that was opened does not suit the user's program.
-    #[error("this preset runs without {name}. With a program, {why}")]
-    WithoutProgram { name: String, why: NotForPrograms },
+    /// The run that was opened lacks the user's program, which has this name.
+    #[error("this run uses a built-in protocol, and not {0}")]
+    WithoutProgram(String),
     #[error("this run has converged, but the other run never will by itself")]
     OtherRunNeverConverges,
     #[error("not reached in time: {0}")]
