@@ -55,7 +55,11 @@ fn open(preset: &str, seed: Option<u64>, program: Option<&Path>) -> CliResult<Re
     let (scenario, seed) = load_with_seed(preset, seed)?;
     let code = program.map(edition::load_program).transpose()?;
     let scenario = with_program(scenario, code.as_ref())?;
-    Ok(Repl::new(scenario, seed).with_program_file(program))
+    let linear = Repl::new(scenario, seed);
+    Ok(match program {
+        Some(file) => linear.with_program(preset, file),
+        None => linear,
+    })
 }
 
 fn print_line(sentence: &str) {

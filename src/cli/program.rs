@@ -47,7 +47,11 @@ struct UselessChange(NotForPrograms);
 
 /// Returns true if a setting differs that a program replaces.
 fn changes_protocol(old: &ClusterSettings, new: &ClusterSettings) -> bool {
-    old.anti_entropy != new.anti_entropy || old.protocol != new.protocol
+    old.anti_entropy != new.anti_entropy
+        || old.propagation != new.propagation
+        || old.clocks != new.clocks
+        || old.truncate_at != new.truncate_at
+        || old.protocol != new.protocol
 }
 
 /// Makes `program`, if there is one, the protocol of `scenario`.

@@ -39,10 +39,11 @@ use words::ReplCommand;
 const MAX_LINE_LENGTH: usize = 4_096;
 
 impl Repl {
-    /// Names the file of `--program`, for the commands that the session prints.
+    /// Names the preset and the file of `--program`, for the commands that the session prints.
     #[must_use]
-    pub(crate) fn with_program_file(mut self, file: Option<&Path>) -> Self {
-        self.ui.options.program = file.map(Path::to_owned);
+    pub(crate) fn with_program(mut self, preset: &str, file: &Path) -> Self {
+        self.ui = self.ui.with_preset(preset);
+        self.ui.options.program = Some(file.to_owned());
         self
     }
 

@@ -77,7 +77,7 @@ impl Ui {
     /// Returns the command that begins the run again, unless the user has given commands by hand.
     fn restart_command(&self, snapshot: &Snapshot) -> Option<String> {
         let mut given = snapshot.run.log().iter().take(snapshot.commands.so_far);
-        let by_hand = given.any(|entry| matches!(entry.cause, CommandSource::Key(_)));
+        let by_hand = given.any(|entry| !matches!(entry.cause, CommandSource::Script(_)));
         let preset = self.preset.as_ref().filter(|_| !by_hand)?;
         let program = self.options.program_of(&snapshot.scenario);
         let arguments = with_program_option(&shell_quote(preset), program);

@@ -280,7 +280,11 @@ impl Laboratory {
                 plan.steps_before_playhead.min(self.performed_steps.len()),
             );
         }
-        self.notify(StatusMessage::Reloaded(self.timeline.position().time));
+        let now = self.timeline.position().time;
+        self.notify(match self.scenario.settings.program() {
+            Some(_) => StatusMessage::ProgramReloaded(now),
+            None => StatusMessage::Reloaded(now),
+        });
         self.take_over_controls(old, plan.script_end);
         if has_failed {
             self.stop();

@@ -28,6 +28,8 @@ pub enum StatusMessage {
     Resumed(SimTime),
     #[error("the changed preset has played again up to {0}")]
     Reloaded(SimTime),
+    #[error("the run has played again with the saved file, up to {0}")]
+    ProgramReloaded(SimTime),
     /// A command was undone. Here and in the next two variants, the text names the command and its
     /// client.
     #[error("undone: {0}")]
@@ -123,6 +125,7 @@ impl StatusMessage {
                 | Self::SavedSession
                 | Self::Resumed(_)
                 | Self::Reloaded(_)
+                | Self::ProgramReloaded(_)
                 | Self::Undone(_)
                 | Self::UndoneInThePast(_)
                 | Self::Redone(_)
