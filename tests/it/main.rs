@@ -16,6 +16,7 @@ mod many_runs;
 mod mutants;
 mod play;
 mod presets;
+mod programs;
 mod recording;
 mod rewind;
 mod staleness;

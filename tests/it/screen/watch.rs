@@ -1,6 +1,9 @@
-//! `--watch`: an author saves the preset while the screen runs.
+//! `--watch`: an author saves the preset or the program while the screen runs.
 
 use std::fs;
+
+use laggard_lab::JOURNAL_ENDING;
+use laggard_program::TEMPLATE;
 
 use super::{Home, shows};
 
@@ -72,4 +75,44 @@ fn a_command_by_hand_is_not_repeated_and_its_journal_stays() {
     assert_eq!(pty.look().printed().matches("note: ").count(), 1);
     pty.send("q");
     assert_eq!((pty.wait_exit(), home.files("state/laggard").len()), (0, 2));
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_saved_program_gets_the_same_keys_even_after_a_mistake() {
+    let home = Home::new();
+    let save_with = |statement: &str| {
+        let head = "def on_write(self, node, request):\n";
+        let text = TEMPLATE.replace(head, &format!("{head}        {statement}\n"));
+        home.write("replica.py", text);
+    };
+    save_with("pass");
+    let mut pty = home.start(&["--program", "replica.py", "--watch"]);
+    pty.send(" w3c");
+    pty.wait_text("crashed");
+
+    save_with("x = = 1");
+    pty.wait("the mistake", |terminal| {
+        shows(terminal, &["has a mistake", "SyntaxError", "x = = 1"])
+    });
+    save_with("raise KeyError('oops')");
+    pty.wait("a run that ends at the write", |terminal| {
+        shows(terminal, &["oslo"])
+            && !shows(terminal, &["crashed"])
+            && !shows(terminal, &["SyntaxError"])
+    });
+    save_with("pass");
+    pty.wait("the crash, which came after the write", |terminal| {
+        shows(terminal, &["crashed"]) && !shows(terminal, &["oops"])
+    });
+
+    pty.send(":resume\r");
+    pty.wait_text("never run a program");
+    pty.send("q");
+    assert_eq!(pty.wait_exit(), 0);
+    let state = fs::read_dir(home.path("state/laggard"))
+        .into_iter()
+        .flatten();
+    let mut files = state.map(|entry| entry.expect("an entry").path());
+    assert!(!files.any(|path| path.extension() == Some(JOURNAL_ENDING.as_ref())));
 }

@@ -1,0 +1,247 @@
+//! The real program with `--program`, and `laggard grade lab`.
+
+use std::{
+    fmt::Write as _,
+    fs,
+    io::Write as _,
+    process::{Command, Stdio},
+};
+
+use laggard_program::TEMPLATE;
+use tempfile::TempDir;
+
+/// A correct replica. Its `on_tick` begins on line 22.
+const GOSSIP: &str = "\
+import os
+class Replica:
+    def __init__(self, node):
+        self.entries = {}
+
+    def shows(self, key):
+        return self.entries[key][2] if key in self.entries else None
+
+    def on_write(self, node, request):
+        self.entries[request.key] = (node.now(), node.name, request.value)
+        node.reply(request)
+
+    def on_read(self, node, request):
+        node.reply(request, self.shows(request.key))
+
+    def on_message(self, node, sender, message):
+        for key, entry in message.items():
+            self.entries[key] = max(entry, self.entries.get(key, entry))
+
+    # Each peer gets all entries.
+
+    def on_tick(self, node):
+        for peer in node.peers:
+            node.send(peer, self.entries)
+";
+
+const STAGE: &str = "\
+title: One write
+cluster: {replicas: [oslo, lima]}
+network: {latency: 100ms}
+script:
+  - write: {at: oslo, key: x, value: green}
+  - pause: 20s
+  - {read: {at: lima, key: x}, claim: {read: last, returns: green}}
+";
+
+/// Returns [`GOSSIP`] with `statement` on line 23, at the beginning of `on_tick`.
+fn with_statement(statement: &str) -> String {
+    let head = "def on_tick(self, node):\n";
+    GOSSIP.replace(head, &format!("{head}        {statement}\n"))
+}
+
+/// Returns the file name and the text of a program for each kind of failure.
+fn failing_programs() -> Vec<(&'static str, String)> {
+    let flood = "for _ in range(500): node.send(node.peers[0], {})";
+    let shared = GOSSIP.replace("self.entries = {}", "pass\n    entries = {}");
+    let irregular = GOSSIP.replace("self.entries = {}", "self.entries = {}\n    def __getstate__(self): return dict(vars(self), luck=os.urandom(16))");
+    vec![
+        ("throws.py", with_statement("self.entries['y']")),
+        ("syntax.py", with_statement("x = = 1")),
+        ("loops.py", with_statement("while True: pass")),
+        ("floods.py", with_statement(flood)),
+        ("shares.py", shared),
+        ("irregular.py", irregular),
+        ("exits.py", with_statement("raise SystemExit")),
+        ("dies.py", with_statement("os._exit(7)")),
+    ]
+}
+
+/// A working directory with the preset `stage.yaml`.
+struct Folder(TempDir);
+
+impl Folder {
+    fn new() -> Self {
+        let folder = Self(TempDir::new().expect("a folder"));
+        folder.write("stage.yaml", STAGE);
+        folder
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        let path = self.0.path().join(name);
+        fs::create_dir_all(path.parent().expect("a folder")).expect("a folder");
+        fs::write(path, text).expect("a file");
+    }
+
+    fn command(&self, arguments: &str) -> Command {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+        command
+            .args(shell_words::split(arguments).expect("a command line"))
+            .current_dir(self.0.path());
+        command
+    }
+
+    /// Runs each command line, and returns all that they print, with their exit statuses.
+    fn transcript(&self, lines: &[&str]) -> String {
+        let mut text = String::new();
+        for line in lines {
+            let output = self.command(line).output().expect("it runs");
+            let errors = String::from_utf8_lossy(&output.stderr);
+            let results = String::from_utf8_lossy(&output.stdout);
+            let status = output.status.code().expect("an exit status");
+            let _ = writeln!(text, "$ laggard {line}\n{errors}{results}[{status}]\n");
+        }
+        text.replace("\r\n", "\n")
+    }
+}
+
+#[test]
+fn new_writes_the_template_only_once() {
+    let folder = Folder::new();
+    insta::assert_snapshot!(folder.transcript(&["new replica.py", "new replica.py"]));
+    let written = fs::read_to_string(folder.0.path().join("replica.py"));
+    assert_eq!(written.expect("a file"), TEMPLATE);
+}
+
+#[test]
+fn without_python_the_error_says_what_to_install() {
+    let folder = Folder::new();
+    folder.write("replica.py", TEMPLATE);
+    for line in ["run lab-1 --program replica.py", "grade lab replica.py"] {
+        let mut command = folder.command(line);
+        let output = command.env("PATH", "").output().expect("it runs");
+        let error = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(2), "{line}");
+        assert!(error.contains("needs Python 3.9 or later"), "{error}");
+        assert!(error.contains("help: install"), "{error}");
+    }
+}
+
+#[test]
+fn no_link_runs_a_program() {
+    let folder = Folder::new();
+    folder.write("mark.py", "open('mark', 'w').close()");
+    let commands = [
+        "",
+        "lab-1",
+        "lab-1 --linear",
+        "run lab-1",
+        "check lab-1",
+        "find unavailable lab-1",
+        "export lab-1 --format csv",
+        "lesson",
+        "play",
+        "serve lab-1",
+    ];
+    let mut links = vec!["#grade lab mark.py".to_owned()];
+    for command in commands {
+        links.push(format!("#{command} --program mark.py"));
+        links.push(format!("#{command}&--program=mark.py"));
+    }
+    for link in links {
+        let output = folder.command("").arg(&link).output().expect("it runs");
+        let error = String::from_utf8_lossy(&output.stderr);
+        let is_refused = error.contains("link") || error.contains("unexpected argument");
+        assert!(
+            output.status.code() == Some(2) && is_refused,
+            "{link}: {error}"
+        );
+    }
+
+    // As the preset of a command, a link gives only its preset.
+    folder.transcript(&["run '#lab-1 --program mark.py'"]);
+    assert!(!folder.0.path().join("mark").exists());
+}
+
+#[test]
+fn homework_is_never_run() {
+    let folder = Folder::new();
+    folder.write("list.txt", "conflicts\n");
+    folder.write("class/ann.py", "open('mark', 'w').close()");
+    let transcript = folder.transcript(&["grade list.txt class", "grade conflicts class/ann.py"]);
+    assert_eq!(transcript.matches("1 refused").count(), 2, "{transcript}");
+    assert!(!folder.0.path().join("mark").exists());
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn each_failure_names_its_cause() {
+    let folder = Folder::new();
+    let mut transcript = String::new();
+    for (name, text) in failing_programs() {
+        folder.write(name, &text);
+        transcript += &folder.transcript(&[&format!("check stage.yaml --program {name}")]);
+    }
+    insta::assert_snapshot!(transcript);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn every_command_keeps_the_program() {
+    let folder = Folder::new();
+    folder.write("replica.py", TEMPLATE);
+    folder.write("gossip.py", GOSSIP);
+    folder.write("throws.py", &with_statement("self.entries['y']"));
+    insta::assert_snapshot!(folder.transcript(&[
+        "check stage.yaml quorum --program gossip.py",
+        "check stage.yaml --program missing.py",
+        "check stage.yaml --program replica.py",
+        "run stage.yaml --program throws.py --seeds 1..3",
+        "run stage.yaml --program gossip.py --set cluster.clocks=hlc",
+        "run stage.yaml --program replica.py --set cluster.replicas=[oslo,lima,rome] --set cluster.replication.leaderless.timeout=3s",
+        "export stage.yaml --program throws.py --format edn",
+        "find 'stale read' stage.yaml --program replica.py --runs 20",
+        "find 'lost write' stage.yaml --program throws.py -o found.yaml",
+        "check found.yaml --program throws.py",
+    ]));
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_saved_session_needs_its_program_again() {
+    let folder = Folder::new();
+    folder.write("replica.py", TEMPLATE);
+    let mut command = folder.command("--linear --program replica.py");
+    command.stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut child = command.spawn().expect("it runs");
+    let mut input = child.stdin.take().expect("a pipe");
+    write!(input, "copy-command\nw\nwait 3s\ncopy-command\nsave\n").expect("written");
+    drop(input);
+    let output = child.wait_with_output().expect("it ends");
+    insta::assert_snapshot!(String::from_utf8_lossy(&output.stdout));
+}
+
+#[cfg(unix)]
+#[test]
+#[ignore = "needs Python"]
+fn a_bad_submission_does_not_affect_the_others() {
+    let folder = Folder::new();
+    for (name, text) in failing_programs() {
+        folder.write(&format!("class/{name}"), &text);
+    }
+    let escape = with_statement(r"raise ValueError('\x1b[2J;=1+1')");
+    folder.write("class/=escapes.py", &escape);
+    folder.write("class/good one.py", GOSSIP);
+    folder.write("class/template.py", TEMPLATE);
+    folder.write("class/script.sh", "#!/bin/sh\ntouch mark\n");
+    folder.write("stages.txt", "stage.yaml\n");
+    insta::assert_snapshot!(folder.transcript(&[
+        "grade stages.txt class --seed 2027 --format csv",
+        "grade lab class/template.py",
+        "grade lab 'class/good one.py'",
+    ]));
+}
