@@ -347,11 +347,19 @@ impl KeyHistory {
         attempts.any(|attempt| held.reflects(&attempt.version, self.conflicts))
     }
 
-    /// True if an unknown rule may rightly prefer `held` to `version`. That is so unless `held` is
-    /// empty or an ancestor of `version`.
+    /// True if an unknown rule may prefer `held` to `version`. An ancestor of `version` counts only
+    /// if the rule has been seen to prefer one, which makes `version` a lost write instead.
     #[inline]
     fn may_have_beaten(&self, held: &KeyState, version: &Version) -> bool {
-        self.conflicts.is_opaque() && held.versions().iter().any(|shown| !version.covers(shown))
+        if !self.conflicts.is_opaque() {
+            return false;
+        }
+        let has_lost_to_ancestor = self
+            .record(version.id)
+            .and_then(|record| record.dropped_for)
+            .is_some_and(|dropped| dropped.order == CausalOrder::Before);
+        let mut shown = held.versions().iter();
+        shown.any(|shown| has_lost_to_ancestor || !version.covers(shown))
     }
 
     pub(super) fn acknowledge(&mut self, write: WriteId, time: SimTime) {

@@ -160,6 +160,10 @@ impl KeyHistory {
     /// True if a copy of the write exists. A finished delete lives on in the replicas that have no
     /// value.
     fn can_still_arrive(&self, record: &WriteRecord, simulation: &Simulation) -> bool {
+        // A program that has given the write up once may well refuse every copy in flight.
+        if self.conflicts.is_opaque() && record.dropped_for.is_some() {
+            return self.is_held(&record.version, simulation);
+        }
         self.is_kept(&record.version, simulation) || self.is_finished_delete(record, simulation)
     }
 
