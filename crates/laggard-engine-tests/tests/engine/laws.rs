@@ -165,6 +165,7 @@ mod merging;
 mod network;
 mod overlap;
 mod premises;
+mod programs;
 mod quiet;
 mod quorums;
 mod random_presets;

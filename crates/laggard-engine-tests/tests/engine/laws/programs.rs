@@ -1,0 +1,325 @@
+//! A user's program is judged like a built-in protocol, is never accused without cause, and can be
+//! rewound. The programs here run inside the test's process.
+
+use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
+
+use laggard_explain::{cause::Cause, diagnosis::DiagnosisSubject};
+use laggard_run::{Timeline, check::AnomalyKind};
+use laggard_sim::{
+    RandomPurpose, RandomStream, RunPosition, Seed, SimDuration,
+    protocol::program::{CallEvent, CallResult, NotForPrograms, OutgoingMessage, Program},
+    scenario::Scenario,
+};
+use laggard_testkit::{
+    programs::{Faulty, Gossip, Ranking, Sending, Tampered, Template, with_program},
+    runs,
+};
+
+const REPLICAS: [&str; 4] = ["a", "b", "c", "d"];
+const CLIENTS: [&str; 3] = ["ann", "ben", "cy"];
+
+/// What a random script may do besides writing, reading and partitioning.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Conditions {
+    /// Clients roam, and delays are fixed, so that two protocols meet the same network.
+    Comparable,
+    /// Clients stay at their replicas, and the network loses and duplicates messages.
+    Sticky,
+    /// Clients roam, the network is unreliable, and replicas crash.
+    Hostile,
+}
+
+fn pick(dice: &mut RandomStream, items: &[&'static str]) -> &'static str {
+    items[dice.index(items.len())]
+}
+
+fn random_preset(seed: u32, conditions: Conditions) -> String {
+    let dice = &mut Seed(seed.into()).stream(RandomPurpose::Workload, [0, 0]);
+    let skew = pick(dice, &["0s", "0s", "+700500us"]);
+    let network = if conditions == Conditions::Comparable {
+        "{latency: 300300us, links: [{between: [a, b], latency: 900900us}]}"
+    } else {
+        "{latency: {uniform: {min: 50ms, max: 2s}}, loss: 15%, duplicate: 10%}"
+    };
+    let mut text = format!(
+        "title: Random script {seed}
+seed: {seed}
+cluster:
+  replicas: [a, b, {{name: c, clock: {{skew: {skew}}}}}, d]
+  replication: {{leaderless: {{n: all, read_repair: off, anti_entropy: off}}}}
+network: {network}
+clients: [{{name: ann, at: a}}, {{name: ben, at: b}}, {{name: cy, at: c}}]
+keys: [x, y]
+script:
+"
+    );
+    for number in 0..4 + dice.index(12) {
+        for step in random_steps(dice, number, conditions) {
+            let pause = pick(dice, &["1ms", "20ms", "200ms", "700ms", "3s"]);
+            writeln!(text, "  - {{{step}, after: {pause}}}").expect("a string takes any text");
+        }
+    }
+    text
+}
+
+/// Returns an operation, perhaps between a fault and its end.
+fn random_steps(dice: &mut RandomStream, number: usize, conditions: Conditions) -> Vec<String> {
+    let replica = pick(dice, &REPLICAS);
+    let mut steps = vec![random_operation(dice, &format!("p{number}"), conditions)];
+    let (fault, end) = match dice.index(6) {
+        0 => (format!("isolate: {replica}"), "heal: all".to_owned()),
+        1 if conditions == Conditions::Hostile => {
+            (format!("crash: {replica}"), format!("restart: {replica}"))
+        }
+        _ => return steps,
+    };
+    steps.insert(0, fault);
+    steps.push(random_operation(dice, &format!("q{number}"), conditions));
+    steps.push(end);
+    steps
+}
+
+fn random_operation(dice: &mut RandomStream, value: &str, conditions: Conditions) -> String {
+    let client = pick(dice, &CLIENTS);
+    let key = pick(dice, &["x", "x", "y"]);
+    let mut fields = format!("by: {client}, key: {key}");
+    if conditions != Conditions::Sticky {
+        fields = format!("{fields}, at: {}", pick(dice, &REPLICAS));
+    }
+    if dice.index(2) == 0 {
+        format!("read: {{{fields}}}")
+    } else {
+        format!("write: {{{fields}, value: {value}}}")
+    }
+}
+
+fn parse(text: &str) -> Scenario {
+    laggard_preset::parse("test", text.as_bytes()).expect(text)
+}
+
+fn play(scenario: &Arc<Scenario>) -> Timeline {
+    laggard_explain::run(scenario, scenario.seed, |_, _| {}).timeline
+}
+
+fn play_with(text: &str, program: impl Program + 'static) -> Timeline {
+    play(&with_program(parse(text), program))
+}
+
+fn for_scripts(conditions: Conditions, mut check: impl FnMut(&str)) {
+    for seed in 0..runs(12, 300) {
+        check(&random_preset(seed, conditions));
+    }
+}
+
+/// Returns each anomaly with the operation that shows it, or else with its write.
+fn verdicts(run: &Timeline) -> BTreeSet<String> {
+    let anomalies = run.ledger().anomalies().iter();
+    anomalies
+        .map(|anomaly| match anomaly.op {
+            Some(op) => format!("{:?} {op:?}", anomaly.kind),
+            None => format!("{:?} {:?}", anomaly.kind, anomaly.write),
+        })
+        .collect()
+}
+
+fn gossip(ranking: Ranking, sending: Sending) -> Gossip {
+    Gossip { ranking, sending }
+}
+
+#[test]
+fn a_program_like_the_leaderless_protocol_converges_alike_and_gets_no_other_verdict() {
+    let mut verdict_count = 0;
+    for_scripts(Conditions::Comparable, |text| {
+        let built_in = play(&Arc::new(parse(text)));
+        let own = play_with(text, gossip(Ranking::Timestamps, Sending::Once));
+        let has_converged = |run: &Timeline| run.simulation().converged();
+        assert_eq!(has_converged(&own), has_converged(&built_in), "{text}");
+
+        let own = verdicts(&own);
+        let invented: Vec<_> = own.difference(&verdicts(&built_in)).cloned().collect();
+        assert!(invented.is_empty(), "{invented:?}\n{text}");
+        verdict_count += own.len();
+    });
+    assert!(verdict_count > 0);
+}
+
+#[test]
+fn a_correct_program_keeps_the_reads_of_a_sticky_client_in_order_under_any_rule() {
+    for_scripts(Conditions::Sticky, |text| {
+        let run = play_with(text, gossip(Ranking::Counters, Sending::Always));
+        let mut anomalies = run.ledger().anomalies().iter();
+        let accusation = anomalies.find(|anomaly| {
+            matches!(anomaly.kind, AnomalyKind::Broken(guarantee) if guarantee.is_read_guarantee())
+        });
+        assert!(accusation.is_none(), "{accusation:?}\n{text}");
+        assert!(run.simulation().converged(), "{text}");
+    });
+}
+
+#[test]
+fn a_write_that_was_called_lost_is_never_shown_again() {
+    let mut losses = 0;
+    for_scripts(Conditions::Hostile, |text| {
+        let program = gossip(Ranking::Counters, Sending::InBatches);
+        let scenario = with_program(parse(text), program);
+        let run = laggard_explain::run(&scenario, scenario.seed, |run, _| {
+            let simulation = run.simulation();
+            let anomalies = run.ledger().anomalies().iter();
+            for loss in anomalies.filter(|anomaly| anomaly.kind == AnomalyKind::LostWrite) {
+                let mut states = simulation.node_ids();
+                let shows = |node| simulation.held(node, loss.key).newest() == loss.write;
+                assert!(!states.any(shows), "{loss:?}\n{text}");
+            }
+        });
+        let run = run.timeline;
+        losses += run.ledger().lost_writes(run.simulation());
+    });
+    assert!(losses > 0);
+}
+
+fn state_text(run: &Timeline) -> String {
+    let view = run.simulation().view();
+    format!("{view:?}\n{:?}\n{:?}", run.history(), verdicts(run))
+}
+
+#[test]
+fn a_run_is_the_same_after_rewinding_and_with_a_new_instance_of_its_program() {
+    for_scripts(Conditions::Hostile, |text| {
+        let run = play_with(text, Gossip::default());
+        let expected = state_text(&run);
+        assert_eq!(state_text(&play_with(text, Gossip::default())), expected);
+
+        let mut copy = run.copy(None);
+        let middle = run.log()[run.log().len() / 2].position;
+        for position in [middle, RunPosition::default(), run.position()] {
+            copy.seek(position);
+        }
+        assert_eq!(state_text(&copy), expected, "{text}");
+    });
+}
+
+#[test]
+fn a_cause_names_nothing_that_only_built_in_protocols_have() {
+    let foreign = [
+        "timestamp",
+        "hint",
+        " log",
+        "primary",
+        "quorum",
+        "coordinator",
+        "anti-entropy",
+        "wins",
+        "no longer remembers",
+        "will reach",
+    ];
+    for_scripts(Conditions::Hostile, |text| {
+        let run = play_with(text, gossip(Ranking::Counters, Sending::Once));
+        let anomalies = run.ledger().anomalies().iter().take(4);
+        let mut subjects: Vec<_> = anomalies.cloned().map(DiagnosisSubject::Anomaly).collect();
+        let focus = run.simulation().scenario().focus;
+        let nodes = run.simulation().node_ids();
+        subjects.extend(nodes.map(|node| DiagnosisSubject::Replica(node, focus)));
+        for cause in subjects
+            .iter()
+            .filter_map(|subject| Cause::of(&run, subject))
+        {
+            let words = format!("{} {}", cause.summary, cause.sentences().join(" "));
+            let word = foreign.iter().find(|word| words.contains(**word));
+            assert_eq!(word, None, "{words}\n{text}");
+        }
+    });
+}
+
+const ONE_WRITE: &str = "title: One write
+script: [{write: {key: x, value: green}}, {pause: 5s}, {read: {at: b, key: x}}]
+expect: [converged]";
+
+fn failure_of(program: impl Program + 'static) -> String {
+    let scenario = with_program(parse(ONE_WRITE), program);
+    let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
+    let failure = report.timeline.simulation().program_failure();
+    let failure = failure.expect("a failure").to_string();
+    assert_eq!(report.findings.len(), 1, "{failure}");
+    failure
+}
+
+fn message_to(peer: &str) -> OutgoingMessage {
+    OutgoingMessage {
+        to: peer.into(),
+        ..OutgoingMessage::default()
+    }
+}
+
+#[test]
+fn each_kind_of_failure_is_named_and_ends_the_run() {
+    let programs = [
+        Tampered(|call, result| result.send = vec![message_to(call.peers[0]); 101]),
+        Tampered(|call, result| result.send = vec![message_to(call.peers[0]); 3]),
+        Tampered(|call, result| result.send.push(message_to(call.name))),
+        Tampered(|_, result| result.state.push_str(&"\n".repeat(64_001))),
+        Tampered(|_, result| result.state.clear()),
+        Tampered(|_, result| drop(result.shows.insert("x".into(), Some("blue".into())))),
+        Tampered(|call, result| {
+            if let CallEvent::Read { .. } = call.event {
+                result.reply[0].value = Some("red~0~".into());
+            }
+        }),
+        Tampered(|call, result| {
+            static CALLS: std::sync::atomic::AtomicU64 = std::sync::atomic::AtomicU64::new(0);
+            if let CallEvent::Write { .. } = call.event {
+                let count = CALLS.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
+                result.state = format!("{}\n{count}", result.state);
+            }
+        }),
+        Tampered(|_, result| *result = CallResult::failed("its process has ended")),
+    ];
+    let mut failures = vec![failure_of(Faulty)];
+    failures.extend(programs.map(failure_of));
+    insta::assert_snapshot!(failures.join("\n"));
+}
+
+#[test]
+fn a_program_that_never_stops_changing_is_given_up_after_forty_seconds() {
+    let flickering = Tampered(|call, result| {
+        if call.name == "c" || (call.name == "b" && call.now % 4.0 < 2.0) {
+            result.shows.clear();
+        }
+    });
+    let run = play_with(ONE_WRITE, flickering);
+    assert_eq!(
+        run.position().time.as_nanos(),
+        SimDuration::secs(45).as_nanos()
+    );
+}
+
+#[test]
+fn what_does_not_apply_to_a_program_is_refused_with_its_reason() {
+    use NotForPrograms::{
+        Cache, Copies, Deletes, Guarantees, InitialData, Levels, Members, MergedValues, Orders,
+        OtherProtocol, WriteOptions,
+    };
+    for (preset, reason) in [
+        ("system: redis", OtherProtocol),
+        ("data: {x: 1}", InitialData),
+        ("data: {x: {counter: 1}}", MergedValues),
+        ("cache: {}", Cache),
+        ("cluster: {replication: {leaderless: {n: 2}}}", Copies),
+        ("cluster: {replication: {leaderless: {read: all}}}", Levels),
+        (
+            "clients: [{name: s, guarantees: [monotonic_reads]}]",
+            Guarantees,
+        ),
+        ("script: [{read: {key: x, level: all}}]", Levels),
+        ("script: [{delete: {key: x}}]", Deletes),
+        (
+            "script: [{write: {key: x, value: 1, stamp: 1s}}]",
+            WriteOptions,
+        ),
+        ("script: [{repair: all}]", Orders),
+        ("script: [{add_replica: e}]", Members),
+    ] {
+        let scenario = parse(&format!("title: Unsuitable\n{preset}"));
+        let refusal = scenario.with_program(Arc::new(Template)).err();
+        assert_eq!(refusal, Some(reason), "{preset}");
+    }
+}
