@@ -165,6 +165,7 @@ impl Narrator<'_> {
         event_text(&fact.kind, &context)
     }
 
+    #[expect(clippy::too_many_lines, reason = "one arm for each kind of event")]
     fn category(self, fact: &Fact) -> Option<EventCategory> {
         let ledger = self.timeline.ledger();
         Some(match &fact.kind {
@@ -219,9 +220,7 @@ impl Narrator<'_> {
             | EventKind::ReadBack { .. }
             | EventKind::JobWaits { .. } => EventCategory::HeldBack,
             EventKind::ClientMessageDropped { .. } => EventCategory::MessageDropped,
-            EventKind::DropOrdered { .. }
-            | EventKind::ProgramPrinted { .. }
-            | EventKind::ProgramFailed(_) => EventCategory::SettingChanged,
+            EventKind::ProgramFailed(_) => EventCategory::Failed,
             Dropped {
                 kind, to, carries, ..
             } => {
@@ -269,6 +268,8 @@ impl Narrator<'_> {
             },
             ConfigChanged(command) if matches!(**command, Command::AddKey(_)) => return None,
             SessionMoved { .. }
+            | EventKind::DropOrdered { .. }
+            | EventKind::ProgramPrinted { .. }
             | EventKind::MessageFault { .. }
             | EventKind::Membership { .. }
             | ConfigChanged(_) => EventCategory::SettingChanged,

@@ -41,14 +41,13 @@ fn a_fix_that_needs_the_other_side_shows_its_failures() {
             match check_fix(&original, tested) {
                 Ok(count) => crossings += count,
                 Err(fault) => {
-                    failures.push(format!("{fault}: {:?}\n{text}", tested.fix.change.set))
+                    failures.push(format!("{fault}: {:?}\n{text}", tested.fix.change.set));
                 }
             }
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     assert!(crossings > 0, "no fix has crossed a partition");
-    println!("{crossings} requests crossed a partition");
 }
 
 /// Returns the number of operations that the fix sends across a partition.

@@ -92,13 +92,13 @@ impl Crossing {
         };
         let (far, _) = ends.into_iter().find(crosses)?;
         let home = home_at(run, client, operation.invoked.position);
-        let named = run
+        let step_replica = run
             .logged_op(operation.op)
             .and_then(|logged| match &logged.command {
                 Command::Submit(asked) => asked.node,
                 _ => None,
             });
-        let is_moved = named.is_some_and(|named| !usual.contains(&named));
+        let is_moved = step_replica.is_some_and(|node| !usual.contains(&node));
         let names = run.simulation().names();
         (has_succeeded(operation) && (home.is_none() || is_moved)).then(|| Self {
             client: client_name(names.client(client)),

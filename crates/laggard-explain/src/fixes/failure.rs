@@ -28,7 +28,7 @@ pub(super) struct Failure {
     /// True if it certainly changed nothing, so that its client may safely send it again.
     pub(super) is_repeatable: bool,
     pub(super) is_timeout: bool,
-    pub(super) is_write: bool,
+    pub(super) kind: OperationKind,
     /// The N of its path `script.N`, and its timing. `None` unless the script alone gives the run.
     pub(super) step: Option<(usize, StepTiming)>,
     /// The assignments that let its client look for a server that can serve it.
@@ -99,7 +99,7 @@ impl Failure {
         Some(Self {
             is_repeatable: outcome.is_refusal() || operation.act.is_read(),
             is_timeout: matches!(outcome, OperationOutcome::TimedOut { lost: None, .. }),
-            is_write: !operation.act.is_read(),
+            kind: operation.act.kind(),
             step,
             routing,
             has_primary: has_primary(simulation),

@@ -242,7 +242,7 @@ impl FixSearch {
         match rival {
             None => named.push(tested),
             Some(index) if weakness(&tested) >= weakness(&named[index]) => {
-                self.report.others.push(tested)
+                self.report.others.push(tested);
             }
             Some(index) => {
                 let replaced = std::mem::replace(&mut named[index], tested);

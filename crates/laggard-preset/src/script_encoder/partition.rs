@@ -51,10 +51,10 @@ impl ScriptEncoder<'_> {
                 match only {
                     None => config.between = Some([client, node]),
                     Some(ClientMessage::Request) => {
-                        [config.from, config.to] = [client, node].map(Some)
+                        [config.from, config.to] = [client, node].map(Some);
                     }
                     Some(ClientMessage::Answer) => {
-                        [config.from, config.to] = [node, client].map(Some)
+                        [config.from, config.to] = [node, client].map(Some);
                     }
                 }
             }

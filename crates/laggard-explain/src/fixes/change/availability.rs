@@ -4,7 +4,7 @@ use laggard_preset::{file::to_inline_yaml, written_entries};
 use laggard_run::script::step_command;
 use laggard_sim::{
     NodeId, SimDuration,
-    action::{Command, FailoverMode, NodeFault, SemiSyncMode},
+    action::{Command, FailoverMode, NodeFault, OperationKind, SemiSyncMode},
     net::PartitionShape,
     protocol::sql::policy::PatroniSyncMode,
     scenario::{Scenario, StepTiming},
@@ -103,7 +103,7 @@ impl AvailabilityChange {
         let policy = run.settings.primary();
         let sql = run.settings.sql();
         match self {
-            _ if !failure.is_write => None,
+            _ if failure.kind == OperationKind::Read => None,
             Self::AnyStandby => {
                 let names = &sql
                     .filter(|sql| sql.patroni.is_none())?

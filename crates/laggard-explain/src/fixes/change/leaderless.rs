@@ -3,7 +3,8 @@
 use laggard_sim::{
     SimDuration,
     action::{
-        Command, ConsistencyLevel, LeaderlessPolicy, MemberChange, NodeFault, Quorum, SettingChange,
+        Command, ConsistencyLevel, LeaderlessPolicy, MemberChange, NodeFault, OperationKind,
+        Quorum, SettingChange,
     },
     data::ClockKind,
 };
@@ -71,7 +72,7 @@ impl LeaderlessChange {
             Self::WriteAll => match &run.failure {
                 None => Some(waiting("{write: all, read: one}")),
                 // Against a failure, it may only lower the level of the reads.
-                Some(failure) => (!failure.is_write
+                Some(failure) => (failure.kind == OperationKind::Read
                     && settings.write_level == ConsistencyLevel::All)
                     .then(|| levels("{write: all, read: one}")),
             },

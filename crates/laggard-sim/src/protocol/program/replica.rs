@@ -154,10 +154,10 @@ impl ProgramReplica {
             .as_ref()
             .map(|result| checker.text_for_people(&result.printed, ""))
             .unwrap_or_default();
-        let checked = result.and_then(|result| checker.check(&result));
+        let outcome = result.and_then(|result| checker.check(&result));
 
         self.print(printed, ctx);
-        match checked {
+        match outcome {
             Ok(result) => self.take_over(result, arrival, ctx),
             Err(cause) => {
                 let failure = Arc::new(ProgramFailure {
