@@ -29,12 +29,12 @@ impl ProgramArgs {
         preset: &Arc<Scenario>,
         changes: &[String],
     ) -> CliResult<Arc<Scenario>> {
-        let changed = apply_changes(Arc::clone(preset), changes)?;
+        let result = apply_changes(Arc::clone(preset), changes)?;
         let Some(program) = self.load()? else {
-            return Ok(changed);
+            return Ok(result);
         };
-        let scenario = with_program(Arc::clone(&changed), Some(&program))?;
-        if changes_protocol(&preset.settings, &changed.settings) {
+        let scenario = with_program(Arc::clone(&result), Some(&program))?;
+        if changes_protocol(&preset.settings, &result.settings) {
             return Err(UselessChange(NotForPrograms::Setting).into());
         }
         Ok(scenario)

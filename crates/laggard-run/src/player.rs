@@ -280,7 +280,7 @@ pub fn approach(target: &RunTarget, timeline: &mut Timeline, stride: usize) -> b
         if target.state(timeline).is_decided() {
             return true;
         }
-        if !has_stepped {
+        if !has_stepped || timeline.simulation().program_failure().is_some() {
             break;
         }
     }

@@ -227,10 +227,9 @@ fn failure_text(finding: &ExpectationResult) -> Option<String> {
     match &finding.verdict {
         Verdict::Holds => None,
         Verdict::Unknown(why) => Some(why.clone()),
-        Verdict::Violated(evidence) => Some(join(
-            evidence.iter().map(|piece| piece.text.to_string()),
-            "; ",
-        )),
+        Verdict::Violated(evidence) => {
+            Some(join(evidence.iter().map(|piece| piece.text.clone()), "; "))
+        }
     }
 }
 

@@ -49,7 +49,6 @@ fn check_picture(name: &str, title: &str, scenario: Scenario, keys: &str) {
         }
     }
     stage.frame();
-    println!("{}", stage.text(80, 24));
     let title = format!("laggard: {title}");
     let picture = svg(&stage.buffer(80, 24), ThemeKind::Dark, &title);
     check_drawn(&format!("docs/pictures/lab/{name}.svg"), &picture);

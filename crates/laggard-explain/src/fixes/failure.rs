@@ -25,9 +25,7 @@ const MAX_STEPS: usize = 20_000;
 /// A failed operation, and the cluster at the moment of its error.
 #[derive(Debug)]
 pub(super) struct Failure {
-    /// True if it certainly changed nothing, so that its client may safely send it again.
-    pub(super) is_repeatable: bool,
-    pub(super) is_timeout: bool,
+    outcome: OperationOutcome,
     pub(super) kind: OperationKind,
     /// The N of its path `script.N`, and its timing. `None` unless the script alone gives the run.
     pub(super) step: Option<(usize, StepTiming)>,
@@ -46,6 +44,15 @@ pub(super) struct Failure {
 }
 
 impl Failure {
+    /// Returns true if it certainly changed nothing, so that its client may safely send it again.
+    pub(super) fn is_repeatable(&self) -> bool {
+        self.outcome.is_refusal() || self.kind == OperationKind::Read
+    }
+
+    pub(super) fn is_timeout(&self) -> bool {
+        matches!(self.outcome, OperationOutcome::TimedOut { lost: None, .. })
+    }
+
     /// Returns `None` if the problem is no failed operation.
     pub(super) fn of(problem: &Problem, asked: &Timeline, ended: &Timeline) -> Option<Self> {
         let DiagnosisSubject::Anomaly(anomaly) = &problem.subject else {
@@ -97,8 +104,7 @@ impl Failure {
         let recovery =
             commands.find(|logged| logged.position >= problem.position && is_recovery(logged));
         Some(Self {
-            is_repeatable: outcome.is_refusal() || operation.act.is_read(),
-            is_timeout: matches!(outcome, OperationOutcome::TimedOut { lost: None, .. }),
+            outcome: outcome.clone(),
             kind: operation.act.kind(),
             step,
             routing,

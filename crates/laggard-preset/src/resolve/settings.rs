@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 use laggard_sim::{
     NodeId, SimDuration,
     action::{
-        AntiEntropy, ClientChange, Command, ConsistencyLevel, Durability, FailoverMode, HintRules,
-        LevelUsage, PrimaryPolicy, ReplicaWait, ReplicationFactor, SettingChange,
+        AntiEntropy, ClientChange, ClusterSettings, Command, ConsistencyLevel, Durability,
+        FailoverMode, HintRules, LevelUsage, PrimaryPolicy, ReplicaWait, ReplicationFactor,
+        SettingChange,
     },
     net::LinkSelector,
     scenario::{
@@ -26,9 +27,6 @@ use crate::{
     },
     problem::{quoted, suggestion},
 };
-
-/// The replication factor N if the preset states none.
-const DEFAULT_COPIES: usize = 3;
 
 impl PresetResolver<'_> {
     pub(super) fn set(&mut self, step: &SettingsStep, at: PathRef) -> Vec<Command> {
@@ -213,7 +211,7 @@ impl PresetResolver<'_> {
     ) -> ReplicationFactor {
         let replicas = self.replicas.list().len();
         let copies = match n {
-            None => DEFAULT_COPIES.min(replicas),
+            None => ClusterSettings::DEFAULT_COPIES.min(replicas),
             Some(ReplicationFactorConfig::Everywhere(_)) => replicas,
             Some(ReplicationFactorConfig::InAll(n)) => {
                 usize::try_from(self.fit_default(*n, replicas, at)).unwrap_or(usize::MAX)

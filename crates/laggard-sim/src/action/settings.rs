@@ -61,6 +61,9 @@ pub enum WritePropagation {
 }
 
 impl ClusterSettings {
+    /// The replication factor of a preset that names none, if it has that many replicas.
+    pub const DEFAULT_COPIES: usize = 3;
+
     /// Returns true if a client can have a single read answered by a primary, or by the leader of
     /// its region.
     pub fn can_read_at_primary(&self) -> bool {

@@ -6,7 +6,7 @@ use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
 use laggard_explain::{cause::Cause, diagnosis::DiagnosisSubject};
 use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{
-    RandomPurpose, RandomStream, RunPosition, Seed, SimDuration,
+    EventKind, RandomPurpose, RandomStream, RunPosition, Seed, SimDuration,
     protocol::program::{CallEvent, CallResult, NotForPrograms, OutgoingMessage, Program},
     scenario::Scenario,
 };
@@ -239,6 +239,14 @@ fn failure_of(program: impl Program + 'static) -> String {
     let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
     let failure = report.timeline.simulation().program_failure();
     let failure = failure.expect("a failure").to_string();
+    let mut facts = report.timeline.fact_log().facts();
+    let failed = facts.find(|fact| matches!(fact.kind, EventKind::ProgramFailed(_)));
+    let end = report.timeline.position().time;
+    assert_eq!(
+        failed.map(|fact| fact.position.time),
+        Some(end),
+        "{failure}"
+    );
     assert_eq!(report.findings.len(), 1, "{failure}");
     failure
 }

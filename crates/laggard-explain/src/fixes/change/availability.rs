@@ -154,13 +154,13 @@ fn longer_timeout(run: &Circumstances, failure: &Failure) -> Option<WrittenChang
     let needed = failure.until_recovery.map(outlasting);
     let needed = needed.filter(|time| *time <= LONGEST_TIMEOUT);
     let time = needed.unwrap_or(LONG_TIMEOUT).max(LONG_TIMEOUT);
-    (failure.is_timeout && run.settings.timeout < time)
+    (failure.is_timeout() && run.settings.timeout < time)
         .then(|| run.timed_setting("timeout={time}", time))
 }
 
 /// The refused attempts change nothing, so only the last one is played.
 fn retry_refusal(run: &Circumstances, failure: &Failure) -> Option<WrittenChange> {
-    let (number, timing) = failure.step.as_ref().filter(|_| failure.is_repeatable)?;
+    let (number, timing) = failure.step.as_ref().filter(|_| failure.is_repeatable())?;
     let failover = failover_time(run).filter(|_| !failure.has_primary);
     let time = failover.map_or(USUAL_RETRY_TIME, |time| {
         outlasting(time).max(USUAL_RETRY_TIME)

@@ -154,7 +154,7 @@ fn check_retries(handling: TimeoutHandling) -> Check {
 
 impl Scenario {
     /// Returns this scenario with `program` as the protocol of every replica. The program replaces
-    /// anti-entropy, hints and read repair.
+    /// anti-entropy, hints, read repair and the default replication factor.
     ///
     /// # Errors
     /// Fails if the scenario has anything that does not apply to programs.
@@ -168,7 +168,7 @@ impl Scenario {
         self.settings = ClusterSettings {
             timeout: self.settings.timeout,
             protocol: Protocol::Program(policy),
-            ..ClusterSettings::plain(self.settings.copies)
+            ..ClusterSettings::plain(u16::try_from(self.replicas.len()).unwrap_or(u16::MAX))
         };
         Ok(self)
     }
@@ -194,7 +194,9 @@ impl Scenario {
         )?;
         let levels = [settings.write_level, settings.read_level];
         refuse_if(levels != [ConsistencyLevel::One; 2], NotForPrograms::Levels)?;
-        let is_partial = usize::from(settings.copies) < self.replicas.len();
+        // A preset that says nothing has the default, however many replicas it has.
+        let copies = usize::from(settings.copies);
+        let is_partial = copies < self.replicas.len() && copies != ClusterSettings::DEFAULT_COPIES;
         refuse_if(is_partial, NotForPrograms::Copies)?;
         refuse_if(settings.cache.is_some(), NotForPrograms::Cache)?;
         let merges = settings.conflicts != ConflictResolution::LastWriteWins
