@@ -27,8 +27,7 @@ script:
     within: 15s
   - read: {by: ben, key: color}
     claim: {read: last, returns: green}
-  - say: "This stage is passed if Ben has read green, and all three cards show it."
+  # The screen shows the result of the stage here, and the hint only after a failure.
   - hint: "replicas share no memory. How can lima learn of a write that only oslo has received?"
-  - say: "Without --program, a built-in protocol runs. To test your own code, start: laggard lab-1 --program replica.py --watch"
 
 expect: [converged, {timed_out: 0}]

@@ -38,8 +38,7 @@ script:
     within: 15s
   - read: {by: ben, key: color}
     claim: {read: last, returns: pink}
-  - say: "This stage is passed if the replicas agreed first on green or red, and then on pink."
+  # The screen shows the result of the stage here, and the hint only after a failure.
   - hint: "messages arrive in a different order at each replica. What could travel with a value, so that all choose the same one, even in a tie?"
-  - say: "Without --program, a built-in protocol runs. To test your own code, start: laggard lab-2 --program replica.py --watch"
 
 expect: [converged, {timed_out: 0}]

@@ -44,8 +44,7 @@ script:
     claim: {read: last, returns: cat}
   - read: {by: ben, key: color}
     claim: {read: last, returns: red}
-  - say: "This stage is passed if both writes were acknowledged, and all three replicas show the color red and the pet cat."
+  # The screen shows the result of the stage here, and the hint only after a failure.
   - hint: "a partition drops messages, and no replica is told when it heals. Which of your methods runs even if nothing arrives?"
-  - say: "Without --program, a built-in protocol runs. To test your own code, start: laggard lab-3 --program replica.py --watch"
 
 expect: [converged, {timed_out: 0}]

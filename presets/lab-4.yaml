@@ -46,8 +46,7 @@ script:
     within: 20s
   - read: {by: cleo, key: color}
     claim: {read: last, returns: pink}
-  - say: "This stage is passed if all three cards show pink, because Ben wrote it last."
+  # The screen shows the result of the stage here, and the hint only after a failure.
   - hint: "after the restart, how does your rule rank pink against red? What can a replica still find out when it has forgotten everything?"
-  - say: "Without --program, a built-in protocol runs. To test your own code, start: laggard lab-4 --program replica.py --watch"
 
 expect: [converged, {timed_out: 0}]

@@ -78,8 +78,7 @@ script:
     within: 30s
   - read: {by: ann, key: color}
     claim: {any: [{read: last, returns: red}, {read: last, returns: pink}]}
-  - say: "This stage is passed if the replicas agreed after each fault, and all show tea, cat, and the same one of red and pink."
+  # The screen shows the result of the stage here, and the hint only after a failure.
   - hint: "the replica that accepted a write may be down or out of reach. Who else could pass the write on, to whom, and for how long?"
-  - say: "Without --program, a built-in protocol runs. To test your own code, start: laggard lab-5 --program replica.py --watch"
 
 expect: [converged, {timed_out: 0}]

@@ -86,6 +86,12 @@ pub fn builtin_presets() -> impl Iterator<Item = (&'static str, String)> {
 /// The presets of the lab, in which students write a replica.
 pub const LAB_STAGES: [&str; 5] = ["lab-1", "lab-2", "lab-3", "lab-4", "lab-5"];
 
+/// Returns the index in [`LAB_STAGES`] of the stage that has this title.
+pub fn lab_stage_titled(wanted: &str) -> Option<usize> {
+    let has_title = |name: &&str| builtin_text(name).is_some_and(|text| title(text) == wanted);
+    LAB_STAGES.iter().position(has_title)
+}
+
 /// The preset of the lesson `quorum` is called `lesson-quorum`.
 pub const LESSON_PREFIX: &str = "lesson-";
 

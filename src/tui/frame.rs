@@ -17,6 +17,7 @@ pub mod draw;
 mod footer;
 pub(super) mod header;
 pub(super) mod key_line;
+pub(super) mod lab_stage;
 mod notice;
 pub(crate) mod still;
 mod tab_bar;

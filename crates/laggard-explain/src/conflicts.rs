@@ -76,6 +76,25 @@ pub(crate) fn conflicts_in(
     conflicts
 }
 
+/// Returns a write at another replica that is concurrent to the one that a user's program shows at
+/// `node`. Unlike a built-in rule, a program may keep a write that has lost elsewhere.
+pub(crate) fn undecided_by_program(
+    simulation: &Simulation,
+    node: NodeId,
+    key: KeyId,
+) -> Option<VersionConflict> {
+    simulation.settings().program()?;
+    let here = simulation.held(node, key).all_versions().first()?;
+    simulation.owners(key).find_map(|with| {
+        let there = simulation.held(with, key).all_versions().first()?;
+        (here.relation(there) == CausalOrder::Concurrent).then(|| VersionConflict {
+            here: Arc::clone(here),
+            with,
+            there: Arc::clone(there),
+        })
+    })
+}
+
 /// Returns every pair of two different nodes once.
 fn pairs(nodes: &[NodeId]) -> impl Iterator<Item = (NodeId, NodeId)> {
     let before = |index| nodes[..index].iter().copied();

@@ -55,6 +55,8 @@ pub struct DiagnosisResult {
     pub holder: Option<NodeId>,
     /// What became of waiting, if that neither helped soon nor was ruled out.
     pub long_wait: Option<LongWait>,
+    /// True if a user's program is the protocol, which has no built-in repairs to try.
+    pub is_of_program: bool,
 }
 
 /// The result of a wait that was too long to be the only advice.
@@ -71,6 +73,10 @@ impl DiagnosisResult {
     pub fn repair_text(&self, names: &DisplayNames) -> Option<String> {
         let plan = self.repair.as_ref()?;
         let text = match (plan, self.holder) {
+            (RepairPlan::Nothing, Some(holder)) if self.is_of_program => format!(
+                "Waiting, healing and restarting do not bring the write, although {} is running and still has it.",
+                names.node(holder)
+            ),
             (RepairPlan::Nothing, Some(holder)) => format!(
                 "No repair that was tried helps, but {} is running and still has the write.",
                 names.node(holder)
@@ -172,6 +178,7 @@ impl Diagnosis {
         Self {
             findings: DiagnosisResult {
                 conflict_with,
+                is_of_program: here.simulation.settings().program().is_some(),
                 holder: holders.and_then(|holders| holders.first().copied()),
                 ..DiagnosisResult::default()
             },

@@ -16,7 +16,7 @@ use laggard_sim::{
 use crate::{
     cached_read::cached_read,
     cause::{Cause, CauseStep, StepKind, missing_write_line, read_question, short_name},
-    conflicts::{VersionConflict, find_conflicts},
+    conflicts::{VersionConflict, find_conflicts, undecided_by_program},
     diagnosis::{DeliveryPreviews, DiagnosisResult, RepairPlan, effect},
     fixes::{FixReport, SearchState},
     lagging_replica::lagging_replica,
@@ -273,6 +273,9 @@ impl Narrator<'_> {
 
         let lost_disk = report.lost_disk.map(ReplicaFinding::LostDisk).map(text);
         let Some(staleness) = &report.staleness else {
+            if let Some(conflict) = undecided_by_program(simulation, node, report.key) {
+                return vec![text(ReplicaFinding::Undecided(&conflict))];
+            }
             let leads =
                 lost_disk.is_none() && simulation.primaries().any(|primary| primary == node);
             let mut lines = vec![lost_disk.unwrap_or_else(|| text(ReplicaFinding::Fresh))];

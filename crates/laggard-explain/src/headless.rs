@@ -11,6 +11,7 @@ use laggard_run::{
 };
 use laggard_sim::{
     Fact, Seed,
+    action::Condition,
     scenario::{Scenario, StepAction},
 };
 
@@ -90,5 +91,53 @@ pub fn describe_failure(step: &StepResult, timeline: &Timeline) -> Option<String
     {
         return Some(Narrator { timeline }.endless_wait_text(&helps));
     }
+    if let StepFailure::ConditionNeverHeld {
+        condition, until, ..
+    } = failure
+        && timeline.simulation().settings().program().is_some()
+        && let Some(evidence) = unmet_choice(condition, timeline)
+    {
+        let failure = StepFailure::ConditionNeverHeld {
+            condition: condition.clone(),
+            until: *until,
+            evidence,
+        };
+        return Some(failure.to_string());
+    }
     Some(failure.to_string())
+}
+
+/// Says what was seen, if the first unmet part of `condition` allows several outcomes.
+fn unmet_choice(condition: &Condition, timeline: &Timeline) -> Option<String> {
+    match condition {
+        Condition::All(parts) => {
+            let unmet = parts.iter().find(|part| !timeline.meets(part))?;
+            unmet_choice(unmet, timeline)
+        }
+        Condition::Any(_) => {
+            let mut seen = Vec::new();
+            add_observations(condition, timeline, &mut seen)?;
+            let seen = seen.join(" and ");
+            Some(format!("{seen}, which is none of the allowed outcomes"))
+        }
+        _ => None,
+    }
+}
+
+/// Adds what each part of `condition` looks at. Returns `None` if a part has no such description.
+fn add_observations(
+    condition: &Condition,
+    timeline: &Timeline,
+    seen: &mut Vec<String>,
+) -> Option<()> {
+    if let Condition::All(parts) | Condition::Any(parts) = condition {
+        return parts
+            .iter()
+            .try_for_each(|part| add_observations(part, timeline, seen));
+    }
+    let observation = timeline.observation(condition)?;
+    if !seen.contains(&observation) {
+        seen.push(observation);
+    }
+    Some(())
 }

@@ -110,8 +110,8 @@ pub use saved::{EncodeSessionError, encode_session};
 pub use sentences::{CallError, StatusMessage};
 pub use snapshot::{
     BreakpointTarget, ClaimResult, ClockState, Comparison, ComparisonKind, ConvergenceStatus,
-    DroppedMessage, KeyAtReplica, PauseKind, Playhead, PlayheadCount, RestartsView, ScriptView,
-    Snapshot,
+    DroppedMessage, KeyAtReplica, PauseKind, Playhead, PlayheadCount, ProgramResult, RestartsView,
+    ScriptView, Snapshot,
     availability::SideAvailability,
     cached_key::{TraceProgress, TraceSide, TraceStep, TraceTarget},
     events::MAX_EVENTS,

@@ -334,6 +334,17 @@ pub struct ScriptView {
     pub changed_by_user: bool,
     /// What phones may change at this moment.
     pub phones: PhoneAccess,
+    /// How a user's program has done, while the last step of the script shows its prompt.
+    pub program_result: Option<ProgramResult>,
+}
+
+/// Whether a user's program has met all steps, claims and expectations of a preset.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ProgramResult {
+    /// It has met them all.
+    Passed,
+    /// What went wrong first.
+    Failed(String),
 }
 
 const DROP_VISIBLE_TIME: SimDuration = SimDuration::millis(800);

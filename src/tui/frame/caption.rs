@@ -25,7 +25,7 @@ use ratatui::{
 };
 
 use super::{
-    coach,
+    coach, lab_stage,
     notice::{self, Notice},
 };
 use crate::tui::{keys::Action, state::Ui};
@@ -315,6 +315,9 @@ fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
 fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
     if let Some(attempt) = &snapshot.goal_attempt {
         return Some(goal_headline(attempt, ui));
+    }
+    if let Some(ending) = lab_stage::ending(snapshot) {
+        return Some(ending);
     }
     let script = &snapshot.script;
     let quoted = |lead: &str, text: &str| Headline {

@@ -23,9 +23,12 @@ use laggard_widgets::{
 };
 
 use self::advice::{Advice, NAME_WIDTH, clip_name, name, repair, run_until_converged};
-use crate::tui::{
-    keys::Action,
-    state::{SidePanel, Ui, next_write},
+use crate::{
+    presets::lab_stage_titled,
+    tui::{
+        keys::Action,
+        state::{SidePanel, Ui, next_write},
+    },
 };
 /// Returns advice about one topic, or `None` if the topic does not apply at this moment.
 type Topic = fn(&Ui, &Snapshot) -> Option<Advice>;
@@ -70,6 +73,9 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         let length = pluralize(u64::from(lesson.minutes), "minute");
         let purpose = format!("begin the lesson, which takes {length}");
         return Some(Advice::new(Action::TellOn, purpose));
+    }
+    if is_before_script(snapshot) && lab_stage_titled(&snapshot.scenario.title).is_some() {
+        return Some(Advice::new(Action::TellOn, "read your task"));
     }
     if snapshot.is_in_past() {
         return Some(Advice::new(

@@ -53,6 +53,10 @@ impl Repl {
 
     /// Prints the script's present sentence or question.
     pub(super) fn print_prompt(&self, snapshot: &Snapshot, say: LineOutput<'_>) {
+        if let Some(ending) = crate::tui::frame::lab_stage::ending(snapshot) {
+            say(&ending.lead);
+            return say(&ending.rest);
+        }
         let (question, choices) = match &snapshot.script.said {
             None => return,
             Some(LessonPrompt::Text(text)) => return say(text),

@@ -271,7 +271,13 @@ fn traffic_text(node: NodeId, snapshot: &Snapshot) -> String {
         .filter(|(_, coordinator)| *coordinator == node)
         .count();
 
-    let traffic = format!("{incoming} in, {outgoing} out");
+    // A student might take these for the numbers of all messages that the program has exchanged.
+    let scope = if snapshot.runs_program() {
+        "in flight: "
+    } else {
+        ""
+    };
+    let traffic = format!("{scope}{incoming} in, {outgoing} out");
     match waiting {
         0 => traffic,
         1 => format!("{traffic}; 1 client waits"),

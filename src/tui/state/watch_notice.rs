@@ -1,6 +1,6 @@
 //! What the screen says about the last save of a watched preset.
 
-use laggard_lab::ReloadReport;
+use laggard_lab::{ReloadReport, sentences::ReloadProblem};
 use laggard_preset::ReportLine;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -15,7 +15,12 @@ pub(crate) enum WatchNotice {
 impl WatchNotice {
     /// Returns the notice for a reload, or `None` if it had no problems.
     pub(crate) fn of_report(report: &ReloadReport) -> Option<Self> {
-        let problems: Vec<String> = report.problems.iter().map(ToString::to_string).collect();
+        let text = if report.runs_program {
+            ReloadProblem::text_beside_program
+        } else {
+            ReloadProblem::to_string
+        };
+        let problems: Vec<String> = report.problems.iter().map(text).collect();
         (!problems.is_empty()).then_some(Self::Problems(problems))
     }
 }

@@ -73,3 +73,37 @@ fn the_pictures_of_the_lab_show_what_the_program_draws() {
     let agreed = with_source("lab-2", &solution(2));
     check_picture("agreed", "all replicas choose one write", agreed, "nn");
 }
+
+/// Plays the script of `scenario` to its end.
+fn played_to_end(scenario: Scenario) -> Stage {
+    let mut stage = Stage::for_newcomer(scenario);
+    for _ in 0..stage.snapshot().script.steps {
+        if stage.snapshot().script.upcoming.is_some() {
+            stage.keys("n");
+            stage.wait_for_script();
+        }
+    }
+    stage
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_stage_ends_with_its_result() {
+    let mut failed = played_to_end(before_solving("lab-2"));
+    failed.assert_shows(&["NOT PASSED: waited in vain", "Hint:"]);
+
+    let mut passed = played_to_end(with_source("lab-2", &solution(2)));
+    passed.assert_shows(&["PASSED: your program", "The next stage is lab-3."]);
+    assert!(!passed.text(80, 24).contains("Hint"));
+
+    // Only the end of the run shows that the write times out.
+    let path = repository().join("tests/programs/wrong/never_acknowledges.py");
+    let source = fs::read_to_string(path).expect("a program");
+    played_to_end(with_source("lab-1", &source)).assert_shows(&["NOT PASSED"]);
+}
+
+#[test]
+fn a_stage_without_a_program_ends_with_the_command_for_one() {
+    let preset = crate::presets::find("lab-1").expect("built in");
+    played_to_end(preset).assert_shows(&["A built-in protocol has played this stage."]);
+}

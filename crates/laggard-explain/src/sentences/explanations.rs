@@ -16,6 +16,7 @@ use super::{
     sql::order_text,
     write_words::{CopyState, WriteWords},
 };
+use crate::conflicts::VersionConflict;
 
 /// The state of one key at one replica.
 #[derive(Debug)]
@@ -41,6 +42,8 @@ pub enum ReplicaFinding<'a> {
         /// The version at the other replica.
         there: &'a Version,
     },
+    /// The program shows concurrent writes at the replica and at another one.
+    Undecided(&'a VersionConflict),
     /// The replica lost its disk, and now has this status.
     LostDisk(NodeStatus),
     /// The replica lacks acknowledged writes.
@@ -94,6 +97,12 @@ impl ReplicaFinding<'_> {
                 names.node(*other),
                 there.value,
                 names.version(there.name())
+            ),
+            Self::Undecided(VersionConflict { here, with, there }) => format!(
+                "{node} holds {}, but {} holds {}. These writes are concurrent, and the program has not chosen the same one at both replicas.",
+                here.value,
+                names.node(*with),
+                there.value
             ),
             Self::LostDisk(status) => {
                 format!(

@@ -17,7 +17,10 @@ use laggard_sim::{
     scenario::{PhoneAccess, ScriptStep, StepAction, StepTiming},
 };
 
-use super::state::{Laboratory, PerformedStep, RunUntil, ScriptAdvance, StaleReadAction};
+use super::{
+    program::objection,
+    state::{Laboratory, PerformedStep, RunUntil, ScriptAdvance, StaleReadAction},
+};
 use crate::{
     class::participants::NAME_PREFIX,
     comparison::CompareWith,
@@ -379,15 +382,18 @@ impl Laboratory {
         }
         let is_silent = said.is_none() && failing.is_none() && failure.is_none();
 
+        self.performed_steps.truncate(self.steps_before_playhead);
+        let is_last_prompt = said.is_some() && result.step + 1 == self.scenario.script.len();
+        self.script.program_result = is_last_prompt.then(|| self.judge_program()).flatten();
         let view = ScriptView {
             said,
             ..self.script.clone()
         };
-        self.performed_steps.truncate(self.steps_before_playhead);
         self.performed_steps.push(PerformedStep {
             step: result.step,
             began: result.began,
             has_failed: failure.is_some(),
+            problem: failure.or_else(|| objection(&failing?.1)),
             position: self.timeline.position(),
             generation: self.timeline.generation(),
             view,
@@ -470,6 +476,7 @@ impl Laboratory {
             ..self.script.clone()
         };
         view.said = view.said.filter(|said| self.still_says(said));
+        view.program_result = view.program_result.filter(|_| view.said.is_some());
         view.waits_for = self
             .awaited_by_script()
             .map(|run_until| run_until.description.clone());

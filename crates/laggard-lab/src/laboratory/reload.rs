@@ -361,6 +361,7 @@ impl Laboratory {
         let is_complete = !problems.iter().any(ReloadProblem::loses_commands);
         ReloadReport {
             problems,
+            runs_program: self.runs_program(),
             superseded_run: is_complete.then_some(self.run_number),
         }
     }

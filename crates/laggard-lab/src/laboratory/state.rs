@@ -101,6 +101,8 @@ pub(super) struct PerformedStep {
     /// See [`StepResult::began`].
     pub(super) began: RunPosition,
     pub(super) has_failed: bool,
+    /// Why the step has failed, or else why one of its claims does not hold.
+    pub(super) problem: Option<String>,
     /// The playhead after the step.
     pub(super) position: RunPosition,
     /// The generation of the timeline to which `position` refers.

@@ -40,6 +40,16 @@ pub enum ReloadProblem {
 }
 
 impl ReloadProblem {
+    /// Returns the message for a user who edits a program, and might look for the line there.
+    pub fn text_beside_program(&self) -> String {
+        match self {
+            Self::ClaimFails { .. } | Self::ClaimUnknown { .. } | Self::StepFails { .. } => {
+                format!("the stage's script, {self}")
+            }
+            _ => self.to_string(),
+        }
+    }
+
     /// Returns true if the new run lacks commands that the journal of the old run can still replay.
     #[cfg(feature = "reload")]
     pub(crate) fn loses_commands(&self) -> bool {

@@ -47,6 +47,8 @@ pub(super) struct Card {
     /// Bands across the top of the card, the most important first.
     pub(super) banners: Vec<Banner>,
     pub(super) is_crashed: bool,
+    /// True if the replica runs a user's program, of which nothing survives a crash.
+    pub(super) is_diskless: bool,
     /// Why the replica answers no reads of this key although it may hold it.
     pub(super) standing: Option<Standing>,
 }
@@ -558,7 +560,12 @@ impl CardWidget<'_> {
         let inner = self.render_outline(ColourRole::Trouble, area, buffer);
         let mut lines = vec![self.value_chip(inner.width)];
         if inner.height > 1 && !matches!(self.card.face, Face::NoCopy) {
-            lines.insert(0, Line::from(self.styles.span("on disk", ColourRole::Dim)));
+            let label = if self.card.is_diskless {
+                "keeps"
+            } else {
+                "on disk"
+            };
+            lines.insert(0, Line::from(self.styles.span(label, ColourRole::Dim)));
         }
         let place = inner.centered_vertically(Constraint::Length(cells(lines.len())));
         Paragraph::new(lines).centered().render(place, buffer);

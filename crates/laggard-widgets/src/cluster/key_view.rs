@@ -116,6 +116,7 @@ impl KeyView {
             }
         };
         card.is_crashed = self.snapshot.replica(node).status == NodeStatus::Crashed;
+        card.is_diskless = self.snapshot.runs_program();
         card.badges = self.badges(node, styles);
         self.show_expiry(node, &mut card, styles);
         card
