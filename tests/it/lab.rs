@@ -4,11 +4,14 @@
 use std::{
     fs,
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, Mutex},
 };
 
 use laggard_program::{ChildProgram, TEMPLATE};
-use laggard_sim::Seed;
+use laggard_sim::{
+    Seed,
+    protocol::program::{CallResult, Program, ProgramCall},
+};
 use laggard_testkit::repository;
 
 const STAGES: [&str; 5] = ["lab-1", "lab-2", "lab-3", "lab-4", "lab-5"];
@@ -88,4 +91,45 @@ fn in_javascript_the_template_fails_and_the_solution_passes() {
     let template = repository().join("examples/javascript/replica.cjs");
     check(&template, Some("lab-1"));
     assert_eq!(check_folder("javascript"), 1);
+}
+
+/// A program whose process is replaced after every few calls.
+#[derive(Debug)]
+struct Restarting {
+    path: PathBuf,
+    /// The current program, and the number of its calls.
+    current: Mutex<Option<(ChildProgram, usize)>>,
+}
+
+impl Program for Restarting {
+    fn name(&self) -> &'static str {
+        "log.py"
+    }
+
+    fn call(&self, call: &ProgramCall<'_>) -> CallResult {
+        let mut current = self.current.lock().expect("no call has panicked");
+        current.take_if(|(_, calls)| *calls == 50);
+        let (program, calls) =
+            current.get_or_insert_with(|| (ChildProgram::load(&self.path).expect("loaded"), 0));
+        *calls += 1;
+        program.call(call)
+    }
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_run_is_the_same_when_new_processes_continue_it() {
+    let path = repository().join("tests/programs/right/log.py");
+    let facts_with = |program: Arc<dyn Program>| {
+        let preset = laggard::presets::find("lab-5").expect("built in");
+        let scenario = Arc::new(preset.with_program(program).expect("suitable"));
+        let mut facts = Vec::new();
+        let report = laggard_explain::run(&scenario, Seed(1), |_, fact| facts.push(fact.clone()));
+        assert_eq!(report.exit_code(), 0);
+        let view = report.timeline.simulation().view();
+        format!("{facts:?} {:?}", view.replicas)
+    };
+    let steady = facts_with(Arc::new(ChildProgram::load(&path).expect("loaded")));
+    let current = Mutex::default();
+    assert!(steady == facts_with(Arc::new(Restarting { path, current })));
 }
