@@ -119,10 +119,10 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
     let at_first = anomaly.times_counted()?;
     let in_all = run.timeline.ledger().times_counted(operation.op);
     let in_all = in_all.unwrap_or(at_first);
+    // A summary must stay true when further attempts take effect.
     let summary = format!(
-        "{} retried it, and {} attempts took effect",
-        mid_sentence(&client),
-        count_word(in_all)
+        "{} retried it, and more than one attempt took effect",
+        mid_sentence(&client)
     );
     let mut draft = Draft::new(CauseKind::Retry, summary);
     let replica = &second.words.replica;
