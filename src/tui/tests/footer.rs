@@ -6,7 +6,7 @@ use laggard_testkit::sample;
 use ratatui::layout::Rect;
 
 use super::stage::{Stage, rows};
-use crate::presets::builtin_presets;
+use crate::{presets::builtin_presets, tui::frame::lab_stage};
 
 /// More key presses than any script needs.
 const MAX_PRESSES: usize = 200;
@@ -66,7 +66,11 @@ fn play_through(name: &str, mut stage: Stage, width: u16, height: u16) -> u16 {
         let Some(said) = stage.snapshot().script.said.clone() else {
             continue;
         };
-        let mut expected = vec![said.text().to_owned()];
+        // The result of a stage of the lab takes the place of its last sentence.
+        let mut expected = vec![match lab_stage::ending(&stage.snapshot()) {
+            Some(ending) => ending.to_string(),
+            None => said.text().to_owned(),
+        }];
         if let LessonPrompt::Question { choices, .. } = said {
             expected.extend(
                 choices
