@@ -4,9 +4,12 @@
 use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
 
 use laggard_explain::{cause::Cause, diagnosis::DiagnosisSubject};
-use laggard_run::{Timeline, check::AnomalyKind};
+use laggard_run::{CommandSource, Timeline, check::AnomalyKind};
 use laggard_sim::{
-    EventKind, RandomPurpose, RandomStream, RunPosition, Seed, SimDuration,
+    ClientId, EventKind, KeyId, RandomPurpose, RandomStream, RunPosition, Seed, SimDuration,
+    SimTime,
+    action::Command,
+    data::Value,
     protocol::program::{CallEvent, CallResult, NotForPrograms, OutgoingMessage, Program},
     scenario::Scenario,
 };
@@ -195,6 +198,30 @@ fn a_run_is_the_same_after_rewinding_and_with_a_new_instance_of_its_program() {
             copy.seek(position);
         }
         assert_eq!(state_text(&copy), expected, "{text}");
+    });
+}
+
+/// Gives a new write at the playhead, and plays on for a while.
+fn branch(mut run: Timeline) -> String {
+    let write = Command::write(ClientId(0), KeyId(0), Value::text("branch"));
+    run.apply(write, CommandSource::Program).expect("a write");
+    for _ in 0..100 {
+        run.step_within(SimTime::MAX);
+    }
+    state_text(&run)
+}
+
+#[test]
+fn a_branch_after_rewinding_knows_nothing_of_the_abandoned_future() {
+    for_scripts(Conditions::Hostile, |text| {
+        let mut rewound = play_with(text, Gossip::default());
+        let fork = rewound.log()[rewound.log().len() / 2].position;
+        let scenario = with_program(parse(text), Gossip::default());
+        let mut fresh = Timeline::new(Arc::clone(&scenario), scenario.seed);
+        while fresh.replay_step(rewound.log(), fork) == Ok(true) {}
+
+        rewound.seek(fork);
+        assert_eq!(branch(rewound), branch(fresh), "{text}");
     });
 }
 
