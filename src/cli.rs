@@ -106,7 +106,7 @@ enum UsageError {
     WhyWithoutPreset,
     #[error("no command is called {}\n{}", quoted(.0), hint(.0))]
     UnknownCommand(String),
-    #[error("the screen shows one preset at a time\n`laggard check PRESET...` judges several")]
+    #[error("the screen shows one preset at a time\n`laggard check PRESET...` checks several")]
     SeveralPresets,
 }
 

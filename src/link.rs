@@ -39,7 +39,7 @@ pub struct RunLink {
 /// The reason why a link cannot be read.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum LinkError {
-    #[error("the `{0}` of this link is damaged. Was the link cut off when it was copied?")]
+    #[error("the `{0}` in this link is damaged. Was the link cut off when it was copied?")]
     Damaged(String),
     #[error("this link has a `moment`, but neither a `preset` nor the name of a built-in one")]
     NoPreset,

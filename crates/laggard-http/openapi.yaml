@@ -5,7 +5,7 @@
 openapi: 3.1.0
 info:
   title: laggard
-  summary: An eventually consistent cluster, to see what that means
+  summary: A simulated cluster that shows what eventual consistency means
   version: VERSION
   license: {name: MIT OR Apache-2.0, identifier: MIT OR Apache-2.0}
 
@@ -25,44 +25,44 @@ x-shared:
 
   statuses:
     '300': &300
-      description: 'the replica holds versions that conflict: these are all of them'
+      description: 'the replica holds conflicting versions, and the body lists all of them'
       content: {application/json: {schema: {type: array}}}
-    '304': &304 {description: the replica holds the version that `If-None-Match` names}
-    '400': &400 {description: 'the server does not understand the request, or cannot do it; or it has no `Host`, or two; or a key or a value is blank or has an invisible character', content: *problem}
-    '401': &401 {description: 'the request comes from a network, without a code or with a wrong one; `WWW-Authenticate` names the scheme', content: *problem}
+    '304': &304 {description: the replica holds the version given in `If-None-Match`}
+    '400': &400 {description: 'the request is invalid or cannot be carried out, it does not have exactly one `Host` header, or a key or value is blank or contains an invisible character', content: *problem}
+    '401': &401 {description: 'the request comes from another machine, and its access code is missing or wrong; `WWW-Authenticate` gives the scheme', content: *problem}
     '403': &403
       description: >-
         the request comes from a page of another site, or names an unknown host; or it has the code of the class, and only the
         teacher may do this; or it writes a key of a running script, or of another participant
       content: *problem
-    '404': &404 {description: 'nobody has written it, or the replica has not received it yet', content: *problem}
-    '405': {description: 'the address takes another method: `Allow` names them'}
+    '404': &404 {description: 'the key has never been written, or the replica has not received it yet', content: *problem}
+    '405': {description: 'this address does not accept the method; `Allow` lists the methods that it accepts'}
     '408': &408 {description: the body did not arrive in time, content: *problem}
     '409': &409
       description: >-
-        PATCH met versions that conflict; the condition of a write fails under `conflicts: winner`; the key holds another kind of value; an undo went back to before the request; no session
+        PATCH found conflicting versions; the condition of a write fails under `conflicts: winner`; the key holds another kind of value; an undo went back to before the request; no session
         has that secret; or a name looks like that of another participant
       content: *problem
     '412': &412
       description: >-
-        the write has `If-None-Match: *`, and something is there; or `If-Match: "w3"`, and another version is there
+        the write has `If-None-Match: *` but the key has a value, or it has `If-Match: "w3"` but the key has a different version
       content: *problem
-    '413': &413 {description: the body has more than 4 KiB, content: *problem}
+    '413': &413 {description: the body is larger than 4 KiB, content: *problem}
     '429': &429
       description: >-
-        too many requests, wrong codes, clients or new keys came from one address of the network: `Retry-After` says how long to wait
+        too many requests, wrong codes, clients or new keys came from one network address; `Retry-After` says how long to wait
       content: *problem
-    '500': &500 {description: 'the disk failed while the journal took the write, which may have happened; or the program has a bug', content: *problem}
+    '500': &500 {description: 'the disk failed while the write was being added to the journal (the write may have taken effect), or the program has a bug', content: *problem}
     '501': &501
-      description: 'the write has a condition, and no leader can check it: only presets with a primary, with regions or with `conflicts: winner` take conditions'
+      description: 'the write has a condition, but there is no leader to check it; only presets with a primary, with regions or with `conflicts: winner` take conditions'
       content: *problem
     '503': &503
       description: >-
-        nothing was done: too few replicas, a replica that is down, a paused clock. `Retry-After` says when to ask again;
+        the request had no effect, because too few replicas are available, a replica is down or the clock is paused. `Retry-After` says when to retry, and
         `Prefer: wait=60` waits for the clock
       content: *problem
-    '504': &504 {description: 'no answer in time: the write may have happened, may still happen, or never', content: *problem}
-    '507': &507 {description: 'the run has as many keys or clients as it may have, or the address as many sessions; or the disk is full, and the journal cannot keep the write', content: *problem}
+    '504': &504 {description: 'the request timed out; the write may have taken effect, may do so later, or may never do so', content: *problem}
+    '507': &507 {description: 'the run has reached its limit of keys or clients, the address has reached its limit of sessions, or the disk is too full for the journal to record the write', content: *problem}
   any: &any {'400': *400, '401': *401, '403': *403, '408': *408, '429': *429}
   read: &read {'300': *300, '304': *304, '404': *404, '409': *409, '503': *503, '504': *504, '507': *507}
   write: &write {'404': *404, '409': *409, '412': *412, '413': *413, '501': *501, '503': *503, '504': *504, '507': *507}
@@ -75,18 +75,18 @@ x-shared:
     laggard-replica: {description: the replica that answered, <<: *text}
     laggard-client: {description: the client's name in the cluster, <<: *text}
     laggard-version:
-      description: 'the id of the write that was made or found, which counts over all keys from `w0` (the screen numbers the versions of each key instead, from `v1`); `+` joins several that conflict'
+      description: 'the id of the write that was made or found; writes are numbered across all keys from `w0` (the screen numbers the versions of each key instead, from `v1`); `+` joins several that conflict'
       <<: *text
     etag: {description: 'the same, in quotes', <<: *text}
-    laggard-context: {description: 'the writes that led to it: a write that sends it back overwrites them', <<: *text}
+    laggard-context: {description: 'the writes that led to this value; a write that sends this header back overwrites them', <<: *text}
     laggard-stale: {description: how many acknowledged writes the replica lacked; absent if it lacked none, <<: *text}
-    laggard-stale-for: {description: for how long it had lacked them, <<: *text}
+    laggard-stale-for: {description: how long the replica had been missing those writes, <<: *text}
     laggard-took: {description: how long the operation took in simulated time, <<: *text}
     laggard-session: {description: 'the secret of the session, if the request began or continued one', <<: *text}
   written: &written {<<: *done, headers: *headers}
 
   parameters:
-    - &at {name: at, in: query, description: The replica to ask., <<: *text}
+    - &at {name: at, in: query, description: The replica that receives the request., <<: *text}
     - &client
       name: client
       in: query
@@ -95,7 +95,7 @@ x-shared:
     - &level
       name: level
       in: query
-      description: 'How many replicas must answer: `one`, `quorum`, `all`, a number.'
+      description: 'How many replicas must answer: `one`, `quorum`, `all` or a number.'
       <<: *text
     - &ttl
       name: ttl
@@ -105,27 +105,27 @@ x-shared:
     - &session
       name: laggard-session
       in: header
-      description: '`new` begins a session, which reads what it wrote; send its secret to go on with it'
+      description: '`new` begins a session, in which you always read your own writes; send the secret of a session to continue it'
       <<: *text
     - &prefer
       name: prefer
       in: header
-      description: '`wait=60` waits up to 60 seconds, also for a paused clock (RFC 7240)'
+      description: '`wait=60` waits up to 60 seconds, even if the clock is paused (RFC 7240)'
       <<: *text
     - &if-none-match
       name: if-none-match
       in: header
-      description: 'for GET: an ETag that you have; for others `*`: write only if nothing is there'
+      description: 'with GET, an ETag that you already have; with other methods, `*` to write only if the key has no value'
       <<: *text
     - &context
       name: laggard-context
       in: header
-      description: 'from an answer: the write overwrites the versions in it, and no others'
+      description: 'the context from an earlier response; the write overwrites only the versions in that context'
       <<: *text
     - &if-match
       name: if-match
       in: header
-      description: 'the ETag of an answer: write only if that version is still there'
+      description: 'the ETag from an earlier response; the write succeeds only if the key still has that version'
       <<: *text
   reading: &reading [*at, *client, *level, *session, *prefer, *if-none-match]
   writing: &writing [*at, *client, *level, *session, *prefer, *if-none-match, *context, *if-match]
@@ -136,7 +136,7 @@ x-shared:
   # `STEP` becomes the schema of the preset's step with the name of the address.
   step: &step
     post:
-      summary: 'Runs the step of that name: the body is what a preset has after the colon.'
+      summary: 'Runs the script step of the same name. The body is what would follow the colon in a preset.'
       requestBody: {required: true, content: {application/json: {schema: {$ref: STEP}}}}
       responses: {<<: *any, '200': *done, '413': *413, '503': *503}
 
@@ -157,7 +157,7 @@ paths:
       parameters: *writing
       responses: {<<: [*any, *write], '200': *written}
     patch:
-      summary: Merges a JSON object into what the asked replica holds (RFC 7396).
+      summary: Merges a JSON object into the value at the contacted replica (RFC 7396).
       parameters: *merging
       requestBody: {required: true, content: {application/json: *object}}
       responses: {<<: [*any, *write], '200': *written}
@@ -179,7 +179,7 @@ paths:
       responses: {<<: [*any, *write], '200': *written}
     delete: *delete
     patch:
-      summary: Changes a counter or a set where it is.
+      summary: Updates a counter or a set in place.
       parameters: *patching
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/$defs/PatchOperation'}}}}
       responses: {<<: [*any, *write], '200': *written}
@@ -221,7 +221,7 @@ paths:
         Every operation and fault so far: `?format=json`, `csv`, `edn` (Jepsen, `laggard judge`) or `shiviz`; `?key=NAME`.
       parameters:
         - {name: format, in: query, description: The format., schema: {$ref: '#/$defs/ExportFormat'}}
-        - {name: key, in: query, description: Only the operations of this key., <<: *text}
+        - {name: key, in: query, description: Only the operations on this key., <<: *text}
       responses:
         <<: *any
         '200': {description: Done., content: {application/json: {}, text/csv: {}, application/edn: {}, text/plain: {}}}
@@ -230,11 +230,11 @@ paths:
         '500': *500
   /events:
     get:
-      summary: The sentences of the log, as it grows (server-sent events).
+      summary: The entries of the log, as they are added (server-sent events).
       responses: {<<: *any, '200': *events}
   /metrics:
     get:
-      summary: 'Reads, stale reads, messages and more in numbers, for Prometheus.'
+      summary: 'Prometheus metrics for reads, stale reads, messages and more.'
       responses: {<<: *any, '200': {description: Done., content: {text/plain: {}}}}
 
   /:
@@ -251,7 +251,7 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/$defs/JoinRequest'}}}}
       responses: {<<: *any, '200': *json, '409': *409, '413': *413, '507': *507}
     delete:
-      summary: Removes the participant with that cookie. The name is free again.
+      summary: Removes the participant with that cookie. The name becomes available again.
       responses: {<<: *any, '200': *done}
   /class:
     get:

@@ -52,7 +52,7 @@ $XDG_CONFIG_HOME/laggard/config.yaml or ~/.config/laggard/config.yaml
 LAGGARD_LOG=FILE writes a log of connections and requests to FILE.";
 
 pub(super) const STATUS_HELP: &str = "\
-Exit status: 0 all expectations hold, 1 some do not, 2 the input was refused,
+Exit status: 0 all expectations hold, 1 some do not, 2 the input is invalid,
 3 the answer is unknown.";
 
 /// The options that make no sense with `--linear`.
@@ -77,19 +77,23 @@ pub(super) struct ServeArgs {
     /// A built-in name, a YAML file, or - for standard input
     #[arg(required_unless_present = "resume")]
     pub(super) preset: Option<String>,
-    /// Where to listen: a port, an address and a port, or `lan` to let other machines join with a code
+    /// Where to listen: a port, an address and a port, or `lan` to let other machines join with an
+    /// access code
     #[arg(value_name = "ADDR", value_parser = edition::parse_address)]
     pub(super) address: Option<SocketAddr>,
-    /// The code with which a class joins over the network [default: a new one each time]
+    /// The access code that a class uses to join over the network [default: a new one each time]
     #[arg(long, value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(super) code: Option<String>,
-    /// A name under which others reach the server, as in a container; may be given several times
+    /// A host name that clients use to reach the server, for example in a container; may be
+    /// repeated
     #[arg(long, value_name = "NAME", value_parser = edition::parse_host_name)]
     pub(super) host: Vec<String>,
-    /// Advance time only while a request waits, so that the same requests get the same answers
+    /// Advance time only while a request is waiting, so that the same requests always get the same
+    /// responses
     #[arg(long)]
     pub(super) when_asked: bool,
-    /// Continue the last session, or the last one of PRESET, with its address and codes
+    /// Resume the last session (or the last session of PRESET) with the same address and access
+    /// codes
     #[arg(long)]
     pub(super) resume: bool,
     /// Run with this seed instead of the preset's
@@ -114,7 +118,8 @@ pub(super) struct ScreenArgs {
     #[command(flatten)]
     pub(super) presentation: PresentationArgs,
 
-    /// Read commands and print plain lines instead of a screen, for screen readers and pipes
+    /// Read commands and print plain lines instead of drawing a screen, for screen readers and
+    /// pipes
     #[arg(long, conflicts_with_all = SCREEN_OPTIONS)]
     pub(super) linear: bool,
 }
@@ -125,11 +130,11 @@ pub(super) struct PresentationArgs {
     #[command(flatten)]
     pub(super) appearance: AppearanceArgs,
 
-    /// How much is animated [default: full]
+    /// How much animation to show [default: full]
     #[arg(long, value_enum)]
     pub(super) motion: Option<Motion>,
 
-    /// Use a presenter's remote: `PageDown` goes forward, `PageUp` back, . and b pause
+    /// Use a presenter's remote: `PageDown` goes forward, `PageUp` goes back, and . or b pauses
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
     pub(super) remote: Option<Toggle>,
 
@@ -137,19 +142,22 @@ pub(super) struct PresentationArgs {
     #[arg(long, value_enum, value_name = "VERSION")]
     pub(super) cast: Option<AsciicastVersion>,
 
-    /// Replay the run up to the same moment whenever the preset or the program is saved, and show its mistakes
+    /// Whenever the preset or the program is saved, replay the run up to the same moment and show
+    /// any errors in the file
     #[arg(long)]
     pub(super) watch: bool,
 
-    /// Answer HTTP requests; with `lan`, phones and other machines can join with a code [default: this machine, any free port]
+    /// Serve HTTP requests; with `lan`, phones and other machines can join with a code [default:
+    /// this machine, any free port]
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "", value_name = "ADDR", value_parser = edition::parse_address)]
     pub(super) serve: Option<SocketAddr>,
 
-    /// The code that lets a class take part, with --serve=lan [default: a new one each time]
+    /// The access code that a class uses to join, with --serve=lan [default: a new one each time]
     #[arg(long, requires = "serve", value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(super) code: Option<String>,
 
-    /// A name under which others reach the server, as in a container; may be given several times
+    /// A host name that clients use to reach the server, for example in a container; may be
+    /// repeated
     #[arg(long, requires = "serve", value_name = "NAME", value_parser = edition::parse_host_name)]
     pub(super) host: Vec<String>,
 
@@ -165,7 +173,7 @@ pub(super) struct PresentationArgs {
 /// The option that makes the user's own code the protocol.
 #[derive(Debug, clap::Args)]
 pub(super) struct ProgramArgs {
-    /// Run this file as every replica, without a sandbox: a .py file or an executable
+    /// Use this .py file or executable as the code of every replica; it runs without a sandbox
     #[arg(long, value_name = "FILE")]
     pub(super) program: Option<PathBuf>,
 }
@@ -173,7 +181,8 @@ pub(super) struct ProgramArgs {
 /// The option that sets which web page links open.
 #[derive(Debug, clap::Args)]
 pub(super) struct PageArgs {
-    /// The address of the web page that links open [default: `LAGGARD_PAGE`, else the file laggard.html]
+    /// The address of the web page that links open [default: `LAGGARD_PAGE`, or else the file
+    /// laggard.html]
     #[arg(long, value_name = "URL")]
     pub(super) page: Option<String>,
 }
@@ -181,24 +190,24 @@ pub(super) struct PageArgs {
 // The first paragraph of each doc comment is the command's line in `laggard --help`.
 #[derive(Debug, Subcommand)]
 pub(super) enum CliCommand {
-    /// List the built-in presets, or search them by words
+    /// List the built-in presets, or search them by keyword
     #[command(display_order = CommandGroup::Explore.order())]
     List {
-        /// Words that must all occur in a preset's name, title, settings or script
+        /// Words that must all appear in a preset's name, title, settings or script
         words: Vec<String>,
     },
 
-    /// Run a preset without a screen and judge its expectations
+    /// Run a preset without a screen and check its expectations
     #[command(display_order = CommandGroup::Explore.order())]
     Run(RunArgs),
 
-    /// Play the network: lose a write, then stop your own attack
+    /// Play as the network: lose a write, then stop your own attack
     ///
     /// See docs/play.md.
     #[command(display_order = CommandGroup::Explore.order())]
     Play(PlayArgs),
 
-    /// Run a preset in real time and answer HTTP, without a screen
+    /// Run a preset in real time as an HTTP server, without a screen
     ///
     /// See docs/http.md.
     #[command(display_order = CommandGroup::Explore.order())]
@@ -206,28 +215,31 @@ pub(super) enum CliCommand {
 
     /// Compare the documented defaults of real systems
     ///
-    /// With the name of one system, it also prints the source of each default.
+    /// Given the name of a system, this command also prints the source of each default.
     #[command(display_order = CommandGroup::Explore.order())]
     Systems {
-        /// The name of one system, as for `system` in a preset
+        /// The name of a system, as in the `system` setting of a preset
         name: Option<String>,
-        /// Print JSON, with the sources
+        /// Print JSON, including the sources
         #[arg(long)]
         json: bool,
     },
 
-    /// Find the stale reads of a command, with a real replica that lags
+    /// Find a command's stale reads, using a real replica that lags
     ///
-    /// Without a command, it shows the real servers on the screen. See docs/with-postgres.md.
+    /// If you give no command, the real servers are shown on the screen. See docs/with-postgres.md.
     #[command(display_order = CommandGroup::Explore.order(), after_help = WITH_HELP)]
     With(WithArgs),
 
     /// Take the course, from one write to real systems
     ///
-    /// The course comes in parts of at most 45 minutes. The key n opens the next lesson, and N the previous one.
+    /// The course is divided into parts of at most 45 minutes. Press n for the next lesson and N
+    /// for the previous one.
     #[command(display_order = CommandGroup::Teach.order())]
     Lesson {
-        /// The lesson to begin with, by name (quorum) or number, or a part of the course (part2). Several lessons or presets are played in the given order, and a .txt file may list them, one per line [default: where you left off, or part1]
+        /// The lesson to begin with, by name (quorum) or number, or a part of the course (part2).
+        /// If you give several lessons or presets, they open in that order. You can also list them
+        /// in a .txt file, one per line [default: where you left off, or part1]
         lessons: Vec<String>,
         /// Do the homework of these lessons under this name (in quotes if it has a space), and write the file to hand in
         #[arg(long, value_name = "NAME", requires_all = ["lessons", "seed"], conflicts_with_all = ["watch", "serve"])]
@@ -235,7 +247,7 @@ pub(super) enum CliCommand {
         /// The seed of the practice problems, or the teacher's seed for homework
         #[arg(long, value_name = "N")]
         seed: Option<u64>,
-        /// Read commands and print plain lines instead of a screen, for screen readers
+        /// Read commands and print plain lines instead of drawing a screen, for screen readers
         #[arg(long, conflicts_with_all = SCREEN_OPTIONS)]
         linear: bool,
         #[command(flatten)]
@@ -257,11 +269,11 @@ pub(super) enum CliCommand {
 
     /// Create a first lesson or a replica of your own to edit
     ///
-    /// A name that ends in .py gets the template of a replica, for --program. For lessons, see
-    /// docs/writing-lessons.md.
+    /// If the name ends in .py, the file is a replica template for use with --program. For lessons,
+    /// see docs/writing-lessons.md.
     #[command(display_order = CommandGroup::Teach.order())]
     New {
-        /// The file to create, which must not exist yet [default: my-lesson.yaml]
+        /// The file to create; it must not already exist [default: my-lesson.yaml]
         name: Option<String>,
     },
 
@@ -290,7 +302,7 @@ pub(super) enum CliCommand {
     #[command(display_order = CommandGroup::Analyse.order())]
     Find(FindArgs),
 
-    /// Name the fixes for the worst anomaly, and measure them
+    /// List the fixes for the worst anomaly and measure their effect
     #[command(display_order = CommandGroup::Analyse.order(), after_help = CURES_HELP)]
     Cures(CuresArgs),
 
@@ -302,11 +314,11 @@ pub(super) enum CliCommand {
 
     /// Join the shards of a sweep into one table or file
     ///
-    /// If shards are missing, it names them and exits with status 1.
+    /// If any shards are missing, the command lists them and exits with status 1.
     #[command(display_order = CommandGroup::Analyse.order())]
     Merge(MergeArgs),
 
-    /// Estimate how likely a read is fresh some time after a write
+    /// Estimate the chance of a fresh read some time after a write
     ///
     /// The latencies come from a preset, a file of measurements, or a published fit.
     #[command(display_order = CommandGroup::Analyse.order())]
@@ -314,7 +326,7 @@ pub(super) enum CliCommand {
 
     /// Check the consistency of a history that was recorded elsewhere
     ///
-    /// It searches for one order of the operations that explains every answer.
+    /// The checker searches for an order of the operations that explains every result.
     #[command(display_order = CommandGroup::Analyse.order(), after_help = JUDGE_HELP)]
     Judge(JudgeArgs),
 
@@ -356,7 +368,7 @@ pub(super) struct RunArgs {
     preset: Option<String>,
     #[command(flatten)]
     pub(super) code: ProgramArgs,
-    /// Print JSON lines: the header, every event and the verdicts, or with --seeds one line per run
+    /// Print JSON lines: the header, every event and the verdicts (with --seeds, one line per run)
     #[arg(long)]
     pub(super) json: bool,
     /// Run with this seed instead of the preset's
@@ -365,13 +377,15 @@ pub(super) struct RunArgs {
     /// Run with each of these seeds, such as 1..1000, and count the runs that go wrong
     #[arg(long, value_name = "FIRST..LAST", conflicts_with_all = ["seed", "why"])]
     pub(super) seeds: Option<SeedRange>,
-    /// Change the preset first, such as cluster.clocks=hlc, levels=quorum or clocks=right; may be repeated
+    /// Override a setting of the preset, such as cluster.clocks=hlc, levels=quorum or clocks=right;
+    /// may be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     pub(super) set: Vec<String>,
-    /// Explain the worst problem and list the fixes; or a replica (tokyo, tokyo:cart), a version (v2, cart:v2) or the last-read
+    /// Explain the worst problem and list the fixes. With a value, explain a replica (tokyo,
+    /// tokyo:cart), a version (v2, cart:v2) or the last read (last-read)
     #[arg(long, value_name = "WHAT", num_args = 0..=1, default_missing_value = "")]
     why: Option<String>,
-    /// The moment that --why asks about, such as 2.5s [default: at the end]
+    /// The moment that --why explains, such as 2.5s [default: at the end]
     #[arg(long, value_name = "TIME", requires = "why")]
     pub(super) at: Option<String>,
 }
@@ -388,20 +402,20 @@ impl RunArgs {
 }
 
 const EXPORT_HELP: &str = "\
-The same preset and seed give the same bytes. The whole run is held in memory.
+The same preset and seed always give identical output. The whole run is held in memory.
 
-shiviz  every event with a vector clock: choose the file in ShiViz, or paste all of it
-edn     Jepsen's and Knossos's events; `laggard judge` reads them too. A key with plain values becomes a register.
+shiviz  every event with a vector clock: open the file in ShiViz, or paste its contents
+edn     events for Jepsen, Knossos and `laggard judge`. A key with plain values becomes a register.
         Values are pairs [key value], unless --key selects one key. Counters, and reads that
-        returned siblings, are refused, because no model can express them
+        returned siblings, are rejected, because no model can express them
 json    all details of each operation and fault, in the schema `laggard-history/2`
 csv     a line for each operation (RFC 4180)
-svg     a picture of the screen at one instant: --at, --size, --view, --theme; or the run in motion,
+svg     a picture of the screen at one instant: --at, --size, --view, --theme; or an animation of the run,
         for a page or a slide: --animate, --from, --at
 cast    a recording of the run for terminal players (asciicast 2; cast3: asciicast 3), ten frames a second of
-        virtual time, with a marker at each caption; at most 10 minutes of it
+        virtual time, with a marker at each caption; limited to 10 minutes
 
-Exit status: 0 written, 2 refused. Use `laggard check` to test the preset's expectations.";
+Exit status: 0 success, 2 invalid input. Use `laggard check` to test the preset's expectations.";
 
 #[derive(Debug, clap::Args)]
 pub(super) struct ExportArgs {
@@ -411,7 +425,7 @@ pub(super) struct ExportArgs {
     #[command(flatten)]
     pub(super) code: ProgramArgs,
 
-    /// What to write
+    /// The output format
     #[arg(long, value_enum)]
     pub(super) format: ExportFormatArg,
 
@@ -419,7 +433,7 @@ pub(super) struct ExportArgs {
     #[arg(long, value_name = "N")]
     pub(super) seed: Option<u64>,
 
-    /// Change the preset first, as for `run`; may be repeated
+    /// Override a setting of the preset, as for `run`; may be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     pub(super) set: Vec<String>,
 
@@ -479,7 +493,7 @@ pub(super) enum HandoutFormatArg {
 /// What a picture or a recording shows.
 #[derive(Debug, Default, PartialEq, Eq, clap::Args)]
 pub(super) struct PictureArgs {
-    /// cast and animated svg: the time at which to begin [default: 0s]
+    /// cast and animated svg: the start time [default: 0s]
     #[arg(long, value_name = "TIME")]
     pub(super) from: Option<String>,
 
@@ -514,7 +528,7 @@ pub(super) enum ExportFormatArg {
     Svg,
     /// The screen over the whole run, as asciicast version 2
     Cast,
-    /// As asciicast version 3
+    /// The same, as asciicast version 3
     Cast3,
 }
 

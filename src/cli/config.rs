@@ -23,7 +23,7 @@ use super::{
 
 /// An environment variable has a value that its setting does not accept.
 #[derive(Debug, thiserror::Error)]
-#[error("{variable}: {} is not a choice here\nhelp: {}", quoted(.value), choice_help(.value, .choices))]
+#[error("{variable}: {} is not a valid choice\nhelp: {}", quoted(.value), choice_help(.value, .choices))]
 struct InvalidVariable {
     variable: String,
     value: String,
@@ -49,7 +49,7 @@ pub(super) fn load(read: impl Fn(&str) -> Option<OsString> + Copy) -> CliResult<
 
 fn invalid_file_error(errors: &DocumentErrors) -> CliError {
     let file = &errors.source().name;
-    let help = format!("correct {file} or move it away; every setting in it is optional");
+    let help = format!("correct {file} or remove it; every setting in it is optional");
     CliError::document_with_advice(errors, &format!("the screen was not opened: {help}"))
 }
 
@@ -148,7 +148,7 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
         let choices = words.iter().map(String::as_str);
         let (message, word) = match locations.scalar_text(&path) {
             Some(word) if settings.set(key, &word) => continue,
-            Some(word) => (format!("{} is not a choice here", quoted(&word)), word),
+            Some(word) => (format!("{} is not a valid choice", quoted(&word)), word),
             None => ("expected a word".to_owned(), String::new()),
         };
         let problem = report.add_at_value(&path, message);

@@ -22,8 +22,8 @@ use super::{
 #[derive(Debug, thiserror::Error)]
 enum ExportRefusal {
     #[error(
-        "--at, --from, --animate, --size, --view and --theme are for pictures\n\
-         help: --format svg or cast, or leave them out"
+        "--at, --from, --animate, --size, --view and --theme apply only to pictures\nhelp: use \
+         --format svg or cast, or leave these options out"
     )]
     PictureOptions,
     #[error("a ShiViz log contains every event, so --key does not apply\nhelp: leave --key out")]
@@ -46,7 +46,7 @@ fn key_help(key: &str, known: &[String]) -> String {
 fn edn_help(reason: &Unmodelled) -> &'static str {
     match reason {
         Unmodelled::Counter(_) | Unmodelled::Expiry(_) | Unmodelled::Mixed { .. } => {
-            "--key picks one key; --format json and csv take them all"
+            "select one key with --key, or use --format json or csv to export all keys"
         }
         Unmodelled::Siblings { .. } => {
             "choose another key with --key, or use --format json or csv, which show every sibling"

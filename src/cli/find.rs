@@ -41,7 +41,7 @@ struct UnknownFault(String);
 
 fn fault_help(name: &str) -> String {
     let known: Vec<&str> = FaultKind::VARIANTS.iter().map(|kind| kind.name()).collect();
-    let advice = format!("write `none` alone, or some of {}", known.join(","));
+    let advice = format!("write `none` alone, or any of {}", known.join(","));
     match nearest(name, known.iter().copied()) {
         Some(near) => format!("did you mean `{near}`? {advice}"),
         None => advice,
@@ -130,7 +130,7 @@ fn report(args: &FindArgs, found: &str, run: u64, preset: &FoundPreset) -> CliRe
     print(&found_text(found, run, preset));
     let file = shell_quote(&save(&text, args, found)?.to_string_lossy());
     let arguments = with_program_option(&file, args.code.path());
-    print("Saved. Watch it (n plays the script), or read every event:\n");
+    print("Saved. Watch it (n runs the script), or read every event:\n");
     print(&format!(
         "  laggard {arguments}\n  laggard run {arguments}\n"
     ));
@@ -193,7 +193,8 @@ fn not_found_text(search: &ScriptSearch, runs: u64, cut_off: u64) -> String {
     };
     let runs = pluralize(runs, "run");
     let goal = search.goal_name();
-    let advice = "This proves nothing: the search tries only short random scripts.\n--runs and --seed try others.";
+    let advice = "This proves nothing: the search tries only short random scripts.\nUse --runs \
+                  or --seed to try more.";
     format!("Not found in {runs}: {goal}. Allowed faults: {faults}.\n{cut_off}{advice}\n")
 }
 

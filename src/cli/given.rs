@@ -43,7 +43,7 @@ pub(super) enum ArgumentError {
         option: &'static str,
         problem: String,
     },
-    #[error("{option} {}: {source}\nhelp: a time since the start, such as 2.5s", quoted(.text))]
+    #[error("{option} {}: {source}\nhelp: give a time since the start, such as 2.5s", quoted(.text))]
     InvalidTime {
         option: &'static str,
         text: String,
@@ -160,7 +160,8 @@ pub(super) fn expand_lesson_lists(lessons: &[String]) -> Vec<String> {
 
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "this file lists no lesson\nhelp: write one lesson per line, such as `quorum` or `my-lesson.yaml`"
+    "this file lists no lessons\nhelp: write one lesson per line, such as `quorum` or \
+     `my-lesson.yaml`"
 )]
 pub(super) struct EmptyLessonList;
 

@@ -149,7 +149,7 @@ fn summary_lines(report: &RunReport) -> Vec<String> {
         lines.push(format!("The run ends at {end}, and the replicas DIFFER."));
         if let Some(blocker) = convergence_blocker(simulation) {
             lines.push(format!(
-                "Whether they will agree stays open until {blocker}."
+                "It is not known whether they will agree until {blocker}."
             ));
         }
     }
@@ -205,12 +205,12 @@ fn unsettled_text(timeline: &Timeline) -> String {
     let limit = rest_limit(timeline);
     if simulation.settings().program().is_none() {
         return format!(
-            "Data may still change. The program looked only {limit} beyond the script; a last \
+            "Data may still change. The program looked only {limit} beyond the script; a final \
              `pause` makes it look further."
         );
     }
     let seconds = limit.as_nanos() / SimDuration::secs(1).as_nanos();
-    let advice = "A last `pause` in the script waits longer.";
+    let advice = "Add a final `pause` to the script to wait longer.";
     if simulation.converged() {
         format!("Data may still change after {seconds} s. {advice}")
     } else {

@@ -25,11 +25,11 @@ const PRESET: &str = "PRESET is a built-in name, a YAML file, a link, or - for s
 
 const FURTHER_HELP: &str = "\
 `laggard help COMMAND` describes a command, with its options and examples.
-`laggard help lesson` has the other options of the screen, such as --serve.";
+`laggard help lesson` lists the other screen options, such as --serve.";
 
 const FIRST_STEPS: &str = "\
 New here? Run `laggard` to watch a first example, or `laggard lesson` to learn.
-`laggard --help` describes all commands, and `laggard help COMMAND` one of them.";
+`laggard --help` lists all commands, and `laggard help COMMAND` describes one.";
 
 /// Returns the parser of the command line, with its subcommands grouped in the help.
 pub(super) fn parser() -> Command {

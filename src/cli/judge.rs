@@ -28,9 +28,11 @@ enum JudgeError {
         name: String,
         error: HistoryParseError,
     },
-    #[error("the initial value of a set is a list of its members, and --initial is {}\nhelp: write --initial '#{{1 2}}'", quoted(.0))]
+    #[error("the initial value of a set is a list of its members, but --initial is {}\nhelp: write \
+         --initial '#{{1 2}}'", quoted(.0))]
     InitialSet(String),
-    #[error("the initial value of a counter is a whole number, and --initial is {}\nhelp: write --initial 0", quoted(.0))]
+    #[error("the initial value of a counter is a whole number, but --initial is {}\nhelp: write \
+         --initial 0", quoted(.0))]
     InitialCounter(String),
 }
 

@@ -84,7 +84,7 @@ impl PresentationArgs {
     pub(super) fn version_warning(&self) -> Option<String> {
         let version = self.link_version.as_ref()?;
         Some(format!(
-            "this link is from version {version}, and this is {VERSION}: the run may differ"
+            "this link is from version {version}, but this is {VERSION}, so the run may differ"
         ))
     }
 }

@@ -14,10 +14,7 @@ const LIST_ALL: &str = "`laggard list` shows every preset";
 /// The first preset and the heading of each group, apart from the parts of the course.
 const GROUPS: [(&str, &str); 9] = [
     ("favorite-color", "A first example"),
-    (
-        "lab-1",
-        "The lab of the course: write a replica (--program)",
-    ),
+    ("lab-1", "The course's lab: write a replica (--program)"),
     ("cart", "Partitions, quorums and conflicts"),
     (
         "riak-siblings",
@@ -37,7 +34,7 @@ enum NoMatch {
     UnknownWord(String),
     /// Each word matches some preset, but no preset matches all of them. The words are already
     /// quoted.
-    #[error("no preset has all of {}\ntry fewer words; {LIST_ALL}", .0.join(", "))]
+    #[error("no preset matches all of {}\ntry fewer words; {LIST_ALL}", .0.join(", "))]
     NeverTogether(Vec<String>),
 }
 
@@ -172,7 +169,7 @@ mod tests {
             ("xyzzy cart", "no preset matches `xyzzy`"),
             (
                 "cassandra redis",
-                "no preset has all of `cassandra`, `redis`\ntry fewer words",
+                "no preset matches all of `cassandra`, `redis`\ntry fewer words",
             ),
         ] {
             let message = search(query).expect_err("no match").to_string();

@@ -23,8 +23,8 @@ const MAX_BYTES: u64 = 8 * 1_024 * 1_024;
 #[derive(Debug, thiserror::Error)]
 pub(super) enum LogError {
     #[error(
-        "the log file {} cannot be opened: {source}\n\
-         help: set {VARIABLE} to a file that you may write, or unset it",
+        "the log file {} cannot be opened: {source}\nhelp: set {VARIABLE} to a file that you can \
+         write to, or unset it",
         quoted(&.path.to_string_lossy())
     )]
     Open { path: PathBuf, source: io::Error },

@@ -13,8 +13,8 @@ pub(super) fn page() -> String {
     let mut page = String::from_utf8_lossy(&commands).into_owned();
 
     page += ".SH FILES\n.TP\n\\fI$XDG_CONFIG_HOME/laggard/config.yaml\\fR\n";
-    page +=
-        "Else \\fI~/.config/laggard/config.yaml\\fR: how the screen looks, one setting a line.\n";
+    page += "Otherwise \\fI~/.config/laggard/config.yaml\\fR: how the screen looks, one setting per \
+         line.\n";
     for setting in &SETTINGS {
         let words = (setting.choices)().join(", ").replace('-', "\\-");
         let doc = setting.doc.replace('`', "").replace('-', "\\-");

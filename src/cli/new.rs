@@ -30,8 +30,8 @@ fn new_program(name: &str, template: &str) -> CliResult {
     let first_stage = with_program_option(LAB_STAGES[0], Some(Path::new(name)));
     let typed = shell_quote(name);
     print(&format!(
-        "{name} is a replica that answers clients, but tells its peers nothing.\n\
-         Watch it fail the first stage of the lab, then edit it:\n"
+        "{name} is a replica that answers clients but sends nothing to its peers.\nWatch it fail \
+         the first stage of the lab, then edit it:\n"
     ));
     write_output(
         &format!("  laggard {first_stage} --watch\n  laggard grade lab {typed}\n"),

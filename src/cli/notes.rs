@@ -14,7 +14,7 @@ use super::{
 use crate::tui::notes::{self, NotesPage};
 
 #[derive(Debug, thiserror::Error)]
-#[error("no lesson was ever opened here\n`laggard lesson` begins the course")]
+#[error("no lesson has been opened here yet\n`laggard lesson` starts the course")]
 struct NoLesson;
 
 pub(super) fn notes(args: &AppearanceArgs) -> CliResult {

@@ -46,7 +46,7 @@ fn mistake(choices: &[PredictionChoice], later: &[ScriptStep]) -> Option<String>
         1 => None,
         _ => {
             let help =
-                "let all choices differ, and write only one `answer` before the next question";
+                "make all choices different, and write only one `answer` before the next question";
             Some(format!(
                 "the choices {} are right; {help}",
                 right.join(" and ")

@@ -239,7 +239,8 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         None => {}
     }
     if watcher.is_some() {
-        ui.status.show("each save of the file plays it again");
+        ui.status
+            .show("the run is replayed whenever the file is saved");
     }
     if let Some(info) = &server_info {
         ui.status.show(invitation(info));

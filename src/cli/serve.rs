@@ -27,7 +27,7 @@ use super::{
 /// The reason why `--resume` fails.
 #[derive(Debug, thiserror::Error)]
 enum ResumeError {
-    #[error("there is no session to resume\nhelp: begin one: laggard serve PRESET")]
+    #[error("there is no session to resume\nhelp: start one with: laggard serve PRESET")]
     NoSession,
     #[error("{} cannot be resumed: {source}\nhelp: leave out --resume to begin a new session", .path.display())]
     Unreadable {

@@ -31,38 +31,42 @@ pub(super) static SETTINGS: [ScreenSetting; 7] = [
         key: "theme",
         choices: choice_names::<ThemeArg>,
         default: "auto",
-        doc: "The colours. `auto` uses `COLORFGBG`, or else the background that the terminal reports, or else `dark`.",
+        doc: "The colour theme. `auto` uses `COLORFGBG`, or else the background that the terminal \
+             reports, or else `dark`.",
     },
     ScreenSetting {
         key: "color",
         choices: choice_names::<ColorArg>,
         default: "auto",
-        doc: "How many colours may be used; `auto` goes by `COLORTERM` and `TERM`. `NO_COLOR` in the environment \
-              overrides the file.",
+        doc: "How many colours can be used. `auto` decides from `COLORTERM` and `TERM`. \
+             `NO_COLOR` in the environment overrides the file.",
     },
     ScreenSetting {
         key: "glyphs",
         choices: choice_names::<GlyphChoice>,
         default: "auto",
-        doc: "Lines and arrows, or plain ASCII; `auto` goes by the locale and the terminal.",
+        doc: "Lines and arrows, or plain ASCII. `auto` decides from the locale and the terminal.",
     },
     ScreenSetting {
         key: "motion",
         choices: choice_names::<Motion>,
         default: "full",
-        doc: "How much is animated: 30 frames a second, 4 frames a second, or one frame for each event.",
+        doc: "How much animation to show: 30 frames a second, 4 frames a second, or one frame for \
+             each event.",
     },
     ScreenSetting {
         key: "mouse",
         choices: choice_names::<Toggle>,
         default: "on",
-        doc: "Clicks and the wheel; `off` leaves the mouse to the terminal's own selection (`--no-mouse`).",
+        doc: "Whether clicks and the wheel are used. With `off`, the terminal handles the mouse, \
+             so you can select text (`--no-mouse`).",
     },
     ScreenSetting {
         key: "remote",
         choices: choice_names::<Toggle>,
         default: "off",
-        doc: "The mode for a presenter's remote: PageDown goes forward, PageUp back, `.` and `b` pause.",
+        doc: "The mode for a presenter's remote: PageDown goes forward, PageUp goes back, `.` and \
+             `b` pause.",
     },
     ScreenSetting {
         key: "cast",

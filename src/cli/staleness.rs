@@ -55,8 +55,8 @@ enum StalenessError {
     #[error("R and W cannot exceed N, which is {replicas}\nhelp: -n sets N")]
     QuorumTooLarge { replicas: usize },
     #[error(
-        "the model of staleness does not fit this preset: {0}\n\
-         help: `laggard cures PRESET` and `laggard run PRESET --seeds 1..1000` count its stale reads"
+        "the staleness model does not fit this preset: {0}\nhelp: `laggard cures PRESET` and \
+         `laggard run PRESET --seeds 1..1000` count its stale reads"
     )]
     UnsuitablePreset(#[from] ForecastError),
 }
@@ -283,8 +283,8 @@ fn few_values_warning(count: f64, chance: Probability) -> Option<String> {
         return None;
     }
     Some(format!(
-        "Too few values: a chance of {chance} needs at least {}, and the file has {count}. \
-         It may miss the rare delays that make reads stale.",
+        "Too few values: a chance of {chance} needs at least {}, but the file has {count}. It \
+         may miss the rare delays that make reads stale.",
         group_digits(needed)
     ))
 }
@@ -303,16 +303,22 @@ fn round_trip_splits(args: &StalenessArgs) -> (Vec<RoundTripSplit>, Vec<String>)
                 there: 1.0,
                 back: 1.0,
             };
-            (vec![one_way], vec!["The times count as one way.".into()])
+            (
+                vec![one_way],
+                vec!["The times are treated as one-way delays.".into()],
+            )
         }
         (_, Some(there)) => {
-            let note = format!("The times count as round trips, with {there} on the way there.");
+            let note = format!(
+                "The times are treated as round trips, with {there} spent on the outward trip."
+            );
             (vec![split_at(there)], vec![note])
         }
         _ => {
             let notes = [
-                "The times count as round trips, and each way as half of one.",
-                "Ranges cover 20% to 80% on the way there. If you know, use --there or --back.",
+                "The times are treated as round trips, and each direction takes half.",
+                "Ranges cover 20% to 80% for the outward trip. If you know the share, use \
+                 --there or --back.",
             ];
             (
                 [50, 20, 80].map(Probability::percent).map(split_at).into(),
@@ -360,7 +366,7 @@ fn from_preset(
         quoted(&scenario.keys[key.index()])
     ));
     report.notes.extend([
-        "Writer and reader ask random replicas, which reach themselves in no time.".into(),
+        "Clients use random replicas, and a replica reaches itself with no delay.".into(),
         "The model ignores loss, timeouts, clocks and repair.".into(),
     ]);
 

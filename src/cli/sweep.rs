@@ -263,7 +263,7 @@ fn dropped_settings(preset: &Scenario, variants: &[SweepVariant]) -> Vec<String>
         dropped.retain(|key| !kept.contains(key));
         if !dropped.is_empty() {
             warnings.insert(format!(
-                "Not like for like: {system} plays without the preset's {}.",
+                "Not like for like: {system} runs without the preset's {}.",
                 dropped.join(", ")
             ));
         }
@@ -435,7 +435,7 @@ fn print_summary(scenario: &Arc<Scenario>, seeds: SeedRange, pooled: &PooledFigu
 fn findings_text(pooled: &PooledFigures, scenario: &Scenario) -> String {
     let early_end = match scenario.settings.program() {
         Some(_) => "The program fails or runs too long",
-        None => "The run is too long and cut off",
+        None => "The run is too long and is cut off",
     };
     let findings = [
         (RunCount::StaleReads, "A read is stale"),

@@ -9,7 +9,7 @@ use laggard_sim::{Seed, protocol::program::Program};
 use super::{error::CliResult, given::is_journal};
 use crate::tui::files::watch::PresetWatcher;
 
-const NEEDS_FILE: &str = "--watch needs the file of a preset";
+const NEEDS_FILE: &str = "--watch needs a preset file";
 const HELP: &str =
     "help: `laggard new mine` writes a file to begin with; then `laggard mine.yaml --watch`";
 

@@ -31,7 +31,7 @@ use crate::tui::files::watch::PresetWatcher;
 /// A feature that the user asked for but that the web page lacks.
 #[derive(Debug, thiserror::Error)]
 enum Unavailable {
-    #[error("a web page cannot play many runs; the program in a terminal can")]
+    #[error("a web page cannot simulate many runs; the installed program can")]
     ManyRuns,
     #[error("a web page cannot run a program of your own; the installed laggard can")]
     Program,
@@ -48,8 +48,8 @@ enum Unavailable {
     #[error("{}", Refusal::NeedsNativeProgram("HTTP, and a class by phone"))]
     Server,
     #[error(
-        "--watch needs the file of a preset, and the web page has no files\n\
-         help: `laggard new mine` writes a file to begin with; then `laggard mine.yaml --watch`"
+        "--watch needs a preset file, but the web page has no files\nhelp: `laggard new mine` \
+         writes a file to begin with; then `laggard mine.yaml --watch`"
     )]
     Watch,
 }

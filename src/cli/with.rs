@@ -129,8 +129,8 @@ fn print_next_step(report: &Report, args: &WithArgs) {
     }
     match report.design {
         Design::Standbys => print_error(&format!(
-            "\nThe application got fresh answers, so its fallbacks and retries did not run.\n\
-             To see which races it handles, and which do harm, run:\n  {}",
+            "\nThe application got fresh answers, so its fallbacks and retries did not run.\nTo \
+             see which races it handles, and which cause harm, run:\n  {}",
             command_line_with_stale_answers(args)
         )),
         Design::Rewind => print_error(

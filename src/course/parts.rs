@@ -23,8 +23,8 @@ pub const CLOSING: [(&str, &str); 5] = [
     ),
     (
         "Its limits",
-        "It does not say when they agree. Until then, a read may miss your own write or go back in \
-         time. The value that they agree on may lack an acknowledged write.",
+        "It does not say when they will agree. Until then, a read may miss your own write or go \
+         back in time. The value that they agree on may lack an acknowledged write.",
     ),
     (
         "You can add",
@@ -33,11 +33,12 @@ pub const CLOSING: [(&str, &str); 5] = [
     ),
     (
         "Consensus",
-        "It begins where only one may win: one owner of a seat, one primary, a balance that must \
-         not fall below zero. A merge comes too late, because both clients already have their OK.",
+        "It is needed where only one can win: one owner of a seat, one primary, a balance that \
+         must not fall below zero. A merge comes too late, because both clients already have \
+         their OK.",
     ),
     (
-        "Its price",
+        "Its cost",
         "With Paxos or Raft, a majority agrees on the order of writes before any OK. Writes and \
          strong reads need that majority, so a minority cannot serve them.",
     ),

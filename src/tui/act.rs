@@ -217,7 +217,7 @@ impl Ui {
             Save => vec![Effect::SaveSession],
             SaveVotes => vec![Effect::SaveVotes],
             Resume if matches!(self.exercise, Exercise::Homework(_)) => {
-                return Err(refusal("the homework already has your saved answers"));
+                return Err(refusal("your answers are already saved in the homework"));
             }
             Resume => vec![Effect::Resume],
             Screenshot => vec![Effect::Screenshot],

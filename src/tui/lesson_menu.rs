@@ -58,14 +58,14 @@ fn bookmark_entry(bookmark: &Bookmark) -> ListEntry {
             ListEntry::new(choice, "go on", format!("{}: {position}", scenario.title))
         }
         Err(BookmarkError::Changed) => {
-            let text = format!("it has changed since it was left: {}", title(lesson));
+            let text = format!("it has changed since you left it: {}", title(lesson));
             ListEntry::new(ListChoice::Name(lesson.clone()), "begin", text)
         }
         Err(BookmarkError::Unreadable) => {
             let name = Path::new(lesson)
                 .file_name()
                 .map_or(lesson.into(), |name| name.to_string_lossy());
-            let text = format!("{name} cannot be read any more: Enter says why");
+            let text = format!("{name} can no longer be read: Enter shows why");
             ListEntry::new(ListChoice::Name(lesson.clone()), "lost", text)
         }
     }

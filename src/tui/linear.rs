@@ -66,11 +66,11 @@ impl Repl {
         lines.extend(words::describe_name_conflicts(&snapshot));
         if snapshot.end.time > snapshot.view.position.time {
             lines.push(
-                "A saved session: wait lets it happen again, to-latest goes to its end.".into(),
+                "This is a saved session: wait replays it, and to-latest jumps to its end.".into(),
             );
         } else if snapshot.script.steps > 0 {
             let steps = pluralize(snapshot.script.steps as u64, "step");
-            lines.push(format!("It has a script of {steps}: n does the next."));
+            lines.push(format!("It has a script of {steps}: n runs the next one."));
         }
         lines.push("Type help for the commands, status for the state, or quit to end.".into());
         lines
@@ -267,7 +267,7 @@ impl Repl {
             Overlay::None | Overlay::Question if arguments.is_empty() => {}
             Overlay::None | Overlay::Question => {
                 say(&format!(
-                    "{name} takes no words: {} was ignored",
+                    "{name} takes no arguments: {} was ignored",
                     quoted(arguments)
                 ));
             }

@@ -58,9 +58,9 @@ impl NotesPage {
         let error = match bookmark.scenario() {
             Ok(scenario) => return Self::of_lesson(&scenario, bookmark),
             Err(BookmarkError::Changed) => {
-                "has changed since it was opened: open it again, and its notes are here"
+                "has changed since it was opened: reopen it to see its notes here"
             }
-            Err(BookmarkError::Unreadable) => "cannot be read any more; `laggard check` says why",
+            Err(BookmarkError::Unreadable) => "can no longer be read; `laggard check` shows why",
         };
         let rows = vec![("now", format!("{} {error}", bookmark.lesson))];
         Self {
@@ -87,7 +87,10 @@ impl NotesPage {
                 url: bookmark.page.clone(),
             }
         } else {
-            let title = format!("{} (left here; `laggard lesson` goes on)", scenario.title);
+            let title = format!(
+                "{} (you stopped here; `laggard lesson` resumes)",
+                scenario.title
+            );
             Self {
                 title,
                 rows,
@@ -137,7 +140,7 @@ pub async fn run(
 }
 
 fn empty_page() -> NotesPage {
-    let text = "no lesson is open yet: `laggard lesson` in another terminal begins one".to_owned();
+    let text = "no lesson is open yet: run `laggard lesson` in another terminal".to_owned();
     NotesPage {
         title: "Notes".to_owned(),
         rows: vec![("now", text)],

@@ -332,7 +332,7 @@ fn a_configuration_that_is_wrong_is_refused_with_every_place_before_the_screen_o
         "did you mean `theme`?",
         "DIR/laggard/config.yaml:2:9",
         "did you mean `reduced`?",
-        "correct DIR/laggard/config.yaml or move it away",
+        "correct DIR/laggard/config.yaml or remove it",
     ] {
         assert!(printed.contains(words), "no {words} in {printed}");
     }

@@ -294,7 +294,7 @@ fn a_request_beyond_a_limit_gets_507_and_the_limit() {
         (
             "POST /join",
             r#"{"name": "ada"}"#,
-            "The class is full: 1000 take part at most",
+            "The class is full: it is limited to 1000 participants",
         ),
     ] {
         let (status, response) = server.ask(request, body);

@@ -348,7 +348,7 @@ fn the_report_names_its_main_assumption_and_warns_of_few_values() {
         "{strict}"
     );
     assert!(
-        above_tables.contains("at least 1,000, and the file has 5."),
+        above_tables.contains("at least 1,000, but the file has 5."),
         "{strict}"
     );
     assert!(printed("81%").contains("Too few values"));
@@ -517,7 +517,7 @@ fn the_command_line_opens_files_of_latencies_and_a_link_does_not() {
     let link = format!("laggard.html{}", RunLink::to_preset(&scenario, Seed(0)));
     let refused = laggard("run", &[&link]);
     assert!(
-        refused.status.code() == Some(2) && text(&refused.stderr).contains("no file of latencies"),
+        refused.status.code() == Some(2) && text(&refused.stderr).contains("a latency file cannot"),
         "{refused:?}"
     );
 }

@@ -108,7 +108,7 @@ impl Breach<'_> {
                 lost: None,
             } => format!(
                 "{client}'s {verb} timed out after {}, because {node} had only {received} of the \
-                 {required} answers that it needs",
+                 {required} answers that it needed",
                 short_duration(returned.since(operation.invoked.time()))
             ),
             OperationOutcome::PrimaryUnreachable => format!(

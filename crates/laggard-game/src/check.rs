@@ -56,7 +56,7 @@ fn least_moves_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> 
     {
         let number = unused + 1;
         return Some(format!(
-            "move {number} of `allow` is possible at no turn; see its `at`, and `turns`"
+            "move {number} of `allow` is never possible; check its `at`, and `turns`"
         ));
     }
     let claimed = start.level.least_moves;

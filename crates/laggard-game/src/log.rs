@@ -170,7 +170,7 @@ fn write_answer(fact: &Fact, timeline: &Timeline) -> Option<(EventCategory, Stri
         ),
         OperationOutcome::TimedOut { .. } => (
             EventCategory::Failed,
-            "waited in vain for an OK: the write is NOT confirmed",
+            "never got an OK: the write is NOT confirmed",
         ),
         _ => return None,
     };
@@ -245,7 +245,7 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
             news: ReplicationEvent::BecameReplica { of, .. },
         } => match of {
             Some(of) => format!(
-                "{} takes its copies from {} now",
+                "{} now replicates from {}",
                 names.node(node),
                 names.node(of)
             ),

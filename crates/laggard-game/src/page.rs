@@ -171,7 +171,7 @@ const GENERAL_QUESTION: &str = "What now?";
 const INTRODUCTION: &str = "Several machines (replicas) keep copies of the same data and send each other messages. You are the \
                             network between them, and you are up to no good.";
 const RULES: &str =
-    "The story waits for you before things happen. Then make a move, or just let it happen.";
+    "The story pauses before each event. You can then make a move, or just let it happen.";
 
 impl GameSession {
     /// Returns the page for the current stage.
@@ -299,7 +299,7 @@ impl GameSession {
             });
             page.choices.push(("Try again".into(), GameChoice::Begin));
             page.choices.push((
-                "I say that it cannot be done".into(),
+                "I claim that it cannot be done".into(),
                 GameChoice::ClaimImpossible,
             ));
         }
@@ -441,7 +441,7 @@ impl GameSession {
         );
         if let missing @ 1.. = won.moves.len() - trial.end.run.moves.len() {
             verdict.details.push(format!(
-                "{} could not be made any more.",
+                "{} was no longer possible.",
                 pluralize(missing as u64, "move")
             ));
         }
@@ -478,8 +478,8 @@ fn win_verdict(run: &GameRun) -> PageParagraph {
     let details = match run.level.least_moves {
         Some(least) if least < moves => vec![format!("It can be done with {least}.")],
         Some(1) if moves == 1 => Vec::new(),
-        Some(least) if least == moves => vec!["That is the least number known.".into()],
-        _ => vec!["The level's author knew no way as short.".into()],
+        Some(least) if least == moves => vec!["That is the fewest moves known.".into()],
+        _ => vec!["The level's author knew no solution this short.".into()],
     };
     PageParagraph {
         details,
@@ -501,9 +501,9 @@ fn price_text(trial: &FixTrial, stated: Option<&str>) -> String {
         .chain(stated.map(Into::into))
         .collect();
     if parts.is_empty() {
-        "This story shows no price.".into()
+        "This story shows no cost.".into()
     } else {
-        format!("Price: {}", parts.join(" "))
+        format!("Cost: {}", parts.join(" "))
     }
 }
 

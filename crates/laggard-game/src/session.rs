@@ -243,8 +243,7 @@ impl GameSession {
         };
         let end = repeat_attack(&fixed, &won.run.moves);
         if end.run.is_cut_off() {
-            self.note =
-                Some("With this setting the story is too long to be played to its end.".into());
+            self.note = Some("With this setting the story is too long to play to the end.".into());
             return None;
         }
         let trial = FixTrial {

@@ -268,7 +268,7 @@ pub(super) fn move_text(game_move: GameMove, subject: TurnSubject, run: &GameRun
         MoveKind::Clock => format!("Set {replica}'s clock {}", describe_skew(*amount)),
         MoveKind::Promote => format!("Make {replica} the primary"),
         MoveKind::AddEmpty => format!("Add an empty replica before {replica} on the ring"),
-        MoveKind::Replace => format!("Destroy {replica}, and replace it by a new machine"),
+        MoveKind::Replace => format!("Destroy {replica} and replace it with a new machine"),
     };
     let ending = match kind {
         MoveKind::Crash | MoveKind::Destroy => "it restarts",

@@ -91,7 +91,7 @@ pub(crate) fn generate_codes(chosen: Option<&str>) -> Result<AccessCodes, SysErr
 
 /// The error for a text that cannot serve as the join code of a class.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("a code is 3 to 10 letters and digits, without accents: GREEN7")]
+#[error("a code must be 3 to 10 letters or digits, without accents, such as GREEN7")]
 pub struct InvalidJoinCode;
 
 /// Validates a join code that the teacher has chosen, and returns it in uppercase.
@@ -280,7 +280,8 @@ fn access_denied(role: AccessRole) -> HttpError {
     if role == AccessRole::Student {
         let detail =
             "Participants may only read and write values. Everything else needs the admin code.";
-        let advice = "Send the admin code. laggard printed its location at the start, and Enter in the view :join copies it.";
+        let advice = "Send the admin code. laggard printed its location at startup, and you can \
+                      copy it by pressing Enter in the :join view.";
         return HttpError::new(StatusCode::FORBIDDEN, detail, advice);
     }
     HttpError::new(

@@ -25,18 +25,18 @@ pub struct InvalidAddress;
 pub enum ListenError {
     /// A join code was given for a loopback address, where no codes are used.
     #[error(
-        "only this machine reaches that address, and it needs no code\nhelp: lan lets others in: \
-         --serve=lan, or laggard serve PRESET lan"
+        "only this machine can reach that address, so no code is needed\nhelp: use lan to let \
+         other machines in: --serve=lan, or laggard serve PRESET lan"
     )]
     NeedlessJoinCode,
     /// This machine has no address that other machines can reach.
     #[error(
-        "no other machine reaches this one: it is in no network\nhelp: join one, or name the \
-         address that others know: --host NAME"
+        "no other machine can reach this one, because it is not on a network\nhelp: join a \
+         network, or give the address that other machines use: --host NAME"
     )]
     NoNetwork,
     /// The operating system refused to open the port.
-    #[error("the server cannot listen at {address}: {error}\nhelp: {}", bind_advice(.error))]
+    #[error("the server cannot listen on {address}: {error}\nhelp: {}", bind_advice(.error))]
     Bind {
         /// The address that was asked for.
         address: SocketAddr,
@@ -153,7 +153,7 @@ fn bind_advice(error: &io::Error) -> String {
         io::ErrorKind::PermissionDenied => {
             "ports below 1024 are reserved for the system; try 8080".to_owned()
         }
-        _ => "try another port, or leave the port out and the server picks a free one".to_owned(),
+        _ => "try another port, or omit the port to let the server pick a free one".to_owned(),
     }
 }
 

@@ -140,7 +140,7 @@ fn resume_session(service: &ClusterService, secret: &str) -> HttpResult<(HttpSes
         HttpError::new(
             StatusCode::CONFLICT,
             detail,
-            "Begin a new one with Laggard-Session: new.",
+            "Start a new session with Laggard-Session: new.",
         )
     })?;
     Ok((session, service.slot_limits().visit(secret)))

@@ -175,7 +175,7 @@ pub(crate) async fn wait(service: ServiceState, body: TextBody) -> HttpResult {
         let advice = "Wait, or serve the cluster with --when-asked.";
         return Err(HttpError::new(
             StatusCode::CONFLICT,
-            "The clock of this cluster runs by itself.",
+            "This cluster's clock runs by itself.",
             advice,
         ));
     }

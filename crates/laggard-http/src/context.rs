@@ -65,7 +65,8 @@ pub(crate) fn parse_context(
         .map(CausalContext::Vector)
         .ok_or_else(|| {
             let detail =
-                "No answer had that context. It belongs to another key, or an undo removed its writes.";
+                "No response had that context. It belongs to another key, or an undo removed its \
+                 writes.";
             let advice = "Read the value again, and send the context that comes with it.";
             HttpError::new(StatusCode::CONFLICT, detail, advice)
         })

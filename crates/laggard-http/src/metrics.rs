@@ -46,7 +46,7 @@ fn metrics_text(snapshot: &Snapshot) -> String {
     }
     text.begin(
         "replica_stale",
-        "Whether it lacks an acknowledged write of the key on the screen.",
+        "Whether the replica lacks an acknowledged write of the key on the screen.",
     );
     for node in snapshot.node_ids() {
         text.labelled(
@@ -72,7 +72,7 @@ fn write_counters(text: &mut MetricsText, tally: &Tally) {
     );
     text.single(
         "refused_total",
-        "Operations that certainly did nothing.",
+        "Operations that definitely had no effect.",
         tally.refused,
     );
     text.single(

@@ -178,8 +178,9 @@ impl Resource {
         match live_values(versions).as_slice() {
             [] => Err(HttpError::new(
                 StatusCode::NOT_FOUND,
-                "The replica that was asked has no value for this key.",
-                "The key was never written, was deleted, or has not reached this replica yet. Ask again, or ask another replica (?at=NAME).",
+                "The contacted replica has no value for this key.",
+                "The key was never written, was deleted, or has not reached this replica yet. \
+                 Try again, or try another replica (?at=NAME).",
             )),
             [Value::Text(text)] if self.format == ValueFormat::Plain => {
                 Ok(format!("{text}\n").into_response())
@@ -271,7 +272,7 @@ pub(crate) fn body_error(status: StatusCode) -> HttpError {
 }
 
 fn body_too_large() -> HttpError {
-    let detail = format!("A value has at most {MAX_BODY} bytes.");
+    let detail = format!("A value can have at most {MAX_BODY} bytes.");
     HttpError::new(
         StatusCode::PAYLOAD_TOO_LARGE,
         detail,

@@ -103,7 +103,7 @@ pub(crate) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
         if headers.contains_key(header::IF_MATCH) || headers.contains_key(header::IF_NONE_MATCH) {
             let advice = "Leave out If-Match and If-None-Match.";
             return Err(HttpError::bad_request(
-                "A change of a counter or a set takes no condition.",
+                "An update of a counter or a set cannot have a condition.",
                 advice,
             ));
         }
@@ -207,8 +207,9 @@ impl KeyRequest {
                 let write = name.and_then(|number| number.parse().ok()).map(WriteId);
                 let advice =
                     "Send the ETag exactly as you received it, with its quotes: If-Match: \"w3\"";
-                let write = write
-                    .ok_or_else(|| HttpError::bad_request("That ETag names no version.", advice))?;
+                let write = write.ok_or_else(|| {
+                    HttpError::bad_request("That ETag does not identify a version.", advice)
+                })?;
                 WritePrecondition::Version(write)
             }
             _ => {
@@ -253,7 +254,7 @@ impl KeyRequest {
             StatusCode::PRECONDITION_FAILED
         };
         let detail =
-            format!("The replica that was asked does not hold {expected}. Nothing was written.");
+            format!("The contacted replica does not hold {expected}. Nothing was written.");
         HttpError::new(
             status,
             detail,

@@ -58,7 +58,7 @@ pub(crate) fn operation_for_copy(
         {
             let advice = "Leave out ttl, If-Match, If-None-Match and Laggard-Context.";
             return Err(HttpError::bad_request(
-                "Your own key takes only plain writes.",
+                "Your own key accepts only plain writes.",
                 advice,
             ));
         }
@@ -83,7 +83,7 @@ pub(crate) fn operation_for_copy(
         (CallerKind::Presenter, _) | (_, PhoneAccess::Shared) => Ok(None),
         _ if is_read => Ok(Some(CopyOperation::Read(key.into()))),
         _ => Err(write_refusal(
-            "The screen is playing a script, and a write would change it.",
+            "The screen is running a script, and a write would change it.",
             caller,
             class,
         )),

@@ -154,7 +154,7 @@ impl ClusterService {
     ) -> HttpResult<CompletedOperation> {
         if key.chars().count() > MAX_KEY_LENGTH || key.chars().any(char::is_control) {
             let detail = format!(
-                "A key has at most {MAX_KEY_LENGTH} characters, and no control characters."
+                "A key can have at most {MAX_KEY_LENGTH} characters, and no control characters."
             );
             return Err(HttpError::bad_request(detail, "Choose another name."));
         }
@@ -299,7 +299,7 @@ impl ClusterService {
         let Ok(Query(options)) = Query::<RequestOptions>::try_from_uri(&parts.uri) else {
             let advice = "The parameters are client=NAME, at=REPLICA, level=LEVEL and ttl=TIME, joined by &.";
             return Err(HttpError::bad_request(
-                "The server does not know this query.",
+                "The server does not recognise this query.",
                 advice,
             ));
         };
@@ -472,7 +472,7 @@ fn parse_level(name: &str) -> HttpResult<ConsistencyLevel> {
             .iter()
             .map(|level| level.to_string().to_lowercase());
         let advice = format!(
-            "There are: {}, or a number.",
+            "Use one of {}, or a number.",
             names.collect::<Vec<_>>().join(", ")
         );
         HttpError::bad_request("That is not a consistency level.", advice)

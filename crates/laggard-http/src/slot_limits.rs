@@ -265,14 +265,14 @@ impl From<SlotRefusal> for HttpError {
         match refusal {
             SlotRefusal::AddressFull => full(
                 format!("Your address already has {MAX_SLOTS} sessions."),
-                "Continue a session that you have, or ask again when one has ended.",
+                "Continue one of your sessions, or try again when one has ended.",
             ),
             SlotRefusal::ClassFull => full(
-                format!("The class is full: {MAX_CLIENTS} take part at most."),
-                "Ask again when another participant has left.",
+                format!("The class is full: it is limited to {MAX_CLIENTS} participants."),
+                "Try again when another participant has left.",
             ),
             SlotRefusal::Exhausted(RunResource::FormerClient(_)) => {
-                exhausted("Too many clients from your address came and went.")
+                exhausted("Too many clients from your address have joined and left.")
             }
             SlotRefusal::Exhausted(RunResource::Key) => {
                 exhausted("Too many new keys came from your address.")

@@ -79,8 +79,8 @@ pub enum StartError {
     Url(&'static str),
     /// The user's server cannot be reached, or refuses the login.
     #[error(
-        "cannot log in at the server: {0}\n\
-         help: check the URL after --server, its sslmode, and PGPASSWORD"
+        "cannot log in to the server: {0}\nhelp: check the URL after --server, its sslmode, and \
+         PGPASSWORD"
     )]
     Login(io::Error),
     /// A server refused a query during the start.

@@ -122,7 +122,7 @@ pub enum ChangeError {
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum ChangeProblem {
     /// The change has no `=`.
-    #[error("a change is PATH=VALUE, such as cluster.clocks=hlc")]
+    #[error("a change has the form PATH=VALUE, such as cluster.clocks=hlc")]
     MissingEquals,
     /// The text after `=` is not YAML.
     #[error("no value: {reason}")]
@@ -157,7 +157,7 @@ pub enum ChangeProblem {
     #[error("write if_version=last, or if_version.NAME=last for all writes of one client")]
     UnknownIfVersionValue,
     /// The short form `reads_at` or `writes_at` names no replica of the cluster.
-    #[error("the value must be the name of a replica that the cluster has at the start")]
+    #[error("the value must be the name of a replica that exists at the start")]
     NotAReplica,
     /// The short form `every_client` names no setting that all clients can share.
     #[error("write every_client.KEY=VALUE, where KEY is one of {valid}")]
@@ -191,13 +191,13 @@ pub enum ChangeProblem {
     #[error("give one level, or two as in levels={{write: all, read: one}}")]
     IncompleteLevels,
     /// The short form `levels` has a value that means nothing under a primary.
-    #[error("under a primary a level is one, two, three, quorum, majority, all or a number")]
+    #[error("with a primary, the level must be one, two, three, quorum, majority, all or a number")]
     NoLevelOfPrimary,
     /// The short form `levels` asks MariaDB or MySQL to wait for more than one replica.
     #[error("`semi_sync` waits for at most one replica, so write levels=one or levels=two")]
     LevelAboveSemiSync,
     /// The short form `levels` is applied to a chain.
-    #[error("a chain has no levels, because every write passes all replicas")]
+    #[error("a chain has no levels, because every write passes through all replicas")]
     ProtocolWithoutLevels,
     /// The path names an item that a list does not have.
     #[error(
@@ -213,7 +213,7 @@ pub enum ChangeProblem {
         item: String,
     },
     /// The path continues below a value that is neither a map nor a list.
-    #[error("{path} is a single value, and has no {}", quoted(.key))]
+    #[error("{path} is a single value, so it has no {}", quoted(.key))]
     NotACollection {
         /// The path of the value.
         path: String,

@@ -66,8 +66,8 @@ pub use step::{
 };
 pub use value::{ExpectedValues, InitialValue, Literal, PauseDuration, TypedInitialValue};
 
-/// A preset of laggard: a cluster, its network and its clients, a script of what happens to them, and what must be
-/// true in the end.
+/// A laggard preset: a cluster, its network and its clients, a script of what happens to them, and
+/// what must be true at the end.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Preset {
@@ -79,20 +79,20 @@ pub struct Preset {
     pub lesson: Option<Lesson>,
     /// The settings that make this preset a level of `laggard play`. Default: it is not a level.
     pub play: Option<PlayConfig>,
-    /// What the phones of a class may change while the script is playing. Default: `own_key`.
+    /// What students can change from their phones while the script is running. Default: `own_key`.
     pub phones: Option<PhoneAccess>,
-    /// The seed of all random choices. The same seed gives the same run. Default: 0.
+    /// The seed for all random choices. The same seed gives the same run. Default: 0.
     pub seed: Option<u64>,
-    /// The key that the screen shows first. Default: the first key that the data, the script or the workload names; `x`
-    /// if there is none.
+    /// The key that the screen shows first. Default: the first key mentioned in the data, the
+    /// script or the workload, or `x` if there is none.
     pub key: Option<String>,
     /// Keys that exist from the start, in this order and before all other keys. Default: the keys
-    /// that the data, the script and the workload name, in the order of the file.
+    /// mentioned in the data, the script and the workload, in order of appearance.
     #[serde(default)]
     pub keys: Vec<String>,
     /// The system whose documented defaults apply to the settings that `cluster` leaves out.
-    /// `laggard systems` lists the systems. Default: none, so each setting has the default that its
-    /// own description states.
+    /// `laggard systems` lists the systems. Default: none, so each setting has the default given in
+    /// its own description.
     pub system: Option<DatabaseSystem>,
     /// The replicas and how they replicate. Default: three replicas, each holding every key.
     #[serde(default)]
@@ -102,15 +102,16 @@ pub struct Preset {
     pub network: NetworkConfig,
     /// A cache in front of the replicas, which every read and write goes through. Default: `off`.
     pub cache: Option<CacheConfig>,
-    /// Who reads and writes. Default: one client named `you`, at the first replica.
+    /// The clients that read and write. Default: one client named `you`, at the first replica.
     #[serde(default)]
     pub clients: Vec<ClientConfig>,
-    /// What every replica holds at the start, by key: a value, or a counter, a set or a register. Default: nothing.
+    /// The initial data on every replica. Each key maps to a plain value, a counter, a set or a
+    /// register. Default: nothing.
     #[serde(default)]
     pub data: BTreeMap<String, InitialValue>,
     /// Operations that are generated at random, from the start of the run. Default: none.
     pub workload: Option<WorkloadConfig>,
-    /// The steps that happen, in order. Default: none, so only the user acts.
+    /// The steps to run, in order. Default: none, so only the user acts.
     #[serde(default)]
     pub script: Vec<StepConfig>,
     /// What must be true when the script has ended and everything has settled. Default: nothing.

@@ -31,7 +31,7 @@ pub(crate) fn read_limited(source: impl Read, limit: usize) -> io::Result<Vec<u8
 pub fn describe_io_error(error: &io::Error) -> String {
     match error.kind() {
         ErrorKind::StorageFull => "the disk is full".into(),
-        ErrorKind::QuotaExceeded => "disk quota used up".into(),
+        ErrorKind::QuotaExceeded => "disk quota exceeded".into(),
         ErrorKind::FileTooLarge => "file size limit reached".into(),
         _ => error.to_string(),
     }

@@ -32,25 +32,25 @@ pub(crate) const SQL_PROTOCOLS: &[&str] = &["postgres", "mariadb", "mysql"];
 /// The key of the protocol that runs if the preset names none.
 pub(crate) const DEFAULT_PROTOCOL: &str = "leaderless";
 
-/// The protocol between the replicas.
+/// The replication protocol.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReplicationConfig {
     /// Any replica accepts writes and reads, and contacts as many other replicas as the consistency
     /// level requires.
     pub leaderless: Option<LeaderlessConfig>,
-    /// One replica takes the writes and streams them to the others.
+    /// One replica takes the writes and streams them to the other replicas.
     pub primary: Option<primary::PrimaryConfig>,
     /// One table in several regions, each with a leader of its own.
     pub multi_region: Option<primary::MultiRegionConfig>,
     /// The first replica accepts the writes, each replica passes them on to the next, and the last
     /// replica answers.
     pub chain: Option<chain::ChainPolicy>,
-    /// PostgreSQL: standbys receive the primary's log at once, and apply it later.
+    /// PostgreSQL: standbys receive the primary's log immediately and apply it later.
     pub postgres: Option<sql::PostgresConfig>,
-    /// MariaDB: replicas receive the primary's binary log at once, and apply it later.
+    /// MariaDB: replicas receive the primary's binary log immediately and apply it later.
     pub mariadb: Option<sql::MariadbConfig>,
-    /// MySQL: replicas receive the primary's binary log at once, and apply it later.
+    /// MySQL: replicas receive the primary's binary log immediately and apply it later.
     pub mysql: Option<sql::MysqlConfig>,
 }
 

@@ -4,31 +4,31 @@
 
 - name: replica
   aliases: [replicas, copy, copies]
-  meaning: A machine that holds a copy of the data and answers by itself.
+  meaning: A machine that holds a copy of the data and can answer requests on its own.
 - name: eventual consistency
   aliases: [eventual, eventually consistent]
   meaning: Replicas may disagree for a while. If writes stop and messages get through, all end up with the same value.
 - name: version
   aliases: [versions, "v#"]
-  meaning: The writes of a key are numbered in the order in which replicas accepted them, from v1. The number decides no conflict.
+  meaning: The writes of a key are numbered in the order in which replicas accepted them, from v1. The number plays no part in resolving conflicts.
 - name: OK
   aliases: [acknowledged, acknowledge, acknowledges, ack, acked, confirmed]
-  meaning: A write is acknowledged when as many replicas have it as its level asks for. Then its client receives OK.
+  meaning: A write is acknowledged when it has reached as many replicas as its level requires. Its client then receives OK.
 - name: fresh
   meaning: The replica has every acknowledged write.
 - name: stale
   aliases: [behind]
   meaning: A replica or a read lacks an acknowledged write. "2 behind" means that it lacks two.
 - name: converged
-  meaning: All replicas hold the same.
+  meaning: All replicas hold the same data.
 - name: diverged
-  meaning: Not all replicas hold the same.
+  meaning: The replicas do not all hold the same data.
 - name: conflict
   aliases: [in conflict, conflicts]
   meaning: Two replicas each hold a write that the other has not seen.
 - name: in flight
   aliases: [on its way]
-  meaning: Messages that have been sent and have not arrived.
+  meaning: Messages that have been sent but have not yet arrived.
 - name: repair
   meaning: Two replicas compare their data, and each takes the writes that it lacks.
 - name: lag
@@ -69,21 +69,21 @@
   meaning: "How many replicas a client waits for: ONE, a QUORUM (more than half), or ALL."
 - name: partition
   aliases: [cut, cut off, isolated]
-  meaning: No message passes between two groups of replicas. Both go on.
+  meaning: No message passes between two groups of replicas. Both groups keep running.
 - name: refused
-  meaning: The request was turned down, so it has changed nothing.
+  meaning: The request was rejected, so it changed nothing.
 - name: timeout
   aliases: [timed out]
-  meaning: No answer came in time. The client cannot know whether the write was done.
+  meaning: No answer came in time. The client cannot know whether the write took effect.
 - name: unacknowledged
   aliases: [unconfirmed, no OK]
   meaning: A replica stored the write, but the client got no OK.
 - name: session
-  meaning: All operations of one client, one after the other.
+  meaning: The sequence of operations of one client.
 - name: load balancer
-  meaning: It chooses a replica for each request.
+  meaning: A component that chooses a replica for each request.
 - name: sticky
-  meaning: A client always asks the same replica, as long as that replica is up.
+  meaning: A client always uses the same replica, as long as that replica is up.
 - name: token
   meaning: A client says which writes it has made or seen, and a replica answers only when it has them.
 - name: read your writes
@@ -94,25 +94,25 @@
   meaning: A client that has read a value never reads an older one afterwards.
 - name: monotonic writes
   aliases: [MW]
-  meaning: All replicas show the writes of one client in their order.
+  meaning: All replicas show the writes of one client in the order they were made.
 - name: writes follow reads
   aliases: [WFR]
   meaning: No replica shows a write before the values that its client had read.
 - name: concurrent
-  meaning: Neither writer had seen the write of the other.
+  meaning: Neither writer had seen the other's write.
 - name: last write wins
   aliases: [LWW]
   meaning: The replicas keep the write with the later timestamp and drop the other one.
 - name: timestamp
   aliases: [stamp, timestamps]
-  meaning: The time that a write carries, by the clock of the replica that took it.
+  meaning: The time that a write carries, according to the replica that accepted it.
 - name: siblings
-  meaning: Concurrent values that are both kept until a client replaces them by one.
+  meaning: Concurrent values that are both kept until a client replaces them with one value.
 - name: CRDT
-  meaning: A kind of data, such as a counter or a set, whose replicas merge concurrent writes and lose none.
+  meaning: A data type, such as a counter or a set, whose replicas merge concurrent writes and lose none.
 - name: lost write
   aliases: [lost writes, LOST]
-  meaning: The write was acknowledged, but no replica has it any more, nor a value that was built on it.
+  meaning: The write was acknowledged, but no replica has it any more, or any value derived from it.
 - name: CAP
   meaning: While a partition lasts, a store answers every request (A) or never answers wrongly (C), not both.
 - name: availability
@@ -123,7 +123,7 @@
 - name: AP
   meaning: During a partition every replica of this store answers, perhaps with old data.
 - name: PACELC
-  meaning: With a partition (P) availability or consistency; else (E) latency or consistency.
+  meaning: In a partition (P), choose availability or consistency; else (E), latency or consistency.
 - name: primary
   meaning: The one replica that takes writes; the others follow it.
 - name: log
@@ -140,7 +140,7 @@
   aliases: [applies, applied]
   meaning: A standby receives a write first, and applies it to its tables later. Only then do its readers see it.
 - name: replay_lag
-  meaning: PostgreSQL's figure for a standby's lag, from that standby's last report. It stands still during a partition.
+  meaning: PostgreSQL's figure for a standby's lag, from that standby's last report. It stops updating during a partition.
 - name: Seconds_Behind_Master
   aliases: [SBM]
   meaning: MariaDB's figure for a replica's lag. It counts only writes that the replica has received.
@@ -152,7 +152,7 @@
   meaning: A process beside each PostgreSQL server. The one that holds the leader lock in etcd runs the primary.
 - name: monitor
   aliases: [monitors, Sentinel]
-  meaning: A process that watches the primary. If enough monitors miss it, they promote a replica.
+  meaning: A process that watches the primary. If enough monitors cannot reach it, they promote a replica.
 - name: failover
   meaning: The primary is gone, and a replica takes its place.
 - name: term
@@ -185,24 +185,24 @@
   meaning: A read that finds an old value makes the replica replace it.
 - name: anti-entropy
   aliases: [gossip]
-  meaning: Replicas compare their data at regular times, without a request.
+  meaning: Replicas compare their data at regular intervals, without a request.
 - name: coordinator
-  meaning: The replica that a client asks. It asks the others and sends the answer.
+  meaning: The replica that receives a client's request, contacts the other replicas and replies.
 - name: retry
   meaning: A client sends a write again, because it did not get an OK for it.
 - name: idempotency key
-  meaning: A name that all attempts of one write share. A replica that has one attempt does not apply another.
+  meaning: An ID shared by all attempts of one write. A replica that has applied one attempt ignores the rest.
 - name: tombstone
   meaning: A marker in place of a deleted value, so that the value does not come back.
 - name: version vector
   aliases: [version vectors, dot, "[oslo:1]", "[*:#"]
-  meaning: For each replica, how many of its writes a value builds on, as in [oslo:1]. A dot names one such write.
+  meaning: For each replica, how many of its writes a value builds on, as in [oslo:1]. A dot identifies one such write.
 - name: cache
   aliases: [caches, cached]
   meaning: A fast copy in front of the store. A read that finds its key there is a hit. After a miss, the reader loads the value and fills the cache.
 - name: lease
   aliases: [leases]
-  meaning: A permit that a miss gets from the cache. A delete ends it, and the cache refuses a fill without it.
+  meaning: A permit that the cache grants on a miss. A delete revokes it, and the cache refuses a fill without it.
 - name: TTL
   aliases: [time to live]
   meaning: The time after which a key, or an entry of the cache, expires.

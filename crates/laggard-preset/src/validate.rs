@@ -258,7 +258,7 @@ impl<'a> SchemaValidator<'a, '_> {
             RequiresOne { key, .. } if !present.contains(&key) => {}
             AtMostOne { of } | RequiresOne { of, .. } => {
                 if let [first, second, ..] = given(of)[..] {
-                    self.add_conflict(first, second, "they exclude each other", path);
+                    self.add_conflict(first, second, "they are mutually exclusive", path);
                 }
             }
             OnlyWith { keys, of } if given(of).is_empty() => {
@@ -294,7 +294,7 @@ impl<'a> SchemaValidator<'a, '_> {
                 let document = self.report.document;
                 let alone = |item: &LocatedValue| format!("[{}]", document.source_text_of(*item));
                 let sides = items.iter().map(alone).collect::<Vec<_>>().join(", ");
-                let help = format!("each side is a list of its own: `[{sides}]`");
+                let help = format!("each side must be a separate list: `[{sides}]`");
                 let message = "expected a list of lists, found a list of names";
                 self.report.add_at_value(path, message).help = Some(help);
                 return;
@@ -358,7 +358,7 @@ impl<'a> SchemaValidator<'a, '_> {
         if let NodeContent::Scalar(Value::String(text)) = content
             && !corrections.choices.is_empty()
         {
-            let message = format!("{} is not a choice here", quoted(text));
+            let message = format!("{} is not a valid choice", quoted(text));
             return self.report.add_at_value(path, message).offer(corrections);
         }
 

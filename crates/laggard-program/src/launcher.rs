@@ -69,10 +69,10 @@ impl LoadError {
             }
             Self::NotAFile(path) => format!("{} is not a file", path.display()),
             Self::TooLarge(path) => format!(
-                "{} is larger than 1 MB, which is too much for a replica",
+                "{} is larger than 1 MB, which is too large for a replica",
                 path.display()
             ),
-            Self::NotUtf8(path) => format!("{} is not text in UTF-8", path.display()),
+            Self::NotUtf8(path) => format!("{} is not UTF-8 text", path.display()),
             Self::NoPython => "a .py program needs Python 3.9 or later, but none was found".into(),
         }
     }

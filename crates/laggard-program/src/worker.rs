@@ -48,13 +48,15 @@ pub(crate) enum WorkerError {
         "it cannot be started: {0}. A program must be an executable file, unless its name ends in .py."
     )]
     NotStarted(io::Error),
-    #[error("the call did not end within {MAX_CALL_SECONDS} s. Each call must return at once.")]
+    #[error(
+        "the call did not return within {MAX_CALL_SECONDS} s. Each call must return immediately."
+    )]
     TimedOut,
     #[error("its process has ended ({status}){complaint}")]
     Died { status: String, complaint: String },
     #[error("the result of one call is larger than 16 MB")]
     TooLong,
-    #[error("its output is not a result ({0}). Standard output may have nothing but results.")]
+    #[error("its output is not a result ({0}). Standard output must contain only results.")]
     NotAResult(serde_json::Error),
 }
 

@@ -12,19 +12,19 @@ pub(crate) struct AppearanceArgs {
     #[arg(long, value_enum)]
     pub(crate) theme: Option<ThemeArg>,
 
-    /// How many colours the screen may use [default: auto; `NO_COLOR` is honoured]
+    /// How many colours the screen can use [default: auto; `NO_COLOR` is honoured]
     #[arg(long, value_enum)]
     pub(crate) color: Option<ColorArg>,
 
-    /// Which glyphs the screen may use [default: auto]
+    /// Which glyphs the screen can use [default: auto]
     #[arg(long, value_enum)]
     pub(crate) glyphs: Option<GlyphChoice>,
 
-    /// Leave the mouse to the terminal
+    /// Let the terminal handle the mouse
     #[arg(long, conflicts_with = "mouse")]
     pub(crate) no_mouse: bool,
 
-    /// Use the mouse, or not [default: on]
+    /// Whether to use the mouse [default: on]
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
     pub(crate) mouse: Option<Toggle>,
 }
@@ -51,7 +51,7 @@ pub(crate) enum ColorArg {
     /// The palette of 256 colours
     #[value(name = "256")]
     Indexed,
-    /// 24 bits
+    /// 24-bit colour
     Truecolor,
 }
 

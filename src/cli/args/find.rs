@@ -12,7 +12,7 @@ pub(crate) const DEFAULT_RUNS: u64 = 100_000;
 pub(crate) const DEFAULT_PROGRAM_RUNS: u64 = 1_000;
 
 const HELP: &str = "\
-The search keeps the preset's system, cluster, network, clients and data. It ignores its script, lesson, workload and
+The search keeps the preset's system, cluster, network, clients and data. It ignores the script, lesson, workload and
 expectations.
 
   laggard find 'violated: monotonic_reads' favorite-color
@@ -20,22 +20,24 @@ expectations.
   laggard find 'stale read' quorum --set levels=quorum --faults none
   laggard find 'stale read' lab-1 --program replica.py
 
-Exit status: 0 found, 1 not found (which proves nothing), 2 input refused, 3 the program of --program has failed.";
+Exit status: 0 found, 1 not found (which proves nothing), 2 invalid input, 3 the program given with --program failed.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP)]
 pub(crate) struct FindArgs {
-    /// An anomaly: stale read, lost write, split brain, unavailable, not linearizable, read your writes, monotonic reads,
-    /// monotonic writes, writes follow reads. Or a condition, as under `expect` in a preset
+    /// What to search for. This is either an anomaly (stale read, lost write, split brain,
+    /// unavailable, not linearizable, read your writes, monotonic reads, monotonic writes, writes
+    /// follow reads) or a condition like those under `expect` in a preset
     pub(crate) goal: String,
     /// A built-in name, a YAML file, or - for standard input
     pub(crate) preset: String,
     #[command(flatten)]
     pub(in crate::cli) code: ProgramArgs,
-    /// Change the preset first, such as levels=quorum; may be repeated
+    /// Override a setting of the preset, such as levels=quorum; may be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     pub(crate) set: Vec<String>,
-    /// The faults that scripts may have: none, or some of partition,crash,freeze,skew,promote,destroy [default: all]
+    /// The faults that a script may inject: none, or any of
+    /// partition,crash,freeze,skew,promote,destroy [default: all]
     #[arg(long, value_name = "LIST", value_delimiter = ',')]
     pub(crate) faults: Vec<String>,
     /// Give up after this many runs [default: 100000, or 1000 with --program]
@@ -47,7 +49,7 @@ pub(crate) struct FindArgs {
     /// The number of threads, which does not change the result [default: one for each core]
     #[arg(long, value_name = "N", value_parser = threads_parser())]
     pub(crate) threads: Option<u16>,
-    /// A new file for the found preset, or - for standard output [default: PRESET-GOAL.yaml]
+    /// A new file for the resulting preset, or - for standard output [default: PRESET-GOAL.yaml]
     #[arg(short, long, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,
 }

@@ -10,19 +10,19 @@ unknown outcome (:info, or no return) may take effect at any later moment, or
 never. A failed operation has no effect.
 
 Give the key in a :key field, or as Jepsen's tuple [key value]. Every key starts
-as nil (register, cas-register), the empty text (kv), the empty set or 0.
+as nil (register, cas-register), the empty string (kv), the empty set or 0.
 
---consistency sequential is weaker. It needs one order of the operations on all
-keys that keeps the order of each process, and it ignores real time. This search
-can be much slower, so it may reach the limit of --steps or --memory even on a
-history whose linearizability is decided at once.
+--consistency sequential is weaker. It requires a single order of the operations
+on all keys that preserves the order within each process, and it ignores real
+time. This search can be much slower, so it may reach the --steps or --memory
+limit even on a history whose linearizability is decided immediately.
 
 Keys are searched in rounds. In the first round each key gets 50,000 steps (or 8
 for each operation). Each further round allows 8 times as many, up to --steps.
 The search stops after the first round that finds a violation. If it reaches a
 limit first, the verdict is unknown.
 
-A file may have at most 256 MiB and 2,000,000 events.
+A file may contain at most 256 MiB and 2,000,000 events.
 
 Exit status: 0 the history is consistent, 1 it is not, 2 the file is malformed,
 3 the answer is unknown.";
@@ -44,16 +44,16 @@ pub(crate) struct JudgeArgs {
     #[arg(long, value_parser = one_of(&FORMATS), default_value = "auto")]
     pub(crate) format: FormatChoice,
 
-    /// What every key holds at first, as EDN (3, "tea", #{1 2}); `any` lets each key begin with a value of its own
-    /// [default: nil, "", #{} or 0, by model]
+    /// The initial value of every key, in EDN (3, "tea", #{1 2}); `any` lets each key begin with a
+    /// value of its own [default: nil, "", #{} or 0, depending on the model]
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     pub(crate) initial: Option<String>,
 
-    /// The most steps that the search of one key may take
+    /// The maximum number of search steps for each key
     #[arg(long, value_name = "N", default_value_t = 100_000_000)]
     pub(crate) steps: u64,
 
-    /// The most memory that the search may use for one key; each core searches one key at a time
+    /// The memory limit for the search of each key; each core searches one key at a time
     #[arg(long, value_name = "MIB", default_value_t = 1_024)]
     pub(crate) memory: u32,
 
@@ -108,12 +108,13 @@ const FORMATS: [(FormatChoice, &str, &str); 5] = [
     (
         Some(HistoryFormat::Edn),
         "edn",
-        "Maps of Jepsen and Knossos, key-value lines of porcupine",
+        "Jepsen and Knossos maps, or porcupine's key-value lines",
     ),
     (
         Some(HistoryFormat::JepsenLog),
         "jepsen-log",
-        "Lines `0 :invoke :read nil` of Jepsen's log, history.txt or the console, with anything before them",
+        "Lines such as `0 :invoke :read nil` from Jepsen's log, history.txt or the console, with \
+         any prefix",
     ),
     (
         Some(HistoryFormat::Json),
@@ -123,7 +124,7 @@ const FORMATS: [(FormatChoice, &str, &str); 5] = [
     (
         Some(HistoryFormat::Etcd),
         "etcd",
-        "Operations of porcupine in the operations.json of etcd's robustness tests",
+        "Porcupine operations, as in the operations.json file from etcd's robustness tests",
     ),
 ];
 

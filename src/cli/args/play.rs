@@ -9,15 +9,15 @@ use crate::{
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct PlayArgs {
-    /// The level to begin with, by name (razorpay-2019) or number. Several levels or files are played in order
-    /// [default: the list of all levels]
+    /// The level to begin with, by name (razorpay-2019) or number. If you give several levels or
+    /// files, you play them in that order [default: the list of all levels]
     pub(crate) levels: Vec<String>,
 
-    /// Let phones vote on each move; an address as for `laggard serve` [default: lan]
+    /// Let phones vote on each move; takes an address, as for `laggard serve` [default: lan]
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "lan", value_name = "ADDR", value_parser = edition::parse_address)]
     pub(crate) class: Option<SocketAddr>,
 
-    /// The code that lets a class take part [default: a new one each time]
+    /// The access code that a class uses to join [default: a new one each time]
     #[arg(long, requires = "class", value_name = "WORD", value_parser = edition::parse_join_code)]
     pub(crate) code: Option<String>,
 
@@ -25,11 +25,11 @@ pub(crate) struct PlayArgs {
     #[arg(long, conflicts_with_all = ["class", "linear"])]
     pub(crate) solve: bool,
 
-    /// Plain lines instead of a screen, for screen readers and pipes
+    /// Print plain lines instead of drawing a screen, for screen readers and pipes
     #[arg(long, conflicts_with = "class")]
     pub(crate) linear: bool,
 
-    /// How much is animated [default: full]
+    /// How much animation to show [default: full]
     #[arg(long, value_enum)]
     pub(crate) motion: Option<Motion>,
 

@@ -13,8 +13,8 @@ use laggard_sim::{
 use crate::cli::threads::threads_parser;
 
 const HELP: &str = "\
-The model is probabilistically bounded staleness (Bailis et al., VLDB 2012): a store without a leader sends each write
-to N replicas and waits for W; a read waits for R. docs/staleness.md lists the formats of files.
+The model is probabilistically bounded staleness (Bailis et al., VLDB 2012): a leaderless store sends each write
+to N replicas and waits for W of them, and a read waits for R. docs/staleness.md lists the supported file formats.
 
   laggard staleness --file ping.txt
   laggard staleness --fit lnkd-disk -r 2 --after 0s,10ms
@@ -23,20 +23,22 @@ to N replicas and waits for W; a read waits for R. docs/staleness.md lists the f
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP, group = ArgGroup::new("latencies").required(true))]
 pub(crate) struct StalenessArgs {
-    /// Take latencies, N and levels from a preset, and compare simulated runs with the estimate
+    /// Take the latencies, N and the consistency levels from a preset, and compare simulated runs
+    /// with the estimate
     #[arg(group = "latencies", conflicts_with_all = ["replicas", "read", "write"])]
     pub(crate) preset: Option<String>,
-    /// Take round trips from the file of a tool such as ping, pgbench or Prometheus; - is standard input
+    /// Take round-trip times from the output of a tool such as ping, pgbench or Prometheus; use -
+    /// for standard input
     #[arg(long, group = "latencies")]
     pub(crate) file: Option<PathBuf>,
-    /// Take the latencies from a fit that Bailis et al. published
+    /// Take the latencies from a fitted distribution published by Bailis et al.
     #[arg(long, group = "latencies", value_name = "NAME", value_parser = PossibleValuesParser::new(PUBLISHED_FITS.iter().map(|fit| fit.name)))]
     pub(crate) fit: Option<String>,
 
-    /// The unit of the times, if the file does not name it: ns, us, ms or s
+    /// The unit of the times, if the file does not specify one: ns, us, ms or s
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_parser = parse_unit)]
     pub(crate) unit: Option<LatencyUnit>,
-    /// The series to use if the file has several, by its name or a part of it
+    /// The series to use if the file contains several; give its name or part of its name
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_name = "NAME")]
     pub(crate) series: Option<String>,
     /// The outward trip's share of each round trip [default: 50%, with the range for 20% to 80%]
@@ -46,39 +48,39 @@ pub(crate) struct StalenessArgs {
     #[arg(long, conflicts_with_all = ["preset", "fit"], value_name = "FILE")]
     pub(crate) back: Option<PathBuf>,
 
-    /// N: the replicas of a key
+    /// N: the number of replicas of each key
     #[arg(short = 'n', long, value_name = "N", default_value_t = 3, value_parser = value_parser!(u8).range(1..=16))]
     pub(crate) replicas: u8,
-    /// R: the replicas that a read waits for
+    /// R: the number of replicas that a read waits for
     #[arg(short, long, value_name = "R", default_value_t = 1, value_parser = value_parser!(u8).range(1..=16))]
     pub(crate) read: u8,
-    /// W: the replicas that a write waits for
+    /// W: the number of replicas that a write waits for
     #[arg(short, long, value_name = "W", default_value_t = 1, value_parser = value_parser!(u8).range(1..=16))]
     pub(crate) write: u8,
-    /// Change the preset first, such as levels=one; may be repeated
+    /// Override a setting of the preset, such as levels=one; may be repeated
     #[arg(long, conflicts_with_all = ["file", "fit"], value_name = "PATH=VALUE")]
     pub(crate) set: Vec<String>,
 
-    /// The times after a write's acknowledgement at which reads begin, such as 0s,10ms [default:
-    /// until the wanted chance is reached]
+    /// How long after a write is acknowledged the reads begin, such as 0s,10ms [default: until the
+    /// target probability is reached]
     #[arg(long, value_name = "TIMES", value_delimiter = ',', value_parser = |text: &str| parse_duration(text).map(SimDuration))]
     pub(crate) after: Vec<SimDuration>,
-    /// The wanted chance of a fresh read; also the percentile of the latencies
+    /// The target probability of a fresh read; also used as the percentile for latencies
     #[arg(long, value_name = "SHARE", default_value = "99.9%", value_parser = chance)]
     pub(crate) chance: Probability,
-    /// Trials of the model [default: 10,000,000; for a preset 300,000 / N]
+    /// The number of trials of the model [default: 10,000,000; for a preset 300,000 / N]
     #[arg(long, value_name = "COUNT", value_parser = value_parser!(u32).range(1_000..=2_000_000_000))]
     pub(crate) trials: Option<u32>,
     /// How many runs of the preset to simulate, or 0 for none [default: 10,000; fewer for more than 5 replicas]
     #[arg(long, conflicts_with_all = ["file", "fit"], value_name = "COUNT")]
     pub(crate) runs: Option<u32>,
-    /// Draw with this seed [default: the preset's, else 0]
+    /// The random seed [default: the preset's seed, or else 0]
     #[arg(long, value_name = "N")]
     pub(crate) seed: Option<u64>,
     /// The number of threads, which does not change the result [default: one for each core]
     #[arg(long, value_name = "COUNT", value_parser = threads_parser())]
     pub(crate) threads: Option<u16>,
-    /// Print one JSON object, with times in milliseconds and chances from 0 to 1
+    /// Print one JSON object, with times in milliseconds and probabilities from 0 to 1
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -88,7 +90,7 @@ pub(crate) struct StalenessArgs {
 enum ShareError {
     #[error(transparent)]
     Malformed(#[from] UnitError),
-    #[error("a share is at most 100%")]
+    #[error("a share cannot exceed 100%")]
     TooLarge,
     #[error("a chance must be above 0% and below 100%")]
     Certain,

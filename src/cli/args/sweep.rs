@@ -15,7 +15,7 @@ pub(crate) const CURES_HELP: &str = "\
 `laggard run PRESET --set … --seeds 1..1000` reproduces one row of the table.
 docs/many-runs.md explains the columns, and docs/fixes.md lists all fixes.
 
-Exit status: 0 the answer is printed, 2 input refused.";
+Exit status: 0 success, 2 invalid input.";
 
 pub(crate) const SWEEP_HELP: &str = "\
 Examples:
@@ -25,10 +25,10 @@ Examples:
   laggard merge results
 
 The output does not depend on the number of threads. docs/sweeps.md explains the
-columns, and has job files for Slurm, Kubernetes, GNU parallel, Dask and Ray.
+columns, and gives job files for Slurm, Kubernetes, GNU parallel, Dask and Ray.
 
 Exit status: 0 the sweep is complete, even if expectations failed; 1 it failed,
-and a second attempt may succeed; 2 the input was refused; 130 or 143 a signal
+and a second attempt may succeed; 2 the input is invalid; 130 or 143 a signal
 stopped it.";
 
 /// A preset and its seeds.
@@ -36,13 +36,13 @@ stopped it.";
 pub(crate) struct SeededRunsArgs {
     /// A built-in name, a YAML file, or - for standard input
     pub(crate) preset: String,
-    /// Change the preset first, as for `run`; may be repeated
+    /// Override a setting of the preset, as for `run`; may be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     pub(crate) set: Vec<String>,
-    /// The seeds to play, both ends included
+    /// The range of seeds to run, including both ends
     #[arg(long, value_name = "FIRST..LAST", default_value = "1..1000")]
     pub(crate) seeds: SeedRange,
-    /// How many runs are played at once [default: the number of cores]
+    /// How many runs to simulate in parallel [default: the number of cores]
     #[arg(long, value_name = "N", value_parser = threads_parser())]
     pub(crate) threads: Option<u16>,
 }
@@ -51,7 +51,7 @@ pub(crate) struct SeededRunsArgs {
 pub(crate) struct CuresArgs {
     #[command(flatten)]
     pub(crate) runs: SeededRunsArgs,
-    /// Also try everything else that the system has
+    /// Also try every other change that the system supports
     #[arg(long)]
     pub(crate) all: bool,
 }
@@ -60,10 +60,11 @@ pub(crate) struct CuresArgs {
 pub(crate) struct SweepArgs {
     #[command(flatten)]
     pub(crate) runs: SeededRunsArgs,
-    /// A setting as for --set, and its values. If repeated, every combination is run
+    /// A setting (as for --set) and the values to try. If the option is repeated, every combination
+    /// is run
     #[arg(long, value_name = "PATH=A,B,C")]
     pub(crate) over: Vec<SweepAxis>,
-    /// Run only shard I of N, which has every Nth seed. Shards may be numbered from 0 or from 1
+    /// Run only shard I of N, which covers every Nth seed. Shards may be numbered from 0 or from 1
     #[arg(long, value_name = "I/N")]
     pub(crate) shard: Option<ShardIndex>,
     /// Save the runs in this folder, so that the same command can resume after an interruption

@@ -14,10 +14,10 @@ Examples:
                                       the same for tests that roll back
   laggard with postgres               watch a real replica lag
 
-The command gets DATABASE_URL and DATABASE_REPLICA_URL.
+The command runs with DATABASE_URL and DATABASE_REPLICA_URL set.
 
 Exit status: that of the command if it fails. Otherwise 0 no races, 1 races,
-2 the servers or the command did not start, 3 the run says nothing about races.";
+2 the servers or the command did not start, 3 the run was inconclusive.";
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct WithArgs {
@@ -29,12 +29,13 @@ pub(crate) struct WithArgs {
     #[arg(trailing_var_arg = true)]
     pub(crate) command: Vec<OsString>,
 
-    /// Use this running server and start none; for tests that roll back
+    /// Use this running server instead of starting new ones; intended for tests that roll back
     #[arg(long, value_name = "URL", requires = "command")]
     #[arg(conflicts_with_all = ["lag", "max_lag", "answer", "screen", "init", "bin", "set"])]
     pub(crate) server: Option<String>,
 
-    /// Let the replica lag by a fixed time, such as 200ms [default: hold it until it is told to catch up; 3s on the screen]
+    /// Make the replica lag by a fixed time, such as 200ms [default: hold commits back until the
+    /// replica is told to catch up; 3s on the screen]
     #[arg(long, value_name = "TIME", value_parser = parse_lag)]
     pub(crate) lag: Option<Duration>,
 
@@ -51,7 +52,7 @@ pub(crate) struct WithArgs {
     #[arg(long)]
     pub(crate) screen: bool,
 
-    /// Also pass an address under this name, as in READ_URL=replica; may be given several times
+    /// Also pass an address in this environment variable, as in READ_URL=replica; may be repeated
     #[arg(long, value_name = "NAME=primary|replica", value_parser = parse_variable)]
     #[expect(clippy::doc_markdown, reason = "the comment is printed as help")]
     pub(crate) env: Vec<AddressVariable>,
@@ -60,15 +61,15 @@ pub(crate) struct WithArgs {
     #[arg(long, value_name = "PRIMARY,REPLICA", value_parser = parse_ports)]
     pub(crate) ports: Option<[u16; 2]>,
 
-    /// Give the servers a setting, as in timezone=UTC; may be given several times
+    /// Set a configuration parameter on the servers, as in timezone=UTC; may be repeated
     #[arg(long, value_name = "NAME=VALUE")]
     pub(crate) set: Vec<String>,
 
-    /// Run this SQL at the primary first
+    /// Run this SQL on the primary first
     #[arg(long, value_name = "FILE")]
     pub(crate) init: Option<PathBuf>,
 
-    /// The folder of PostgreSQL's programs [default: search for it]
+    /// The folder that contains PostgreSQL's executables [default: search for it]
     #[arg(long, value_name = "FOLDER")]
     pub(crate) bin: Option<PathBuf>,
 
@@ -76,7 +77,7 @@ pub(crate) struct WithArgs {
     #[arg(long, value_name = "FILE")]
     pub(crate) accept: Option<PathBuf>,
 
-    /// Show the values in each statement, which may be private data
+    /// Show the values in each statement, although they may include private data
     #[arg(long)]
     pub(crate) values: bool,
 
@@ -92,7 +93,7 @@ pub(crate) struct WithArgs {
     #[arg(long, value_name = "FILE")]
     pub(crate) preset: Option<PathBuf>,
 
-    #[command(flatten, next_help_heading = "Options of the screen")]
+    #[command(flatten, next_help_heading = "Screen options")]
     pub(crate) appearance: AppearanceArgs,
 }
 
@@ -103,9 +104,9 @@ pub(crate) enum Database {
 
 #[derive(Debug, Clone, Copy, ValueEnum)]
 pub(crate) enum AnswerArg {
-    /// As if it had no lag, so that one run finds all races
+    /// Answer as if there were no lag, so that one run finds all races
     Fresh,
-    /// The old rows, to see which races do harm and which are handled
+    /// Return the old rows, to show which races cause harm and which are handled
     Stale,
 }
 

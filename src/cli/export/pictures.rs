@@ -58,7 +58,7 @@ MAX_BYTES / 1_000
 )]
     TooLarge,
     #[error(
-"--size {}: expected columns and rows\nhelp: such as 80x24, at most {}x{}",
+"--size {}: expected columns and rows\nhelp: write a size such as 80x24, up to {}x{}",
 quoted(.0), MAX_SIZE.width, MAX_SIZE.height
 )]
     InvalidSize(String),

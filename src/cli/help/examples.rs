@@ -35,7 +35,7 @@ const SUBCOMMANDS: &[Example] = &[
     ("play github-2018", "begin at this level"),
     (
         "serve user-profile 8080",
-        "answer this machine on port 8080",
+        "serve this machine only, on port 8080",
     ),
     (
         "serve user-profile lan",

@@ -240,13 +240,15 @@ impl StalenessReport {
         let mut lines = align(&rows);
         if let Some(runs) = self.simulated.iter().map(ProbeCounts::total).max() {
             lines.push(format!(
-                "{} runs; the simulation's share is of the reads that got an answer.",
+                "{} runs; the simulation's share counts only reads that were answered.",
                 group_digits(runs)
             ));
         }
         if self.simulated.iter().any(|counts| counts.too_long > 0) {
             lines.push(
-                "At some times the simulation gave up: it had too many events to play.".into(),
+                "For some of the times, the simulation gave up because there were too many \
+                 events."
+                    .into(),
             );
         }
         lines

@@ -55,7 +55,8 @@ impl Ui {
         }
         let client = newcomer(self.selection.replica, snapshot);
         let name = &client.name;
-        let confirmation = format!("{name} joins as a second client; i again acts as {name}");
+        let confirmation =
+            format!("{name} joins as a second client; press i again to act as {name}");
         let join = Command::Join(client);
         self.execute(
             Action::Client,
@@ -88,12 +89,12 @@ impl Ui {
             (
                 PromotionMethod::Hand,
                 "by hand",
-                "REPLICAOF NO ONE: only it changes, and monitors undo that",
+                "REPLICAOF NO ONE: one node changes; monitors revert it",
             ),
             (
                 PromotionMethod::Sentinel,
                 "by monitors",
-                "SENTINEL FAILOVER: for 10 s two take writes, one in vain",
+                "SENTINEL FAILOVER: two primaries for 10 s; one loses writes",
             ),
             (
                 PromotionMethod::Failover,

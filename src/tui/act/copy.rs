@@ -13,7 +13,7 @@ use crate::{
     },
 };
 
-const RESTART: &str = "the command that begins this run again";
+const RESTART: &str = "the command that restarts this run";
 const LINK: &str = "the link to this moment";
 
 impl Ui {

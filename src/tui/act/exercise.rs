@@ -76,7 +76,7 @@ impl Ui {
     /// Begins a round through the problems of the open lesson.
     pub(super) fn start_practice(&mut self, snapshot: &Snapshot) -> ActionResult {
         if self.exercise.is_active() {
-            return Err(refusal("a problem is open already; n goes on"));
+            return Err(refusal("a problem is already open; n continues"));
         }
         let problems = problems_of(&snapshot.scenario).map_err(refusal)?;
         if problems.is_empty() {
@@ -132,7 +132,7 @@ impl Ui {
                 let error = error.to_string();
                 let first_line = error.lines().next().unwrap_or_default();
                 self.status
-                    .warn(format!("{first_line}; `laggard check` says more"));
+                    .warn(format!("{first_line}; `laggard check` gives details"));
                 effects
             }
         }

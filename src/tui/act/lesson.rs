@@ -223,7 +223,7 @@ impl Ui {
                 self.question.start_second_vote(&class)?;
                 self.vote_log.add_round(title, &class, hands);
                 self.class.ask(question, choices);
-                Ok(self.done("talk about it; then vote again"))
+                Ok(self.done("discuss it, then vote again"))
             }
             Action::ShowVotes => {
                 self.question.shows_bars = !self.question.shows_bars;

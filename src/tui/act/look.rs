@@ -96,7 +96,7 @@ impl Ui {
             // Only the overlay closes. The question stays open, so phones can still vote.
             Overlay::Question => self
                 .status
-                .show("the question waits: Esc shows it again, n goes on"),
+                .show("the question is still open: Esc shows it, n continues"),
             Overlay::Prompt(Prompt {
                 kind: PromptKind::Filter,
                 ..

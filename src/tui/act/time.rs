@@ -99,7 +99,7 @@ impl Ui {
             .position(|mark| mark.generation == generation && mark.position == position)
         {
             let removed = self.marks.remove(index);
-            return Ok(self.done(format!("mark {} is taken away", removed.number)));
+            return Ok(self.done(format!("mark {} was removed", removed.number)));
         }
 
         let is_free = |number: &u8| self.marks.iter().all(|mark| mark.number != *number);

@@ -225,7 +225,7 @@ impl Ui {
             ListChoice::Mouse(mouse) => {
                 self.options.mouse = mouse;
                 self.status.show(match mouse {
-                    MouseCapture::On => "mouse on: clicks pick and press, the wheel scrolls",
+                    MouseCapture::On => "mouse on: click to select, turn the wheel to scroll",
                     MouseCapture::Off => "mouse off: the terminal handles it",
                 });
                 vec![Effect::Mouse(mouse)]

@@ -43,7 +43,7 @@ impl SessionResumer {
             && !ui.exercise.is_active()
         {
             let key = keys::main_key(Action::Resume);
-            let offer = format!("{key} brings back the last session");
+            let offer = format!("{key} restores the last session");
             ui.status.show(match &ui.status.line {
                 Some(before) => format!("{offer}; {before}"),
                 None => format!("{offer} ({title})"),

@@ -39,15 +39,15 @@ pub(crate) enum SaveError {
     NoVotes,
     #[error("not saved: {} ({name})", describe_io_error(.source))]
     NotWritten { name: String, source: io::Error },
-    #[error("not saved, because {name} has changed: {source}; move it away and type :save")]
+    #[error("not saved, because {name} has changed: {source}; rename it and type :save")]
     OtherHomework { name: String, source: SheetError },
-    #[error("there are too many files named {stem} here already")]
+    #[error("there are already too many files named {stem} here")]
     NoFreeName { stem: String },
     #[error("nothing was recorded: {}", describe_io_error(.source))]
     NothingRecorded { source: io::Error },
     #[error("the recording ended: {} ({name} plays up to here)", describe_io_error(.source))]
     RecordingCutShort { name: String, source: io::Error },
-    #[error("the recording ended: {} (the last line of {name} is torn)", describe_io_error(.source))]
+    #[error("the recording ended: {} (the last line of {name} is incomplete)", describe_io_error(.source))]
     RecordingTorn { name: String, source: io::Error },
 }
 
@@ -88,7 +88,7 @@ pub(crate) fn session(snapshot: &Snapshot, options: &UiOptions) -> Result<String
     let (name, _) = write_new(&stem, ending, text.as_bytes())?;
     let arguments = with_program_option(&name, options.program_of(scenario));
     Ok(format!(
-        "saved {name}; `laggard {arguments}` does it all again"
+        "saved {name}; `laggard {arguments}` replays the session"
     ))
 }
 

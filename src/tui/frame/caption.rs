@@ -68,7 +68,7 @@ impl<'a> Caption<'a> {
             return caption;
         }
         if let Some(replay) = &snapshot.replay_status {
-            return Self::plain(styles, replay, "Any key stops it.");
+            return Self::plain(styles, replay, "Press any key to stop it.");
         }
         if let Some(caption) = Self::of_picked_link(ui, snapshot) {
             return caption;
@@ -102,8 +102,8 @@ impl<'a> Caption<'a> {
     fn of_program(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
         let program = snapshot.program_name()?;
         if ui.program.is_awaited {
-            let lead = format!("The run waits for {program}.");
-            let rest = "A call that does not return is stopped, and reported as an error.";
+            let lead = format!("The run is waiting for {program}.");
+            let rest = "A call that does not return is stopped and reported as an error.";
             return Some(Self::plain(ui.styles(), lead, rest));
         }
         let replica = snapshot.replica_name(snapshot.program_failure()?.node);
@@ -112,9 +112,7 @@ impl<'a> Caption<'a> {
         Some(Self {
             quotes_code: true,
             advice: has_free_row.then(|| {
-                format!(
-                    "The run has stopped at {replica}. Mend {program}, or press , to step back."
-                )
+                format!("The run has stopped at {replica}. Fix {program}, or press , to step back.")
             }),
             ..Self::of_headline(ui.styles(), snapshot.caption().into())
         })

@@ -80,7 +80,7 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if snapshot.is_in_past() {
         return Some(Advice::new(
             Action::Write,
-            "write in the past, which begins a branch",
+            "write in the past, which starts a branch",
         ));
     }
     let mut advice = TOPICS
@@ -229,7 +229,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     }
 
     if matches!(snapshot.convergence_plan, Some(RepairPlan::Nothing)) {
-        let purpose = "write again; nothing else that was tried makes them agree";
+        let purpose = "write again; no other action tried makes them agree";
         return Some(Advice::new(Action::Write, purpose));
     }
     Some(run_until_converged())
@@ -265,7 +265,7 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Advice {
     } else if is_alone {
         Advice::new(
             Action::Write,
-            "write again; one replica alone never disagrees",
+            "write again; a single replica never disagrees",
         )
     } else if tally.partition == 0 && snapshot.view.settings.sql().is_some() {
         let purpose = format!("cut {selected} off, then write and watch its lag");
@@ -324,7 +324,7 @@ mod tests {
         Press e to see why that read was stale.
         Press 1, then w to write on that side too.
         Press w to write on this side too, at ams.
-        Press w to write in the past, which begins a branch.
+        Press w to write in the past, which starts a branch.
         Type :branches to return to the branch that you left.
         ");
     }
@@ -340,7 +340,7 @@ mod tests {
         ];
         insta::assert_snapshot!(lines.join("\n"), @r"
         Press n to begin the lesson, which takes 5 minutes.
-        Press w to write again; one replica alone never disagrees.
+        Press w to write again; a single replica never disagrees.
         Press c to crash ams, then write elsewhere.
         Press Space to let time run.
         Press 1, then w to write at the primary; a replica refuses.
@@ -369,7 +369,7 @@ mod tests {
         stage.ui.selection.is_routed = true;
         let lines = [without_plan, text(&stage)];
         insta::assert_snapshot!(lines.join("\n"), @r"
-        Press w to write again; nothing else that was tried makes them agree.
+        Press w to write again; no other action tried makes them agree.
         Press r to read at the next replica on the route of you.
         ");
     }

@@ -13,19 +13,19 @@ pub(crate) fn ending(snapshot: &Snapshot) -> Option<Headline> {
     let stage = LAB_STAGES[index];
     if !snapshot.runs_program() {
         return Some(Headline::new(
-            "A built-in protocol has played this stage.",
-            format!("To test your own code, start: laggard {stage} --program replica.py --watch"),
+            "A built-in protocol ran this stage.",
+            format!("To test your own code, run: laggard {stage} --program replica.py --watch"),
         ));
     }
 
     Some(match script.program_result.as_ref()? {
         _ if script.changed_by_user => Headline::new(
             "You changed this run, so it does not count.",
-            "Start the stage again to see whether your program passes it.",
+            "Restart the stage to see whether your program passes it.",
         ),
         ProgramResult::Failed(why) => Headline::new(format!("NOT PASSED: {why}"), hint.text()),
         ProgramResult::Passed => Headline::new(
-            format!("PASSED: your program has met every check of {stage} in this run."),
+            format!("PASSED: your program passed every check of {stage} in this run."),
             match LAB_STAGES.get(index + 1) {
                 Some(next) => format!("The next stage is {next}."),
                 None => "This is the last stage. `laggard grade lab` tries more timings.".into(),

@@ -28,11 +28,14 @@ impl JoinPage<'_> {
         let address = server.addresses.get(self.address).cloned();
         let access = match &server.codes {
             Some(codes) => PageParagraph::new(TextTone::Goal, format!("Code: {}", codes.join)),
-            None => PageParagraph::new(TextTone::Failure, "Only this machine can open that."),
+            None => PageParagraph::new(
+                TextTone::Failure,
+                "Only this machine can open this address.",
+            ),
         };
         let joined = self.class.room.state().present().count();
         let invitation = "Phones vote on each move. Scan the code, or open:";
-        let onward = "Press Enter for the game. There Enter takes the choice with most votes.";
+        let onward = "Press Enter to start. In the game, Enter plays the most popular choice.";
         let mut paragraphs = vec![
             PageParagraph::new(TextTone::Plain, invitation),
             PageParagraph::new(TextTone::Goal, address.unwrap_or_default()),

@@ -14,9 +14,9 @@ use thiserror::Error;
 /// The reason why the player's progress was not saved.
 #[derive(Debug, Error)]
 pub(super) enum SaveError {
-    #[error("Your progress is not kept: set HOME or XDG_STATE_HOME.")]
+    #[error("Your progress is not saved: set HOME or XDG_STATE_HOME.")]
     NoStateFolder,
-    #[error("Your progress is not kept: {} ({}).", describe_io_error(.source), .path.display())]
+    #[error("Your progress is not saved: {} ({}).", describe_io_error(.source), .path.display())]
     Io { path: PathBuf, source: io::Error },
 }
 
@@ -50,7 +50,7 @@ impl ProgressFile {
             return Ok(GameProgress::default());
         }
         serde_json::from_str(&text)
-            .map_err(|_| io::Error::other("the file is damaged; mend or remove it"))
+            .map_err(|_| io::Error::other("the file is damaged; repair or delete it"))
     }
 
     /// Merges new results into the file, to which another running game may also have added results.

@@ -150,7 +150,7 @@ actions! {
     Isolate "isolate" Faults Shown "isolate" also "partition cut sides split groups mouse click drag", Main: key('p') =>
         "Cut the selected replica off"
         ", or move it across the partition"
-        ". Pressed again at once, it gives the replica a side of its own"
+        ". Press it twice in a row to give the replica a side of its own"
         ". A replica that is alone rejoins the largest side"
         ". With the mouse, click between two cards"
         ", or drag a card to another side.",
@@ -158,17 +158,17 @@ actions! {
         "Heal every partition, and restore every cut link.",
     RunUntilConverged "run-until-converged" Time Shown "converge", Main: key('g') =>
         "Run until all replicas agree"
-        "; pressed again, choose what to run until.",
+        "; press it again to choose another stopping condition.",
     Explain "explain" Views Shown "why?", Main: key('e') =>
         "Explain the latest anomaly"
         ", or else the selected replica, and list the changes that would have helped.",
     PauseOrRun "pause" Time Shown "pause", Main: key(' ') =>
         "Pause"
         ", or run again"
-        ". Unlike the program's own pauses, this one outlasts writes and faults.",
+        ". Unlike an automatic pause, this one continues after writes and faults.",
     Help "help" Program Shown "help", Main Question: key('?'); Prompt Choice: Key(F(1)) =>
         "Show one page of help"
-        ". Behind it, search all actions and words.",
+        ". From there, you can search all actions and terms.",
     Pick(u8 = 1) "pick" Move Shown "pick", Main: Range('1', '9') =>
         "Pick a replica by its number.",
     Left "left" Move Hidden "left", Main: Key(Left); Prompt: Key(Left) =>
@@ -188,26 +188,26 @@ actions! {
         ", even one behind a partition"
         ". If the preset names only one, add a second.",
     Session "session" Move Hidden "session" also "consistency guarantees" =>
-        "Change what the selected client is promised, and how its requests find a replica.",
+        "Change the selected client's guarantees, and how its requests are routed.",
     NextKey "next-key" Move Hidden "next key", Main: key('a') =>
         "Show the next key of the data.",
     PreviousKey "previous-key" Move Hidden "previous key" =>
         "Show the previous key of the data.",
     Inspect "inspect" Move Aside "explain", Main: Key(Enter) =>
         "Show the details of the selected replica"
-        ". In a panel, a tab or the join page, act on what is chosen there.",
+        ". In a panel, a tab or the join page, act on the selected item.",
     Filter "filter" Views Aside "filter", Main: key('/') =>
-        "Show only the operations and events with these words"
+        "Show only the operations and events that match a filter"
         ": client:bob key:cart kind:read outcome:unknown stale.",
     Close "close" Move Aside "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
-        "Close what is open.",
+        "Close the open panel.",
     WriteTyped "write-typed" Data Hidden "write …", Main: key('W') =>
         "Write with a value, key, level and client of your own.",
     ReadTyped "read-typed" Data Hidden "read …" =>
         "Read with a key, level and client of your own.",
     Delete "delete" Data Hidden "delete" =>
-        "Delete the shown key at the selected replica"
-        "; on the join page, take the chosen participant out of the class.",
+        "Delete the current key at the selected replica"
+        "; on the join page, remove the selected participant from the class.",
     WriteLevel "write-level" Data Hidden "write level" also "consistency quorum" =>
         "Raise the write level"
         ". After the highest level it returns to one.",
@@ -216,10 +216,10 @@ actions! {
         ". After the highest level it returns to one.",
     Crash "crash" Faults Shown "crash" also "failure outage", Main: key('c') =>
         "Crash the selected replica"
-        ": what it had only in memory is lost.",
+        ": anything held only in memory is lost.",
     Stop "stop" Faults Hidden "shut down" also "maintenance upgrade drain" =>
         "Shut the selected replica down cleanly"
-        ": it saves what it has and, if the protocol allows it, tells the others.",
+        ": it saves its data and, if the protocol allows, notifies its peers.",
     Restart "restart" Faults Hidden "restart", Main: key('C') =>
         "Restart the selected replica.",
     Destroy "destroy" Faults Hidden "destroy" also "failure outage" =>
@@ -229,7 +229,7 @@ actions! {
         ". A Cassandra node must be replaced instead.",
     Freeze "freeze" Faults Hidden "freeze" also "pause unresponsive", Main: key('z') =>
         "Freeze the selected replica"
-        ": it keeps everything but answers nothing.",
+        ": it keeps its data but does not respond.",
     Thaw "thaw" Faults Hidden "thaw", Main: key('Z') =>
         "Thaw the selected replica.",
     RepairNow "repair-now" Faults Hidden "repair now" also "anti-entropy", Main: key('f') =>
@@ -244,19 +244,19 @@ actions! {
         "Add a replica, in the zone of the selected one"
         ". It copies the existing data.",
     AddEmptyReplica "add-empty-replica" Faults Hidden "empty replica" also "auto_bootstrap member" =>
-        "Add a replica that owns its keys at once, without copying them.",
+        "Add a replica that owns its keys immediately, without copying them.",
     RemoveReplica "remove-replica" Faults Hidden "remove replica" also "decommission removenode shrink member" =>
         "Remove the selected replica from the cluster, whether it is up or down.",
     ReplaceReplica "replace-replica" Faults Hidden "replace replica" also "replace_address member" =>
         "Replace the selected replica"
-        ", which must be down, by a new machine that copies from the others.",
+        ", which must be down, with a new machine that copies data from its peers.",
     Cleanup "cleanup" Faults Hidden "cleanup" also "member" =>
-        "Let all replicas drop the keys that they no longer own.",
+        "Make all replicas drop the keys that they no longer own.",
     SkewClock "skew-clock" Faults Hidden "clock skew" =>
-        "Set the clock of the selected replica wrong by a typed amount.",
+        "Skew the selected replica's clock by an amount that you type.",
     PickLink "pick-link" Network Shown "pick a link" also "slow latency delay mouse click wheel", Main: key('l') =>
         "Pick a link of the selected replica, to slow or cut it"
-        ". A digit directly after it names the other end"
+        ". Type a digit next to choose the other end"
         "; the same key and the arrows pick another link"
         ". With the mouse, click a link, and turn the wheel for its latency.",
     CutLink "cut-link" Network Hidden "cut link" also "partition restore", Main: key('x') =>
@@ -268,14 +268,14 @@ actions! {
     LessLatency "less-latency" Network Shown "less latency" also "delay", Main: key('-') =>
         "Less latency on the picked link"
         ", or else on every link"
-        "; acts on what is sent from now on.",
+        "; this affects only messages sent from now on.",
     MoreLatency "more-latency" Network Shown "more latency" also "delay", Main: key('+'), key('=') =>
         "More latency on the picked link"
         ", or else on every link"
-        "; acts on what is sent from now on.",
+        "; this affects only messages sent from now on.",
     Messages "messages" Network Hidden "messages", Main: key('d') =>
         "Stop the clock and list the messages in flight"
-        ": deliver one, drop, double, delay or hold it"
+        ": deliver one, drop, duplicate, delay or hold it"
         "; or lose a client's next request or answer.",
     LinkFaults "link-faults" Network Hidden "loss" =>
         "Set loss, duplication and reordering.",
@@ -285,15 +285,15 @@ actions! {
         "Step back one event"
         "; a command given there starts a branch.",
     Slower "slower" Time Hidden "slower" =>
-        "Let the simulation run slower.",
+        "Slow the simulation down.",
     Faster "faster" Time Hidden "faster" =>
-        "Let the simulation run faster.",
+        "Speed the simulation up.",
     ToStart "to-start" Time Hidden "start" =>
         "Go to the start of the session.",
     ToLatest "to-latest" Time Hidden "latest", Main: Key(End) =>
         "Go to the latest moment of the session.",
     Undo "undo" Time Shown "undo", Main: key('u') =>
-        "Take the last action back"
+        "Undo the last action"
         ", as if it had never happened.",
     Redo "redo" Time Hidden "redo" =>
         "Redo the action that was undone last.",
@@ -302,21 +302,21 @@ actions! {
         "; Enter goes there.",
     MarkMoment "mark" Time Hidden "mark" =>
         "Mark this moment, on the time axis and in the list of branches"
-        "; at a mark, take it away.",
+        "; at an existing mark, remove it.",
     NextAnomaly "next-anomaly" Time Aside "next violation" =>
         "Go to the next thing that goes wrong"
         ": a stale read, a broken guarantee, a lost write.",
     PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly" =>
         "Go back to the last thing that went wrong.",
     TellOn "tell-on" Time Shown "go on" also "next story", Main: key('n') =>
-        "Play the preset's script up to its next sentence or question"
-        ". Pressed again on the way, it skips the wait.",
+        "Run the preset's script up to its next sentence or question"
+        ". Press it again to skip the wait.",
     TellBack "tell-back" Time Hidden "go back", Main Question: key('N') =>
-        "Go back to the sentence or question before.",
+        "Go back to the previous sentence or question.",
     Practice "practice" Time Hidden "practice" also "problems exercise" =>
         "Solve the practice problems of this lesson, with new cases each time.",
     NextStep "next-step" Time Hidden "next step" =>
-        "Do only the next step of the preset.",
+        "Run only the next step of the preset.",
     Verdicts "verdicts" Views Aside "verdicts" =>
         "List every verdict with its evidence, and stop the clock at the next anomaly of a kind.",
     NextView "next-view" Views Shown "view", Main: Key(Tab) =>
@@ -324,7 +324,7 @@ actions! {
     PreviousView "previous-view" Views Hidden "previous view" =>
         "Show the previous view.",
     JoinPage "join" Views Hidden "join" =>
-        "How a class joins by phone, and its participants.",
+        "Show how to join by phone, and who has joined.",
     Settings "settings" Views Shown "settings" also "knobs", Main: key('K') =>
         "Show the settings below the cards"
         ": Up and Down choose one, Left and Right change it, Enter types a value.",
@@ -337,17 +337,17 @@ actions! {
         "Change the theme"
         ": dark, light, high contrast, monochrome.",
     Names "names" Views Hidden "names" also "privacy participants" =>
-        "Replace the names of participants by numbers everywhere on the screen"
+        "Replace the names of participants with numbers everywhere on the screen"
         ", or show the names again.",
     Copy "copy" Program Hidden "copy", Choice Help: Control('y') =>
-        "Copy what is chosen to the terminal's clipboard"
+        "Copy the selected item to the terminal's clipboard"
         ": the explanation, the replica's line, the event or operation"
         "; in a list, Ctrl-Y copies its line.",
     CopyCommand "copy-command" Program Hidden "share" =>
         "Copy the link to this moment"
-        ", or a command line that opens the run again.",
+        ", or a command line that reopens the run.",
     Palette "palette" Program Hidden "palette", Main Question: key(':') =>
-        "Run any action by its name, also one without a key"
+        "Run any action by name, even one that has no key"
         ", or find a setting or a preset.",
     OpenPreset "open-preset" Program Hidden "presets" also "load", Main Help: Control('o') =>
         "List the presets and lessons with a preview, and open one.",
@@ -357,7 +357,7 @@ actions! {
     SaveVotes "save-votes" Program Hidden "save votes" also "export csv" =>
         "Save the votes of all lessons so far as a CSV table in the working directory.",
     Resume "resume" Program Hidden "resume" =>
-        "Resume the last session where it ended, also after a kill"
+        "Resume the last session where it ended, even if the program was killed"
         ": its run, its script, its class and their votes.",
     Screenshot "screenshot" Program Hidden "screenshot" =>
         "Save the screen as an SVG picture in the working directory.",
@@ -366,7 +366,7 @@ actions! {
         ", or 3 by --cast v3 or the palette) in the working directory"
         "; run it again to stop.",
     Redraw "redraw" Program Hidden "redraw" =>
-        "Draw the whole screen again.",
+        "Redraw the whole screen.",
     Suspend "suspend" Program Hidden "suspend", Main Prompt Choice Help Question: Control('z') =>
         "Return to the shell"
         "; `fg` comes back.",
@@ -406,9 +406,9 @@ actions! {
     MoreHands "more-hands" Question Shown "one more hand", Question: key('+'), key('=') =>
         "Count one more hand for the marked answer.",
     FewerHands "fewer-hands" Question Hidden "one hand less", Question: key('-') =>
-        "Count one hand less for the marked answer.",
+        "Count one fewer hand for the marked answer.",
     VoteAgain "vote-again" Question Shown "second vote", Question: key('v') =>
-        "Keep the votes and take a second one, after the class has talked about the question.",
+        "Keep the votes and vote again, after the class has discussed the question.",
     ShowVotes "show-votes" Question Shown "bars", Question: key('s'); RemoteQuestion: key('.') =>
         "Show the votes for each answer as bars while the vote is open"
         ", or hide them again.",
@@ -418,8 +418,8 @@ actions! {
         "Forward"
         ": reveal the answer"
         "; do the next step of the preset"
-        "; else what the advice says if that is one key"
-        "; else go to the next event.",
+        "; otherwise follow the advice, if it is a single key"
+        "; otherwise go to the next event.",
     Backward "backward" Remote Shown "back", Remote RemoteQuestion: Key(PageUp) =>
         "Go back one sentence of the script or, without a script, back one event.",
     RemotePause "remote-pause" Remote Shown "pause", Remote: key('.'), key('b') =>

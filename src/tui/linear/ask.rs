@@ -90,7 +90,7 @@ impl Repl {
             }
         };
         match request {
-            LaboratoryRequest::Comparison(_) => say("side by side is for the screen"),
+            LaboratoryRequest::Comparison(_) => say("side by side works only on the screen"),
             LaboratoryRequest::Step => self.step(say),
             request => self.run_request(request, say),
         }

@@ -14,7 +14,7 @@ pub(super) fn cache_lines(snapshot: &Snapshot) -> Vec<String> {
         return Vec::new();
     }
     if snapshot.hides_cache() {
-        return vec!["The cache: covered until the answer".into()];
+        return vec!["The cache: hidden until you answer".into()];
     }
     let mut lines = vec![describe_entry(snapshot)];
     for step in snapshot.cache_trace() {

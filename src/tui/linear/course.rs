@@ -76,11 +76,14 @@ impl Repl {
         let exercise = &self.ui.exercise;
         if let (Exercise::Homework(_), Some(position)) = (exercise, exercise.position()) {
             say(&format!(
-                "This is {position}. A letter answers it, n goes on, N goes back."
+                "This is {position}. Type a letter to answer, n to continue or N to go back."
             ));
             self.print_marked_answer(say);
         } else {
-            say("A letter marks an answer, reveal shows what happens, close leaves the question.");
+            say(
+                "Type a letter to mark an answer, reveal to see what happens, or close to leave \
+                 the question.",
+            );
         }
     }
 
@@ -117,7 +120,7 @@ impl Repl {
     pub(crate) fn with_homework(assignment: Assignment, say: LineOutput<'_>) -> Self {
         let say = &mut |text: &str| say(&to_plain_text(text));
         say(&format!(
-            "The homework of {}. Each answer is saved for {}, the file to hand in.",
+            "This is the homework of {}. Each answer is saved for {}, the file to hand in.",
             assignment.homework.student, assignment.file
         ));
         let first = &assignment.homework.questions[0].scenario;
@@ -143,12 +146,9 @@ impl Repl {
         say(&save::homework(assignment).unwrap_or_else(|error| error.to_string()));
         let open = assignment.homework.score().open;
         if open.is_empty() {
-            say("All questions have an answer. Type quit to end.");
+            say("You have answered every question. Type quit to end.");
         } else {
-            say(&format!(
-                "Questions without an answer: {}.",
-                join(open, ", ")
-            ));
+            say(&format!("Unanswered questions: {}.", join(open, ", ")));
         }
     }
 }

@@ -71,7 +71,7 @@ pub(super) fn describe_attempt(snapshot: &Snapshot) -> Option<String> {
     Some(match attempt.progress() {
         GoalProgress::ActionsLeft(left) => format!("{} left.", pluralize(left as u64, "action")),
         GoalProgress::NeedsTime => {
-            "That works. Wait, and the run reaches the goal by itself.".into()
+            "That works. If you wait, the run will reach the goal by itself.".into()
         }
         GoalProgress::Missed => GOAL_MISSED.into(),
         GoalProgress::Reached(needed) => goal_reached(needed, attempt.goal.actions).to_string(),
@@ -168,7 +168,7 @@ pub(crate) fn state_lines(snapshot: &Snapshot, ui: &Ui) -> Vec<StateLine> {
     } else if replica_cuts > 0 {
         let count = pluralize(replica_cuts, "link");
         lines.push(Sentence(format!(
-            "{count} partitioned; every replica still reaches every other by some way."
+            "{count} partitioned; every replica still reaches every other by some route."
         )));
     }
 
@@ -225,7 +225,7 @@ fn describe_replica(node: NodeId, snapshot: &Snapshot) -> String {
     let is_future_owner = is_future_owner(snapshot, node);
     let held = &replica.held[snapshot.focus.index()];
     let contents = if snapshot.hidden_replica() == Some(node) {
-        "covered until the answer".into()
+        "hidden until you answer".into()
     } else if owns || is_future_owner {
         describe_contents(held, &snapshot.view.names)
     } else if held.is_empty() {

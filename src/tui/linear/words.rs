@@ -39,7 +39,8 @@ pub(super) enum LineError {
     #[error(transparent)]
     Value(#[from] ValueError),
     #[error(
-        "a question waits: a small letter marks an answer, n goes on, status repeats it, close leaves it"
+        "a question is open: a lowercase letter marks an answer, n continues, status repeats it, \
+         close leaves it"
     )]
     QuestionPending,
     #[error("no question waits")]
@@ -56,9 +57,9 @@ pub(super) enum LineError {
     UnknownReplica { name: String, replicas: String },
     #[error("no replica is called {}: did you mean {nearest}?", quoted(.name))]
     MisspelledReplica { name: String, nearest: String },
-    #[error("{action}: time stands still here; wait 3s, step or run until converged lets it pass")]
+    #[error("{action}: time stands still here; wait 3s, step or run until converged advances it")]
     NeedsClock { action: &'static str },
-    #[error("{action} is for the screen; help lists the commands here")]
+    #[error("{action} works only on the screen; help lists the commands here")]
     NeedsScreen { action: &'static str },
     #[error(
         "set takes a setting and a value, such as set loss 5% or set read repair next; settings lists them"
@@ -69,9 +70,9 @@ pub(super) enum LineError {
         setting: &'static str,
         reason: MissingSetting,
     },
-    #[error("{setting}: only a preset sets it, before the run begins")]
+    #[error("{setting}: this can only be set in a preset, before the run begins")]
     FixedSetting { setting: &'static str },
-    #[error("{setting} goes from value to value: set {setting} next")]
+    #[error("{setting} cycles through its values: set {setting} next")]
     SettingCannotBeTyped { setting: &'static str },
 }
 
@@ -84,7 +85,8 @@ const COMMANDS: [(&str, &str); 8] = [
     ("wait TIME", "let time pass: wait 3s, wait 250ms"),
     (
         "run until WHAT",
-        "run until it holds: converged, settled, lima holds green; without a word it lists them all",
+        "run until a condition holds: converged, settled, lima holds green; with no argument, \
+         list all conditions",
     ),
     (
         "why [REPLICA]",
@@ -92,14 +94,15 @@ const COMMANDS: [(&str, &str); 8] = [
     ),
     (
         "pick REPLICA",
-        "pick a replica by its name or number; either alone picks too, unless it is a key or a command",
+        "pick a replica by its name or number; the name or number alone also works, unless it is \
+         a key or a command",
     ),
     ("settings", "every setting and its value"),
     (
         "set SETTING VALUE",
         "change one: set loss 5%, set read repair next, set replication primary",
     ),
-    ("quit", "end the program, as the end of the input does"),
+    ("quit", "quit the program (end of input does the same)"),
 ];
 
 impl<'a> ReplCommand<'a> {

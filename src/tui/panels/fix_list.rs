@@ -55,10 +55,10 @@ impl FixList<'_> {
     pub(super) fn note_lines(&self, width: u16) -> Vec<Line<'static>> {
         let note = match &self.report().state {
             _ if self.snapshot.is_running() => {
-                "Pause the clock, and experiments find out what would help.".to_owned()
+                "Pause the clock to test which changes would help.".to_owned()
             }
             SearchState::Searching(Some(fix)) => format!("Trying {fix} …"),
-            SearchState::Searching(None) => "Playing the run again …".to_owned(),
+            SearchState::Searching(None) => "Replaying the run …".to_owned(),
             SearchState::Harmless
             | SearchState::TooLong
             | SearchState::OwnProgram

@@ -184,7 +184,7 @@ impl HelpPage<'_> {
             ),
             row(
                 "version 2".into(),
-                "the second value that anybody gave this key",
+                "the second value that was written to this key",
                 "the key's second value",
             ),
             row(

@@ -266,9 +266,9 @@ fn title(kind: ListKind, ui: &Ui, snapshot: &Snapshot) -> String {
         }
         ListKind::RunUntil => "Run until …",
         ListKind::Messages => "Messages in flight: Enter picks one",
-        ListKind::Promotion => "How does it become the primary?",
+        ListKind::Promotion => "How should it become the primary?",
         ListKind::Admin => &format!("Administer {server}: Enter does it"),
-        ListKind::MessageFault => "What becomes of the message?",
+        ListKind::MessageFault => "What should happen to the message?",
         ListKind::Compare => "Side by side, on one clock: Enter chooses",
         ListKind::Fixes => "Changes tried so far: Enter shows one beside this run",
         ListKind::Copy => "Share this run: Enter copies",

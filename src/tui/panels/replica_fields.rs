@@ -328,10 +328,10 @@ fn add_beliefs(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
         let believes_down = view.believes_down.contains(&id);
         let text = match (believes_down, OutageLabel::of(other.status)) {
             (false, None) => continue,
-            (true, None) => "down, yet it is up".to_owned(),
+            (true, None) => "down, but it is up".to_owned(),
             (true, Some(_)) if other.status == NodeStatus::Crashed => "down".to_owned(),
             (true, Some(outage)) => format!("down; it is {}", outage.word),
-            (false, Some(outage)) => format!("up, yet it is {}", outage.word),
+            (false, Some(outage)) => format!("up, but it is {}", outage.word),
         };
         beliefs.push(format!("{} {text}", other.name));
     }
@@ -347,7 +347,7 @@ fn add_tombstone(fields: &mut Fields, node: NodeId, stamp: Timestamp, snapshot: 
         return;
     }
     let Some(rules) = settings.protocol.tombstones() else {
-        fields.add("", "deleted; that is remembered for ever");
+        fields.add("", "deleted; remembered for ever");
         return;
     };
     if settings.clocks == ClockKind::Lamport {
@@ -359,12 +359,12 @@ fn add_tombstone(fields: &mut Fields, node: NodeId, stamp: Timestamp, snapshot: 
     let left = i128::from(stamp.time) + i128::from(rules.gc_grace.as_nanos()) - now;
     if let Ok(left @ 1..) = u64::try_from(left) {
         let text = format!(
-            "deleted; remembered for {} more at least",
+            "deleted; remembered for at least {} more",
             SimDuration(left)
         );
         fields.add("", &text);
     } else {
-        let text = "deleted; its grace is over: it may be forgotten any time";
+        let text = "deleted; grace period over, may be forgotten at any time";
         fields.add_trouble("", text);
     }
 }
@@ -413,14 +413,14 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
         (Primary, _) | (_, Some(0)) => String::new(),
         (Replica { of: None }, None) => ", nobody to compare with".into(),
         (Replica { .. }, Some(bytes)) => format!(", {bytes} bytes behind its {title}"),
-        (Replica { of: Some(_) }, None) => format!(", its log and its {title}'s have parted"),
+        (Replica { of: Some(_) }, None) => format!(", its log and its {title}'s diverge"),
     };
     fields.add("offset", &format!("{}{behind}", member.offset));
     if let Replica { of: Some(primary) } = member.role {
         let primary = snapshot.replica_name(primary);
         let report = match member.lag {
             Some(lag) => format!("{primary} received its offset {lag} ago"),
-            None => format!("{primary} does not know how far it is"),
+            None => format!("{primary} does not know its position"),
         };
         let link = match member.link {
             ConnectionState::Up { .. } => "up",
@@ -508,9 +508,9 @@ fn describe_upstream(upstream: &UpstreamView) -> String {
         ConnectionState::Down => "no link",
     };
     let behind = match upstream.behind {
-        None => "how far behind is not known".to_owned(),
+        None => "its lag is unknown".to_owned(),
         Some(0) => "has all of its log".to_owned(),
-        Some(bytes) => format!("{bytes} bytes of its log are yet to come"),
+        Some(bytes) => format!("{bytes} bytes of its log have not arrived"),
     };
     format!("from {}: {link}; {behind}", upstream.from)
 }
@@ -544,7 +544,7 @@ fn add_waiting_writes(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapsh
             " ",
         );
         let text = format!(
-            "{} is held back until {missing} is here",
+            "{} is held back until {missing} arrives",
             snapshot.version_text(waiting.write)
         );
         fields.add_trouble(name, &text);

@@ -57,7 +57,7 @@ impl<'a> WatchNoticePanel<'a> {
                     }
                 }
                 (
-                    "The file has a mistake: this is the last good run",
+                    "The file has a mistake: showing the last good run",
                     "`laggard check` shows all",
                 )
             }
@@ -65,7 +65,7 @@ impl<'a> WatchNoticePanel<'a> {
                 for problem in problems.iter().take(rows + 1) {
                     lines.extend(wrapped("× ", problem, ColourRole::Trouble));
                 }
-                ("Played again, with problems (Esc closes)", "and more")
+                ("Replayed, with problems (Esc closes)", "and more")
             }
         };
         if lines.len() > rows {

@@ -59,7 +59,10 @@ pub(super) fn caption<'a>(state: &State, styles: Styles<'a>) -> Caption<'a> {
         ),
         News::CommandEnded(exit_code) => {
             let lead = format!("The command has ended with status {exit_code}.");
-            let caption = plain(&lead, "The servers still run. Press q to see the report.");
+            let caption = plain(
+                &lead,
+                "The servers are still running. Press q to see the report.",
+            );
             if *exit_code == 0 {
                 caption
             } else {

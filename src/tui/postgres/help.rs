@@ -39,7 +39,7 @@ const KEYS: [(&str, &str); 9] = [
 const NOTES: [&str; 2] = [
     "An entry in brackets is a commit that is held back from the replica. A read is stale if a \
      replica without lag gives another answer.",
-    "Real servers cannot be rewound. For that, run: laggard postgres-saved-profile",
+    "Real servers cannot be rewound. To rewind, run: laggard postgres-saved-profile",
 ];
 
 pub(super) struct HelpPage<'a> {

@@ -202,7 +202,7 @@ impl State {
             }
             Update::Waiting => self.outage = Some("PostgreSQL has not answered yet.".to_owned()),
             Update::Failed(error) => {
-                let mut text = format!("A server cannot be asked: {error}.");
+                let mut text = format!("A server cannot be queried: {error}.");
                 make_printable(&mut text);
                 self.outage = Some(text);
             }
@@ -275,7 +275,7 @@ impl State {
             Reply::Stepped(Some(number)) => self.news = News::Stepped(number),
             Reply::Stepped(None) => self.refuse("No commit is held. Press w to make one."),
             Reply::Lag(Some(lag)) => self.news = News::Lag(lag),
-            Reply::Lag(None) => self.refuse("The keys change the lag only between 0 s and 60 s."),
+            Reply::Lag(None) => self.refuse("The keys can set the lag only between 0 s and 60 s."),
             Reply::Failed(error) => self.refuse(&error.to_string()),
         }
     }
@@ -336,7 +336,7 @@ fn refusal(action: Action) -> String {
         _ => {
             let name = entry.map_or("that", |entry| entry.name).replace('-', " ");
             return format!(
-                "Only a simulation has \"{name}\". Press ? for the keys of real servers."
+                "Only a simulation has \"{name}\". Press ? to see the keys for real servers."
             );
         }
     };

@@ -67,13 +67,13 @@ pub(super) struct Design {
 /// The reason why a run allows no other value of a [`DesignSetting`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub(crate) enum RestartObstacle {
-    #[error("the script of a lesson needs it as it is")]
+    #[error("the lesson's script depends on this setting")]
     Lesson,
     #[error("this run has no preset to change")]
     NoPreset,
     #[error("the preset puts each replica into a zone, so change it in the file")]
     Zones,
-    #[error("it is a part of the system that this preset shows")]
+    #[error("it is part of the system that this preset shows")]
     System,
     #[error("the preset gives the shown key a rule of its own")]
     OtherKey,
@@ -309,13 +309,13 @@ impl ConflictRule {
     fn meaning(self) -> &'static str {
         match self {
             Self::LastWriteWins => {
-                "Of two concurrent writes the later timestamp wins, and the other is lost."
+                "When writes are concurrent, the later timestamp wins and the other is lost."
             }
             Self::Siblings => "Replicas keep concurrent writes until a later write replaces them.",
             Self::Winner => {
-                "Replicas keep concurrent writes, and all show the same one (as CouchDB)."
+                "Replicas keep concurrent writes; all show the same one (as in CouchDB)."
             }
-            Self::LogOrder => "One replica puts all writes in order, and the last of them counts.",
+            Self::LogOrder => "One replica puts all writes in order, and the last write wins.",
             Self::Counter => "The key is a counter, a CRDT: w adds one, and increments add up.",
             Self::Set => "The key is a set, a CRDT: w adds an element, and additions merge.",
         }

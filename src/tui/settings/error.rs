@@ -58,9 +58,9 @@ pub(crate) enum ValueError {
     UnknownReplica { name: String },
     #[error("{text} is not a number of copies")]
     NotANumber { text: String },
-    #[error("{copies} copies are more than there are replicas: {replicas}")]
+    #[error("there cannot be {copies} copies, because the replica count is {replicas}")]
     TooManyCopies { copies: u16, replicas: u16 },
-    #[error("a key needs one copy at least")]
+    #[error("a key needs at least one copy")]
     NoCopies,
     /// The fields hold an example zone and number of copies from this cluster, for the error
     /// message.

@@ -36,7 +36,7 @@ const TASKS: [(Task, &str, &str); 22] = [
     (
         Task::Follow,
         "follow",
-        "it keeps its data, and asks that primary for the log",
+        "it keeps its data and asks that primary for the log",
     ),
     (
         Task::Rewind,

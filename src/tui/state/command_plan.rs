@@ -75,7 +75,7 @@ impl CommandPlan {
         let needs_replacement =
             fault.destroys_disk() && snapshot.scenario.system == Some(DatabaseSystem::Cassandra);
         let outcome = if needs_replacement {
-            "is gone, and its disk with it; :replace-replica brings a new one, u undoes"
+            "is gone, along with its disk; :replace-replica adds a new one, u undoes"
         } else if fault == NodeFault::Stop && snapshot.runs_program() {
             "is shut down; C starts it again"
         } else {
@@ -126,7 +126,7 @@ impl CommandPlan {
     ) -> Self {
         let outcome = match (snapshot.view.settings.sql(), method) {
             (Some(policy), _) => match policy.patroni {
-                Some(_) => "is to become the primary: Patroni tries a switchover",
+                Some(_) => "will become the primary: Patroni tries a switchover",
                 None => "becomes a primary; the others follow it only if you tell them (f)",
             },
             (None, PromotionMethod::Hand | PromotionMethod::Sentinel) => {
@@ -261,9 +261,9 @@ pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOpera
 fn fault_confirmation(fault: NodeFault) -> &'static str {
     match fault {
         NodeFault::Crash => "crashed",
-        NodeFault::Stop => "is shut down, and saved all its data; C starts it again",
+        NodeFault::Stop => "saved all its data and shut down; C starts it again",
         NodeFault::Restart => "is up again",
-        NodeFault::Destroy => "is gone, and its disk with it; C brings back an empty one, u undoes",
+        NodeFault::Destroy => "is gone, along with its disk; C brings back an empty one, u undoes",
         NodeFault::Freeze => "is frozen: messages wait",
         NodeFault::Thaw => "goes on",
     }

@@ -84,7 +84,7 @@ fn branch_entry(index: usize, branch: &Branch) -> ListEntry {
         .log
         .last()
         .map_or("no command", |logged| logged.command.name());
-    let text = format!("parted at {fork}, went on to {end}: {commands}, the last a {last}");
+    let text = format!("forked at {fork}, ran until {end}: {commands}, the last a {last}");
     ListEntry::new(ListChoice::Branch(index), (index + 1).to_string(), text)
 }
 
@@ -120,7 +120,7 @@ fn preset_preview(name: &str, scenario: &Scenario) -> Vec<String> {
         pluralize(scenario.replicas.len() as u64, "replica"),
     ];
     if let Some(lesson) = &scenario.lesson {
-        about = format!("{about} After it one can predict {}.", lesson.predict);
+        about = format!("{about} You will learn to predict {}.", lesson.predict);
         facts.push(format!("{} min", lesson.minutes));
     }
     vec![about, facts.join(" · ")]
@@ -130,14 +130,8 @@ fn preset_preview(name: &str, scenario: &Scenario) -> Vec<String> {
 pub(crate) fn palette_entries(options: &UiOptions, snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = palette_actions();
     hide_actions_not_for_program(&mut entries, snapshot);
-    entries.extend(with_heading(
-        "Settings of the cluster",
-        topic_entries(snapshot),
-    ));
-    entries.extend(with_heading(
-        "Settings of the screen",
-        palette_options(options),
-    ));
+    entries.extend(with_heading("Cluster settings", topic_entries(snapshot)));
+    entries.extend(with_heading("Screen settings", palette_options(options)));
     entries
 }
 
@@ -203,7 +197,7 @@ fn palette_options(options: &UiOptions) -> Vec<ListEntry> {
         ),
         MouseCapture::Off => (
             MouseCapture::On,
-            "on: clicks pick and press, the wheel scrolls",
+            "on: click to select, turn the wheel to scroll",
         ),
     };
     entries.push(entry(ListChoice::Mouse(mouse), "mouse", value));

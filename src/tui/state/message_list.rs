@@ -38,7 +38,7 @@ fn next_message_entry(message: ClientMessage, client: ClientId, snapshot: &Snaps
     let next = snapshot.next_message_text(message, client);
     let effect = match message {
         ClientMessage::Request => "no replica gets it",
-        ClientMessage::Answer => "the replica still does its work",
+        ClientMessage::Answer => "the replica still handles it",
     };
     let plan = CommandPlan::new(Command::DropNext(message, client), "done; u undoes it");
     let text = format!("lose {next}: {effect}");
@@ -109,13 +109,13 @@ pub(crate) fn message_fault_entries(id: MessageId, snapshot: &Snapshot) -> Vec<L
         entry(
             MessageFault::Deliver,
             "deliver",
-            "it arrives now, if no partition stands in its way",
+            "it arrives now, unless a partition blocks it",
         ),
         entry(MessageFault::Drop, "drop", "it is lost"),
         entry(
             MessageFault::Duplicate,
             "duplicate",
-            "a copy arrives when it does",
+            "a duplicate arrives at the same time",
         ),
         entry(MessageFault::Delay(delay), "delay", &later),
         entry(

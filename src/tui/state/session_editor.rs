@@ -163,7 +163,7 @@ const GUARANTEES: &Choices<SessionGuarantee> = &[
     ),
     (
         SessionGuarantee::MonotonicWrites,
-        "its writes are seen in their order",
+        "its writes are seen in order",
     ),
     (
         SessionGuarantee::WritesFollowReads,
@@ -177,25 +177,25 @@ const MECHANISMS: &Choices<SessionMechanism> = &[
     ),
     (
         SessionMechanism::Sticky,
-        "one server remembers its session; lost with that server",
+        "one server stores its session, and loses it if it fails",
     ),
     (
         SessionMechanism::Quorum,
-        "it asks a quorum where it names no level; nobody checks",
+        "it uses a quorum unless it sets a level; nothing is checked",
     ),
 ];
 const FALLBACKS: &Choices<GuaranteeFallback> = &[
     (
         GuaranteeFallback::Fail,
-        "the request fails, and nothing was done",
+        "the request fails and has no effect",
     ),
     (
         GuaranteeFallback::Redirect,
-        "the other replicas are asked, the nearest first",
+        "the other replicas are tried, nearest first",
     ),
     (
         GuaranteeFallback::Wait,
-        "it waits until the replica may, or its time is over",
+        "it waits until the replica catches up, or times out",
     ),
 ];
 const ROUTES: &Choices<RoutingPolicy> = &[
@@ -211,7 +211,7 @@ const ROUTES: &Choices<RoutingPolicy> = &[
         RoutingPolicy::Nearest,
         "its own, or while that is down the nearest",
     ),
-    (RoutingPolicy::RoundRobin, "one replica after the other"),
+    (RoutingPolicy::RoundRobin, "each replica in turn"),
     (RoutingPolicy::Random, "any replica that is up, at random"),
 ];
 /// The routing policies, described for a SQL database. All but the first go through the load
@@ -231,7 +231,7 @@ const SQL_ROUTES: &Choices<RoutingPolicy> = &[
     ),
     (
         RoutingPolicy::RoundRobin,
-        "writes to the primary, reads to one standby after the other",
+        "writes to the primary, reads to each standby in turn",
     ),
     (
         RoutingPolicy::Random,

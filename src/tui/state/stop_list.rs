@@ -27,7 +27,7 @@ pub(crate) fn stop_request(condition: Option<StopCondition>) -> LaboratoryReques
 pub(crate) fn stop_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<ListEntry> {
     let name = selection.replica_name(snapshot);
     let is_fresh = Event(AwaitedEvent::Fresh(selection.replica, snapshot.focus));
-    let holds = format!("{name}, or another replica, holds a value to be typed");
+    let holds = format!("{name}, or another replica, holds a value that you type");
     let mut entries = vec![
         entry(
             State(Condition::Converged { within: None }),

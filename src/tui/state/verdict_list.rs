@@ -42,7 +42,7 @@ pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListE
         });
     }
 
-    entries.push(ListEntry::heading("Stop the clock as soon as it comes"));
+    entries.push(ListEntry::heading("Stop the clock as soon as it happens"));
     entries.extend(anomaly_stop_entries());
     entries
 }

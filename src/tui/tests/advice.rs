@@ -258,7 +258,7 @@ fn the_inspector_compares_the_failure_detector_with_the_truth() {
     let mut stage = Stage::new(super::pictures::opinionated());
     stage.keys("3p1:delete⏎||||||||⏎");
     let text = stage.text(120, 36);
-    assert!(text.contains("nyc down, yet it is up"), "{text}");
+    assert!(text.contains("nyc down, but it is up"), "{text}");
     assert!(text.contains("deleted; remembered for"), "{text}");
 
     stage.keys("⎋P");

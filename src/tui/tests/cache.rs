@@ -257,7 +257,7 @@ fn a_question_covers_the_entry_that_the_next_read_returns() {
     let snapshot = stage.snapshot();
     assert!(snapshot.hides_cache() && snapshot.hidden_replica().is_none());
     stage.assert_shows(&["3 fill  ?"]);
-    assert!(describe_cluster(&snapshot).contains(&"The cache: covered until the answer".into()));
+    assert!(describe_cluster(&snapshot).contains(&"The cache: hidden until you answer".into()));
 }
 
 /// A sentence such as `The delete (4) found nothing` must find `4 delete` in the picture.

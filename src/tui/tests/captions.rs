@@ -445,7 +445,7 @@ impl Judge<'_> {
             return false;
         };
         if write.answer.is_none() && attempts.paused_after.is_some() {
-            return self.lead.ends_with("will be sent again.");
+            return self.lead.ends_with("will be retried.");
         }
         let denies_key = self.rest.starts_with("Without an idempotency key");
         self.lead

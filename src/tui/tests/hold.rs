@@ -161,7 +161,7 @@ fn the_advice_is_to_let_it_go() {
     assert!(
         stage
             .text(80, 24)
-            .contains("Press d to deliver the message that you hold")
+            .contains("Press d to deliver the message you are holding")
     );
 }
 

@@ -94,10 +94,10 @@ fn the_captions_of_settings_and_faults() {
     });
     insta::assert_snapshot!(captions.join("\n\n"), @r"
     The clock of oslo is now 10 s ahead.
-    Of two writes, the later timestamp wins. Press w to write green at oslo.
+    The write with the later timestamp wins. Press w to write green at oslo.
 
-    The latency is now 1.5 times what it was at first.
-    That holds for messages sent from now on. Press w to write green at oslo.
+    The latency is now 1.5 times its initial value.
+    This applies to messages sent from now on. Press w to write green at oslo.
 
     The write level is now QUORUM.
     W2 + R1 <= N3: a read may miss the latest write.
@@ -151,7 +151,7 @@ data: {x: tea}
         caption(&stage)
     });
     insta::assert_snapshot!(captions.join("\n\n"), @r"
-    Your write ended in an error, but it may have happened.
+    Your write ended in an error, but may have been applied.
     The timeout of 2 s is shorter than the round trip of 6 s.
 
     Your write at c has 1 of 3 answers, and gets enough in 4 s.

@@ -105,5 +105,5 @@ fn a_stage_ends_with_its_result() {
 #[test]
 fn a_stage_without_a_program_ends_with_the_command_for_one() {
     let preset = crate::presets::find("lab-1").expect("built in");
-    played_to_end(preset).assert_shows(&["A built-in protocol has played this stage."]);
+    played_to_end(preset).assert_shows(&["A built-in protocol ran this stage."]);
 }

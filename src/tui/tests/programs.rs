@@ -75,7 +75,7 @@ fn an_error_stops_every_way_of_going_on() {
         assert!(!stage.snapshot().is_running());
         for key in [" ", "w", ".", "g"] {
             stage.keys(key);
-            assert!(stage.status().contains("cannot go on"), "{key}");
+            assert!(stage.status().contains("cannot continue"), "{key}");
             stage.keys("|");
             assert_eq!(now(&stage), failed_at);
         }
@@ -112,5 +112,5 @@ fn the_settings_begin_a_new_run_with_the_program() {
 fn a_run_that_lacks_the_program_says_so() {
     let mut stage = running(Template, "");
     stage.request(LaboratoryRequest::Load(Arc::new(preset()), preset().seed));
-    stage.assert_shows(&["a built-in protocol, and not replica.py"]);
+    stage.assert_shows(&["a built-in protocol, not replica.py"]);
 }

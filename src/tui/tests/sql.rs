@@ -101,7 +101,7 @@ fn a_waiting_commit_stands_under_the_card_and_can_be_cancelled() {
     advises(
         &mut stage,
         "2z1w|",
-        "Press f to cancel the commit that waits at db1",
+        "Press f to cancel the commit waiting at db1",
     );
     card_shows(
         &mut stage,

@@ -169,7 +169,7 @@ fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntr
         route_all_clients(
             scenario,
             "round_robin",
-            "requests sent to one replica after the other",
+            "requests sent to each replica in turn",
         ),
     ];
     let others = possible_changes(&snapshot.run, snapshot.focus)

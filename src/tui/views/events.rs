@@ -81,7 +81,7 @@ impl Ui {
             return self.refuse_action("nothing is chosen");
         };
         let Some((at, node)) = rows.moment(index) else {
-            return self.refuse_action("its client still waits");
+            return self.refuse_action("its client is still waiting");
         };
         // Going back removes the later rows from the table, so pin the selection to this one.
         table.select(&rows, index);

@@ -60,7 +60,7 @@ pub(super) fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Ve
         Action::Inspect => {
             let Some(codes) = &ui.options.server.as_ref()?.codes else {
                 return Some(
-                    ui.refuse_action("only this machine is answered, and it needs no code"),
+                    ui.refuse_action("only this machine can connect, and it needs no code"),
                 );
             };
             return Some(vec![Effect::Copy {
@@ -140,7 +140,7 @@ impl JoinPage<'_> {
             let why = Refusal::NeedsNativeProgram("a class by phone");
             return vec![(format!("Nobody can join: {why}."), ColourRole::Text)];
         }
-        let advice = "Start the program with this command, and phones find a QR code here:";
+        let advice = "Start the program with this command to show a QR code for phones here:";
         vec![
             ("Nobody can join yet.".to_owned(), ColourRole::Title),
             (advice.to_owned(), ColourRole::Text),
@@ -186,19 +186,19 @@ impl JoinPage<'_> {
     ) -> Vec<(String, ColourRole)> {
         let mut paragraphs = Vec::new();
         if class.is_full(&self.snapshot.view) {
-            let text = format!("All {MAX_CLIENTS} places for clients are taken.");
+            let text = format!("All {MAX_CLIENTS} client slots are taken.");
             paragraphs.push((text, ColourRole::Trouble));
         }
         let is_empty = class.slots().next().is_none();
         if server.codes.is_none() {
             let text = format!(
-                "Only this machine opens that. For phones begin with {}",
+                "Only this machine can open that. For phones, use {}",
                 self.serve_command()
             );
             paragraphs.push((text, ColourRole::Trouble));
         } else if is_empty {
-            let advice = "Phones cannot connect? Guest networks often keep devices apart: try another \
-                          network, or a phone's hotspot. A firewall may be in the way, too.";
+            let advice = "Phones cannot connect? Guest networks often isolate devices: try another \
+                 network, or a phone's hotspot. A firewall may also block them.";
             paragraphs.push(("Nobody has joined yet.".into(), ColourRole::Title));
             paragraphs.push((advice.into(), ColourRole::Text));
         }
@@ -226,7 +226,7 @@ impl JoinPage<'_> {
                 "hide"
             };
             hints.push((Action::Names, format!("{verb} names")));
-            hints.push((Action::Delete, "take out the chosen one".to_owned()));
+            hints.push((Action::Delete, "remove the selected one".to_owned()));
         }
         let styles = self.ui.styles();
         let line = |(action, text): (Action, String)| {

@@ -57,7 +57,7 @@ impl Ui {
             Some(0) if chart.marks.is_none() => vec![Effect::Request(LaboratoryRequest::Step)],
             Some(index) => self.go_to_event(chart.events[index]),
             None if snapshot.is_in_past() => vec![Effect::Request(LaboratoryRequest::ToEnd)],
-            None => self.refuse_action("this is the latest moment; Space lets time go on"),
+            None => self.refuse_action("this is the latest moment; Space resumes the clock"),
         }
     }
 

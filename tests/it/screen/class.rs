@@ -238,5 +238,5 @@ fn votes(phone: &mut Browser, screen: &mut Pty) {
     );
     screen.send("\r");
     phone.wait_text("It was: ");
-    phone.wait_text("You read: blue. True was: green.");
+    phone.wait_text("You read: blue. The true value was: green.");
 }

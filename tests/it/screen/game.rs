@@ -40,7 +40,7 @@ fn the_first_level_is_won_and_fixed_and_the_next_start_knows_it() {
         ("[tried]", "\r"),
     ];
     answer(&mut pty, &steps);
-    pty.wait_text("Price:");
+    pty.wait_text("Cost:");
     quit(&mut pty);
 
     let mut pty = home.start(&["play", "--motion", "off"]);

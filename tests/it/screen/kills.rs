@@ -47,7 +47,7 @@ fn open(command: CommandBuilder) -> (Pty, String) {
 
 fn resume(pty: &mut Pty) {
     pty.send(":resume\r");
-    pty.wait_text("The session is back");
+    pty.wait_text("The session is restored");
 }
 
 /// Starts the clock of a session that has been resumed.

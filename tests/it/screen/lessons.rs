@@ -27,7 +27,7 @@ fn a_course_goes_on_next_week_at_the_same_question() {
         "the class sees no notes"
     );
     quit(&mut pty);
-    notes.wait_text("left here");
+    notes.wait_text("you stopped here");
     quit(&mut notes);
 
     let mut pty = home.start(&["lesson"]);
@@ -76,7 +76,7 @@ fn a_lesson_that_has_changed_since_says_so_and_begins_anew() {
     home.write("photo.yaml", text.replace("shows a cat", "shows a hat"));
 
     let mut pty = home.start(&["lesson"]);
-    pty.wait_text("has changed since it was left");
+    pty.wait_text("has changed since you left it");
     pty.send("\r");
     wait_text_without(&pty, "The photo that was not", "has changed since");
     pty.send("n");
@@ -84,7 +84,7 @@ fn a_lesson_that_has_changed_since_says_so_and_begins_anew() {
     quit(&mut pty);
     fs::remove_file(home.path("photo.yaml")).expect("it is there");
     let mut pty = home.start(&["lesson"]);
-    pty.wait_text("cannot be read any more");
+    pty.wait_text("can no longer be read");
     pty.send("\r");
     pty.wait_text("there is no file");
     quit(&mut pty);

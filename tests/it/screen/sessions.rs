@@ -53,7 +53,7 @@ fn the_last_session_is_offered_and_resumed_after_a_kill_a_quit_and_ctrl_c() {
     // Each round resumes the session that the round before it has ended.
     for keys in sample(["W\x03", "q", "q"], 2) {
         let mut pty = home.start(&["quorum"]);
-        pty.wait_text(":resume brings back the last session");
+        pty.wait_text(":resume restores the last session");
         pty.send(":resume\r");
         pty.wait_text("version 2");
         pty.send(keys);

@@ -70,7 +70,7 @@ impl Snapshot {
             if has_key {
                 "An attempt reached a replica that had not seen its idempotency key."
             } else {
-                "It was sent again after a timeout, without an idempotency key."
+                "It was retried after a timeout, without an idempotency key."
             },
         )
     }
@@ -91,7 +91,7 @@ impl Snapshot {
     }
 
     fn lost_update_caption(&self, anomaly: &Anomaly) -> Caption {
-        let rest = "The read before it had not returned that write. This is a lost update.";
+        let rest = "The preceding read did not return that write. This is a lost update.";
         if let Some(update) = self.operation_of(anomaly)
             && let Some(overwritten) = self.write_of(anomaly)
             && let Some(own) = self.words().write_words(update)

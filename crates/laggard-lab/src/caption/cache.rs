@@ -148,7 +148,7 @@ impl Snapshot {
                 format!("{whose} read waits, because another reader has the lease.")
             }
             CacheEventKind::JoinedLoad => {
-                format!("{whose} read waits for the load of another reader.")
+                format!("{whose} read waits for another reader's load.")
             }
             CacheEventKind::SharedLoad(_) => {
                 format!("{client} read {value}, which another reader had loaded.")
@@ -171,7 +171,7 @@ impl Snapshot {
             }
             CacheEventKind::Deleted {
                 had_lease: true, ..
-            } => format!("{message} ended the lease of a reader."),
+            } => format!("{message} revoked a reader's lease."),
             CacheEventKind::Deleted { .. } => format!("{message} found nothing in the cache."),
             CacheEventKind::Dropped {
                 client_left: true, ..
@@ -188,7 +188,7 @@ impl Snapshot {
             CacheEventKind::Evicted(_) => format!("The cache has evicted {value}."),
             CacheEventKind::WentDown => CACHE_IS_DOWN.to_owned(),
             CacheEventKind::CameBack { is_flushed: true } => {
-                "The cache is back, and was emptied.".to_owned()
+                "The cache is back, but it is empty.".to_owned()
             }
             CacheEventKind::CameBack { .. } => "The cache is back with its entries.".to_owned(),
             CacheEventKind::Unreachable { .. } => {
@@ -196,7 +196,7 @@ impl Snapshot {
             }
             CacheEventKind::FailedOver => "The cache's own replica has taken over.".to_owned(),
             CacheEventKind::Restored(_) => {
-                "The cache's own replica has taken over, and lacks a change.".to_owned()
+                "The cache's own replica has taken over, but lacks a change.".to_owned()
             }
         }
     }

@@ -26,12 +26,12 @@ impl Snapshot {
         let rest = if operation.answer.is_some() {
             "The client cannot know that, because it sees only a timeout.".into()
         } else if attempts.is_some_and(|attempts| attempts.paused_after.is_some()) {
-            "The client sees only a timeout, and will send the write again.".into()
+            "The client sees only a timeout, and will retry the write.".into()
         } else if let Some(left) = self.wait_of(operation).time_left {
             let left = countdown_text(left);
-            format!("The client cannot know that. Its timeout is in {left}.")
+            format!("The client cannot know that. It times out in {left}.")
         } else {
-            "The client cannot know that, and goes on waiting.".into()
+            "The client cannot know that, so it keeps waiting.".into()
         };
         Some(Caption::new(
             CaptionKind::MessageLost(operation.op),
@@ -69,7 +69,7 @@ impl Snapshot {
         let replica = self.words().contact(operation);
         // The lost answer may also have been a refusal, or the reset of the connection.
         if self.has_taken_effect(operation) {
-            format!("{subject} took effect, but the answer of {replica} was lost.")
+            format!("{subject} took effect, but the answer from {replica} was lost.")
         } else {
             format!("{subject} went to {replica}, but the answer was lost.")
         }
@@ -93,7 +93,7 @@ impl Snapshot {
             Caption::new(
                 CaptionKind::ReadBack(operation.op),
                 format!("{whose} retry was refused, so the client read the value back."),
-                "It found its own write, and takes that for an OK.",
+                "It found its own write and treats that as an OK.",
             )
         })
     }

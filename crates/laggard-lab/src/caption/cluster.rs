@@ -86,7 +86,7 @@ impl Snapshot {
     }
 
     fn node_fault_caption(&self, node: NodeId, fault: NodeFault) -> Caption {
-        const DOWN: &str = "It answers nothing until it restarts.";
+        const DOWN: &str = "It does not respond until it restarts.";
         let (event, rest) = match fault {
             NodeFault::Crash if self.runs_program() => (
                 "has crashed",
@@ -233,12 +233,9 @@ impl Snapshot {
             ),
             format!("{opening}, but {other_client} got no OK."),
         );
-        let rest = self.writable_sides_text().unwrap_or_else(|| {
-            format!(
-                "That write was stored all the same, as {}.",
-                stored.version()
-            )
-        });
+        let rest = self
+            .writable_sides_text()
+            .unwrap_or_else(|| format!("That write was stored anyway, as {}.", stored.version()));
         let kind = CaptionKind::OneAcknowledged {
             acknowledged: acknowledged.op,
             other: other.op,

@@ -24,7 +24,7 @@ use crate::{
     snapshot::Snapshot,
 };
 
-const FROM_NOW_ON: &str = "That holds for messages sent from now on.";
+const FROM_NOW_ON: &str = "This applies to messages sent from now on.";
 
 /// Returns true if no operation, fault or event of the cache stands for the command, or none yet.
 pub(super) fn needs_own_caption(logged: &LoggedCommand) -> bool {
@@ -125,7 +125,7 @@ impl Snapshot {
             Command::Members(MemberChange::Cleanup(_)) => {
                 "A cleanup drops the keys that a replica no longer owns.".into()
             }
-            Command::Members(_) => "A change of the members has begun.".into(),
+            Command::Members(_) => "A membership change has begun.".into(),
             other => format!(
                 "An order was given: {}.",
                 commands_text(std::slice::from_ref(other), &self.view.names)
@@ -157,10 +157,12 @@ impl Snapshot {
 
     fn setting_change_text(&self, change: &SettingChange) -> String {
         match change {
-            SettingChange::LatencyPercent(100) => "The latency is as it was at first.".into(),
+            SettingChange::LatencyPercent(100) => {
+                "The latency is back to its initial value.".into()
+            }
             SettingChange::LatencyPercent(percent) => {
                 format!(
-                    "The latency is now {} times what it was at first.",
+                    "The latency is now {} times its initial value.",
                     ratio(*percent)
                 )
             }
@@ -226,7 +228,7 @@ impl Snapshot {
             && settings.clocks != ClockKind::Lamport
             && !settings.is_crdt(self.focus);
         if clocks_decide {
-            "Of two writes, the later timestamp wins."
+            "The write with the later timestamp wins."
         } else {
             ""
         }
@@ -235,7 +237,7 @@ impl Snapshot {
 
 fn message_fault_text(fault: MessageFault) -> String {
     match fault {
-        MessageFault::Deliver => "A message was sent on by hand.".into(),
+        MessageFault::Deliver => "A message was delivered by hand.".into(),
         MessageFault::Drop => "A message was dropped by hand.".into(),
         MessageFault::Duplicate => "A message was duplicated by hand.".into(),
         MessageFault::Delay(by) => format!("A message was delayed by {}.", short_duration(by)),

@@ -76,8 +76,7 @@ impl Snapshot {
                 count.required, count.received
             )
         });
-        let timeout =
-            time_left.map_or_else(String::new, |left| format!("Its timeout is in {left}."));
+        let timeout = time_left.map_or_else(String::new, |left| format!("It times out in {left}."));
         let rest = join_sentences(&progress, &timeout);
         Caption::new(
             kind,
@@ -210,7 +209,7 @@ impl Snapshot {
         } else if outcome.has_met_itself() {
             format!("{subject} took effect, but ended in an error.")
         } else {
-            format!("{subject} ended in an error, but it may have happened.")
+            format!("{subject} ended in an error, but may have been applied.")
         };
         let replica = self.words().contact(operation);
         let text = outcome_text(outcome, &replica, operation.act.kind(), &self.view.names);
@@ -239,8 +238,8 @@ impl Snapshot {
         match &operation.answer {
             None if attempts.paused_after.is_some() => Some(Caption::new(
                 kind,
-                format!("{whose} write at {replica} got no OK, and will be sent again."),
-                "The client cannot know whether it has happened.",
+                format!("{whose} write at {replica} got no OK and will be retried."),
+                "The client cannot know whether it took effect.",
             )),
             None => Some(Caption::new(
                 kind,
@@ -262,7 +261,7 @@ impl Snapshot {
                 let replica = self.short_replica_name(attempts.recognised_by?);
                 Some(Caption::new(
                     kind,
-                    format!("{whose} write got an OK at attempt {attempt}."),
+                    format!("{whose} write got an OK on attempt {attempt}."),
                     format!("{replica} knew its idempotency key, and did not apply it again."),
                 ))
             }

@@ -271,7 +271,7 @@ impl ActiveDiagnoses {
         if self.subject.is_none() {
             explanation
                 .lines
-                .push("Press Space to pause. Then experiments show what would help.".into());
+                .push("Press Space to pause and test which changes would help.".into());
         }
         explanation
     }

@@ -109,7 +109,7 @@ impl Laboratory {
         let mut expectations = self.scenario.expect.iter();
         let unmet = expectations.find_map(|expected| objection(&copy.judge(&expected.condition)));
         Some(unmet.map_or(ProgramResult::Passed, |why| {
-            ProgramResult::Failed(format!("when the run is played to its end, {why}"))
+            ProgramResult::Failed(format!("when the run continues to its end, {why}"))
         }))
     }
 

@@ -216,7 +216,7 @@ impl Laboratory {
             .filter(|comparison| comparison.lags)
         {
             let progress = comparison.progress(&self.timeline);
-            return Some(format!("playing the run to compare with: {progress} %"));
+            return Some(format!("simulating the other run: {progress} %"));
         }
         let (what, progress) = match self.replay.as_ref()? {
             PendingReplay::Rewrite(rewrite) => {
@@ -253,7 +253,7 @@ impl Laboratory {
                 (what.into(), (done * 100 / all.max(1)) as u64)
             }
         };
-        Some(format!("playing the session again {what}: {progress} %"))
+        Some(format!("replaying the session {what}: {progress} %"))
     }
 
     fn apply_rewrite(&mut self, rewrite: TimelineRewrite) {

@@ -19,7 +19,7 @@ pub fn goal_reached(needed: usize, best: usize) -> Headline {
 pub fn goal_needs_time() -> Headline {
     Headline::new(
         "That works.",
-        "The run will reach the goal by itself, while its clock runs (Space).",
+        "The run will reach the goal by itself while the clock runs (Space).",
     )
 }
 
@@ -29,7 +29,8 @@ pub fn actions_left_text(left: usize) -> String {
 }
 
 /// The message for a user who has no action left, if the run will not reach the goal.
-pub const GOAL_MISSED: &str = "No action is left, and a minute of waiting does not reach the goal.";
+pub const GOAL_MISSED: &str =
+    "No actions are left, and a minute of waiting does not reach the goal.";
 
 #[cfg(test)]
 mod tests {
@@ -48,8 +49,8 @@ mod tests {
         Reached with 3 actions.
         Reached with 4 actions. It can be done with 3.
         (1 action left)
-        That works. The run will reach the goal by itself, while its clock runs (Space).
-        No action is left, and a minute of waiting does not reach the goal.
+        That works. The run will reach the goal by itself while the clock runs (Space).
+        No actions are left, and a minute of waiting does not reach the goal.
         ");
     }
 }

@@ -19,7 +19,7 @@ pub fn failover_setting(protocol: &Protocol) -> Option<Setting> {
         Protocol::Chain(policy) => (
             "master",
             format!(
-                "after {} of silence a master takes a replica out",
+                "after {} of silence a master drops a replica",
                 policy.timeout
             ),
         ),
@@ -55,7 +55,7 @@ pub fn clock_setting(clocks: ClockKind) -> Setting {
 pub fn option_meaning(option: ProtocolOption) -> &'static str {
     match option {
         ProtocolOption::ReadRepair(ReadRepair::Off) => {
-            "a read leaves the replicas that are behind as they are"
+            "a read does not repair replicas that are behind"
         }
         ProtocolOption::ReadRepair(ReadRepair::Async) => {
             "a read answers first, and then repairs the stale replicas that it asked"
@@ -67,7 +67,7 @@ pub fn option_meaning(option: ProtocolOption) -> &'static str {
             "every replica coordinates requests to it"
         }
         ProtocolOption::CoordinatorRule(CoordinatorRule::Replica) => {
-            "a replica without a copy hands the request on to one that has it"
+            "a replica without a copy forwards the request to one that has it"
         }
         ProtocolOption::ReadPreference(ReadPreference::Primary) => {
             "only a replica that acts as the primary answers reads"
@@ -134,7 +134,7 @@ fn sql_failover(policy: &SqlPolicy) -> (&'static str, String) {
         Some(rules) => (
             "Patroni",
             format!(
-                "a standby takes over when the primary's lock of {} runs out",
+                "a standby takes over when the primary's lock of {} expires",
                 rules.ttl
             ),
         ),

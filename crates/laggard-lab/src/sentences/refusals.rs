@@ -45,9 +45,9 @@ pub enum Refusal {
     NoMessage,
     #[error("that message is no longer in flight")]
     MessageGone,
-    #[error("there is one key only; W writes others: W green key=other")]
+    #[error("there is only one key; W writes others: W green key=other")]
     SingleKey,
-    #[error("the client is beside the selected replica already")]
+    #[error("the client is already beside the selected replica")]
     AlreadyBeside,
     #[error("this cluster has no zones")]
     NoZones,
@@ -61,7 +61,7 @@ pub enum Refusal {
     NoVotes,
     #[error("the vote is over; {0} works again after you press n")]
     VoteOver(&'static str),
-    #[error("this was the last lesson; Ctrl-O opens any")]
+    #[error("this was the last lesson; Ctrl-O lists them all")]
     LastLesson,
     #[error("there is no hint for this one")]
     NoHint,
@@ -71,11 +71,11 @@ pub enum Refusal {
     Running(String),
     #[error("no branches yet: step back (,) and give a command to start one; :mark marks a moment")]
     NoBranches,
-    #[error("there are nine marks; :mark at one of them takes it away (:branches lists them)")]
+    #[error("there are nine marks; :mark at one of them removes it (:branches lists them)")]
     TooManyMarks,
     #[error("this branch ends at {end}, before mark {number}")]
     MarkBeyondEnd { number: u8, end: String },
-    #[error("nothing is chosen that could be copied")]
+    #[error("nothing is selected to copy")]
     NothingToCopy,
     #[error("no link leads to this moment: {0}")]
     NotRepeatable(String),

@@ -23,7 +23,7 @@ pub enum ReloadProblem {
     },
     #[error("line {line}: the step fails: {why}")]
     StepFails { line: usize, why: String },
-    #[error("not repeated: your own commands, because a save plays only the script again")]
+    #[error("not repeated: your own commands, because saving replays only the script")]
     OwnCommandsGone,
     #[error("not repeated: your own commands, because the replicas, clients or keys have changed")]
     NamesChanged,

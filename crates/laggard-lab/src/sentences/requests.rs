@@ -15,7 +15,7 @@ use laggard_explain::sentences::{command_error_text, unknown_outcome_advice};
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum CallError {
     /// The user has rewound the run, and a request would start a new branch.
-    #[error("The screen of the cluster shows the past. Nothing was done.")]
+    #[error("The cluster's screen is showing the past. Nothing was done.")]
     InPast,
     /// The clock is stopped.
     #[error("The cluster is paused. Nothing was done.")]
@@ -75,37 +75,41 @@ impl CallError {
     /// Returns a sentence that tells the sender what to do next.
     pub fn advice(&self) -> &'static str {
         match self {
-            Self::InPast => "Ask again when it is back in the present (End on its screen).",
-            Self::ClockPaused => {
-                "Let it run (the space bar on its screen), then ask again; or wait for it, with the header Prefer: wait=60."
+            Self::InPast => {
+                "Retry when the cluster is back in the present (press End on its screen)."
             }
-            Self::Replaying | Self::StoryBegan => "Ask again in a moment.",
+            Self::ClockPaused => {
+                "Resume the cluster (press Space on its screen) and retry, or send the header \
+                 Prefer: wait=60 to wait for it."
+            }
+            Self::Replaying | Self::StoryBegan => "Try again in a moment.",
             Self::InvalidText => {
                 "Use visible text on one line. Pasted text may hide U+FEFF or U+2028."
             }
-            Self::DiskFull(_) => "Free some space on the disk of the server, then ask again.",
+            Self::DiskFull(_) => "Free some space on the server's disk, then try again.",
             Self::PausedDuringCall | Self::Forgotten | Self::NoAnswer | Self::NotKept => {
                 unknown_outcome_advice(OperationKind::Write)
             }
-            Self::Reverted => "Ask again: the request then belongs to the present run.",
+            Self::Reverted => "Send the request again, so that it becomes part of the current run.",
             Self::Closed => "Start it again.",
             Self::Refused(refused) => match refused {
                 NoSuchKey => "Write it with PUT.",
-                TooManyKeys(_) => "Write to a key that exists; GET /state names them.",
+                TooManyKeys(_) => "Write to an existing key; GET /state lists the keys.",
                 TooManyClients | TooManyJoined => {
-                    "Ask as an existing client (?client=NAME), or let one leave: POST /leave."
+                    "Use an existing client (?client=NAME), or remove one with POST /leave."
                 }
                 CommandError::NoExpiry => {
-                    "Leave out ttl, or serve a preset of Redis: redis-failover."
+                    "Leave out ttl, or serve a Redis preset such as redis-failover."
                 }
                 CommandError::InvalidTtl => "Send a value with PUT and a time such as ttl=30s.",
                 NoConditionalWrites => {
-                    "Leave out If-Match and If-None-Match, or serve a preset with a leader: dynamodb-global."
+                    "Leave out If-Match and If-None-Match, or serve a preset with a leader, such \
+                     as dynamodb-global."
                 }
                 NotWritable(_) | UnsupportedUpdate(_) => {
                     r#"Values take PUT and DELETE; a counter takes PATCH with {"increment": 1}, a set with {"add": "jam"}."#
                 }
-                _ => "Ask for something else.",
+                _ => "Try a different request.",
             },
         }
     }

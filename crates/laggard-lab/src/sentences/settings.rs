@@ -25,7 +25,7 @@ pub const NO_LEADER: &str = "any replica takes writes";
 /// Why a cluster lacks the settings of a primary.
 pub const NO_PRIMARY: &str = "no replica is primary here";
 /// Why a cluster of regions lacks a setting for acknowledgements or reads.
-pub const SET_BY_REGION: &str = "a majority of the region acknowledges, and reads go by level";
+pub const SET_BY_REGION: &str = "a majority of the region acknowledges, and reads use their level";
 /// Marks a setting that the list of settings leaves out.
 pub const NOT_IN_SYSTEM: &str = "this system has no such setting";
 /// Why the settings of hints do not apply.
@@ -188,7 +188,7 @@ pub fn setting_meaning(setting: Setting) -> String {
             "a client never sees data older than what it wrote or read".into()
         }
         Freshness(ReadConsistency::Prefix) => {
-            "a read may be behind, but shows writes in their order".into()
+            "a read may be behind, but shows writes in order".into()
         }
         Freshness(ReadConsistency::Eventual) => {
             "a read may be stale, and even older than an earlier read".into()
@@ -203,9 +203,11 @@ pub fn setting_meaning(setting: Setting) -> String {
             format!("a client waits {span} for an answer; after that a write may still happen")
         }
         ReadsAsk(None | Some(ReadTargets::All), _) => {
-            "a read asks every replica and takes the first answers (as Dynamo)".into()
+            "a read asks every replica and takes the first answers (like Dynamo)".into()
         }
-        ReadsAsk(_, None) => "a read asks exactly as many as its level needs (as Cassandra)".into(),
+        ReadsAsk(_, None) => {
+            "a read asks exactly as many as its level needs (like Cassandra)".into()
+        }
         ReadsAsk(_, Some(SpeculationDelay::After(span))) => {
             format!("a read asks as many as its level needs, one more after {span}")
         }
@@ -216,19 +218,19 @@ pub fn setting_meaning(setting: Setting) -> String {
         }
         SloppyQuorum(true) => "if a replica is away, the next healthy node stands in for it".into(),
         SloppyQuorum(false) => "only the replicas of a key count".into(),
-        Retransmission(None) => "no replica sends a lost write again".into(),
+        Retransmission(None) => "no replica resends a lost write".into(),
         Retransmission(Some(span)) => {
-            format!("a replica sends a write again each {span} until an ack comes")
+            format!("a replica resends a write every {span} until it gets an ack")
         }
         Hints(None) => "no replica keeps a write for another that misses it".into(),
         Hints(Some(span)) => {
             format!("another replica keeps a missed write, for at most {span} of absence")
         }
         HintsAt(HintHolder::Coordinator) => {
-            "the coordinator keeps a missed write (as Cassandra)".into()
+            "the coordinator keeps a missed write (like Cassandra)".into()
         }
         HintsAt(HintHolder::Next) => {
-            "the next node on the preference list keeps it (as Dynamo)".into()
+            "the next node on the preference list keeps it (like Dynamo)".into()
         }
         Tombstones(None) => "replicas remember deletes for ever".into(),
         Tombstones(Some(span)) => {
@@ -262,7 +264,7 @@ pub fn setting_meaning(setting: Setting) -> String {
         ),
         Digest(DigestKind::Full) => "replicas send each other everything they hold".into(),
         Digest(DigestKind::Vector) => {
-            "replicas compare the names of writes, then send what differs".into()
+            "replicas compare the IDs of writes, then send what differs".into()
         }
         Digest(DigestKind::Merkle) => {
             "replicas compare a tree of hashes, then send what differs".into()
@@ -302,7 +304,7 @@ pub fn setting_meaning(setting: Setting) -> String {
             "links differ; changing this sets all of them".into()
         }
         Loss(Some(Probability::NEVER)) => {
-            "links lose nothing; partitions and crashes still do".into()
+            "links lose nothing, except in partitions and crashes".into()
         }
         Loss(Some(Probability::ALWAYS)) => {
             "links lose every message: no replica reaches another".into()

@@ -11,7 +11,7 @@ use laggard_explain::sentences::{command_error_text, short_duration};
 pub(crate) const ANOMALY_SEARCH_LIMIT: SimDuration = SimDuration::secs(60);
 
 /// The first sentence of [`StatusMessage::RunsDiffer`].
-pub const RUNS_DIFFER: &str = "Here the two runs first differ.";
+pub const RUNS_DIFFER: &str = "The two runs first differ here.";
 
 /// A message of the status line. A `String` in it describes a command, a client or a condition.
 #[derive(Debug, Clone, PartialEq, Error)]
@@ -22,13 +22,13 @@ pub enum StatusMessage {
     NewBranch,
     #[error("the script starts again; your own run is kept (:branches)")]
     ScriptRestarted,
-    #[error("this saved session plays again by itself; End goes to its end")]
+    #[error("this saved session replays by itself; End jumps to its end")]
     SavedSession,
-    #[error("the session is back, paused at {0}")]
+    #[error("the session is restored, paused at {0}")]
     Resumed(SimTime),
-    #[error("the changed preset has played again up to {0}")]
+    #[error("the changed preset was replayed up to {0}")]
     Reloaded(SimTime),
-    #[error("the run has played again with the saved file, up to {0}")]
+    #[error("the run was replayed with the saved file, up to {0}")]
     ProgramReloaded(SimTime),
     /// A command was undone. Here and in the next two variants, the text names the command and its
     /// client.
@@ -49,7 +49,7 @@ pub enum StatusMessage {
     BreakpointCleared,
     #[error("nothing to wait for: {0}")]
     Already(String),
-    #[error("this has happened already: {0}")]
+    #[error("this has already happened: {0}")]
     AlreadyHappened(AwaitedEvent),
     #[error("the wait is over: {0}")]
     Reached(String),
@@ -74,12 +74,12 @@ pub enum StatusMessage {
     #[error("the replicas will not agree by themselves{words}")]
     NeverConverges { helps: Vec<Command>, words: String },
     /// A copy of a program's run has not converged within this time.
-    #[error("no agreement after {} more, in a copy of this run that went ahead", short_duration(*.0))]
+    #[error("no agreement after {} more, in a look-ahead copy of this run", short_duration(*.0))]
     NoAgreement(SimDuration),
-    #[error("the run cannot go on after the program's error. Press , to step back.")]
+    #[error("the run cannot continue after the program's error. Press , to step back.")]
     ProgramFailed,
     /// The run that was opened lacks the user's program, which has this name.
-    #[error("this run uses a built-in protocol, and not {0}")]
+    #[error("this run uses a built-in protocol, not {0}")]
     WithoutProgram(String),
     #[error("this run has converged, but the other run never will by itself")]
     OtherRunNeverConverges,
@@ -105,9 +105,9 @@ pub enum StatusMessage {
     #[error("step {}: {why}", step + 1)]
     StepFailed { step: usize, why: String },
     /// The user has used all actions that the goal of a lesson allows.
-    #[error("no action is left: u takes one back")]
+    #[error("no actions are left: u undoes one")]
     NoActionLeft,
-    #[error("the preset's script is at its end")]
+    #[error("the preset's script has ended")]
     ScriptOver,
     #[error("{0}")]
     SessionFailed(String),

@@ -155,7 +155,7 @@ pub enum Reason {
     #[strum(to_string = "its test did not end with a rollback of its own")]
     NoRollback,
     /// It ran beside writes that were never committed, so it is unknown whether it needed them.
-    #[strum(to_string = "it ran beside writes that were rolled back (see --server)")]
+    #[strum(to_string = "it ran alongside writes that were rolled back (see --server)")]
     RolledBack,
     /// A repetition could have an effect.
     #[strum(to_string = "it may call a volatile function or another server")]

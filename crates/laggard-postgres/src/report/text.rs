@@ -22,7 +22,7 @@ The usual causes are:
     passes the address under another name.
   - The tests replace the replica's connection with the primary's, as
     transactional tests in Rails do.
-  - The library takes no URL for a replica, as Sequelize does not. Use
+  - The library, such as Sequelize, accepts no URL for a replica. Use
     DATABASE_REPLICA_HOST and DATABASE_REPLICA_PORT.";
 
 const NO_COMMITS: &str = "\
@@ -91,7 +91,7 @@ impl Report {
                     .to_owned();
             }
             (_, 0) if is_sure => format!("No {other}statement read old data"),
-            (_, 0) => format!("No {other}statement surely read old data"),
+            (_, 0) => format!("No {other}statement definitely read old data"),
             (_, 1) => format!("1 {other}statement read old data"),
             (_, count) => format!("{count} {other}statements read old data"),
         };
@@ -113,11 +113,12 @@ impl Report {
         for (need, heading) in [
             (
                 Need::OwnRequest,
-                "Keep at the primary, because they need a write of their own request:",
+                "Keep these on the primary, because they need a write from the same request:",
             ),
             (
                 Need::EarlierRequest,
-                "Keep at the primary after a write, because they need one of an earlier request:",
+                "Keep these on the primary after a write, as they need an earlier request's \
+                 write:",
             ),
             (
                 Need::Unknown,

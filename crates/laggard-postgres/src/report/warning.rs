@@ -36,12 +36,14 @@ impl Warning {
                  holds only for a replica that is a synchronous standby."
             ),
             Self::EarlyReplay => format!(
-                "A read that races got the fresh answer {times}, for example after a change of the \
-                 schema. If the application has a fallback there, it could not be seen."
+                "A racing read got the fresh answer {times}, for example after a schema change. \
+                 If the application has a fallback there, that fallback could not be observed."
             ),
-            Self::AdvisoryLock => "A statement at the replica used an advisory lock. Such a lock \
-                excludes nobody at the primary."
-                .into(),
+            Self::AdvisoryLock => {
+                "A statement at the replica used an advisory lock. Such a lock does not block \
+                 anyone on the primary."
+                    .into()
+            }
             Self::LockReleased => {
                 format!("A repeated read took an advisory lock {times}, and laggard released it.")
             }

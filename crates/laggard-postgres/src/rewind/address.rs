@@ -78,7 +78,8 @@ impl Address {
             .map_or(Ok(BindingMode::Prefer), |mode| mode.parse());
         let address = Self {
             host: take("host", "PGHOST").unwrap_or_else(|| "localhost".to_owned()),
-            port: port.map_err(|_| StartError::Url("has a port that is no number up to 65535"))?,
+            port: port
+                .map_err(|_| StartError::Url("has a port that is not a number up to 65535"))?,
             password: take("password", "PGPASSWORD").map(Password),
             database: take("dbname", "PGDATABASE").unwrap_or_else(|| user.clone()),
             user,

@@ -136,7 +136,7 @@ impl Backend for Rewinder {
         match self.upstream.log_in(&startup).await {
             Ok(login) => Relay::new(client, login, port, &self.shared).run().await,
             Err(error) => {
-                let text = format!("laggard cannot log in at the server: {error}");
+                let text = format!("laggard cannot log in to the server: {error}");
                 client
                     .write_all(&wire::fatal_error(CONNECTION_FAILURE, &text))
                     .await

@@ -408,8 +408,7 @@ impl Replication {
 }
 
 fn unexpected_answer() -> ServerError {
-    crate::wire::protocol_error("an unexpected answer to the question for the log's position")
-        .into()
+    crate::wire::protocol_error("an unexpected answer to the query for the log position").into()
 }
 
 /// Returns the snapshot that follows `snapshot` when only the transaction `own_id` has ended since.

@@ -106,7 +106,8 @@ impl DocumentBuilder {
                 documents += 1;
             }
             if documents > 1 {
-                let help = "a file holds one document: remove this line, or put the rest into a file of its own";
+                let help = "a file can contain only one document: remove this line, or move the \
+                            rest to a separate file";
                 return Err(self.error_with_help(
                     self.range(span),
                     "a second document begins here",
@@ -197,13 +198,13 @@ impl DocumentBuilder {
     ) -> Result<(), ParseError> {
         if self.source.text[range.start..range.end].contains('\n') {
             // YAML 1.1 and 1.2 read a key with a line break differently.
-            return Err(self.error_at(range, "a key must stand on one line with its `:`"));
+            return Err(self.error_at(range, "a key must be on the same line as its `:`"));
         }
         match (style, text) {
             (ScalarStyle::Plain, "<<") => {
                 let help =
                     "write the settings out, or share a whole value with `&name` and `*name`";
-                Err(self.error_with_help(range, "merge keys (`<<`) are not used here", help))
+                Err(self.error_with_help(range, "merge keys (`<<`) are not supported", help))
             }
             (ScalarStyle::Plain, "") => {
                 Err(self.error_at(range, "a key is missing before this `:`"))
@@ -271,7 +272,10 @@ impl DocumentBuilder {
         self.unused_anchors.remove(&anchor);
         match self.anchors.get(&anchor) {
             Some(node) => self.attach(*node, range),
-            None => Err(self.error_at(range, "this alias stands for a value that it is part of")),
+            None => Err(self.error_at(
+                range,
+                "this alias refers to a value that contains the alias itself",
+            )),
         }
     }
 
@@ -311,7 +315,7 @@ impl DocumentBuilder {
                     .split_once(':')
                     .is_some_and(|(before, _)| before.contains('\n'))
                 {
-                    return Err(self.error_at(key, "a key must stand on one line with its `:`"));
+                    return Err(self.error_at(key, "a key must be on the same line as its `:`"));
                 }
                 match entries.entry(name) {
                     Entry::Vacant(entry) => {
@@ -349,7 +353,7 @@ impl DocumentBuilder {
             .into_values()
             .take(MAX_PROBLEMS)
         {
-            let message = "`&` marks a value for use elsewhere, and nothing uses this one";
+            let message = "`&` marks a value for use elsewhere, but nothing uses this one";
             let help = "put the text in quotes, or remove the word with `&`";
             self.errors
                 .push(*self.error_with_help(range, message, help));
@@ -363,13 +367,13 @@ impl DocumentBuilder {
             tag.handle.as_str()
         };
         let message = format!(
-            "tags such as {} are not used here",
+            "tags such as {} are not supported",
             quoted(&format!("{handle}{}", tag.suffix))
         );
         self.error_with_help(
             range,
             &message,
-            "put it in quotes if it is text, else remove the tag",
+            "put it in quotes if it is text, or else remove the tag",
         )
     }
 
@@ -467,7 +471,7 @@ fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
         Err(DocumentErrors::unreadable(name, problem))
     };
     if bytes.len() > MAX_BYTES {
-        return refuse("too large", "at most 1 MiB of text is read");
+        return refuse("too large", "the limit is 1 MiB of text");
     }
     if bytes.starts_with(b"\xff\xfe") || bytes.starts_with(b"\xfe\xff") {
         return refuse("UTF-16 text", "save it as UTF-8");
@@ -489,7 +493,7 @@ fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
             format!("the control character U+{code:04X} is not allowed"),
         )
     } else if let Some(byte) = bytes.get(text.len()) {
-        (text.len(), format!("byte 0x{byte:02x} is not UTF-8 text"))
+        (text.len(), format!("byte 0x{byte:02x} is not valid UTF-8"))
     } else {
         return Ok(source(text));
     };

@@ -37,7 +37,7 @@ pub(crate) fn read_error(name: &str, path: &Path, error: &std::io::Error) -> Doc
             (format!("`{name}` is a directory"), Some(help.to_owned()))
         }
         ErrorKind::PermissionDenied => {
-            (format!("`{name}` may not be read: permission denied"), None)
+            (format!("`{name}` cannot be read: permission denied"), None)
         }
         _ => (format!("`{name}` could not be read: {error}"), None),
     };

@@ -140,7 +140,7 @@ fn quoting_help(text: &str) -> String {
         ),
         (false, false) => "put all of the text in double quotes".to_owned(),
         (true, false) => {
-            "put all of the text in single quotes, and write each `'` in it twice".to_owned()
+            "put all of the text in single quotes, and double each `'` inside it".to_owned()
         }
     }
 }
@@ -208,7 +208,7 @@ fn reserved_first_character(line: SourceLine<'_>, at: usize) -> Option<SyntaxMis
         );
         return Some(SyntaxMistake::new(
             range,
-            "a list does not begin on the line of its setting",
+            "a list cannot begin on the same line as its setting",
             help,
         ));
     }
@@ -222,7 +222,7 @@ fn reserved_first_character(line: SourceLine<'_>, at: usize) -> Option<SyntaxMis
         first => format!("text that begins with `{first}` needs quotes"),
     };
     let more = match first {
-        '*' => "; without quotes it stands for a value marked with `&`, and none is marked so",
+        '*' => "; without quotes it refers to a value marked with `&`, but no value has that mark",
         '|' | '>' => ", or begin the text on the next line",
         _ => "",
     };
@@ -244,7 +244,7 @@ fn unquoted_colon(line: SourceLine<'_>, at: usize) -> Option<SyntaxMistake> {
     if !ends_a_name || !is_in_value || value.starts_with(['[', '{']) {
         return None;
     }
-    let message = "text that has a `:` before a space needs quotes";
+    let message = "text that contains `:` followed by a space needs quotes";
     Some(SyntaxMistake::new(
         ByteRange::at(at),
         message,
@@ -257,7 +257,7 @@ fn bad_quoting(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMista
     let (message, help) = if why.contains("trailing content after") {
         let (_, value) = line.value(at);
         (
-            "the text goes on after its closing quote",
+            "the text continues after its closing quote",
             quoting_help(value),
         )
     } else if why.contains("unknown escape") {
@@ -269,7 +269,7 @@ fn bad_quoting(line: SourceLine<'_>, at: usize, why: &str) -> Option<SyntaxMista
     } else if why.contains("quoted scalar") {
         let help = "close the quote, or indent every line of the text deeper than its setting";
         (
-            "this quote is not closed before the next setting, or the end",
+            "this quote is not closed before the next setting or the end of the file",
             help.to_owned(),
         )
     } else {
@@ -323,7 +323,8 @@ fn bad_structure(text: &str, line: SourceLine<'_>, at: usize, why: &str) -> Opti
         |message: &str, help: &str| Some(SyntaxMistake::new(ByteRange::at(at), message, help));
     if why.contains("mapping values") && line.above(text).is_some() {
         let message = "this is indented under a setting that already has a value";
-        let help = "begin it in the column of the setting above; if it continues a text, put the whole text in quotes";
+        let help = "align it with the setting above; if it continues the previous line, put the \
+                    whole text in quotes";
         Some(SyntaxMistake::new(
             ByteRange {
                 start: begins,
@@ -333,13 +334,10 @@ fn bad_structure(text: &str, line: SourceLine<'_>, at: usize, why: &str) -> Opti
             help,
         ))
     } else if why.contains("did not find expected key") && begins == at {
-        let help = "begin it in the column of the settings or steps that it belongs with";
-        here(
-            "this line begins in a column where nothing above it begins",
-            help,
-        )
+        let help = "align it with the settings or steps that it belongs to";
+        here("this line is not aligned with any line above it", help)
     } else if why.contains("expected ','") {
-        let help = "close the bracket; text that has one of `, [ ] { }` in it needs quotes here";
+        let help = "close the bracket; text that contains any of `, [ ] { }` needs quotes here";
         here("a `,` or a closing bracket is missing before this", help)
     } else if why == "invalid indentation" {
         let help = "close the bracket, or indent this line deeper";

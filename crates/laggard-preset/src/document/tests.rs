@@ -127,15 +127,15 @@ fn unsupported_yaml_is_refused_with_its_position() {
     );
     assert_eq!(
         refused("a: !!str 1\n"),
-        "1:4 tags such as `!!str` are not used here"
+        "1:4 tags such as `!!str` are not supported"
     );
     assert_eq!(
         refused("a: &x {b: 1}\nc: {<<: *x}\n"),
-        "2:5 merge keys (`<<`) are not used here"
+        "2:5 merge keys (`<<`) are not supported"
     );
     assert_eq!(
         refused("a: &x [1, *x]\n"),
-        "1:11 this alias stands for a value that it is part of"
+        "1:11 this alias refers to a value that contains the alias itself"
     );
     assert_eq!(
         refused("{[1, 2]: x}\n"),
@@ -143,16 +143,16 @@ fn unsupported_yaml_is_refused_with_its_position() {
     );
     assert_eq!(
         refused("a: {b\nc: d}\n"),
-        "1:5 a key must stand on one line with its `:`"
+        "1:5 a key must be on the same line as its `:`"
     );
     assert_eq!(
         refused("a: {b\n: d}\n"),
-        "1:5 a key must stand on one line with its `:`"
+        "1:5 a key must be on the same line as its `:`"
     );
     assert_eq!(refused(": x\n"), "1:1 a key is missing before this `:`");
     assert_eq!(
         refused("a: b: c\n"),
-        "1:5 text that has a `:` before a space needs quotes"
+        "1:5 text that contains `:` followed by a space needs quotes"
     );
     assert_eq!(
         refused("a: \0\n"),
@@ -160,7 +160,7 @@ fn unsupported_yaml_is_refused_with_its_position() {
     );
     assert_eq!(
         refused(b"a: 1\nb: \xff\n"),
-        "2:4 byte 0xff is not UTF-8 text"
+        "2:4 byte 0xff is not valid UTF-8"
     );
     assert_eq!(refused(b"\xff\xfea\0:\0"), "`test.yaml` is UTF-16 text");
     assert_eq!(

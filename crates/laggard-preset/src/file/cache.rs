@@ -25,13 +25,13 @@ either! {
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CacheSettings {
-    /// What a writer does at the cache. Default: `delete`.
+    /// What a writer does to the cache. Default: `delete`.
     pub on_write: Option<WriteRule>,
     /// When the cache accepts the value that a reader has loaded after a miss. Default: `always`.
     pub fill: Option<FillRule>,
-    /// How long an entry lives after it was stored. Default: `off`.
+    /// How long an entry lives after it is stored. Default: `off`.
     pub ttl: Option<DurationOrOff>,
-    /// How long after a write its writer deletes the key once more. Default: `off`.
+    /// How long after a write the writer deletes the key a second time. Default: `off`.
     pub delete_again_after: Option<DurationOrOff>,
     /// Whether readers that miss the same key share one load. Default: false.
     pub single_flight: Option<bool>,
@@ -40,25 +40,25 @@ pub struct CacheSettings {
     pub keep_not_found: Option<bool>,
     /// Whether the cache is emptied before it returns from an outage. Default: false.
     pub flush_on_restart: Option<bool>,
-    /// Where a miss loads its value: the name of a replica, `primary`, or `route` for the replica
-    /// that the read would ask without a cache. Default: `route`.
+    /// Where the value is loaded from after a miss: the name of a replica, `primary`, or `route`
+    /// for the replica that the read would use without a cache. Default: `route`.
     pub load_from: Option<String>,
-    /// How long after a writer's delete or set the loads of that key go to the primary. Default:
-    /// `off`.
+    /// For how long a key is loaded from the primary after a writer has deleted or set its cache
+    /// entry. Default: `off`.
     pub primary_after_write: Option<DurationOrOff>,
     /// The replica whose log a watcher follows. The watcher deletes each key that changes there.
     /// Default: `off`.
     pub watch: Option<String>,
-    /// The most entries that the cache holds. Beyond it, the least recently used entry is evicted.
-    /// Default: `off`.
+    /// The maximum number of entries in the cache. When the cache is full, the least recently used
+    /// entry is evicted. Default: `off`.
     pub capacity: Option<CacheCapacity>,
-    /// How long each message of the cache takes, such as a lookup or a fill. Default: 5ms.
+    /// How long each cache message (such as a lookup or a fill) takes. Default: 5ms.
     pub latency: Option<LatencyConfig>,
     /// The additional time between an operation's step at the store and its step at the cache.
     /// Default: 0s.
     pub pause: Option<LatencyConfig>,
-    /// How far the cache's own replica is behind. A `fail_over` undoes the changes of this time.
-    /// Default: 100ms.
+    /// How far the cache's own replica lags behind. A `fail_over` loses the changes made during
+    /// this period. Default: 100ms.
     pub replica_lag: Option<SimDuration>,
 }
 
@@ -84,9 +84,9 @@ pub struct CacheStep {
     /// The message to hold, deliver, delay or drop. The action applies to the oldest such message
     /// in flight, or else to the next one that is sent.
     pub message: Option<CacheMessageKind>,
-    /// The client whose message is meant. Default: any client.
+    /// The client that the message belongs to. Default: any client.
     pub of: Option<String>,
-    /// The key to evict, or the key whose message is meant. Default for a message: any key.
+    /// The key to evict, or the key that the message is about. Default for a message: any key.
     pub key: Option<String>,
     /// How much later the message arrives. Used together with `do: delay`. Default: 1s.
     pub by: Option<SimDuration>,
@@ -101,16 +101,16 @@ pub enum CacheAction {
     Hold,
     /// The message arrives now.
     Deliver,
-    /// The message arrives later by the time `by`.
+    /// The message is delayed by the time given in `by`.
     Delay,
     /// The message is lost.
     Drop,
-    /// The cache removes the entry of `key`.
+    /// The cache removes the entry for `key`.
     Evict,
-    /// The cache's replica takes over, without the changes of the last `replica_lag`.
+    /// The cache's replica takes over, losing the changes made during the last `replica_lag`.
     FailOver,
     /// The cache goes down. Reads go to the store, and invalidations are lost.
     Stop,
-    /// The cache returns, with its entries unless `flush_on_restart` is set.
+    /// The cache comes back up. It keeps its entries unless `flush_on_restart` is set.
     Restart,
 }

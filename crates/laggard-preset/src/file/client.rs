@@ -13,18 +13,18 @@ use super::{either::either, retries::TimeoutConfig, settings::ConsistencyLevelCo
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ClientConfig {
-    /// The name of the client. No other client or replica may have it.
+    /// The name of the client. It must differ from the names of all other clients and replicas.
     pub name: String,
-    /// The replica that the client talks to, and its home: a partition puts the client on that
-    /// replica's side. Default: none, so the client talks to the first replica and reaches every
-    /// side.
+    /// The replica that the client talks to. This is also the client's home, so a partition puts
+    /// the client on that replica's side. Default: none, so the client talks to the first replica
+    /// and reaches every side.
     pub at: Option<String>,
     /// How many replicas must take part in the client's reads and writes. Default: as set under
     /// `cluster.replication`.
     pub level: Option<ConsistencyLevelConfig>,
     /// How long the client waits for an answer. Default: as set under `cluster.replication`.
     pub timeout: Option<SimDuration>,
-    /// The session guarantees of the client. Default: nothing.
+    /// The session guarantees of the client. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub guarantees: Vec<SessionGuarantee>,
     /// The mechanism that provides the client's guarantees. Default: `token`.
@@ -32,8 +32,8 @@ pub struct ClientConfig {
     /// What happens to the client's operation if its replica cannot provide a guarantee. Default:
     /// `fail`, or `wait` for a client that starts with guarantees under MongoDB.
     pub when_unable: Option<GuaranteeFallback>,
-    /// Which replica receives the operations that do not name one. Default: `fixed`, or `sticky`
-    /// with `by: sticky`.
+    /// Which replica receives the operations that do not specify a replica. Default: `fixed`, or
+    /// `sticky` with `by: sticky`.
     pub route: Option<RoutingPolicy>,
     /// What the client does if a read finds no value. Default: it accepts that answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -69,9 +69,9 @@ pub enum AskPrimaryKeyword {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RetryConfig {
-    /// The pause before each repetition: 1ms or more.
+    /// The pause before each retry: at least 1ms.
     pub retry_after: SimDuration,
-    /// How often the client repeats the read at most: 1 to 100. Default: 3.
+    /// The maximum number of retries, from 1 to 100. Default: 3.
     pub times: Option<u64>,
 }
 
@@ -84,7 +84,7 @@ pub struct WorkloadConfig {
     /// The share of operations that are reads. Default: 50%.
     pub reads: Option<Probability>,
     /// The keys that the operations use: a number of keys (`k1`, `k2`, …), or a list of names.
-    /// Default: every key that the preset names.
+    /// Default: every key mentioned in the preset.
     pub keys: Option<WorkloadKeys>,
     /// How unevenly keys are picked, as the exponent of a Zipf distribution (no unit). With 0, all
     /// keys are equally likely. Default: 0.

@@ -14,13 +14,13 @@ use crate::protocol::ReplicationConfig;
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ClusterConfig {
-    /// The number of replicas, or a list that has a name or a map for each replica. Default: 3,
-    /// named `a`, `b`, `c`.
+    /// The number of replicas, or a list with a name or a map for each replica. Default: 3, named
+    /// `a`, `b`, `c`.
     ///
-    /// There may be 1 to 1,000 replicas. If only their number is given, they are named by letters,
-    /// or `n1`, `n2`, … if there are more than 26.
+    /// A cluster can have 1 to 1,000 replicas. If you give only a number, the replicas are named
+    /// with letters, or `n1`, `n2`, … if there are more than 26.
     pub replicas: Option<ReplicasConfig>,
-    /// The protocol between the replicas. Default: leaderless.
+    /// The replication protocol. Default: leaderless.
     pub replication: Option<ReplicationConfig>,
     /// How concurrent writes to a key are resolved. Default: `last_write_wins`.
     pub conflicts: Option<ConflictResolution>,
@@ -33,7 +33,8 @@ pub struct ClusterConfig {
     /// The replica to which all clients send their reads. The `at` of a client or a step then only
     /// says where the client is. Default: none.
     pub send_reads_to: Option<String>,
-    /// The replica to which all clients send their writes, as for reads. Default: none.
+    /// The replica to which all clients send their writes. It works like `send_reads_to`. Default:
+    /// none.
     pub send_writes_to: Option<String>,
     /// Whether the client's `route` chooses the replica of each read, even if the step has an `at`.
     /// `send_reads_to` takes precedence. Default: false.
@@ -68,7 +69,7 @@ either! {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReplicaConfig {
-    /// The name of the replica. No other replica or client may have it.
+    /// The name of the replica. It must differ from the names of all other replicas and clients.
     pub name: String,
     /// The location of the replica. Replicas with the same zone share a data centre. Default: none.
     pub zone: Option<String>,
@@ -80,9 +81,11 @@ pub struct ReplicaConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ClockSkew {
-    /// How far the clock is ahead at the start; negative if it is behind. Default: 0.
+    /// How far the clock is ahead at the start. Use a negative value for a clock that is behind.
+    /// Default: 0.
     pub skew: Option<SignedDuration>,
-    /// How much faster than true time the clock runs, in ppm; negative if it is slower. Default: 0.
+    /// How much faster than true time the clock runs, in ppm. Use a negative value for a slow
+    /// clock. Default: 0.
     pub drift: Option<ClockDrift>,
 }
 
@@ -102,11 +105,12 @@ either! {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct BoundedClockConfig {
-    /// Hybrid logical clocks that refuse stamps too far ahead.
+    /// Hybrid logical clocks that reject timestamps from too far in the future.
     pub hlc: HybridClockConfig,
 }
 
-/// Hybrid logical clocks that refuse stamps too far ahead. The replicas must be leaderless.
+/// Hybrid logical clocks that reject timestamps from too far in the future. The replicas must be
+/// leaderless.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct HybridClockConfig {

@@ -16,7 +16,7 @@ either! {
     #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum ConditionConfig {
-        /// A state of the whole cluster, by its name.
+        /// A state of the whole cluster, given by its name.
         Number | Text => State(ConvergenceState),
         /// A test that takes arguments.
         List | Map => Test(Box<ConditionFields>),
@@ -30,7 +30,7 @@ either! {
 pub enum ConvergenceState {
     /// No later event can change the data of any replica.
     Settled,
-    /// All replicas of every key hold the same.
+    /// All replicas of every key hold the same data.
     Converged,
     /// Some replicas of a key hold different values.
     Diverged,
@@ -40,7 +40,7 @@ pub enum ConvergenceState {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ConditionFields {
-    /// All replicas of every key hold the same.
+    /// All replicas of every key hold the same data.
     pub converged: Option<ConvergenceDeadline>,
 
     /// The replica whose data is checked. Requires `key` and one of `holds`, `lacks` and
@@ -55,7 +55,7 @@ pub struct ConditionFields {
     /// value.
     #[serde(default, deserialize_with = "present")]
     pub holds: Option<ExpectedValues>,
-    /// The replica does not hold this, not even as a sibling.
+    /// The replica does not hold this value, not even as a sibling.
     #[serde(default, deserialize_with = "present")]
     pub lacks: Option<ExpectedValues>,
     /// The replica holds exactly these concurrently written values, in any order. A number instead
@@ -80,7 +80,7 @@ pub struct ConditionFields {
     pub write: Option<LastKeyword>,
     /// How the read or write ended for its client.
     pub outcome: Option<ExpectedOutcome>,
-    /// How long the client waited for the answer. A single duration is a minimum.
+    /// How long the client waited for the answer. A single duration is treated as a minimum.
     pub took: Option<ExactOrBounds<SimDuration>>,
 
     /// The history of all clients so far satisfies this consistency model.
@@ -92,23 +92,25 @@ pub struct ConditionFields {
     pub stale_reads: Option<ExactOrBounds<u64>>,
     /// How many acknowledged writes were silently overwritten by a concurrent write.
     pub lost_writes: Option<ExactOrBounds<u64>>,
-    /// How many writes followed their client's read of the key, and replaced a write by another
-    /// client that this read had not returned.
+    /// How many updates were lost. An update is lost when a client reads a key and then writes it,
+    /// replacing another client's write that the read did not return.
     pub lost_updates: Option<ExactOrBounds<u64>>,
-    /// How many entries of the cache differ from replicas that agree, although nothing is in flight
-    /// that could change them.
+    /// How many cache entries are out of date even though the replicas agree and no message in
+    /// flight could change those entries.
     pub outdated_cache_entries: Option<ExactOrBounds<u64>>,
-    /// How many operations were refused, so that their last attempt returned an error and had no effect.
+    /// How many operations were refused, meaning that their last attempt returned an error and had
+    /// no effect.
     pub refused: Option<ExactOrBounds<u64>>,
-    /// How many operations timed out, so that their clients do not know whether they took effect.
+    /// How many operations timed out, meaning that their clients do not know whether they took
+    /// effect.
     pub timed_out: Option<ExactOrBounds<u64>>,
-    /// How many updates of counters were sent again and counted twice.
+    /// How many counter updates were retried and counted twice.
     pub counted_twice: Option<ExactOrBounds<u64>>,
-    /// The share of operations answered without an error. A single share is a minimum.
+    /// The share of operations answered without an error. A single share is treated as a minimum.
     pub available: Option<ExactOrBounds<Probability>>,
-    /// How long writes take until every replica of their key reflects them.
+    /// How long it takes for a write to be reflected on every replica of its key.
     pub time_to_consistency: Option<TimeToConsistency>,
-    /// How long the run has lasted. A single duration is a minimum.
+    /// How long the run has lasted. A single duration is treated as a minimum.
     pub elapsed: Option<ExactOrBounds<SimDuration>>,
 
     /// No session violated this guarantee, whether or not the session asked for it.
@@ -119,11 +121,11 @@ pub struct ConditionFields {
     /// `outcome` or `took`. Default: any client.
     pub by: Option<String>,
 
-    /// All of these are true.
+    /// All of these conditions are true.
     pub all: Option<Vec<ConditionConfig>>,
-    /// At least one of these is true.
+    /// At least one of these conditions is true.
     pub any: Option<Vec<ConditionConfig>>,
-    /// This is false.
+    /// This condition is false.
     pub not: Option<ConditionConfig>,
 }
 
@@ -175,13 +177,12 @@ either! {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct VersionLag {
-    /// The number of acknowledged versions that were newer than the version which the read
-    /// returned.
+    /// The number of acknowledged versions that were newer than the version that the read returned.
     pub versions: ExactOrBounds<u64>,
 }
 
-/// How long writes take until every replica of their key reflects them. At least one of these
-/// settings is required. A single duration is a maximum.
+/// How long it takes for a write to be reflected on every replica of its key. At least one of these
+/// settings is required. A single duration is treated as a maximum.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(extend("minProperties" = 1)))]

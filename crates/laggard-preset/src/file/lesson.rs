@@ -10,7 +10,8 @@ use super::{condition::ConditionConfig, either::schema, step::StepConfig};
 pub struct Lesson {
     /// How many minutes the lesson takes in a class.
     pub minutes: u32,
-    /// What students can predict after the lesson. The text completes "you can predict".
+    /// What students will be able to predict after the lesson. The text completes "you can
+    /// predict".
     pub predict: String,
     /// The rule to remember, in one or two quotable lines. The last page of a course lists its
     /// first sentence.
@@ -21,10 +22,11 @@ pub struct Lesson {
     pub terms: Vec<String>,
     /// The limits of the rule: what it does not guarantee.
     pub beyond: Option<String>,
-    /// The practice problems after the lesson, which are also its homework. Default: none.
+    /// The practice problems that follow the lesson. They also serve as its homework. Default:
+    /// none.
     #[serde(default)]
     pub problems: Vec<ProblemEntry>,
-    /// An exercise after the lesson, which starts again from the initial state. Default: nothing.
+    /// An exercise after the lesson. It starts from the lesson's initial state. Default: none.
     pub goal: Option<GoalConfig>,
 }
 
@@ -33,7 +35,8 @@ pub struct Lesson {
 pub struct ProblemEntry(IgnoredAny);
 
 schema!(ProblemEntry, "ProblemEntry", _generator => {
-    "description": "A problem as docs/problems.md describes it, or the name of a built-in lesson whose problems are taken.",
+    "description": "A problem as described in docs/problems.md, or the name of a built-in lesson \
+                    whose problems are reused.",
     "anyOf": [{ "type": "string" }, { "type": "object", "additionalProperties": true }],
 });
 
@@ -43,7 +46,7 @@ schema!(ProblemEntry, "ProblemEntry", _generator => {
 pub struct GoalConfig {
     /// The task, in one sentence.
     pub say: String,
-    /// The client that the student controls at first. Default: the first.
+    /// The client that the student controls initially. Default: the first client.
     pub by: Option<String>,
     /// How many commands the student may give.
     pub actions: u32,
@@ -52,7 +55,7 @@ pub struct GoalConfig {
     /// Hints that are shown one at a time on request.
     #[serde(default)]
     pub hints: Vec<String>,
-    /// Steps that solve the exercise. `check` plays them; no screen shows them.
+    /// Steps that solve the exercise. `check` runs them, but they are never shown on the screen.
     pub solution: Vec<StepConfig>,
 }
 

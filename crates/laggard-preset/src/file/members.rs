@@ -20,15 +20,16 @@ either! {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct NewReplicaConfig {
-    /// Its name.
+    /// The name of the replica.
     pub name: String,
     /// One of the cluster's zones. Required if each zone has its own `n`. Default: none.
     pub zone: Option<String>,
-    /// Leaderless: whether it copies its keys before it owns them (Cassandra: `auto_bootstrap`).
-    /// With false it answers at once, with nothing. Default: true.
+    /// Leaderless: whether the new replica copies its keys before it owns them (Cassandra:
+    /// `auto_bootstrap`). If false, it starts answering immediately, without any data. Default:
+    /// true.
     pub bootstrap: Option<bool>,
-    /// Leaderless: the replica of whose range on the ring it takes the first half. Default: the
-    /// replica with the widest range.
+    /// Leaderless: the new replica takes over the first half of this replica's range on the ring.
+    /// Default: the replica with the widest range.
     pub before: Option<String>,
 }
 
@@ -48,7 +49,7 @@ either! {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RemovalConfig {
-    /// Its name.
+    /// The name of the replica.
     pub name: String,
     /// Whether Cassandra may be left with fewer replicas than `n`. Default: false.
     pub force: Option<bool>,

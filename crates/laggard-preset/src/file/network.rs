@@ -5,15 +5,15 @@ use serde::{Deserialize, Serialize};
 
 use super::either::either;
 
-/// How messages travel between any two replicas, and on single links.
+/// How messages travel between any two replicas, and on individual links.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct NetworkConfig {
     /// How long a message takes, one way: a duration or a distribution. Default: 80ms.
     pub latency: Option<LatencyConfig>,
-    /// Whether latency grows with distance. The n replicas stand row by row on a square of ⌈√n⌉
-    /// columns. `latency` is then the latency between neighbours, and other links multiply it by
-    /// their length, rounded to a half. Default: false.
+    /// Whether latency grows with distance. The n replicas are arranged row by row in a square grid
+    /// with ⌈√n⌉ columns. `latency` is then the latency between neighbours, and other links
+    /// multiply it by their length, rounded to a multiple of 0.5. Default: false.
     pub by_distance: Option<bool>,
     /// The share of messages that never arrive. Default: 0%.
     pub loss: Option<Probability>,
@@ -22,7 +22,7 @@ pub struct NetworkConfig {
     /// Whether a message may overtake an earlier one on the same link. Default: true.
     pub reorder: Option<bool>,
     /// Links whose settings differ from the rest of the network. If several entries set the same
-    /// thing for one link, the last entry counts. Default: none.
+    /// thing for one link, the last entry wins. Default: none.
     #[serde(default)]
     pub links: Vec<LinkConfig>,
 }
@@ -37,13 +37,13 @@ pub struct LinkConfig {
     pub from: Option<String>,
     /// The replica or zone that receives, for one direction only.
     pub to: Option<String>,
-    /// How long a message takes, one way. Default: as in the network.
+    /// How long a message takes, one way. Default: the network's setting.
     pub latency: Option<LatencyConfig>,
-    /// The share of messages that never arrive. Default: as in the network.
+    /// The share of messages that never arrive. Default: the network's setting.
     pub loss: Option<Probability>,
-    /// The share of messages that arrive twice. Default: as in the network.
+    /// The share of messages that arrive twice. Default: the network's setting.
     pub duplicate: Option<Probability>,
-    /// Whether a message may overtake an earlier one. Default: as in the network.
+    /// Whether a message may overtake an earlier one. Default: the network's setting.
     pub reorder: Option<bool>,
 }
 
@@ -63,7 +63,7 @@ either! {
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DistributionConfig {
-    /// Always this long.
+    /// A constant delay.
     pub fixed: Option<SimDuration>,
     /// A uniform distribution, in which all delays between two durations are equally likely.
     pub uniform: Option<Uniform>,
@@ -75,11 +75,11 @@ pub struct DistributionConfig {
     pub lognormal: Option<Lognormal>,
     /// A Pareto distribution, which has a heavy tail. No delay is shorter than `scale`.
     pub pareto: Option<Pareto>,
-    /// One of several distributions, picked anew for every message.
+    /// One of several distributions, chosen separately for each message.
     pub mixture: Option<Vec<MixtureComponent>>,
     /// Measured delays.
     pub empirical: Option<EmpiricalDistribution>,
-    /// Delays from the file of a tool such as ping, pgbench or Prometheus.
+    /// Delays from the output of a tool such as ping, pgbench or Prometheus.
     pub measured: Option<MeasuredLatency>,
 }
 
@@ -101,7 +101,7 @@ pub struct Exponential {
     pub mean: SimDuration,
 }
 
-/// Normally distributed delays; below zero counts as zero.
+/// Normally distributed delays. A negative delay counts as zero.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Normal {
@@ -164,17 +164,18 @@ pub struct Quantile {
     pub is: SimDuration,
 }
 
-/// A file of latencies. The command line replaces it by its quantiles. A preset in a URL or on the
-/// web page cannot open a file.
+/// A file of latencies. The command line replaces the file with its quantiles. A preset in a URL or
+/// on the web page cannot open a file.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MeasuredLatency {
     /// The path of the file, relative to the folder of the preset.
     pub file: String,
-    /// The unit of the numbers in the file, if the file does not name it. Default: the unit that
-    /// the file names.
+    /// The unit of the numbers in the file, if the file does not specify one. Default: the unit
+    /// given in the file.
     pub unit: Option<LatencyUnit>,
-    /// The name of a series, or a part of the name, if the file has several. Default: the only one.
+    /// The series to use if the file contains several, given by its name or part of its name.
+    /// Default: the file's only series.
     pub series: Option<String>,
     /// The share of a measured time that counts as the one-way delay. Write 100% if the times in
     /// the file are not round trips. Default: 50%.

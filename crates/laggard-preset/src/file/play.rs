@@ -15,9 +15,9 @@ use super::{condition::ConditionConfig, either::either};
 pub struct PlayConfig {
     /// The task, in a sentence or two.
     pub goal: String,
-    /// The condition that wins. A level judges it when the script has ended.
+    /// The winning condition. It is checked when the script has ended.
     pub reached: ConditionConfig,
-    /// The largest number of moves.
+    /// The maximum number of moves.
     pub moves: u32,
     /// Hints that are shown one at a time to players who ask. Default: none.
     #[serde(default)]
@@ -26,13 +26,13 @@ pub struct PlayConfig {
     pub allow: Vec<MoveConfig>,
     /// The moments at which the player may move. Default: `[story, data]`.
     pub turns: Option<Vec<TurnKind>>,
-    /// The least number of moves that wins, or `never`. `check` confirms it by searching all
-    /// sequences of moves.
+    /// The minimum number of moves needed to win, or `never`. `check` confirms this number by
+    /// searching all sequences of moves.
     pub least: LeastMoves,
     /// An explanation of what was lost and why. It must be true for every way to win.
     pub debrief: String,
     /// The guarantee that the system does not give. The text completes "This system never
-    /// promised". Default: none is named.
+    /// promised". Default: none.
     pub never_promised: Option<String>,
     /// The report of the real outage on which the level is based. Default: none.
     pub source: Option<String>,
@@ -77,7 +77,7 @@ pub struct MoveFields {
 }
 
 either! {
-    /// The least number of moves that wins, or `never`.
+    /// The minimum number of moves needed to win, or `never`.
     #[derive(Debug, Clone, Copy, PartialEq, Eq)]
     pub enum LeastMoves {
         /// The level can be won with this many moves and no fewer.
@@ -92,6 +92,6 @@ either! {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NeverKeyword {
-    /// The level cannot be won with its moves.
+    /// The level cannot be won with the allowed moves.
     Never,
 }

@@ -9,19 +9,19 @@ use serde::{Deserialize, Serialize};
 use super::either::either;
 
 either! {
-    /// What a client does about a write without an answer: `give_up`, `retry`, `retry_with_key`,
+    /// What a client does when a write gets no answer: `give_up`, `retry`, `retry_with_key`,
     /// `retry_and_read_back`, or how it retries.
     #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
     #[serde(untagged)]
     pub enum TimeoutConfig {
-        /// One of the usual ways.
+        /// One of the standard strategies.
         Number | Text => Word(TimeoutKeyword),
         /// The client waits and then sends the write again.
         List | Map => Retry(WriteRetryConfig),
     }
 }
 
-/// The usual ways to handle a write without an answer.
+/// The standard strategies for a write that gets no answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -30,10 +30,10 @@ pub enum TimeoutKeyword {
     GiveUp,
     /// The client sends the write again after 100ms, up to 3 times.
     Retry,
-    /// The same, and all attempts carry one idempotency key.
+    /// Like `retry`, but all attempts carry the same idempotency key.
     RetryWithKey,
-    /// As `retry`. If the repetition of a conditional write is refused, the client looks at the
-    /// stored value, and takes its own write for a success.
+    /// Like `retry`, but if the retry of a conditional write is refused, the client reads the
+    /// stored value. If that value is its own, it treats the write as successful.
     RetryAndReadBack,
 }
 
@@ -42,14 +42,14 @@ pub enum TimeoutKeyword {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct WriteRetryConfig {
-    /// The pause before each repetition: 1ms or more. Default: 100ms.
+    /// The pause before each retry: at least 1ms. Default: 100ms.
     pub retry_after: Option<SimDuration>,
-    /// How often the client repeats the write at most: 1 to 15. Default: 3.
+    /// The maximum number of retries, from 1 to 15. Default: 3.
     pub times: Option<u64>,
-    /// Whether all attempts carry one key, so that a replica which has one attempt does not apply
-    /// another. Default: false.
+    /// Whether all attempts carry the same idempotency key, so that a replica that has applied one
+    /// attempt ignores the rest. Default: false.
     pub idempotency_key: Option<bool>,
-    /// Whether the client takes a refused repetition of a conditional write for a success if the
+    /// Whether the client treats a refused retry of a conditional write as a success when the
     /// stored value is its own. Default: false.
     pub read_back: Option<bool>,
 }

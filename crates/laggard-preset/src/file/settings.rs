@@ -28,8 +28,8 @@ pub struct SettingsStep {
     pub duplicate: Option<Probability>,
     /// Whether a message may overtake an earlier one.
     pub reorder: Option<bool>,
-    /// The delay of messages that are sent from now on, in percent of the latency of their links,
-    /// up to 10000.
+    /// The delay of messages that are sent from now on, as a percentage of their link's latency, up
+    /// to 10000.
     pub latency_percent: Option<u64>,
     /// How long a request may take before it times out, unless its client has a timeout of its own.
     pub timeout: Option<SimDuration>,
@@ -42,10 +42,10 @@ pub struct SettingsStep {
     pub read: Option<ConsistencyLevelConfig>,
     /// Whether replicas compare and exchange what they hold.
     pub anti_entropy: Option<AntiEntropyConfig>,
-    /// Whether replicas store hints from now on, which are writes kept for unreachable replicas.
-    /// Hints that are already stored are still delivered.
+    /// Whether replicas store hints (writes kept for unreachable replicas) from now on. Hints that
+    /// are already stored are still delivered.
     pub hints: Option<HintsConfig>,
-    /// Changes the named settings of the cache, and turns it on if it was off. `off` turns it off
+    /// Changes the given cache settings, and turns the cache on if it was off. `off` turns it off
     /// and empties it.
     pub cache: Option<CacheConfig>,
     /// The client whose `guarantees`, `by`, `when_unable`, `route`, `on_timeout` or `at` changes.
@@ -56,9 +56,9 @@ pub struct SettingsStep {
     pub by: Option<SessionMechanism>,
     /// What happens to the client's operation if its replica cannot provide a guarantee.
     pub when_unable: Option<GuaranteeFallback>,
-    /// Which replica receives the client's operations that do not name one.
+    /// Which replica receives the client's operations that do not specify a replica.
     pub route: Option<RoutingPolicy>,
-    /// What the client does about its later writes, if they time out or their connection breaks.
+    /// What the client does if one of its later writes times out or its connection breaks.
     pub on_timeout: Option<super::TimeoutConfig>,
     /// The replica that the client talks to from now on.
     pub at: Option<String>,
@@ -79,7 +79,7 @@ pub struct SettingsStep {
     pub rules: ProtocolOptions,
 }
 
-/// A link by its ends: both ways (`between`) or one way (`from`, `to`).
+/// A link, given by its ends: both ways (`between`) or one way (`from`, `to`).
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LinkEndpoints {
@@ -159,7 +159,7 @@ or_off!(
 pub struct GossipConfig {
     /// How long a replica waits between two exchanges: 1ms or more. Default: 1s.
     pub every: Option<SimDuration>,
-    /// Which way data moves in an exchange. Default: `push_pull`.
+    /// The direction in which data moves in an exchange. Default: `push_pull`.
     pub style: Option<AntiEntropyMode>,
     /// The number of randomly chosen replicas that a replica contacts in each exchange. Default: 1.
     pub fan_out: Option<u64>,
@@ -179,10 +179,10 @@ pub struct VersionVectorConfig {
     /// How siblings are versioned: with a dot and a context for each sibling, or with one vector
     /// for all. Default: `dotted`.
     pub kind: Option<VersionVectorKind>,
-    /// The maximum number of entries in a version vector (Dynamo: 10). Beyond it, the least
+    /// The maximum number of entries in a version vector (Dynamo: 10). Beyond this limit, the least
     /// recently incremented entry is dropped, so a value can look concurrent with a value that it
-    /// replaces. Default: no limit. Under `conflicts: winner` it is instead the number of revisions
-    /// that a history keeps (`_revs_limit`), by default 1000.
+    /// replaces. Default: no limit. Under `conflicts: winner` this setting is instead the number of
+    /// revisions that a history keeps (`_revs_limit`), by default 1000.
     pub truncate_at: Option<u64>,
 }
 
@@ -192,7 +192,7 @@ pub struct VersionVectorConfig {
 #[serde(rename_all = "snake_case")]
 pub enum VersionVectorKind {
     /// The server keeps one vector for the whole set of siblings, as in Riak before 2.0. A write
-    /// that has not seen the whole set replaces nothing, so siblings can multiply without end.
+    /// that has not seen the whole set replaces nothing, so siblings can multiply without limit.
     Vector,
     /// Each sibling has a dot and a context of its own (dotted version vectors): a write replaces what its client had
     /// seen.
@@ -226,20 +226,20 @@ impl ElectionConfig {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MembersKeyword {
-    /// The members elect their primary themselves.
+    /// The members elect their own primary.
     Members,
 }
 
-/// The members elect their primary by majority themselves.
+/// The members elect their own primary by majority vote.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ElectionTimeout {
     /// A member stands for election after this long without a primary, and a primary steps down
-    /// after this long without a majority: 1ms or more. Default: 10s.
+    /// after this long without a majority. It must be at least 1ms. Default: 10s.
     pub timeout: Option<SimDuration>,
-    /// Whether a member first asks the others if they would elect it. Without this pre-vote, each
-    /// attempt begins a new term, so even a member that cannot win deposes the primary. Default:
-    /// true.
+    /// Whether a member first asks the other members whether they would elect it. Without this
+    /// pre-vote, each attempt begins a new term, so even a member that cannot win deposes the
+    /// primary. Default: true.
     pub pre_vote: Option<bool>,
 }
 
@@ -260,7 +260,7 @@ either! {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum JournalKeyword {
-    /// Everything that was written outlives a crash.
+    /// Everything that was written survives a crash.
     Journal,
 }
 
@@ -278,7 +278,7 @@ pub struct SnapshotInterval {
 pub struct ReplicaWaitConfig {
     /// How many replicas to wait for, not counting the primary. Default: 1.
     pub replicas: Option<u64>,
-    /// How long to wait. After this time, the answer says how many replicas have the write. `0`
-    /// means for ever. Default: 1s.
+    /// How long to wait. After this time, the response reports how many replicas have the write.
+    /// `0` means no limit. Default: 1s.
     pub timeout: Option<SimDuration>,
 }

@@ -28,22 +28,23 @@ pub struct StepConfig {
     /// The step happens this long after the start. Default: as soon as the previous step is done.
     pub at: Option<SimDuration>,
     /// The exact moment within the instant `at`, as the number of events and commands since the
-    /// start. Saved sessions have it, so that they replay exactly. Used together with `at`.
+    /// start. Saved sessions include it so that they replay exactly. Used together with `at`.
     /// Default: any moment of the instant.
     pub step: Option<u64>,
     /// The step happens this long after the previous step, or after the step that `since` names.
     pub after: Option<SimDuration>,
-    /// The `label` of an earlier step, from whose end `after` counts. Used together with `after`.
-    /// Default: the previous step.
+    /// The `label` of an earlier step, so that `after` is measured from the end of that step. Used
+    /// together with `after`. Default: the previous step.
     pub since: Option<String>,
-    /// A name for this step, which `since` of a later step can use. Default: none.
+    /// A name for this step, which a later step can refer to with `since`. Default: none.
     pub label: Option<String>,
     /// The step happens as soon as this condition is true.
     pub when: Option<ConditionConfig>,
-    /// The step also waits until the latest scripted operation of each of these clients has its
-    /// answer, but for at most 60s since that operation began. Default: only its own client.
+    /// The step also waits until the latest scripted operation of each of these clients has been
+    /// answered, but no longer than 60s after that operation began. Default: only the step's own
+    /// client.
     pub after_answer_to: Option<Vec<String>>,
-    /// How long a `when` or `until` may take before it is an error. Default: 60s.
+    /// How long a `when` or `until` may take before the step fails. Default: 60s.
     pub within: Option<SimDuration>,
     /// What must be true once the step is done. Otherwise the run fails.
     pub claim: Option<ConditionConfig>,
@@ -65,74 +66,80 @@ pub struct StepConfig {
     /// contacted replica has seen.
     pub remove: Option<SetElementStep>,
 
-    /// A new client takes part from now on: later steps may name it.
+    /// A new client joins, and later steps can refer to it.
     pub join: Option<ClientConfig>,
-    /// A client leaves: it sends no more requests and receives no more answers. Its name is free again.
+    /// A client leaves: it sends no more requests and receives no more answers. Its name becomes
+    /// available again.
     pub leave: Option<String>,
 
     /// Creates a key that does not exist before this step.
     pub new_key: Option<String>,
 
     /// Splits the cluster into groups of replicas, zones and clients, between which no message
-    /// passes. The replicas that no group names form one more group, and a client that no group
-    /// names stays with its home. A map instead describes a partition of one link, one replica, one
-    /// client or groups, and may give it a name.
+    /// passes. Any replicas that are not listed form one more group, and a client that is not
+    /// listed stays with its home replica. You can use a map instead, which can cut off one link,
+    /// one replica or one client, or separate groups, and can give the partition a name.
     pub partition: Option<PartitionStep>,
-    /// Separates one replica or client from all other replicas. `heal` calls this partition by that
-    /// name.
+    /// Separates one replica or client from all other replicas. To end this partition, give the
+    /// same name to `heal`.
     pub isolate: Option<String>,
     /// Ends a partition, given by its name or by its number (`#0` is the first partition of the
     /// run). `all` ends all partitions.
     pub heal: Option<String>,
 
-    /// Stops a replica; it loses what it had not made durable.
+    /// Crashes a replica, which loses any data that it has not made durable.
     pub crash: Option<String>,
     /// Shuts a replica down cleanly. It saves all its data, and announces the shutdown to replicas
     /// that watch its heartbeats (`failure_detector`) and to the master of a chain. If it is an
-    /// elected primary, the replica that has the most of its log stands for election at once.
-    /// Monitors such as Redis Sentinel are not informed. A MongoDB primary first waits up to 15s for
-    /// a secondary to catch up, and a Redis primary up to 10s for its replicas.
+    /// elected primary, the replica that has the most of its log stands for election immediately.
+    /// Monitors such as Redis Sentinel are not informed. A MongoDB primary first waits up to 15s
+    /// for a secondary to catch up, and a Redis primary up to 10s for its replicas.
     pub stop: Option<String>,
     /// Starts a crashed replica again.
     pub restart: Option<String>,
-    /// Destroys a replica's machine with its disk: all that it held is gone. `restart` brings it back empty.
-    /// Under Cassandra it needs `replace_replica` instead.
+    /// Destroys a replica's machine and its disk, so all its data is lost. `restart` brings the
+    /// replica back empty. Under Cassandra, use `replace_replica` instead.
     pub destroy: Option<String>,
-    /// One replica, or `all` of them one after the other, makes all replicas of its keys agree, now.
+    /// Runs a repair immediately on one replica, or on `all` replicas in turn. A repair makes all
+    /// copies of that replica's keys agree.
     pub repair: Option<String>,
-    /// Adds a replica, which first copies the data. Later steps may name it. `until: settled` waits
-    /// until it has joined. Under Redis, the name of a removed replica brings that one back.
+    /// Adds a replica, which first copies the data. Later steps can refer to it. `until: settled`
+    /// waits until it has joined. Under Redis, using the name of a removed replica brings that
+    /// replica back.
     pub add_replica: Option<AddReplicaStep>,
-    /// Removes a replica. In a leaderless cluster, one that runs hands its keys over first
-    /// (`nodetool decommission`), and those of one that is down are copied from the survivors
-    /// (`nodetool removenode`).
+    /// Removes a replica. In a leaderless cluster, a running replica first hands over its keys
+    /// (`nodetool decommission`). If the replica is down, its keys are copied from the surviving
+    /// replicas (`nodetool removenode`).
     pub remove_replica: Option<RemoveReplicaStep>,
     /// Leaderless: an empty machine takes the place of a replica that is down, and copies its keys
     /// from the survivors (Cassandra: `replace_address`).
     pub replace_replica: Option<String>,
-    /// Leaderless: one replica, or `all` that run, deletes the keys that it no longer replicates.
+    /// Leaderless: makes one replica, or `all` running replicas, delete the keys that they no
+    /// longer replicate.
     pub cleanup: Option<String>,
-    /// Halts a replica without losing anything; messages wait.
+    /// Suspends a replica without losing any data. Messages to it wait until it thaws.
     pub freeze: Option<String>,
-    /// Lets a frozen replica go on.
+    /// Resumes a frozen replica.
     pub thaw: Option<String>,
-    /// Moves a replica's clock.
+    /// Shifts a replica's clock.
     pub skew: Option<SkewStep>,
     /// Delivers, drops, duplicates, delays or holds one message in flight.
     pub message: Option<MessageStep>,
-    /// The next request of this client is lost, so that attempt never happens and times out.
+    /// Drops this client's next request, so the attempt has no effect and times out.
     pub drop_request: Option<String>,
-    /// The next answer of a replica to this client is lost, so that attempt happens but times out.
+    /// Drops the next response to this client, so the attempt takes effect but times out.
     pub drop_answer: Option<String>,
-    /// Holds, delivers, delays or drops a message of the cache, evicts a key, or lets the cache fail
+    /// Holds, delivers, delays or drops a cache message, evicts a key, or makes the cache fail
     /// over.
     pub cache: Option<CacheStep>,
 
-    /// Changes settings while everything runs.
+    /// Changes settings during the run.
     pub set: Option<SettingsStep>,
-    /// Makes a replica the primary. If the members elect their primary, it only stands for election.
+    /// Makes a replica the primary. If the members elect their primary, the replica only stands for
+    /// election.
     pub promote: Option<PromoteStep>,
-    /// An administrator acts on a SQL server, or tells Redis without Sentinel whom to follow.
+    /// Performs an administrative task on a SQL server, or tells a Redis server without Sentinel
+    /// which primary to follow.
     pub admin: Option<AdminStep>,
     /// Starts or stops the workload.
     pub workload: Option<WorkloadSwitch>,
@@ -140,15 +147,17 @@ pub struct StepConfig {
     /// A sentence for the audience.
     pub say: Option<String>,
     /// A note for the speaker, which the screen never shows. `laggard notes` shows it in a second
-    /// terminal from this step until the next. It may be used together with an action, or alone.
+    /// terminal from this step until the next note. It may be used together with an action, or
+    /// alone.
     pub note: Option<String>,
     /// What the screen draws from this step on. Used together with an action. Default: the same as
     /// before, which is `replicas` at first.
     pub show: Option<Drawing>,
     /// A question for the audience, answered by a later read, write or `judge` with an `answer`.
     pub predict: Option<String>,
-    /// The answers to choose from, by letter: values that a read may return, `OK` for a write,
-    /// `refused`, `a timeout`, or `an error` for any failure. Used together with `predict`.
+    /// The answers to choose from, keyed by letter. Each is a value that a read might return, `OK`
+    /// for a write, `refused`, `a timeout`, or `an error` for any failure. Used together with
+    /// `predict`.
     pub choices: Option<BTreeMap<String, ExpectedValues>>,
     /// The letter of the correct choice of the latest `predict`. Used together with a read or a
     /// write. The script waits for that operation, whose result must match the choice.
@@ -157,17 +166,18 @@ pub struct StepConfig {
     /// first condition that holds is the answer, and `answer` in the same step says which letter is
     /// expected.
     pub judge: Option<BTreeMap<String, ConditionConfig>>,
-    /// While the next sentence is shown, compares the run with one that had other settings from the
-    /// start.
+    /// While the next sentence is shown, compares the run with one that used different settings
+    /// from the start.
     pub compare: Option<CompareStep>,
     /// What the audience should now try to achieve.
     pub goal: Option<String>,
     /// A hint for the audience.
     pub hint: Option<String>,
-    /// Lets this much virtual time pass before the next step, so that people can look; without a length, 1s.
+    /// Lets this much virtual time pass before the next step, so that the audience can look at the
+    /// screen. If no duration is given, the pause lasts 1s.
     #[serde(default, deserialize_with = "present")]
     pub pause: Option<PauseDuration>,
-    /// Waits until this is true.
+    /// Waits until this condition is true.
     pub until: Option<ConditionConfig>,
 }
 
@@ -219,15 +229,15 @@ either! {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WriteStep {
-    /// The client. Default: the first.
+    /// The client. Default: the first client.
     pub by: Option<String>,
-    /// The replica it asks. Default: the client's.
+    /// The replica that receives the request. Default: the client's replica.
     pub at: Option<String>,
     /// The key.
     pub key: String,
     /// The value: text or a whole number.
     pub value: Literal,
-    /// How many replicas must store it. Default: the client's level.
+    /// How many replicas must store the write. Default: the client's level.
     pub level: Option<ConsistencyLevelConfig>,
     /// The versions that the client has read before: `last` (its latest read of the key), `none`,
     /// or a version vector such as {ams: 2, lon: 1}. Default: `last`.
@@ -236,7 +246,7 @@ pub struct WriteStep {
     /// coordinator's clock.
     pub stamp: Option<SignedDuration>,
     /// Under Redis: the key expires this long after the primary has accepted the write. Default: it
-    /// does not expire, even if its earlier value would have.
+    /// does not expire, even if its previous value had a time to live.
     pub ttl: Option<SimDuration>,
     /// Under a primary: how many replicas to wait for after the primary has accepted the write, and
     /// for how long.
@@ -244,8 +254,9 @@ pub struct WriteStep {
     /// Under a primary or `conflicts: winner`: whether the write is refused if the key already has a value. Default:
     /// false.
     pub if_absent: Option<bool>,
-    /// Under a primary or `conflicts: winner`: it is refused unless the key still has this version: `last`, which the client read or wrote
-    /// last, or the id of a write as JSON and ETags give it, such as `w3`.
+    /// Under a primary or `conflicts: winner`: the operation is refused unless the key still has
+    /// this version. Use `last` for the version that the client most recently read or wrote, or the
+    /// ID of a write as it appears in JSON and ETags, such as `w3`.
     pub if_version: Option<VersionPrecondition>,
 }
 
@@ -253,9 +264,9 @@ pub struct WriteStep {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReadStep {
-    /// The client. Default: the first.
+    /// The client. Default: the first client.
     pub by: Option<String>,
-    /// The replica it asks. Default: the client's.
+    /// The replica that receives the request. Default: the client's replica.
     pub at: Option<String>,
     /// The key.
     pub key: String,
@@ -267,9 +278,9 @@ pub struct ReadStep {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DeleteStep {
-    /// The client. Default: the first.
+    /// The client. Default: the first client.
     pub by: Option<String>,
-    /// The replica it asks. Default: the client's.
+    /// The replica that receives the request. Default: the client's replica.
     pub at: Option<String>,
     /// The key.
     pub key: String,
@@ -277,8 +288,9 @@ pub struct DeleteStep {
     pub level: Option<ConsistencyLevelConfig>,
     /// The versions that the client has read before, as for a write. Default: `last`.
     pub context: Option<WriteContext>,
-    /// Under a primary or `conflicts: winner`: it is refused unless the key still has this version: `last`, which the client read or wrote
-    /// last, or the id of a write as JSON and ETags give it, such as `w3`.
+    /// Under a primary or `conflicts: winner`: the operation is refused unless the key still has
+    /// this version. Use `last` for the version that the client most recently read or wrote, or the
+    /// ID of a write as it appears in JSON and ETags, such as `w3`.
     pub if_version: Option<VersionPrecondition>,
     /// Under a primary or `conflicts: winner`: whether the delete is refused if the key has a value.
     pub if_absent: Option<bool>,
@@ -288,15 +300,15 @@ pub struct DeleteStep {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CounterStep {
-    /// The client. Default: the first.
+    /// The client. Default: the first client.
     pub by: Option<String>,
-    /// The replica it asks. Default: the client's.
+    /// The replica that receives the request. Default: the client's replica.
     pub at: Option<String>,
     /// The counter.
     pub key: String,
-    /// By how much: 1 to 1,000,000,000. Default: 1.
+    /// The amount, from 1 to 1,000,000,000. Default: 1.
     pub amount: Option<u64>,
-    /// How many replicas must store it. Default: the client's level.
+    /// How many replicas must store the update. Default: the client's level.
     pub level: Option<ConsistencyLevelConfig>,
 }
 
@@ -304,15 +316,15 @@ pub struct CounterStep {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SetElementStep {
-    /// The client. Default: the first.
+    /// The client. Default: the first client.
     pub by: Option<String>,
-    /// The replica it asks. Default: the client's.
+    /// The replica that receives the request. Default: the client's replica.
     pub at: Option<String>,
     /// The set.
     pub key: String,
     /// The element: text or a whole number.
     pub value: Literal,
-    /// How many replicas must store it. Default: the client's level.
+    /// How many replicas must store the update. Default: the client's level.
     pub level: Option<ConsistencyLevelConfig>,
 }
 
@@ -320,8 +332,8 @@ pub struct SetElementStep {
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MessageStep {
-    /// The number of the message, counted from 0 in the order of sending. With another seed or
-    /// other earlier steps, the same number refers to another message.
+    /// The number of the message, counted from 0 in the order in which messages are sent. With a
+    /// different seed or different earlier steps, the same number refers to a different message.
     pub number: u64,
     /// The fault.
     #[serde(rename = "do")]
@@ -330,17 +342,18 @@ pub struct MessageStep {
     pub by: Option<SimDuration>,
 }
 
-/// A second run with the same seed and steps, but other settings.
+/// A second run with the same seed and steps, but different settings.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CompareStep {
-    /// The changes, each as `PATH=VALUE`, as for `laggard run PRESET --set`: `levels=quorum`.
+    /// The changes, each as `PATH=VALUE` (for example `levels=quorum`), as for
+    /// `laggard run PRESET --set`.
     pub set: Vec<String>,
     /// A description of the changes, which is shown after the word "with".
     pub words: String,
 }
 
-/// A fault of one message.
+/// A fault that affects one message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -351,7 +364,8 @@ pub enum MessageFaultKind {
     Drop,
     /// A copy arrives together with the message.
     Duplicate,
-    /// The message arrives later by the time `by`. For a held message, that time counts from now.
+    /// The message is delayed by the time given in `by`. For a held message, that time counts from
+    /// now.
     Delay,
     /// The message is held in the network until it is delivered, delayed or dropped.
     Hold,
@@ -390,7 +404,8 @@ pub struct PartitionConfig {
     pub name: Option<String>,
 }
 
-/// An administrator acts on a SQL server, or tells Redis without Sentinel whom to follow.
+/// Performs an administrative task on a SQL server, or tells a Redis server without Sentinel which
+/// primary to follow.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AdminStep {
@@ -406,13 +421,13 @@ pub struct AdminStep {
     pub duration: Option<SimDuration>,
 }
 
-/// Moves a replica's clock.
+/// Shifts a replica's clock.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SkewStep {
     /// The replica.
     pub replica: String,
-    /// How far its clock jumps ahead; back if negative.
+    /// How far the clock jumps ahead. A negative value moves it back.
     pub by: SignedDuration,
 }
 

@@ -56,7 +56,8 @@ impl<'de> Deserialize<'de> for ExpectedValues {
 }
 
 schema!(ExpectedValues, "ExpectedValues", generator => {
-    "description": "A value (text or a whole number), a list of values written at the same time, or null for no value: never written, or deleted.",
+    "description": "A value (text or a whole number), a list of values written concurrently, or \
+                    null if the key was never written or was deleted.",
     "anyOf": [
         { "type": ["string", "integer", "null"], "x-unit": "outcome" },
         { "type": "array", "items": generator.subschema_for::<Literal>() },
@@ -75,7 +76,7 @@ either! {
     }
 }
 
-/// The initial value of a key and its permanent kind. Exactly one kind is required.
+/// The initial value of a key and its type, which cannot change. Exactly one type is required.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TypedInitialValue {
@@ -89,11 +90,11 @@ pub struct TypedInitialValue {
     pub set: Option<Vec<Literal>>,
     /// The initial value of a plain key that has a `policy` of its own.
     pub register: Option<Literal>,
-    /// How concurrent writes are resolved. Used together with `register`. Default: as in the
-    /// cluster.
+    /// How concurrent writes are resolved. Used together with `register`. Default: the cluster's
+    /// setting.
     pub policy: Option<ConflictResolution>,
     /// How the siblings of this key are versioned: with a dot and a context for each sibling, or
-    /// with one vector for all. Used together with `policy`. Default: as in the cluster.
+    /// with one vector for all. Used together with `policy`. Default: the cluster's setting.
     pub versions: Option<VersionVectorKind>,
 }
 
@@ -102,6 +103,6 @@ pub struct TypedInitialValue {
 pub struct PauseDuration(pub Option<SimDuration>);
 
 schema!(PauseDuration, "PauseDuration", generator => {
-    "description": "A span of time with its unit, or nothing for 1s.",
+    "description": "A duration with its unit, or nothing for 1s.",
     "anyOf": [generator.subschema_for::<SimDuration>(), { "type": "null", "x-unit": "nothing" }],
 });

@@ -10,10 +10,10 @@ use crate::problem::quoted;
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum FormatError {
     /// Every series of the file is empty.
-    #[error("it holds no distribution of latencies")]
+    #[error("it contains no latency distribution")]
     NoLatencies,
     /// A number in this line is missing, negative or not finite.
-    #[error("line {0} lacks a number of 0 or more")]
+    #[error("line {0} does not contain a non-negative number")]
     InvalidNumber(usize),
     /// The count of a bucket is negative or not finite.
     #[error("a count is negative or not a number")]
@@ -22,7 +22,7 @@ pub enum FormatError {
     #[error("a latency is negative, out of order or not a number")]
     InvalidLatency,
     /// A table of quantiles lacks the minimum or the maximum.
-    #[error("its quantiles do not reach from the minimum to the maximum")]
+    #[error("its quantiles do not span the range from the minimum to the maximum")]
     IncompleteQuantiles,
     /// A line of a `pgbench` log has too few or too many columns.
     #[error("line {line} has {columns} columns, not 6 to 8")]
@@ -45,7 +45,7 @@ pub enum FormatError {
     #[error("{0}")]
     InvalidJson(String),
     /// The response to a Prometheus query is not an instant vector.
-    #[error("its result is not a vector; ask /api/v1/query for one instant")]
+    #[error("its result is not a vector; use /api/v1/query to get a single instant")]
     NotAVector,
     /// This line of Prometheus text cannot be parsed as a bucket.
     #[error("line {0} is not a bucket")]

@@ -40,9 +40,9 @@ pub enum FormatSupport {
 }
 
 const SINCE_START: &str =
-    "Counters usually run from the start of the process, over good and bad days.";
+    "Counters usually accumulate from the start of the process, so they mix good and bad days.";
 const WHOLE_TRANSACTION: &str =
-    "Each time is a whole transaction, which may hold several round trips.";
+    "Each time is a whole transaction, which may include several round trips.";
 
 /// All known formats. A file has the first format that matches its text.
 pub static FORMATS: [LatencyFormat; 20] = [
@@ -108,7 +108,8 @@ pub static FORMATS: [LatencyFormat; 20] = [
         matches: |text| text.contains("\"test\",\"rps\",\"avg_latency_ms\""),
         support: Read {
             read: tool_output::read_redis_benchmark,
-            caveat: "Its figures end at 3 s, and include the wait behind its other clients.",
+            caveat: "Its measurements are capped at 3 s and include time spent waiting for its \
+                     other clients.",
         },
     },
     LatencyFormat {
@@ -150,7 +151,7 @@ pub static FORMATS: [LatencyFormat; 20] = [
         name: "pg_stat_replication",
         matches: |text| text.contains("write_lag") || text.contains("replay_lag"),
         support: Refused {
-            why: "it samples few writes, and a standby that stands still leaves no trace",
+            why: "it samples few writes, and a stalled standby leaves no trace",
             instead: "`ping` from the primary to the standby, or `pgbench --log`",
         },
     },
@@ -158,7 +159,7 @@ pub static FORMATS: [LatencyFormat; 20] = [
         name: "Smokeping",
         matches: |text| first_row(text).starts_with(&["uptime", "loss", "median"]),
         support: Refused {
-            why: "its database averages neighbouring rounds into times that nobody measured",
+            why: "its database averages neighbouring rounds into times that were never measured",
             instead: "`fping -C 1000 -q HOST`, or `ping`",
         },
     },

@@ -101,7 +101,7 @@ pub enum LatencyError {
 
 /// The error of [`parse_unit`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
-#[error("a unit is ns, us, ms or s")]
+#[error("the unit must be ns, us, ms or s")]
 pub struct UnknownUnit;
 
 /// The syntax in which a help text shows options.
@@ -139,7 +139,7 @@ impl Measurement {
         let bytes = bytes.map_err(|error| LatencyError::Unreadable(describe_io_error(&error)))?;
         if bytes.len() > MAX_FILE_MIB << 20 {
             return Err(LatencyError::Unreadable(format!(
-                "it has more than {MAX_FILE_MIB} MiB"
+                "it is larger than {MAX_FILE_MIB} MiB"
             )));
         }
         let text = String::from_utf8_lossy(&bytes);
@@ -315,7 +315,7 @@ impl LatencyError {
         match self {
             Self::Unreadable(why) => error(format!("{file} cannot be read: {why}")),
             Self::UnknownFormat => {
-                error(format!("{file} is in no known format of latencies")).help(ANY_TOOL)
+                error(format!("{file} is not in a known latency format")).help(ANY_TOOL)
             }
             Self::Refused {
                 format,
@@ -331,7 +331,7 @@ impl LatencyError {
             }
             Self::SeriesUnclear(names) => {
                 let mut lines = vec![format!(
-                    "choose with `{series}`; a part of the name is enough"
+                    "choose one with `{series}`; part of the name is enough"
                 )];
                 let listed = names.iter().take(MAX_LISTED_SERIES);
                 lines.extend(listed.map(|name| printable(name)));
@@ -339,19 +339,21 @@ impl LatencyError {
                 if more > 0 {
                     lines.push(format!("and {more} more"));
                 }
-                error(format!("which series of {file} is meant?")).help(lines.join("\n  "))
+                error(format!("which series in {file} do you mean?")).help(lines.join("\n  "))
             }
             Self::UnitMissing(median) => {
                 let choices = UNITS.map(|info| {
                     let median = SimDuration::from_nanos_f64(median * info.nanos);
                     format!("\n  {:<10} {median}", option("unit", info.symbol))
                 });
-                let help = format!("say which; the median is then:{}", choices.concat());
-                error(format!("{file} does not name its unit")).help(help)
+                let help = format!(
+                    "specify the unit; the median would then be:{}",
+                    choices.concat()
+                );
+                error(format!("{file} does not specify its unit")).help(help)
             }
-            Self::UnitDiffers(word) => {
-                error(format!("the unit of {file} is {word}")).help("give no other unit")
-            }
+            Self::UnitDiffers(word) => error(format!("the unit of {file} is {word}"))
+                .help("do not specify a different unit"),
             Self::TooLong => {
                 error(format!("{file} has latencies of more than a day")).help("is the unit right?")
             }

@@ -73,7 +73,7 @@ fn lost_pings_note(text: &str, answered: usize) -> Option<String> {
     match sent.saturating_sub(answered) {
         0 => None,
         lost => Some(format!(
-            "{lost} of {sent} pings got no answer. The figures leave that out."
+            "{lost} of {sent} pings got no answer. They are not included in the figures."
         )),
     }
 }

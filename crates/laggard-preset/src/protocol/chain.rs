@@ -13,6 +13,6 @@ impl ProtocolConfig for ChainPolicy {
         let timeout = resolver.period(self.timeout, "a timeout", &at.key("timeout"));
         resolver.settings.protocol = Protocol::Chain(Self { timeout });
         let help = "remove it: the head puts all writes in one order, so none conflict";
-        Some(("in a chain nothing is concurrent", help))
+        Some(("writes are never concurrent in a chain", help))
     }
 }

@@ -27,17 +27,18 @@ pub struct LeaderlessConfig {
     /// How many replicas hold each key: a number, `all`, or a number for each zone. Default: 3, or all if
     /// there are fewer.
     pub n: Option<ReplicationFactorConfig>,
-    /// How many replicas must store a write before it is acknowledged: a name or a number up to n. Default:
-    /// `one`.
+    /// How many replicas must store a write before it is acknowledged: a level name or a number up
+    /// to n. Default: `one`.
     pub write: Option<ConsistencyLevelConfig>,
-    /// How many replicas must answer before a read returns: a name or a number up to n. Default: `one`.
+    /// How many replicas must answer before a read returns: a level name or a number up to n.
+    /// Default: `one`.
     pub read: Option<ConsistencyLevelConfig>,
     /// How a write reaches the other replicas. Default: `direct`.
     pub replicate: WritePropagation,
-    /// How long a client waits for its answer. After a timeout, it does not know whether its write
-    /// took effect. Default: 2s.
+    /// How long a client waits for its answer. After a timeout, the client does not know whether
+    /// its write took effect. Default: 2s.
     pub timeout: Option<SimDuration>,
-    /// Whether replicas compare and exchange their data from time to time. Default: `off`.
+    /// Whether replicas compare and exchange their data periodically. Default: `off`.
     pub anti_entropy: Option<AntiEntropyConfig>,
     /// How long a coordinator waits before it resends a write to the replicas that have not
     /// acknowledged it. It resends until all replicas have acknowledged. Default: `off`.
@@ -46,23 +47,24 @@ pub struct LeaderlessConfig {
     /// `off`.
     pub hints: Option<HintsConfig>,
     /// Whether each replica uses a failure detector, which can be wrong, to decide which other
-    /// replicas are up. Default: `off`, so all replicas learn of a crash or a restart at once.
+    /// replicas are up. Default: `off`, so all replicas learn of a crash or a restart immediately.
     pub failure_detector: Option<FailureDetectorOrOff>,
     /// Without a `failure_detector`, the time after which a coordinator treats a replica behind a
-    /// partition as down, until the partition heals. Default: `off`, so it keeps asking that replica.
+    /// partition as down, until the partition heals. Default: `off`, so it keeps contacting that
+    /// replica.
     pub partition_timeout: Option<DurationOrOff>,
     /// Whether replicas purge old tombstones. Default: `off`, so tombstones are kept for ever.
     pub tombstones: Option<TombstonesOrOff>,
-    /// Which data outlives a crash. Default: `journal`.
+    /// Which data survives a crash. Default: `journal`.
     pub durability: Option<DurabilityConfig>,
-    /// Which replicas a read asks. Default: `all`.
+    /// Which replicas a read is sent to. Default: `all`.
     pub asks: ReadTargets,
-    /// How long a read waits before it asks one more replica, if it first asks only as many
-    /// replicas as its level requires. Either a time such as 50ms, or 99p, which is the time within
-    /// which 99 of 100 reads were answered so far. Default: `off`.
+    /// How long a read waits before it tries one more replica. This applies if reads are first sent
+    /// to only as many replicas as their level requires. Give either a time such as 50ms, or 99p
+    /// for the 99th percentile of read latencies so far. Default: `off`.
     pub speculative: Option<SpeculativeRetry>,
-    /// What a frozen replica later does with messages of other replicas that waited for longer than the time-out. Default:
-    /// `take`.
+    /// What a frozen replica does, once it thaws, with messages from other replicas that have
+    /// waited longer than the timeout. Default: `take`.
     pub late: LateRequests,
     /// Whether a read updates the replicas that turn out to be behind. Default: `off`.
     pub read_repair: ReadRepair,
@@ -72,15 +74,15 @@ pub struct LeaderlessConfig {
     /// believed to be down. These substitutes count towards consistency levels, and keep hints.
     /// Default: false.
     pub sloppy: bool,
-    /// Whether each replica is a database of its own, as in CouchDB. It then answers alone, so there
-    /// is no level above `one`, and a replication job that fails waits before its next try.
-    /// Default: false.
+    /// Whether each replica is a database of its own, as in CouchDB. Each replica then answers on
+    /// its own, so there is no level above `one`, and a replication job that fails waits before it
+    /// retries. Default: false.
     pub separate_databases: bool,
 }
 
 or_off!(
     FailureDetectorOrOff(FailureDetectorRules),
-    "`off`, or how replicas find out by heartbeats which others are up."
+    "`off`, or how replicas use heartbeats to find out which of their peers are up."
 );
 
 or_off!(
@@ -147,7 +149,7 @@ impl LeaderlessConfig {
             let help = "write `asks: exactly` beside it, or leave it out";
             resolver.add_error(
                 &at.key("speculative"),
-                "a read that asks all replicas has no other one to ask",
+                "a read that is sent to all replicas has no further replica to try",
                 help,
             );
         }
@@ -194,7 +196,7 @@ impl LeaderlessConfig {
         let at = at.key("timeout");
         let timeout = resolver.nonzero_span(detector.timeout, "a timeout", &at);
         if timeout <= gossip_every {
-            let message = format!("a timeout of {timeout} is over before the next heartbeat");
+            let message = format!("a timeout of {timeout} expires before the next heartbeat");
             resolver.add_error(&at, message, format!("write several times {gossip_every}"));
         }
         Some(detector)

@@ -37,11 +37,11 @@ pub struct PrimaryConfig {
     /// How many replicas must have acknowledged a write before the client gets its answer: a
     /// number, or `majority` (of all members, including the primary). Default: 0.
     pub acks: Option<WriteConcern>,
-    /// How much of the stream the primary can resend to a replica that lost its connection. Each write counts
-    /// 100B. Default: 1MiB.
+    /// How much of the stream the primary can resend to a replica that lost its connection. Each
+    /// write counts as 100B. Default: 1MiB.
     pub backlog: Option<ByteSize>,
-    /// How often a replica acknowledges its position, and the primary says that it is alive: 1ms or more.
-    /// Default: 1s.
+    /// How often a replica acknowledges its position, and how often the primary sends a heartbeat.
+    /// It must be at least 1ms. Default: 1s.
     pub ack_every: Option<SimDuration>,
     /// The primary refuses a write if it has fewer good replicas than this (see `max_lag`).
     /// Default: 0.
@@ -55,8 +55,8 @@ pub struct PrimaryConfig {
     /// `local`.
     pub read_concern: Option<ReadConcern>,
     /// What a replica does with reads while it is not connected to its primary. In a partition, a
-    /// replica notices that after 60s, or with `election` after the election timeout. Default:
-    /// `answer`.
+    /// replica notices the lost connection after 60s, or with `election` after the election
+    /// timeout. Default: `answer`.
     pub cut_off: Option<DisconnectedReads>,
     /// How long the primary waits for more replicas before it sends its full data to the replicas
     /// that need a full resync. Default: 0s.
@@ -71,21 +71,22 @@ pub struct PrimaryConfig {
     pub access: Option<PrimaryAccess>,
     /// The priority of each replica. The replica with the lowest number is promoted first, and a
     /// replica with 0 is never promoted. In an `election`, all numbers above 0 are equal. With
-    /// `dialect: mongodb` the highest number is preferred. Default: 100 each, or 1 with that dialect.
+    /// `dialect: mongodb`, the highest number is preferred. Default: 100 each, or 1 with that
+    /// dialect.
     pub priorities: BTreeMap<String, u64>,
-    /// The members that vote but hold no data. They need `dialect: mongodb`. If the other members
-    /// are no more than a majority, the default of `acks` is 0. Default: there are none.
+    /// The members that vote but hold no data. They require `dialect: mongodb`. If the other
+    /// members are no more than a majority, the default of `acks` is 0. Default: none.
     pub arbiters: Vec<String>,
-    /// Whose rules apply when the primary changes. Default: `generic`.
+    /// Which system's rules apply when the primary changes. Default: `generic`.
     pub dialect: Option<PrimaryDialect>,
-    /// Monitors that promote another replica if the primary is down. Default: there are none.
+    /// Monitors that promote another replica if the primary is down. Default: none.
     pub failover: Option<MonitorsOrOff>,
-    /// The members elect their primary by majority themselves. Default: they do not.
+    /// Makes the members elect their own primary by majority vote. Default: no elections.
     pub election: Option<ElectionConfig>,
-    /// Which data outlives a crash. Default: `journal`.
+    /// Which data survives a crash. Default: `journal`.
     pub durability: Option<DurabilityConfig>,
-    /// How long a client waits for its answer. After a timeout, it does not know whether its write
-    /// took effect. Default: 2s.
+    /// How long a client waits for its answer. After a timeout, the client does not know whether
+    /// its write took effect. Default: 2s.
     pub timeout: Option<SimDuration>,
 }
 
@@ -96,7 +97,8 @@ pub struct PrimaryConfig {
 pub enum PrimaryDialect {
     /// Every member copies from the primary, and a client does not wait for an election.
     Generic,
-    /// Members also copy from each other, priorities count, and a driver waits out a failover.
+    /// Members also copy from each other, priorities matter, and a driver waits until a failover
+    /// has finished.
     Mongodb,
     /// Without `failover` or `election`, a server follows a new primary only after `admin: {do: follow}`.
     Redis,
@@ -138,13 +140,14 @@ either! {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MonitorConfig {
-    /// A monitor considers a replica down after this time without an answer: 1ms or more. Default:
-    /// 30s.
+    /// A monitor considers a replica down after this time without a response. It must be at least
+    /// 1ms. Default: 30s.
     pub after: Option<SimDuration>,
     /// How many monitors must agree that the primary is down. Default: more than half of them.
     pub quorum: Option<u64>,
-    /// The replicas on whose machines a monitor runs. Default: all, but of more than 25 replicas
-    /// only five, which are spread evenly over the list, or as many as the quorum needs.
+    /// The replicas on whose machines a monitor runs. Default: all replicas. With more than 25
+    /// replicas, the default is five monitors (or as many as the quorum needs), spread evenly over
+    /// the list.
     pub monitors: Option<Vec<String>>,
 }
 
@@ -181,7 +184,7 @@ impl ProtocolConfig for PrimaryConfig {
         resolver.settings.protocol = Protocol::Primary(Box::new(policy));
         resolver.settings.timeout = resolver.timeout(self.timeout, at);
         let help = "remove it: the primary puts all writes in one order, so none conflict";
-        Some(("under a primary nothing is concurrent", help))
+        Some(("writes are never concurrent under a primary", help))
     }
 }
 

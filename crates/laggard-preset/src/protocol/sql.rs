@@ -54,30 +54,32 @@ macro_rules! sql_section {
         pub struct $name {
             /// The primary at the start. Default: the first replica.
             pub at: Option<String>,
-            /// How long a replica takes from receiving a write until its readers see it: a duration or a
-            /// distribution. Writes apply in order, so a slow one holds up those behind it. Default: mostly under 1ms, as measured.
+            /// The time between a replica receiving a write and its readers seeing it: a duration
+            /// or a distribution. Writes are applied in order, so a slow one holds up those behind
+            /// it. Default: mostly under 1ms, as measured.
             pub apply: Option<LatencyConfig>,
-            /// A separate `apply` for single replicas, keyed by replica name. Default: none.
+            /// A separate `apply` for individual replicas, keyed by replica name. Default: none.
             pub apply_at: BTreeMap<String, LatencyConfig>,
             $($(#[$field_doc])* pub $field: Option<$type>,)*
             /// With `primary`, the application sends every read to the primary, whichever server a
-            /// step names. Default: `any`.
+            /// step specifies. Default: `any`.
             pub reads_from: Option<ReadPreference>,
             /// The application sends a client's reads to the primary for this long after its write. Default: 0s.
             pub primary_after_write: Option<SimDuration>,
-            /// The balancer skips a replica whose monitored lag is above this, or unknown. Default: it skips none.
+            /// The balancer skips a replica whose monitored lag is above this limit or is unknown.
+            /// Default: no replica is skipped.
             pub max_lag: Option<SimDuration>,
             /// Whether a read waits until its server has applied the log position of the client's last write.
             /// Default: false.
             pub wait_for_own_write: Option<bool>,
-            /// How long a client waits for its answer. After a timeout, it does not know whether
-            /// its write took effect. Default: 2s.
+            /// How long a client waits for its answer. After a timeout, the client does not know
+            /// whether its write took effect. Default: 2s.
             pub timeout: Option<SimDuration>,
             /// How many times Linux retries a connection at intervals of 1s before the intervals
             /// begin to double. Write 0 for Linux before 6.5. Default: 4.
             pub tcp_syn_linear_timeouts: Option<u32>,
-            /// Whether an attempt to connect across a partition fails at once, as with a pulled cable. Default: false,
-            /// so its packets vanish silently.
+            /// Whether an attempt to connect across a partition fails immediately, as with a pulled
+            /// cable. Default: false, so its packets vanish silently.
             pub no_route_to_host: Option<bool>,
         }
 
@@ -112,7 +114,8 @@ macro_rules! sql_section {
 sql_section! {
     /// A PostgreSQL primary and its standbys.
     PostgresConfig {
-        /// What a commit waits for. Standbys count only if `synchronous_standby_names` names them. Default: `on`.
+        /// What a commit waits for. Standbys count only if `synchronous_standby_names` lists them.
+        /// Default: `on`.
         synchronous_commit: SynchronousCommit,
         /// The standbys that must confirm a commit: `ANY 1 (db2, db3)`, `FIRST 1 (db2, db3)`, `db2` or `ANY 2 (*)`.
         /// Default: none.
@@ -127,25 +130,27 @@ sql_section! {
         hot_standby_feedback: bool,
         /// How long a write waits for a row that a waiting commit has locked. Default: 0, which means no limit.
         lock_timeout: SimDuration,
-        /// A statement that waits this long for a lock fails. A commit that waits for a standby does not. Default: 0, which means no limit.
+        /// A statement that waits this long for a lock fails. A commit that waits for a standby is
+        /// not affected. Default: 0, which means no limit.
         statement_timeout: SimDuration,
         /// Whether `wait_for_own_write` uses `pg_current_wal_insert_lsn()`. That position can lie after the commit, and
         /// then the read waits for the next record. Default: false.
         wait_for_insert_position: bool,
-        /// Without `slots` a server keeps this much of its log. Default: 1GiB.
+        /// How much of its log a server keeps if `slots` is off. Default: 1GiB.
         max_wal_size: ByteSize,
         /// How much more of its log a server keeps, for standbys and for a rewind. Default: 0B.
         wal_keep_size: ByteSize,
-        /// Whether replication slots keep the log without a bound. Default: false, but true under Patroni.
+        /// Whether replication slots keep the log without a limit. Default: false, but true under
+        /// Patroni.
         slots: bool,
         /// The bytes that one write adds to the log. Default: 100B.
         write_size: ByteSize,
         /// How long a busy primary takes to make a commit visible after it has sent the commit to
-        /// its standbys: a duration or a distribution. Default: no time.
+        /// its standbys: a duration or a distribution. Default: no delay.
         show_after: LatencyConfig,
         /// What promotes a standby if the primary is gone. Default: `off`.
         failover: FailoverManager,
-        /// The settings of `failover: patroni`. Default: Patroni's own.
+        /// The settings of `failover: patroni`. Default: Patroni's own defaults.
         patroni: PatroniConfig,
     }
 }
@@ -162,7 +167,8 @@ sql_section! {
         slave_net_timeout: SimDuration,
         /// The pause after a failed attempt to connect: 1s to 1h. Default: 60s.
         master_connect_retry: SimDuration,
-        /// A statement that waits this long for a lock fails. A commit that waits for a replica does not. Default: 0, which means no limit.
+        /// A statement that waits this long for a lock fails. A commit that waits for a replica is
+        /// not affected. Default: 0, which means no limit.
         max_statement_time: SimDuration,
         /// Whether replicas refuse writes. Default: false.
         read_only: bool,
@@ -185,7 +191,8 @@ sql_section! {
         replica_net_timeout: SimDuration,
         /// The pause after a failed attempt to connect: 1s to 1h. Default: 60s.
         source_connect_retry: SimDuration,
-        /// A replica gives up after this many failed attempts to connect, or never with 0. Default: 10.
+        /// A replica gives up after this many failed attempts to connect. With 0, it never gives
+        /// up. Default: 10.
         source_retry_count: u32,
         /// How long a write waits for a row that a waiting commit has locked. Default: 50s.
         innodb_lock_wait_timeout: SimDuration,
@@ -267,13 +274,14 @@ impl PresetResolver<'_> {
             && SQL_PROTOCOLS.contains(&other)
             && other != policy.dialect.traits().key
         {
-            let message = format!("the system is {other}, but these are the settings of another");
+            let message =
+                format!("the system is {other}, but these settings belong to a different system");
             self.add_error(at, message, format!("call this section `{other}`"));
         }
         self.settings.protocol = Protocol::Sql(Box::new(policy));
         self.settings.timeout = self.timeout(timeout, at);
         let help = "remove it: the primary puts all writes in one order, so none conflict";
-        ("under a primary nothing is concurrent", help)
+        ("writes are never concurrent under a primary", help)
     }
 
     /// Validates the times that MariaDB and MySQL have under different `names`, and sets those that

@@ -73,7 +73,7 @@ impl PresetResolver<'_> {
     ) -> CausalContext {
         if !self.settings.has_conditional_writes(key) {
             let message = "a conditional write needs a primary to check it";
-            let help = "replicate by `primary` or `multi_region`: lightweight transactions are not modelled";
+            let help = "use `primary` or `multi_region`: lightweight transactions are not modelled";
             self.add_error(at, message, help);
         }
         CausalContext::Conditional(precondition)
@@ -84,11 +84,7 @@ impl PresetResolver<'_> {
     pub(crate) fn check_clock_bound(&mut self, at: PathRef) {
         if !self.settings.protocol.has_no_leader() {
             let message = "a replica that follows a log cannot refuse its entries";
-            self.add_error(
-                at,
-                message,
-                "write `clocks: hlc`, or replicate by `leaderless`",
-            );
+            self.add_error(at, message, "write `clocks: hlc`, or use `leaderless`");
         }
     }
 
@@ -118,7 +114,7 @@ impl PresetResolver<'_> {
         let has_primary = matches!(self.settings.protocol, Protocol::Primary(_));
         match setting {
             SettingChange::Copies(_) if has_primary => {
-                let help = "every member of a replica set holds everything";
+                let help = "every member of a replica set holds all the data";
                 self.add_error(at, "there is no N under a primary", help);
             }
             SettingChange::AntiEntropy(_) if has_primary => {

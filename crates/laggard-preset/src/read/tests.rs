@@ -138,7 +138,7 @@ error: unknown setting `valu`
   |
   = help: did you mean `value`?
 
-error: `setled` is not a choice here
+error: `setled` is not a valid choice
  --> test.yaml:6:13
   |
 6 |   - {until: setled}
@@ -391,7 +391,7 @@ error: a `,` or a closing bracket is missing before this
 2 |
   | ^
   |
-  = help: close the bracket; text that has one of `, [ ] { }` in it needs quotes here
+  = help: close the bracket; text that contains any of `, [ ] { }` needs quotes here
 
 error: a second document begins here
  --> test.yaml:2:1
@@ -399,7 +399,7 @@ error: a second document begins here
 2 | ---
   | ^^^
   |
-  = help: a file holds one document: remove this line, or put the rest into a file of its own
+  = help: a file can contain only one document: remove this line, or move the rest to a separate file
 "
     );
 }
@@ -443,7 +443,7 @@ error: lists and maps are nested more than 64 deep here
 
 error: `test.yaml` is too large
  |
- = help: at most 1 MiB of text is read
+ = help: the limit is 1 MiB of text
 "
     );
 }
@@ -480,7 +480,7 @@ error: `DIR/.` is a directory
 
 error: `DIR/huge.yaml` is too large
  |
- = help: at most 1 MiB of text is read
+ = help: the limit is 1 MiB of text
 "
     );
 }

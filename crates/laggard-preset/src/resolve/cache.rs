@@ -165,7 +165,7 @@ impl PresetResolver<'_> {
         ];
         for (field, is_unused) in fields {
             if is_unused {
-                let message = format!("`{field}` has no meaning in this step");
+                let message = format!("`{field}` does not apply to this step");
                 let help = "remove it; `of` names the sender of a message, and `by` is the time of a delay";
                 self.add_error(&at.key(field), message, help);
             }

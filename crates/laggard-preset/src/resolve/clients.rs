@@ -78,7 +78,7 @@ impl PresetResolver<'_> {
                 "client"
             };
             let message = format!("a {what} is called {} already", quoted(&client.name));
-            self.add_error(&named_at, message, "give the client a name of its own");
+            self.add_error(&named_at, message, "give the client a unique name");
         }
         if self.clients.list().len() - self.departed.len() >= MAX_CLIENTS {
             self.check_max(MAX_CLIENTS + 1, MAX_CLIENTS, "clients", at);
@@ -150,7 +150,7 @@ impl PresetResolver<'_> {
             let help = format!("write a number from 1 to {MAX_RETRIES}");
             self.add_error(
                 &at.key("times"),
-                "a read cannot be repeated this often",
+                "a read cannot be repeated this many times",
                 help,
             );
         }
@@ -184,7 +184,7 @@ impl PresetResolver<'_> {
             let help = format!("write a number from 1 to {}", WriteRetries::MAX_TIMES);
             self.add_error(
                 &at.key("times"),
-                "a write cannot be repeated this often",
+                "a write cannot be repeated this many times",
                 help,
             );
         }
@@ -256,8 +256,8 @@ impl PresetResolver<'_> {
                     Some(SimTime::ZERO + self.nonzero_span(*span, "a workload", &at.key("stop")));
             }
             Some(WorkloadEnd::Operations(0)) => {
-                let help = "write how many operations it makes, or leave the workload out";
-                self.add_error(&at.key("stop"), "the workload makes no operation", help);
+                let help = "give the number of operations, or leave the workload out";
+                self.add_error(&at.key("stop"), "the workload performs no operations", help);
             }
             Some(WorkloadEnd::Operations(count)) => spec.max_operations = Some(*count),
         }
@@ -267,7 +267,7 @@ impl PresetResolver<'_> {
     fn mean_interval(&mut self, rate: Rate, at: PathRef) -> SimDuration {
         if rate.events == 0 {
             let help = "write a rate such as 10/s, or leave the workload out";
-            self.add_error(at, "the workload makes no operation", help);
+            self.add_error(at, "the workload performs no operations", help);
             return DEFAULT_INTERVAL;
         }
         let gap = SimDuration(rate.per / rate.events);

@@ -110,7 +110,8 @@ impl PresetResolver<'_> {
 
     fn repair(&mut self, name: &str, at: PathRef) -> Command {
         if !self.settings.protocol.has_no_leader() {
-            let message = "replicas follow one order of writes here: nothing is repaired by hand";
+            let message =
+                "replicas follow a single order of writes here, so manual repair does not apply";
             self.add_error(
                 at,
                 message,
@@ -160,7 +161,7 @@ impl PresetResolver<'_> {
 
     fn ttl(&mut self, ttl: SimDuration, at: PathRef) -> SimDuration {
         if !self.settings.has_expiry() {
-            let message = "keys expire only by the rules of Redis";
+            let message = "key expiry is modelled only for Redis";
             let help = "write `system: redis`, or let a later step delete the key";
             self.add_error(at, message, help);
         }
@@ -198,7 +199,7 @@ impl PresetResolver<'_> {
                 entries.push((actors.actor(node, disk - 1), *count));
             } else {
                 let help = "write ams#2 for what ams wrote on its second disk";
-                self.add_error(at, "a disk has a number from 1", help);
+                self.add_error(at, "disks are numbered from 1", help);
                 entries.push((node, *count));
             }
         }
@@ -276,7 +277,7 @@ impl PresetResolver<'_> {
 
     fn message(&mut self, message: &MessageStep, at: PathRef) -> Command {
         let number = u32::try_from(message.number).unwrap_or_else(|_| {
-            let help = "look its number up in a trace";
+            let help = "look up its number in a trace";
             self.add_error(&at.key("number"), "no run sends that many messages", help);
             0
         });

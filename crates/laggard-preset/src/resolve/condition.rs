@@ -280,7 +280,7 @@ impl PresetResolver<'_> {
         {
             self.add_error(
                 at,
-                "nothing is within these bounds",
+                "no value is within these bounds",
                 "`at_least` must not exceed `at_most`",
             );
         }

@@ -226,7 +226,7 @@ impl PresetResolver<'_> {
             let help = "write `conflicts: siblings` beside `versions`";
             self.add_error(
                 &at.key("kind"),
-                "one vector for all siblings, and nothing keeps siblings",
+                "one vector for all siblings is set, but siblings are not kept",
                 help,
             );
         }

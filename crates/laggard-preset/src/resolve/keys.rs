@@ -96,7 +96,8 @@ impl PresetResolver<'_> {
             let help = match nearest(key, named.iter().copied()) {
                 Some(similar) => &format!("did you mean {}?", quoted(similar)),
                 None => {
-                    "give it a value under `data`; or name it under `keys`, if it is to have none"
+                    "give it a value under `data`, or list it under `keys` if it should have no \
+                     value"
                 }
             };
             let message = format!("nothing ever writes {}", quoted(key));
@@ -114,7 +115,7 @@ impl PresetResolver<'_> {
             if self.keys.find(name).is_some() {
                 self.add_error(
                     &at,
-                    format!("there is a key {} already", quoted(name)),
+                    format!("there is already a key {}", quoted(name)),
                     "name another one",
                 );
             }
@@ -152,7 +153,7 @@ impl PresetResolver<'_> {
             let message = format!("there are more than {} keys", group_digits(MAX_KEYS));
             let latest = self.report.problems.last();
             if latest.is_none_or(|problem| problem.message != message) {
-                self.add_error(at, message, "a run has no more keys than that");
+                self.add_error(at, message, "that is the limit for one run");
             }
             return;
         }
@@ -164,7 +165,11 @@ impl PresetResolver<'_> {
             );
         } else if key.chars().count() > MAX_KEY_LENGTH {
             let message = format!("this key is longer than {MAX_KEY_LENGTH} characters");
-            self.add_error(at, message, "a short name fits on the screen");
+            self.add_error(
+                at,
+                message,
+                "use a shorter name, so that it fits on the screen",
+            );
         }
         self.check_text(key, at, LineMode::One);
         self.keys.add(key);
@@ -187,7 +192,7 @@ impl PresetResolver<'_> {
         if names.is_empty() {
             self.add_error(
                 at,
-                "the workload touches no key",
+                "the workload uses no keys",
                 "name at least one, or leave `keys` out",
             );
         }

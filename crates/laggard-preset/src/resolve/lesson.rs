@@ -74,7 +74,8 @@ impl PresetResolver<'_> {
                 let message = format!(
                     "this sentence has {letters} characters, which do not fit the two lines of a caption"
                 );
-                let help = format!("say it in {MAX_LETTERS}, or in two steps");
+                let help =
+                    format!("shorten it to {MAX_LETTERS} characters, or split it into two steps");
                 self.add_error(&step_at.key("say"), message, help);
             }
         }
@@ -91,7 +92,8 @@ impl PresetResolver<'_> {
                 .iter()
                 .take_while(|step| step.predict.is_none());
             if !after.any(|step| step.answer.is_some()) {
-                let help = "let the run answer it: `answer`, with the letter, beside the `read` or `judge` that shows it";
+                let help = "add `answer`, with the right letter, beside the `read` or `judge` \
+                            that shows it";
                 self.add_error(
                     &script.index(index).key("predict"),
                     "nothing answers this question",

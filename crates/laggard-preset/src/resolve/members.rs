@@ -142,7 +142,7 @@ impl PresetResolver<'_> {
         let is_client = client.is_some_and(|index| !self.departed.contains(&ClientId::at(index)));
         if is_client || self.replicas.find(name).is_some() || self.zones.contains_key(name) {
             let message = format!("the name {} is taken", quoted(name));
-            let help = "give the replica a name of its own; one that has left keeps its name";
+            let help = "give the replica a unique name; a replica that has left keeps its name";
             self.add_error(at, message, help);
         }
     }

@@ -119,7 +119,7 @@ impl PresetResolver<'_> {
 
             directed_link_count += pairs.len();
             if directed_link_count > MAX_DIRECTED_LINKS {
-                let help = "set what most links share for the whole network";
+                let help = "move the settings that most links share to the network as a whole";
                 self.add_error(&at, "these entries name too many links", help);
                 break;
             }
@@ -273,7 +273,7 @@ impl PresetResolver<'_> {
                             `laggard link FILE` puts the figures into a link";
                 self.add_error(
                     &at.key("measured"),
-                    "no file of latencies is opened here",
+                    "a latency file cannot be opened here",
                     help,
                 );
             }
@@ -297,8 +297,8 @@ impl PresetResolver<'_> {
             let percent = write_share(u32::try_from(sum).unwrap_or(u32::MAX));
             self.add_error(
                 at,
-                format!("the weights sum up to {percent}"),
-                "they must sum up to 100%",
+                format!("the weights add up to {percent}"),
+                "they must add up to 100%",
             );
         }
         if drawn.is_empty() {
@@ -336,13 +336,17 @@ impl PresetResolver<'_> {
             if let Some((last_share, last)) = points.iter().next_back() {
                 if share <= *last_share {
                     let message = format!("{share} comes after {last_share}");
-                    self.add_error(&at.key("at"), message, "quantiles stand in rising order");
+                    self.add_error(
+                        &at.key("at"),
+                        message,
+                        "quantiles must be in ascending order",
+                    );
                 } else if span < *last {
                     let message = format!("{span} at {share} is less than {last} at {last_share}");
                     self.add_error(
                         &at.key("is"),
                         message,
-                        "a larger share takes at least as long",
+                        "a higher quantile cannot have a shorter delay",
                     );
                 }
             }

@@ -159,7 +159,7 @@ impl PresetResolver<'_> {
                 Endpoint::Replica(node) => ("replica", &*self.replicas.list()[node.index()]),
                 Endpoint::Client(_) => ("client", name),
             };
-            let message = format!("{} is in a group already", quoted(name));
+            let message = format!("{} is already in a group", quoted(name));
             let help = format!("a {noun} can only be on one side of a partition");
             self.add_related_error(at, message, &help, first, "here");
             return Vec::new();
@@ -198,7 +198,11 @@ impl PresetResolver<'_> {
             }
             (Endpoint::Client(_), Endpoint::Client(_)) => {
                 let help = "name a replica at one end of the link";
-                self.add_error(&to_end.at, "clients send each other no messages", help);
+                self.add_error(
+                    &to_end.at,
+                    "clients do not send messages to each other",
+                    help,
+                );
                 return PartitionShape::Clients(ClientCut::Isolate(Vec::new()));
             }
         };

@@ -102,7 +102,7 @@ impl PresetResolver<'_> {
             self.add_error(&at.key("moves"), "nobody can move", "allow at least 1 move");
         }
         if preset.lesson.is_some() {
-            let help = "a lesson's own task stands under `lesson.goal`";
+            let help = "a lesson's own task belongs under `lesson.goal`";
             self.add_error(at, "a lesson cannot have `play`", help);
         }
     }

@@ -43,8 +43,9 @@ impl PresetResolver<'_> {
                 let problem = self
                     .report
                     .add_at_key(&at, format!("{} is not a letter", quoted(letter)));
-                problem.help =
-                    Some("a choice is called by one letter or digit, such as `a`".to_owned());
+                problem.help = Some(
+                    "a choice must be labelled with one letter or digit, such as `a`".to_owned(),
+                );
             }
         }
 
@@ -76,7 +77,7 @@ impl PresetResolver<'_> {
     ) -> Option<Vec<Value>> {
         let Some(choices) = &state.choices else {
             let help = "put a `predict` step with `choices` before this one";
-            self.add_error(at, "no question was asked before", help);
+            self.add_error(at, "no question has been asked yet", help);
             return None;
         };
         let values = letter

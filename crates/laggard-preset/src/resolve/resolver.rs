@@ -172,7 +172,7 @@ impl PresetResolver<'_> {
         if self.departed.contains(&client) {
             self.add_error(
                 at,
-                format!("{} has left by then", quoted(name)),
+                format!("{} has already left at this point", quoted(name)),
                 "let it `join` again first",
             );
         }
@@ -190,7 +190,7 @@ impl PresetResolver<'_> {
             "name it under `data`, write it in the script, or make it the `key` of the preset";
         self.add_error(
             at,
-            format!("nothing here has a key {}", quoted(name)),
+            format!("this preset has no key {}", quoted(name)),
             help.as_deref().unwrap_or(general_help),
         );
         KeyId(0)
@@ -205,9 +205,12 @@ impl PresetResolver<'_> {
                 "give it at least one letter",
             );
         } else if name.chars().count() > MAX_NAME_LENGTH {
-            let message =
-                format!("this name of a {what} is longer than {MAX_NAME_LENGTH} characters");
-            self.add_error(at, message, "a short name fits on the screen");
+            let message = format!("this {what} name is longer than {MAX_NAME_LENGTH} characters");
+            self.add_error(
+                at,
+                message,
+                "use a shorter name, so that it fits on the screen",
+            );
         }
         self.check_text(name, at, LineMode::One);
     }
@@ -225,7 +228,7 @@ impl PresetResolver<'_> {
                 if text.chars().count() > MAX_VALUE_LENGTH {
                     let message =
                         format!("this value is longer than {MAX_VALUE_LENGTH} characters");
-                    self.add_error(at, message, "a short word shows best");
+                    self.add_error(at, message, "a short word is easiest to read on the screen");
                 }
                 self.check_text(text, at, LineMode::One);
                 Value::text(text)
@@ -244,7 +247,7 @@ impl PresetResolver<'_> {
             let message = match c {
                 '\n' => "this text must stay on one line".to_owned(),
                 c => format!(
-                    "this text holds the control character U+{:04X}",
+                    "this text contains the control character U+{:04X}",
                     u32::from(c)
                 ),
             };

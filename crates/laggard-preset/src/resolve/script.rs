@@ -148,7 +148,8 @@ impl PresetResolver<'_> {
             {
                 let earlier = previous.time;
                 let message = format!("this step comes at {time}, after one at {earlier}");
-                let help = "steps happen in the order of the file: put it before that one";
+                let help = "steps happen in the order in which they are listed, so move this step \
+                     before the other one";
                 self.add_related_error(&key, message, help, &previous.path, "the earlier step");
             }
             state.last_timed = Some(TimedStep {
@@ -204,7 +205,7 @@ impl PresetResolver<'_> {
         }
         let message = format!("no earlier step has the label {}", quoted(label));
         let help = if state.labels.is_empty() {
-            let help = "write this name as `label` beside the step from which the time counts";
+            let help = "add this name as the `label` of the step that the time is measured from";
             Some(help.to_owned())
         } else {
             suggestion(label, state.labels.keys().map(String::as_str))
@@ -356,7 +357,7 @@ impl PresetResolver<'_> {
             );
         } else if state.workload.is_none() && switch == WorkloadSwitch::Start {
             let help = "it runs from the start: `stop` it first, then let it `start` again";
-            self.add_error(at, "the workload runs already", help);
+            self.add_error(at, "the workload is already running", help);
         }
         state.workload = Some(switch);
         Command::Workload(switch)

@@ -69,8 +69,8 @@ impl PresetResolver<'_> {
             if was_one_number == is_one_number {
                 self.settings.set_copies(&copies);
             } else {
-                let help =
-                    "levels depend on it: keep the form that the cluster's `replication` has";
+                let help = "consistency levels depend on this, so keep the form used in the \
+                            cluster's `replication`";
                 self.add_error(
                     &at,
                     "N cannot change between one number and a number for each zone",
@@ -111,7 +111,7 @@ impl PresetResolver<'_> {
             let at = at.key("anti_entropy");
             let anti_entropy = self.anti_entropy(anti_entropy, &at);
             if anti_entropy.is_none() && self.uses_gossip() {
-                let help = "writes travel by gossip alone here: keep it on";
+                let help = "writes spread only by gossip here, so keep it on";
                 self.add_error(&at, "anti-entropy cannot be turned off", help);
             }
             settings.push(SettingChange::AntiEntropy(anti_entropy));
@@ -222,10 +222,11 @@ impl PresetResolver<'_> {
         };
         if copies == 0 {
             let help = format!("write a number from 1 to {replicas}");
-            self.add_error(at, "with N = 0 nobody holds a key", help);
+            self.add_error(at, "with N = 0, no replica would hold a key", help);
         } else if copies > replicas {
             let message = format!(
-                "N = {copies} copies of a key need as many replicas, and there are {replicas}"
+                "N = {copies} copies of a key need as many replicas, but the cluster has \
+                 {replicas}"
             );
             self.add_error(
                 at,
@@ -266,7 +267,7 @@ impl PresetResolver<'_> {
             let n = written.get(&**name).copied().unwrap_or(0);
             let n = usize::try_from(n).unwrap_or(usize::MAX);
             if n > members {
-                let message = format!("{n} copies need as many replicas, and {name} has {members}");
+                let message = format!("{n} copies need as many replicas, but {name} has {members}");
                 self.add_error(
                     &at.key(name),
                     message,
@@ -323,19 +324,19 @@ impl PresetResolver<'_> {
             ("no replica would take part".to_owned(), help)
         } else if level == ConsistencyLevel::Any && used != LevelUsage::Write {
             let message = "ANY is for writes only: a hint cannot be read";
-            let help = "write `one`, or give `any` to single writes";
+            let help = "write `one`, or give `any` to individual writes";
             (message.to_owned(), help.to_owned())
         } else if level.needs_zones() && self.settings.per_zone.is_empty() {
-            let message = format!("{level} refers to zones, and N = {copies} does not");
+            let message = format!("{level} refers to zones, but N = {copies} does not");
             let help = "give N for each zone: `n: {eu: 3, us: 3}`";
             (message, help.to_owned())
         } else if required > copies {
-            let message = format!("{letter} = {required} cannot be met by N = {copies}");
+            let message = format!("{letter} = {required} cannot be met with N = {copies}");
             let help = format!("write a number up to {copies}, or one, quorum or all");
             (message, help)
         } else if required > 1 && used != LevelUsage::Read && self.uses_gossip() {
             let message =
-                format!("{letter} = {required} cannot be met where writes travel by gossip");
+                format!("{letter} = {required} cannot be met when writes spread by gossip");
             let help = "only the coordinator has stored a write when it answers: write `one`, or set `replicate: direct`";
             (message, help.to_owned())
         } else {
@@ -376,7 +377,8 @@ impl PresetResolver<'_> {
             );
         } else if fan_out > others.max(1) {
             let message = format!(
-                "a fan-out of {fan_out} needs as many other replicas, and there are {others}"
+                "a fan-out of {fan_out} needs as many other replicas, but the cluster has \
+                 {others}"
             );
             self.add_error(
                 &at,
@@ -440,7 +442,7 @@ impl PresetResolver<'_> {
     /// Returns `count` if it is at most `max`. Otherwise reports an error and returns `max`.
     pub(crate) fn count_up_to(&mut self, count: u64, max: u16, what: &str, at: PathRef) -> u16 {
         if count > u64::from(max) {
-            let message = format!("{count} {what} are more than there are");
+            let message = format!("there are fewer than {count} {what}");
             self.add_error(at, message, format!("write a number up to {max}"));
         }
         u16::try_from(count).map_or(max, |count| count.min(max))
@@ -455,7 +457,7 @@ impl PresetResolver<'_> {
         at: PathRef,
     ) -> u16 {
         if count > u64::from(max) {
-            let message = format!("{count} replicas are more than there are besides the primary");
+            let message = format!("there are fewer than {count} replicas besides the primary");
             let example = if setting == "acks" && count == u64::from(max) + 1 {
                 format!("; MongoDB's `w: {count}` is `acks: {max}`")
             } else {
@@ -498,7 +500,11 @@ impl PresetResolver<'_> {
             let at = BorrowedPath::Root.key("cluster");
             let at = at.key("versions");
             let help = "write 1 or more; Dynamo used 10";
-            self.add_error(&at.key("truncate_at"), "a vector needs an entry", help);
+            self.add_error(
+                &at.key("truncate_at"),
+                "a vector needs at least one entry",
+                help,
+            );
         }
         Some(u16::try_from(limit.max(1)).unwrap_or(u16::MAX))
     }

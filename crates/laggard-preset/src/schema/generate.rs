@@ -21,7 +21,7 @@ pub fn generate_schema() -> Value {
         .as_array_mut()
         .expect("`DatabaseSystem` is an enum with documented variants");
     for (alias, name) in SYSTEM_ALIASES {
-        let description = format!("The same as `{name}`, whose figures it has.");
+        let description = format!("The same as `{name}`, with the same values.");
         systems.push(json!({ "const": alias, "description": description, "type": "string" }));
     }
 

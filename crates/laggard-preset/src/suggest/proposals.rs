@@ -154,7 +154,7 @@ pub(crate) fn for_wrong_value(
             if let Some(PathSegment::Key(key)) = path.last()
                 && forms.iter().any(|form| form.has_type("object"))
             {
-                let help = format!("for its defaults write `{key}: {{}}`");
+                let help = format!("to use its defaults, write `{key}: {{}}`");
                 corrections.likely.push(exact(path, "{}", help));
             }
         }

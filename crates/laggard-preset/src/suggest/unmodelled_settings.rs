@@ -19,15 +19,15 @@ const UNMODELLED: &[(&str, &str)] = &[
     ),
     (
         "query scan range select filter search sql",
-        "a read asks for one key: read each key in a step of its own",
+        "a read gets one key, so read each key in a separate step",
     ),
     (
         "list array queue stream map hash json document append push pop",
-        "a key holds a text, a whole number, a counter or a set",
+        "a key holds text, a whole number, a counter or a set",
     ),
     (
         "table tables collection collections bucket buckets keyspace column columns",
-        "all keys stand side by side, and each holds one value",
+        "all keys share one namespace, and each key holds one value",
     ),
     (
         "transaction transactions txn batch multi begin commit isolation lock unlock",
@@ -39,7 +39,7 @@ const UNMODELLED: &[(&str, &str)] = &[
     ),
     (
         "subscribe publish trigger notify",
-        "a client learns a value only by a read",
+        "a client learns a value only by reading it",
     ),
     (
         "bandwidth throughput cpu iops",

@@ -189,7 +189,7 @@ fn caches_new_replicas_and_acks_each_get_their_own_help() {
         ("script: [{add_node: d}]", ["`add_node`", "`add_replica`"]),
         (
             "script: [{add_replica: c}]",
-            ["`c` is taken", "a name of its own"],
+            ["`c` is taken", "a unique name"],
         ),
         (
             "script: [{decommission: c}]",

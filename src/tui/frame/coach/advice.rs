@@ -133,7 +133,7 @@ pub(super) fn repair(command: &Command, snapshot: &Snapshot) -> Advice {
         }
         Command::Promote(node, _) => promote(node),
         Command::Message { .. } => {
-            Advice::new(Action::Messages, "deliver the message that you hold")
+            Advice::new(Action::Messages, "deliver the message you are holding")
         }
         Command::SetLink { .. } => {
             Advice::new(Action::LinkFaults, "stop the links from losing messages")

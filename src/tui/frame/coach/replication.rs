@@ -140,7 +140,7 @@ pub(super) fn about_regions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let applies = write_region != home && is_untouched(snapshot);
     applies.then(|| {
         let region = advisor.name(write_region);
-        let purpose = format!("write here; {region} takes all writes, and gets it first");
+        let purpose = format!("write here; {region} takes all writes and gets it first");
         Advice::new(Action::Write, purpose)
     })
 }
@@ -234,7 +234,7 @@ impl RegionAdvisor<'_> {
 /// regions follow one log.
 fn stale_region_text(level: ReadConsistency, log: Option<&SingleWriteRegion>) -> String {
     match (log, level) {
-        (None, ReadConsistency::Strong) => "lacks a write, and strong holds per region".into(),
+        (None, ReadConsistency::Strong) => "lacks a write; strong is per region".into(),
         (None, _) => "lacks an acknowledged write".into(),
         (_, ReadConsistency::Strong) => "lacks a write; a strong read must not miss it".into(),
         (Some(log), ReadConsistency::Bounded) => format!(
@@ -243,7 +243,7 @@ fn stale_region_text(level: ReadConsistency, log: Option<&SingleWriteRegion>) ->
             log.bound.time
         ),
         (_, ReadConsistency::Session) => "lacks a write; its own writer still sees it".into(),
-        (_, ReadConsistency::Prefix) => "is behind, but shows the writes in their order".into(),
+        (_, ReadConsistency::Prefix) => "is behind, but shows the writes in order".into(),
         (_, ReadConsistency::Eventual) => "is behind, and eventual promises nothing".into(),
     }
 }
@@ -319,11 +319,11 @@ mod tests {
             lines.push(stale_region_text(level, Some(&one_log(level))));
         }
         insta::assert_snapshot!(lines.join("\n"), @r"
-        lacks a write, and strong holds per region
+        lacks a write; strong is per region
         lacks a write; a strong read must not miss it
         may be behind by 5 versions or 1s at most
         lacks a write; its own writer still sees it
-        is behind, but shows the writes in their order
+        is behind, but shows the writes in order
         is behind, and eventual promises nothing
         ");
     }

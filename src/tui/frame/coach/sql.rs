@@ -39,7 +39,7 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     };
     let primary_name = name(snapshot, primary.node);
     if primary.view.waiting_commits > 0 && policy.dialect.traits().can_interrupt_commits {
-        let purpose = format!("cancel the commit that waits at {primary_name}");
+        let purpose = format!("cancel the commit waiting at {primary_name}");
         return Some(Advice::new(Action::RepairNow, purpose).at(primary.node));
     }
     if let Some(advice) = about_partition(policy, primary, snapshot) {
@@ -125,7 +125,7 @@ fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Opti
     let own = name(snapshot, server.node);
     let primary = name(snapshot, primary.node);
     let purpose = match server.view.fault {
-        Some(ReplicationFault::GaveUp) if follows_primary => format!("tell {own} to connect again"),
+        Some(ReplicationFault::GaveUp) if follows_primary => format!("tell {own} to reconnect"),
         Some(ReplicationFault::GaveUp) | None => format!("tell {own} to follow {primary}"),
         Some(_) => format!("give {own} the data of {primary}; it is stuck"),
     };
@@ -159,7 +159,7 @@ mod tests {
         let lines = [patroni, gave_up.text(&snapshot)];
         insta::assert_snapshot!(lines.join("\n"), @r"
         Type :faster to run faster; Patroni may start or promote a primary.
-        Press 2, then f to tell db2 to connect again.
+        Press 2, then f to tell db2 to reconnect.
         ");
     }
 }

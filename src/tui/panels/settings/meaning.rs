@@ -21,7 +21,7 @@ pub(super) fn sentences(row: SettingRow, coordinator: NodeId, snapshot: &Snapsho
     };
     let how = match setting {
         _ if setting.obstacle(snapshot).is_some() => {
-            "→ lets one join this run, and ← lets the newest leave."
+            "→ adds one to this run, and ← removes the newest."
         }
         DesignSetting::Replicas => {
             "← and → begin a new run with one fewer or one more. Enter types any number."
@@ -99,9 +99,9 @@ fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Opti
     Some(vec![
         format!("{sum} is more than N {copies}: reads overlap with acknowledged writes."),
         match count {
-            1 => format!("A {operation} needs the answer of only one replica."),
+            1 => format!("A {operation} needs an answer from only one replica."),
             _ => format!(
-                "The price: a {operation} waits for {count} replicas, and fails without them."
+                "The cost: a {operation} waits for {count} replicas, and fails without them."
             ),
         },
     ])
@@ -116,7 +116,7 @@ fn advice(operation: &str, others: u16, settings: &ClusterSettings) -> String {
     } else {
         ConsistencyLevel::All
     };
-    format!("Raise the {operation} level to {level}, and reads overlap with writes.")
+    format!("Raise the {operation} level to {level} so that reads overlap with writes.")
 }
 
 /// Turns a clause into a sentence. If it begins with the name of a database setting, that name is

@@ -59,7 +59,7 @@ fn the_first_minute_shows_staleness_a_lost_write_and_every_moment_again() {
     program.send("1w");
     program.assert_shows(&["A new branch starts here"]);
     program.send(":branches\r");
-    program.assert_shows(&["Branches", "parted at", "went on to"]);
+    program.assert_shows(&["Branches", "forked at", "ran until"]);
     program.send("\r");
     assert_eq!(versions(&program), survivors);
 }

@@ -277,7 +277,7 @@ fn notes(comparison: &Comparison) -> Vec<String> {
             if comparison.other.view.position.time > branch_end.time {
                 let end = short_duration(branch_end.time.since(SimTime::ZERO));
                 notes.push(format!(
-                    "The branch ended at {end}, and runs on without commands."
+                    "The branch ended at {end} and continues without commands."
                 ));
             }
         }

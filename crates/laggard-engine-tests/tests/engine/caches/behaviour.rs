@@ -55,7 +55,7 @@ fn a_mistake_in_the_settings_or_a_step_says_what_to_write() {
         ("cache: {}\nscript: [{cache: {do: evict}}]", "add `key`"),
         (
             "cache: {}\nscript: [{cache: {do: hold, message: fill, by: 1s}}]",
-            "`by` has no meaning",
+            "`by` does not apply",
         ),
     ] {
         let text = format!("title: Mistake\n{preset}");

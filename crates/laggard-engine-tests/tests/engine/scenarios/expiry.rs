@@ -8,7 +8,7 @@ fn other_systems_refuse_a_time_to_live() {
         );
         let problems = laggard_preset::parse("case.yaml", text.as_bytes()).expect_err(system);
         assert!(
-            problems.to_string().contains("only by the rules of Redis"),
+            problems.to_string().contains("modelled only for Redis"),
             "{problems}"
         );
     }

@@ -270,7 +270,7 @@ fn a_script_names_nobody_who_has_left() {
     );
     let problems = laggard_preset::parse("gone", text.as_bytes()).expect_err("she is gone");
     assert!(
-        problems.list()[0].message.contains("has left by then"),
+        problems.list()[0].message.contains("has already left"),
         "{problems:?}"
     );
 }

@@ -59,7 +59,7 @@ fn writes_and_reads_can_get_different_levels() {
 fn a_level_that_the_protocol_lacks_is_refused_and_does_not_replace_the_protocol() {
     for (preset, change, words) in [
         ("system: mariadb", "levels=all", "at most one replica"),
-        ("system: redis", "levels=local_quorum", "under a primary"),
+        ("system: redis", "levels=local_quorum", "with a primary"),
         ("system: dynamodb", "levels=all", "`strong`"),
         (
             "cluster: {replication: {chain: {}}}",

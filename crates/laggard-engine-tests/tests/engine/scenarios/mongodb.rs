@@ -135,7 +135,7 @@ fn mongodb_16_impossible_arbiters_are_refused() {
             "arbiters: [c], dialect: generic",
             "only a MongoDB replica set",
         ),
-        ("arbiters: [c], acks: 2", "more than there are"),
+        ("arbiters: [c], acks: 2", "there are fewer than"),
     ] {
         let errors = laggard_preset::parse("test", preset(settings, "").as_bytes())
             .expect_err(settings)

@@ -28,8 +28,8 @@ const DEFAULT_REGION: &str = "region";
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct MultiRegionConfig {
-    /// The replicas of each region; the first one leads it at the start. Default: each zone is a region;
-    /// without zones there is only one.
+    /// The replicas of each region; the first one listed is the region's initial leader. Default:
+    /// each zone is a region, and without zones there is a single region.
     pub regions: Option<BTreeMap<String, Vec<String>>>,
     /// How regions keep each other up to date. Default: `async`.
     pub between: Option<RegionReplicationKind>,
@@ -42,16 +42,16 @@ pub struct MultiRegionConfig {
     /// With level `bounded_staleness`: how far another region may fall behind before the write region refuses
     /// writes. Default: 100 versions or 5s, whichever comes first.
     pub bound: Option<StalenessBound>,
-    /// The level of reads that do not name one. Default: `eventual`, or under `one_log` the level
-    /// of the account.
+    /// The level of reads that do not specify one. Default: `eventual`, or under `one_log` the
+    /// level of the account.
     pub read: Option<ReadConsistency>,
     /// The time without a leader after which a region elects another. Default: 10s.
     pub election: Option<ElectionConfig>,
     /// How often leaders and replicas send each other a heartbeat with their log position: 1ms or
     /// more. Default: 1s.
     pub ack_every: Option<SimDuration>,
-    /// How long a client waits for its answer. After a timeout, it does not know whether its write
-    /// took effect. Default: 2s.
+    /// How long a client waits for its answer. After a timeout, the client does not know whether
+    /// its write took effect. Default: 2s.
     pub timeout: Option<SimDuration>,
 }
 
@@ -63,7 +63,7 @@ pub enum RegionReplicationKind {
     /// Every region takes writes and sends them to the others later. The last writer of an item wins
     /// (DynamoDB global tables).
     Async,
-    /// One region takes the writes, and the others apply its log in its order (Azure Cosmos DB).
+    /// One region takes the writes, and the other regions apply its log in order (Azure Cosmos DB).
     OneLog,
 }
 
@@ -73,7 +73,7 @@ impl ProtocolConfig for MultiRegionConfig {
             let versions = BorrowedPath::Root.key("cluster");
             resolver.add_error(
                 &versions.key("versions"),
-                "regions do not tell siblings apart",
+                "regions do not keep siblings",
                 "remove it",
             );
         }
@@ -110,7 +110,7 @@ impl ProtocolConfig for MultiRegionConfig {
         resolver.settings.read_level = ConsistencyLevel::Fresh(read);
         resolver.settings.timeout = resolver.timeout(self.timeout, at);
         let help = "remove it: between regions the last writer wins, or there is one log";
-        Some(("regions have a rule of their own", help))
+        Some(("regions have their own conflict rule", help))
     }
 }
 
@@ -260,7 +260,7 @@ fn listed_regions(
             let at = at.index(index);
             let node = resolver.node(replica, &at);
             if is_in_any(&listed, node) || nodes.contains(&node) {
-                let message = format!("{} is in a region already", quoted(replica));
+                let message = format!("{} is already in a region", quoted(replica));
                 resolver.add_error(&at, message, "a replica can be in only one region");
             } else {
                 nodes.push(node);
@@ -301,7 +301,7 @@ fn checked_read_level(
         );
         resolver.add_error(at, message, help);
     } else {
-        let message = format!("regions without one log do not know `{level}`");
+        let message = format!("regions without a shared log do not support `{level}`");
         resolver.add_error(
             at,
             message,
@@ -323,11 +323,11 @@ impl PresetResolver<'_> {
         match (self.settings.regions().cloned(), used) {
             (None, _) => {
                 if !self.rejects_level(ConsistencyLevel::Fresh(level), used, at) {
-                    let message = format!("`{level}` is a level of regions that hold one table");
+                    let message = format!("`{level}` applies only to multi-region tables");
                     self.add_error(
                         at,
                         message,
-                        "write one, quorum or all, or replicate by `multi_region`",
+                        "write one, quorum or all, or use `multi_region`",
                     );
                 }
                 ConsistencyLevel::One

@@ -40,7 +40,8 @@ pub struct PatroniConfig {
     /// Whether Patroni chooses synchronous standbys: `on`, `strict` or `quorum`. If it does, only a
     /// synchronous standby may take over. Default: `off`.
     pub synchronous_mode: Option<PatroniSyncMode>,
-    /// Whether the leader goes on without etcd as long as all members answer it. Default: false.
+    /// Whether the leader keeps running without etcd as long as all members answer it. Default:
+    /// false.
     pub failsafe_mode: Option<bool>,
     /// Whether Patroni rewinds a server whose log has diverged. Default: false.
     pub use_pg_rewind: Option<bool>,
@@ -85,7 +86,7 @@ impl PresetResolver<'_> {
             );
             self.add_error(
                 &at,
-                "the lock would run out while its holder still leads",
+                "the lock would expire while its holder is still the leader",
                 help,
             );
         }

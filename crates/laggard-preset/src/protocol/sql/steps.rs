@@ -15,7 +15,7 @@ impl PresetResolver<'_> {
     pub(crate) fn require_sql(&mut self, at: PathRef) {
         if self.settings.sql().is_none() {
             let help = "write `system: postgres`, `system: mariadb` or `system: mysql`";
-            self.add_error(at, "only a SQL database has this", help);
+            self.add_error(at, "only SQL databases support this", help);
         }
     }
 
@@ -118,7 +118,9 @@ impl PresetResolver<'_> {
             names.len()
         };
         if usize::from(count) > listed {
-            let message = format!("{count} standbys can never confirm where there are {listed}");
+            let message = format!(
+                "{count} standbys can never confirm a commit, because the list has only {listed}"
+            );
             self.add_error(at, message, "write a lower number, or name more standbys");
         }
 

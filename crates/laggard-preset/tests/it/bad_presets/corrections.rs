@@ -88,7 +88,15 @@ fn follow_help(place: &str, setting: &str) -> Option<(String, usize)> {
                 .filter(is_yaml)
                 .any(|moved| problems(&[&with(""), moved]).is_empty()),
         ]
-    } else if !is_key && starts(&["the choices", "the only", "did you", "write it", "for its"]) {
+    } else if !is_key
+        && starts(&[
+            "the choices",
+            "the only",
+            "did you",
+            "write it",
+            "to use its",
+        ])
+    {
         let apply = |new: &&str| {
             if new.contains(": ") {
                 is_fine(new)
