@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
-# `laggard lesson quorum`: what R + W > N promises, what it costs, and that it still loses an addition.
+# `laggard lesson quorum`: what R + W > N promises, what it costs, and that it does not prevent a lost update.
 
 title: ONE, QUORUM, ALL
-about: Reads and writes that each wait for more than half. What do they promise, and what not?
+about: Reads and writes each wait for more than half of the replicas. What does that guarantee?
 lesson:
   minutes: 6
-  predict: whether a read can miss an acknowledged write, and what is left when two people read, change and write
-  terms: [coordinator, overlap, lost write]
-  rule: If R + W > N and the N replicas stay the same, a read misses no write that had its OK before the read began. At QUORUM, a side of a partition without a majority gets no answer.
-  beyond: A quorum is no lock. Of two clients that read, change and write, one can overwrite the other.
+  predict: whether a read can miss an acknowledged write, and what happens when two people read, change and write the same value
+  terms: [coordinator, overlap, lost update]
+  rule: If R + W > N and the N replicas stay the same, a read misses no write that was acknowledged before it began. At QUORUM, requests fail on a side of a partition that has no majority.
+  beyond: A quorum is not a lock. If two clients read, change and write the same value, one can overwrite the other's change.
   problems: [quorum]
 
 cluster:
@@ -23,11 +23,11 @@ data: {balance: 100, savings: 100}
 
 script:
   - set: {read: one}
-  - say: The replica that a client asks is the coordinator. For a read it collects R answers, here only one, and returns the newest of them.
+  - say: The replica that a client contacts is called the coordinator. For a read, it collects R answers (here only one) and returns the newest.
     claim: {replica: ams, key: balance, holds: 100}
-  - predict: Two of the three replicas must acknowledge each write. What is the least R with which no later read can miss that write?
+  - predict: Two of the three replicas must acknowledge each write. What is the smallest R that guarantees that a later read sees the write?
     choices: {a: one, b: two, c: all three}
-    note: Many say c, to be safe. Let them draw the two that acknowledge, and try to avoid them.
+    note: Many choose c to be safe. Have them draw the two replicas that acknowledge, and then try to pick two replicas that avoid both.
   - write: {by: alice, key: balance, value: 150}
   - until: {write: last, outcome: ok}
   - read: {by: carol, key: balance}
@@ -35,9 +35,9 @@ script:
   - read: {by: bob, key: balance}
   - judge: {a: {stale_reads: 0}, b: {read: last, stale: false}}
     answer: b
-  - say: Two. Alice wrote 150. Carol read at ONE and got the old 100. Bob asked two replicas and got 150.
+  - say: R must be two. After Alice wrote 150, Carol read at ONE and got the old 100. Bob read from two replicas and got 150.
     claim: {all: [{read: last, by: carol, outcome: stale}, {read: last, returns: 150}]}
-  - say: Two replicas acknowledged the write, and two answered Bob. The groups overlap in London. If R + W > N (2 + 2 > 3), they always overlap.
+  - say: Two replicas acknowledged the write, and two answered Bob. These groups overlap in London. They must overlap if R + W > N (2 + 2 > 3).
     claim: {all: [{read: last, returns: 150}, {replica: lon, key: balance, holds: 150}, {replica: nyc, key: balance, holds: 100}]}
   - read: {by: carol, key: balance}
   - say: Carol now reads at QUORUM too. New York still answers 100, but London's 150 is newer, so she gets 150.
@@ -45,27 +45,27 @@ script:
   - pause: 2s
   - isolate: nyc
   - read: {by: carol, key: balance}
-  - say: "The price: a partition cuts New York off. Carol's read needs two replicas and reaches one, so she gets no answer."
+  - say: Quorums have a cost. When a partition cuts New York off, Carol's read reaches only one of the two replicas it needs, so it fails.
     claim: {read: last, by: carol, outcome: error}
   - heal: all
   - read: {by: alice, key: savings}
   - read: {by: bob, key: savings}
-  - say: Alice and Bob both read savings of 100, at QUORUM. She wants to add 50, and he wants to add 20.
+  - say: Alice and Bob both read at QUORUM that their savings are 100. Alice wants to add 50, and Bob wants to add 20.
     claim: {all: [{read: last, returns: 100}, {read: last, by: bob, outcome: ok}]}
-  - predict: Alice will write her sum, and a moment later Bob will write his, both at QUORUM. What are the savings afterwards?
+  - predict: Alice will write her new total, and a moment later Bob will write his, both at QUORUM. What will the savings be afterwards?
     choices: {a: 170, b: 150, c: 120}
-    note: Most say a, or expect an error for Bob. Ask what Bob sends, "add 20" or "120".
+    note: Most choose a, or expect Bob to get an error. Ask whether Bob sends "add 20" or "120".
   - pause: 100ms
   - write: {by: alice, key: savings, value: 150}
-  - pause: 50ms
+  - pause: 250ms
   - write: {by: bob, key: savings, value: 120}
   - until: converged
   - read: {by: alice, key: savings}
     answer: c
-  - say: 120. Alice's write succeeded, but her 50 are gone, which is a lost write. Bob's read missed nothing, because he read before she wrote.
+  - say: The savings are 120. Bob read before Alice wrote, so his total overwrote hers and her extra 50 is gone. This is called a lost update.
     show: operations
-    claim: {all: [{lost_writes: 1}, {stale_reads: 1}, {write: last, by: alice, outcome: ok}, {write: last, by: bob, outcome: ok}]}
-  - say: A quorum does not keep others out between your read and your write. The lesson "Consensus" shows a write that fails in that case.
-    claim: {lost_writes: 1}
+    claim: {all: [{lost_updates: 1}, {stale_reads: 1}, {write: last, by: alice, outcome: ok}, {write: last, by: bob, outcome: ok}]}
+  - say: A quorum does not stop others from writing between your read and your write. The lesson "Consensus" shows a write that detects this.
+    claim: {lost_updates: 1}
 
-expect: [converged, {stale_reads: 1}, {lost_writes: 1}]
+expect: [converged, {stale_reads: 1}, {lost_updates: 1}, {lost_writes: 0}]

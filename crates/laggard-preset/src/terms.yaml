@@ -113,6 +113,9 @@
 - name: lost write
   aliases: [lost writes, LOST]
   meaning: The write was acknowledged, but no replica has it any more, or any value derived from it.
+- name: lost update
+  aliases: [lost updates]
+  meaning: A client reads a value and writes back a new one, which overwrites a change that another client made in between.
 - name: CAP
   meaning: While a partition lasts, a store answers every request (A) or never answers wrongly (C), not both.
 - name: availability

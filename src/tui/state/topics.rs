@@ -22,7 +22,7 @@ const PRESETS_OF_TERMS: [(&str, &[&str]); 33] = [
     ("lesson-replicas", &["version", "OK", "repair"]),
     ("lesson-lag", &["lag", "time to consistency"]),
     ("lesson-copies", &["N", "W", "R", "level", "refused"]),
-    ("lesson-quorum", &["quorum", "overlap", "coordinator"]),
+    ("lesson-quorum", &["quorum", "overlap", "coordinator", "lost update"]),
     ("lesson-sessions", &["session", "load balancer", "sticky", "token", "read your writes"]),
     ("lesson-monotonic", &["monotonic reads"]),
     ("comments", &["monotonic writes", "writes follow reads", "causal"]),
