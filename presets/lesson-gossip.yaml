@@ -4,20 +4,20 @@
 # (Demers et al. 1987; DeCandia et al. 2007, §4.7.)
 
 title: Gossip
-about: Sixty-four replicas, and each talks to one other at a time. How soon do all have a write, and how much do they send?
+about: Each of 64 replicas talks to one peer at a time. How soon does a write reach all of them, and how much data do they send?
 lesson:
   minutes: 6
-  predict: how the rounds of gossip grow with the number of replicas, and what a Merkle tree saves
+  predict: how the number of gossip rounds grows with the number of replicas, and how much a Merkle tree saves
   terms: [anti-entropy, Merkle tree, hash]
-  rule: With random partners, many times more replicas need only a few more rounds of gossip. Merkle trees let two replicas find a difference without sending all their keys.
-  beyond: A tree costs messages, one for each of its layers. If most keys differ, it saves nothing.
+  rule: The number of gossip rounds grows only logarithmically with the number of replicas. A Merkle tree lets two replicas find a difference without sending all their keys.
+  beyond: Comparing trees takes one message for each layer. If most keys differ, the tree saves nothing.
   goal:
-    say: Let gossip lose an acknowledged write.
+    say: Make the store lose an acknowledged write.
     actions: 2
     reached: {lost_writes: {at_least: 1}}
     hints:
-      - Gossip brings two writes together, but the last write still wins.
-      - Write at n1 (1, w) and at n2 (2, w) before time goes on. Then let it run (Space).
+      - Gossip spreads both of two concurrent writes, but the last write still wins.
+      - While the clock is paused, write at n1 (1, w) and at n2 (2, w). Then let the clock run (Space).
     solution: [write: {by: ann, key: news, value: rain}, write: {by: cleo, key: news, value: snow}, until: converged]
 
 key: news
@@ -34,31 +34,29 @@ data:
 
 script:
   - write: {by: ann, key: news, value: rain}
-  - say: Only 1 of 64 replicas has the new value, rain. In each round, every replica will send its data to one other, at random. That is gossip.
+  - say: "Only 1 of 64 replicas has the new value, rain. Instead of one sending to all, they gossip: each round, each sends to one random peer."
     claim: {all: [{replica: n1, key: news, holds: rain}, {replica: n64, key: news, holds: fog}]}
   - pause: 1200ms
     show: rounds
-  - say: After three rounds, 15 replicas have it. A replica may receive it and send it on in the same round, so a bar can more than double.
+  - say: If all replicas sent at the same moment, each round could at most double the count. Here they take turns, so three rounds reach 15.
     claim: diverged
-  - predict: The table shows that 4 replicas need 2.6 rounds on average, and 16 need 6.4. How many rounds do these 64 need in all?
+  - predict: The table shows that 4 replicas need 2.6 rounds on average, and 16 need 6.4. How many rounds will these 64 replicas need in total?
     choices: {a: about 5, b: about 10, c: about 26}
-    note: Some say c, because there are four times as many replicas. Ask how many doublings that takes.
+    note: Some choose c, because there are four times as many replicas. Ask how many extra doublings that takes.
   - until: converged
   - judge: {a: {elapsed: {at_most: 2s}}, b: {elapsed: {at_most: 7s}}, c: {elapsed: 7s}}
     answer: b
-  - say: 10 rounds. The last ones gain little, because only a few replicas are left that lack the write.
-    claim: converged
-  - say: "Four times as many replicas cost only about three more rounds: 2.6, 6.4, 9.6 and 12.1. The rounds grow like a logarithm."
+  - say: They need 10 rounds. Four times as many replicas take only about three more rounds (2.6, 6.4, 9.6 and 12.1), so the growth is logarithmic.
     claim: converged
   - crash: n64
     show: replicas
   - write: {by: ann, key: news, value: snow}
   - pause: 4750ms
-  - say: The last replica, n64, is down (×), and has missed the next write, snow. The other 63 have it.
+  - say: The last replica, n64, is down (×) and has missed the next write, snow. The other 63 replicas have received it.
     claim: {all: [{replica: n63, key: news, holds: snow}, {replica: n64, key: news, lacks: snow}]}
-  - predict: n64 will restart, and nobody will write again. What does n64 hold 2 s later?
+  - predict: n64 will restart, and nobody will write again. What will n64 hold 2 s later?
     choices: {a: snow, b: rain, c: fog}
-    note: Some say b, as in "One write, many replicas". Ask whether these replicas ever stop talking.
+    note: Some choose b, remembering the lesson "One write, many replicas". Ask whether these replicas ever stop gossiping.
   - restart: n64
   - pause: 2s
   - judge:
@@ -66,17 +64,19 @@ script:
       b: {replica: n64, key: news, holds: rain}
       c: {replica: n64, key: news, holds: fog}
     answer: a
-  - say: Snow. All 64 have it, because the rounds go on without new writes. This endless repair is called anti-entropy.
+  - say: All 64 have snow. A single broadcast from n1 would have missed n64, but gossip never stops. Such continuous repair is called anti-entropy.
     claim: {replica: n64, key: news, holds: snow}
   - write: {by: ann, key: news, value: sun}
-  - say: Anti-entropy has a price. One key has changed to sun, and to pass it on, n1 sends all 32 keys. It does not know which one the other lacks.
+  - say: Anti-entropy has a cost. Only one key has changed, but n1 sends all 32 keys, because it does not know which ones its peer is missing.
     show: exchange
     claim: {replica: n1, key: news, holds: sun}
   - set: {anti_entropy: {every: 400ms, style: push, digest: merkle}}
-  - say: In a Merkle tree, a hash is a fingerprint of the keys below it. The replicas follow only hashes that differ, and send 11 hashes and 1 key.
+  - say: In a Merkle tree, each hash is a fingerprint of all the keys below it. If two replicas have the same hash, they can skip those keys.
+    claim: {replica: n1, key: news, holds: sun}
+  - say: The replicas compare the top hash, and then both children of each hash that differs. Here they send 1 + 2 × 5 = 11 hashes and 1 key.
     claim: {replica: n1, key: news, holds: sun}
   - until: converged
-  - say: Once the replicas agree, the hashes at the top are equal. An exchange then costs 1 hash instead of 32 keys.
+  - say: Once the replicas agree, the hashes at the top are equal. An exchange then costs only 1 hash instead of 32 keys.
     claim: converged
 
 expect: [converged, {lost_writes: 0}]

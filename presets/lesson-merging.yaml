@@ -4,12 +4,12 @@
 # (Shapiro et al. 2011; Cassandra's manual, "Tombstones".)
 
 title: Values that merge
-about: Two replicas change likes, a cart and a photo while they are apart. What do they hold after they merge?
+about: Two replicas change a counter, a cart and a photo independently. What do they hold after they merge?
 lesson:
   minutes: 7
   predict: the result of merging two counters or two sets, and when a deleted value comes back
   terms: [CRDT, tombstone]
-  rule: Replicas of a CRDT that have the same updates agree, in whatever order and however often they merge. A deletion must be remembered until every replica has it.
+  rule: CRDT replicas with the same updates agree, regardless of how often or in which order they merge. A deletion must be remembered until every replica has it.
   beyond: A merge cannot enforce a limit. Two replicas can each sell the last ticket, and the merged counter then shows -1.
   problems: [merging]
 
@@ -28,27 +28,27 @@ script:
   - increment: {by: ann, key: likes, amount: 3}
   - increment: {by: ben, key: likes, amount: 2}
   - pause: 600ms
-  - say: In a partition, Ann adds 3 likes and Ben 2. This counter keeps a count for each replica. It is a conflict-free replicated data type (CRDT).
+  - say: During a partition, Ann adds 3 likes and Ben adds 2. This counter, a conflict-free replicated data type (CRDT), has one count per replica.
     claim: {all: [{replica: oslo, key: likes, holds: 3}, {replica: lima, key: likes, holds: 2}]}
-  - predict: The partition will end, and Oslo will send its counts to Lima. What does Ben read there?
+  - predict: The partition will end, and Oslo will send its counts to Lima. What will Ben then read in Lima?
     choices: {a: 2, b: 3, c: 5}
-    note: Some say a or b, after the lesson on two writes at once. Ask whether anything has to be overwritten.
+    note: Some choose a or b, which is what last write wins would give. Ask whether anything has to be overwritten.
   - heal: all
   - repair: oslo
   - until: {replica: lima, key: likes, holds: 5}
     show: merge
   - read: {by: ben, key: likes}
     answer: c
-  - say: "Five. Lima merges by taking the larger of each count: 3 for Oslo and 2 for Lima. The value is their sum."
+  - say: Five. For each replica, Lima keeps the larger count, and the value is their sum. Last write wins would have kept only the 3 or the 2.
     claim: {all: [{replica: lima, key: likes, holds: 5}, {replica: oslo, key: likes, holds: 3}]}
   - repair: oslo
-  - predict: Lima's +2 has not reached Oslo yet. Oslo will now send its own 3 likes again. What does Ben read after they arrive?
+  - predict: Lima's +2 has not reached Oslo yet. Oslo will now send its count of 3 a second time. What will Ben read after it arrives?
     choices: {a: 5, b: 8}
-    note: Some say b, because they think of a message that says "add 3". This one says "my count is 3".
+    note: Some choose b, because they imagine a message that says "add 3". The message actually says "my count is 3".
   - pause: 350ms
   - read: {by: ben, key: likes}
     answer: a
-  - say: Still 5. The larger of 3 and 3 is 3, so a message that comes twice changes nothing.
+  - say: Still 5. The larger of 3 and 3 is 3, so receiving the same message twice changes nothing.
     claim: {all: [{replica: lima, key: likes, holds: 5}, {replica: oslo, key: likes, holds: 3}]}
   - until: converged
     show: replicas
@@ -58,12 +58,12 @@ script:
   - remove: {by: ann, key: cart, value: pen}
   - add: {by: ben, key: cart, value: pen}
   - pause: 600ms
-  - say: The cart is a set. In Oslo, its book and its pen have been removed. Lima is cut off and still has both. There Ben adds the pen once more.
+  - say: The cart is a set. Ann removes the book and the pen in Oslo. Lima is cut off and still has both, and Ben adds the pen there again.
     claim: {all: [{replica: oslo, key: cart, lacks: pen}, {replica: lima, key: cart, holds: [book, pen]}]}
-  - predict: The replicas will merge their carts. What will Lima hold?
+  - predict: The replicas will merge their carts. What will Lima hold afterwards?
     choices: {a: [book, pen], b: pen, c: nothing}
     claim: {replica: lima, key: cart, holds: [book, pen]}
-    note: Some say a, the union of both sets. Ask how anything could then ever be removed.
+    note: Some choose a, which is the union of the two sets. Ask how anything could ever be removed if merging took the union.
   - heal: all
   - repair: oslo
   - until: {replica: lima, key: cart, holds: pen}
@@ -73,12 +73,12 @@ script:
       b: {replica: lima, key: cart, holds: pen}
       c: {replica: lima, key: cart, lacks: pen}
     answer: b
-  - say: The pen. A remove cancels only the adds that it has seen. Oslo had not seen Ben's new pen from Lima, so that one stays.
+  - say: Only the pen. A remove cancels only the adds that its replica has seen. Oslo had not seen Ben's new add, so the add wins.
     claim: {replica: lima, key: cart, holds: pen}
   - until: converged
   - delete: {by: ann, key: photo}
   - until: {replica: lima, key: photo, lacks: cat}
-  - say: Ann deletes a plain value. Oslo keeps a marker in its place, a tombstone. It has a later timestamp, so it beats Lima's cat.
+  - say: Ann deletes her photo, a plain value. Oslo replaces it with a marker called a tombstone, whose later timestamp beats Lima's cat.
     claim: {replica: lima, key: photo, lacks: cat}
   - isolate: lima
     show: replicas
@@ -86,14 +86,14 @@ script:
   - pause: 3s
   - predict: Ann has deleted a note that Lima still has. Tombstones are dropped after a while, so Oslo now holds nothing. What will it hold after a merge?
     choices: {a: null, b: hello}
-    note: Most say a. Ask how Oslo can tell a value that it has deleted from one that it has never received.
+    note: Most choose a. Ask how Oslo could distinguish a value that it has deleted from one that it has never received.
   - heal: all
   - repair: lima
   - until: {replica: oslo, key: note, holds: hello}
     show: merge
   - judge: {a: {replica: oslo, key: note, holds: null}, b: {replica: oslo, key: note, holds: hello}}
     answer: b
-  - say: The note is back. Without the tombstone Oslo had nothing, so Lima's old version looked like a write that Oslo had missed.
+  - say: The note is back. Without the tombstone, Oslo had no record of the delete, so Lima's old version looked like a write that Oslo had missed.
     claim: {replica: oslo, key: note, holds: hello}
 
 expect: [converged]

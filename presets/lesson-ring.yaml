@@ -4,20 +4,20 @@
 # (Karger et al. 1997; DeCandia et al. 2007, §4.2; Cassandra manual, "Adding, replacing, moving and removing nodes".)
 
 title: The ring
-about: A hash ring gives each key its owners. A replica joins, and a partition separates two data centres.
+about: A hash ring decides which replicas own each key. What happens when a replica joins, or when a partition separates two data centres?
 lesson:
   minutes: 6
-  predict: which keys move when a replica joins, and what a local quorum reads in another data centre
+  predict: which replicas own a key, which keys move when a replica joins, and what a local quorum reads in another data centre
   terms: [ring, data centre]
-  rule: On a ring, a new replica takes over some keys, and all others stay where they are. Local quorums overlap only within one data centre.
+  rule: A key belongs to the next N replicas on the ring, so a new replica moves only some keys. Local quorums overlap only within one data centre.
   problems: [ring]
   goal:
-    say: Press a until you see the price. Make Ann's write time out, although both owners in Europe store it.
+    say: Press a until the price is shown. Then make Ann's write time out even though both owners in Europe store it.
     actions: 3
     reached: {all: [{write: last, by: ann, outcome: error}, {replica: par, key: price, lacks: 10}, {replica: ams, key: price, lacks: 10}]}
     hints:
-      - While a replica joins, a write waits for one more answer.
-      - Add a replica (:add-replica), freeze it (6, z), write the price in par (3, w), and run (Space).
+      - While a replica is joining, a write waits for one extra acknowledgement.
+      - Add a replica (:add-replica) and freeze it (6, z). Then write the price at par (3, w) and let the clock run (Space).
     solution: [add_replica: {name: rom, zone: eu}, freeze: rom, write: {by: ann, key: price, value: 11}, pause: 3s]
 
 system: cassandra
@@ -29,7 +29,7 @@ cluster:
     - {name: nyc, zone: us}
     - {name: sfo, zone: us}
   replication:
-    leaderless: {n: {eu: 2, us: 2}, write: local_quorum, read: local_quorum}
+    leaderless: {n: {eu: 2}, write: local_quorum, read: local_quorum}
 network:
   latency: 20ms
   links: [{between: [eu, us], latency: 90ms}]
@@ -39,15 +39,15 @@ data: {cart: tea, name: ann, price: 10}
 script:
   - write: {by: ann, key: price, value: 12}
   - pause: 1s
-  - say: Europe (eu) and America (us) are two data centres. Europe's replicas stand on a ring, which leads from ams over ber and par back to ams.
+  - say: "The replicas of the data centre in Europe (eu) form a ring: ams, ber, par and back to ams. The one in America (us) stores nothing yet."
     claim: converged
-  - say: Europe keeps two copies of each key. A hash puts the key on the ring (▲), and the next two replicas own it (●).
+  - say: The hash of a key gives its position on the ring (▲). The next N replicas along the ring own the key (●). Here N is 2.
     claim: {all: [{replica: par, key: price, holds: 12}, {replica: ber, key: cart, holds: tea}, {replica: ams, key: cart, lacks: tea}]}
-  - say: On the ring, the key "price" lies between ber and par. Next come par and ams. So these two have Ann's 12, and ber has no copy.
-    claim: {all: [{replica: par, key: price, holds: 12}, {replica: ams, key: price, holds: 12}, {replica: ber, key: price, lacks: 12}]}
-  - predict: The keys "cart" and "name" lie between ams and ber. A new replica, rom, will join the ring after par. Which keys will it own?
+  - say: The key "price" lies between ber and par, so the next two replicas are par and, wrapping around, ams. Only these two have Ann's 12.
+    claim: {all: [{replica: par, key: price, holds: 12}, {replica: ams, key: price, holds: 12}, {replica: ber, key: price, lacks: 12}, {replica: nyc, key: price, lacks: 12}]}
+  - predict: The keys "cart" and "name" lie between ams and ber. A new replica, rom, will join the ring between par and ams. Which keys will it own?
     choices: {a: all three, b: none, c: only the price}
-    note: Many expect that everything is dealt out again, as with a hash modulo the number of replicas.
+    note: Many expect all keys to be redistributed. Have them find the next two replicas after each key again.
   - add_replica: {name: rom, zone: eu}
   - read: {by: ann, key: price}
   # A joining replica gets the writes of its future keys, so these three writes show which they are.
@@ -62,31 +62,32 @@ script:
       b: {replica: rom, key: price, lacks: 15}
       c: {replica: rom, key: price, holds: 15}
     answer: c
-  - say: Only the price will move, from ams to rom (○). The other keys stay, which is called consistent hashing. Ann's new 15 already reaches rom.
+  - say: Only the price moves, from ams to rom (○), because its next two replicas are now par and rom. Ann's new write of 15 already reaches rom.
     claim: {all: [{replica: rom, key: price, holds: 15}, {replica: rom, key: cart, lacks: jam}]}
-  - say: rom may lack older data, so it answers no reads until it has copied from ams. Until then a write waits for 2 + 1, the two owners and rom.
+  - say: This is consistent hashing. If owners were chosen by the hash modulo the number of replicas, going from 3 to 4 would move most keys.
+    claim: {all: [{replica: rom, key: price, holds: 15}, {replica: rom, key: name, lacks: anna}]}
+  - say: "rom answers no reads until it has copied the older data from ams. Until then, a write waits for 2 + 1 replicas: the two owners and rom."
     claim: {all: [{replica: rom, key: price, holds: 15}, {write: last, outcome: ok}]}
   - until: settled
   - write: {by: ann, key: price, value: 18}
   - pause: 1s
-  - say: rom has joined, and now owns the price with par. Ann's 18 does not go to ams, which is left with an old copy.
+  - say: rom has joined, and now owns the price together with par. Ann's 18 no longer goes to ams, which is left with an old copy.
     claim: {all: [{replica: rom, key: price, holds: 18}, {replica: ams, key: price, holds: 15}]}
-  - say: America has two copies of its own. Ann waited only for the two in Europe. A majority within one data centre is a local quorum.
+  - set: {n: {eu: 2, us: 2}}
+  - repair: all
+  - until: converged
+  - pause: 1s
+  - say: Now America also keeps two copies of each key. Ann still waits only for Europe. A majority within one data centre is called a local quorum.
     claim: {all: [{replica: nyc, key: price, holds: 18}, {replica: sfo, key: price, holds: 18}]}
   - partition: [[ams, ber, par, rom], [nyc, sfo]]
-  - predict: A partition separates Europe, on the left, from America. Ann will write 20 in par, and then Ben will read in nyc. What does he get?
+  - predict: A partition separates Europe (left) from America. Ann will write 20 at par, and then Ben will read at nyc. What will he get?
     choices: {a: 20, b: an error, c: 18}
-    note: Both use a quorum. Ask of which replicas each of them is a majority.
+    note: Both use a quorum. Ask which replicas each of these quorums is a majority of.
   - write: {by: ann, key: price, value: 20}
   - pause: 200ms
   - read: {by: ben, key: price}
     answer: c
-  - say: The old 18, although Ann got an OK. Both sides go on working, but their local quorums have no replica in common.
+  - say: He gets the old 18, even though Ann got an OK. Both sides keep working, but their local quorums have no replica in common.
     claim: {all: [{read: last, stale: true}, {write: last, outcome: ok}]}
-  - heal: all
-  - until: converged
-  - pause: 1s
-  - say: The partition has healed, and all four owners have 20. Only ams still has its old copy, which nobody reads.
-    claim: {all: [{replica: nyc, key: price, holds: 20}, {replica: sfo, key: price, holds: 20}, {replica: ams, key: price, holds: 15}]}
 
-expect: [converged, {lost_writes: 0}, {stale_reads: 1}]
+expect: [{lost_writes: 0}, {stale_reads: 1}]

@@ -99,13 +99,12 @@ fn the_lesson_on_gossip_quotes_the_figures_of_its_run() {
         "lesson-gossip",
         &[
             ("Only 1 of 64", &["rain v2 1 ", "fog v1 63"]),
-            ("three rounds, 15 replicas", &[" 15 ", "round 0 1 2 3"]),
+            ("three rounds reach 15", &[" 15 ", "round 0 1 2 3"]),
             (
                 "2.6 rounds on average, and 16 need 6.4",
                 &[" 2.6", " 6.4", "64 ?"],
             ),
-            ("10 rounds", &["8 9 10 "]),
-            ("2.6, 6.4, 9.6 and 12.1", &[" 9.6", " 12.1"]),
+            ("2.6, 6.4, 9.6 and 12.1", &["8 9 10 ", " 9.6", " 12.1"]),
             ("other 63", &["snow v3 63", "1 down"]),
             ("All 64", &["snow v3 64"]),
             ("all 32 keys", &["0 hashes and 32 of 32 keys"]),

@@ -160,6 +160,7 @@ fn a_joining_replica_takes_writes_but_no_reads_until_it_has_the_old_keys() {
 #[test]
 fn the_header_adds_an_acknowledgement_exactly_if_the_write_waits_for_it() {
     let zoned = crate::presets::find("lesson-ring").expect("built in").text;
+    let zoned = zoned.replace("{n: {eu: 2},", "{n: {eu: 2, us: 2},");
     let mut extras = Vec::new();
     for (preset, keys) in [
         (RING, ":add-replica⏎3"),
