@@ -4,13 +4,13 @@
 # (Gilbert and Lynch 2002; Abadi 2012.)
 
 title: CAP and PACELC
-about: An airline moves a gate while Perth is cut off. What can the store do, and what does it pay on a good day?
+about: An airline changes a gate while Perth is cut off. What can the store do, and what does consistency cost when the network works?
 lesson:
   minutes: 6
-  predict: what a store can do while a partition lasts, and what it pays when there is none
+  predict: what a store can do during a partition, and what consistency costs when there is no partition
   terms: [CAP, CP, availability, AP, PACELC]
-  rule: During a partition, one side must refuse (CP), or reads may be stale (AP). Without one, wait for the others, or answer sooner with what may be old.
-  beyond: Refusing alone is not enough for C. With plain quorums a read can still go back, as "Writes without an OK" shows.
+  rule: During a partition, either some requests fail (CP) or reads may be stale (AP). At other times, a store either waits for other replicas or risks stale reads.
+  beyond: Failing requests during a partition is not enough for C. With plain quorums, reads can still go back in time, as "Writes without an OK" shows.
   problems: [cap]
 
 cluster:
@@ -26,38 +26,38 @@ script:
   - isolate: perth
   - write: {by: ann, key: gate, value: B7}
   - read: {by: ann, key: gate}
-  - say: A partition cuts Perth off. That is the P of CAP. Ann moves the gate from A1 to B7, and a quorum acknowledges it.
+  - say: A partition, the P in CAP, cuts Perth off. Ann changes the gate from A1 to B7, and a quorum acknowledges her write.
     claim: {all: [{write: last, outcome: ok}, {replica: bonn, key: gate, holds: B7}, {replica: perth, key: gate, holds: A1}]}
   - read: {by: zoe, key: gate}
-  - say: "Perth is up, but gives Zoe no answer rather than the old gate. The aim is consistency (C): answers as if from one copy. That is CP."
+  - say: "Zoe's read in Perth fails instead of returning the old gate. This choice, CP, aims for consistency (C): behaving like a single copy."
     claim: {all: [{read: last, by: zoe, outcome: error}, {history: linearizable}]}
-  - say: Availability (A) means that every replica that is up serves every read and write. This store lacks it, although the majority works on.
+  - say: In CAP, availability (A) means that every running replica serves every request. This store lacks it, even though the majority still works.
     claim: {read: last, by: zoe, outcome: error}
   - set: {write: one, read: one}
-  - predict: From now on each replica will answer alone, for the sake of availability. Zoe will ask again. What does the store give up?
+  - predict: To be available, each replica will now answer on its own. Zoe will read the gate again. What does the store give up?
     choices: {a: nothing, b: consistency, c: low latency}
-    note: Some say a, because Perth could ask the others. Ask how, during a partition.
+    note: Some choose a, because Perth could ask the other replicas. Ask how it could do that during a partition.
   - read: {by: zoe, key: gate}
   - judge: {a: {all: [{read: last, outcome: ok}, {history: linearizable}]}, b: {not: {history: linearizable}}, c: {read: last, took: 1ms}}
     answer: b
-  - say: Consistency. Zoe reads A1, although Ann has received an OK for B7. This choice is AP.
+  - say: It gives up consistency. Zoe reads A1, even though Ann has already received an OK for B7. This choice is called AP.
     claim: {all: [{read: last, returns: A1}, {read: last, stale: true}]}
-  - say: Nobody chooses whether partitions happen. While one lasts, a store can keep C or A, but not both.
+  - say: You cannot choose whether partitions happen. During a partition, a store can keep either C or A, but not both.
     claim: {replica: perth, key: gate, holds: A1}
-    note: Somebody will say that their network does not split, so that they choose C and A. Ask what their store does when it splits.
+    note: Somebody will say that their network never splits, so they can have both C and A. Ask what their store would do if it did split.
   - heal: all
   - until: converged
   - set: {write: all}
-  - say: The partition is over. We want Perth to answer reads alone, and never with old data. So now all three replicas must acknowledge each write.
+  - say: The partition is over. We want Perth to answer reads on its own, but never with stale data, so all replicas must acknowledge each write.
     claim: {replica: perth, key: gate, holds: B7}
-  - predict: Perth is 140 ms from Oslo. How long does Ann wait for the OK of her next write?
+  - predict: A message from Oslo to Perth takes 140 ms. How long will Ann wait for the OK when she next writes in Oslo?
     choices: {a: not at all, b: 140 ms, c: 280 ms}
-    note: Many say a, since nothing is broken, or b. Ask how Oslo learns that Perth has it.
+    note: Many choose a, because nothing is broken, or b. Ask how Oslo finds out that Perth has the write.
   - write: {by: ann, key: gate, value: C3}
   - until: {all: [{replica: perth, key: gate, holds: C3}, {write: last, took: 100ms}]}
   - judge: {a: {write: last, took: {at_most: 1ms}}, b: {write: last, took: {at_most: 140ms}}, c: {write: last, took: {at_most: 280ms}}}
     answer: c
-  - say: "280 ms, there and back, for every write. PACELC says: during a partition choose A or C. Else choose low latency or C."
+  - say: "Every write waits 280 ms for the round trip. PACELC sums this up: in a partition (P), choose A or C; else (E), choose low latency (L) or C."
     claim: {write: last, took: 280ms}
 
 expect: [converged, {timed_out: 1}, {stale_reads: 1}]

@@ -3,13 +3,13 @@
 # `laggard lesson monotonic`: a reader who writes nothing sees time go back (Terry et al. 1994).
 
 title: Monotonic reads
-about: Ben follows a match and reloads the score. He writes nothing. What can go wrong for him?
+about: Ben follows a match by reloading the score, and never writes anything. What can go wrong for him?
 lesson:
   minutes: 3
-  predict: whether a reload can show an older value than before, and what prevents that
+  predict: whether a reload can show an older value than before, and how to prevent that
   terms: [monotonic reads]
-  rule: With monotonic reads, a session never reads an older value after a newer one. Read-your-writes does not promise that.
-  beyond: The value may still be old. The promise covers only what this session has already read.
+  rule: With monotonic reads, a session never reads an older value after a newer one. Read-your-writes does not guarantee this.
+  beyond: The value may still be stale, because the guarantee covers only what this session has already read.
   problems: [monotonic]
 
 cluster:
@@ -22,17 +22,17 @@ clients: [{name: ann, at: stadium}, {name: ben, at: near, guarantees: [read_your
 data: {points: 0}
 
 script:
-  - say: Ann reports a match from the stadium. Ben only reads, and the store promises him read-your-writes.
+  - say: Ann reports the score of a match from the stadium. Ben only reads, and the store guarantees him read-your-writes.
     claim: {replica: stadium, key: points, holds: 0}
   - write: {by: ann, key: points, value: 10}
   - pause: 200ms
   - read: {by: ben, key: points}
-  - predict: Ann reports 10 points, and Ben reads 10. He reloads, and a replica far away answers. What does he see?
+  - predict: Ann reports 10 points, and Ben reads 10. When he reloads, his request will go to a distant replica. What will he see?
     choices: {a: 0, b: 10}
-    note: Many say b, because of the promise. Ask what Ben has written.
+    note: Many choose b, because of the guarantee. Ask what Ben has written.
   - read: {by: ben, at: far, key: points}
     answer: a
-  - say: 0, after he saw 10. Read-your-writes does not help, because Ben wrote nothing. The promise never to go back is called monotonic reads.
+  - say: He sees 0 after 10. Read-your-writes does not help, as Ben wrote nothing. The guarantee that reads never go back is called monotonic reads.
     show: operations
     claim: {all: [{read: last, returns: 0}, {violated: monotonic_reads, by: ben}]}
   - until: converged
@@ -40,14 +40,14 @@ script:
   - set: {client: ben, guarantees: [monotonic_reads], by: token, when_unable: wait}
   - write: {by: ann, key: points, value: 20}
   - read: {by: ben, key: points}
-  - say: Now his token says what he has seen. Ann reports 20 points, and Ben still reads 10. That is stale, but no step back.
+  - say: Now Ben's token records what he has read. Ann reports 20 points, and Ben still reads 10. His read is stale, but it does not go back.
     claim: {all: [{read: last, returns: 10}, {read: last, stale: true}]}
   - pause: 200ms
   - read: {by: ben, key: points}
-  - say: A moment later he reads 20. The far replica still holds 10.
+  - say: A moment later, Ben reads 20. The distant replica still holds 10.
     claim: {all: [{read: last, returns: 20}, {replica: far, key: points, holds: 10}]}
   - read: {by: ben, at: far, key: points}
-  - say: He asks the far replica again. It waits until it has the 20, and then answers.
+  - say: Ben reads from the distant replica again. This time, the replica waits until it has received the 20 before it answers.
     claim: {all: [{read: last, returns: 20}, {read: last, took: 2s}]}
 
 expect: [converged]

@@ -3,13 +3,13 @@
 # `laggard lesson read-replicas`: the same reload in a SQL database, where the network is fast and the replica is slow.
 
 title: Read replicas
-about: One PostgreSQL server takes the writes, and two others answer the reads. Where does their lag come from?
+about: One PostgreSQL server handles the writes, and two others answer the reads. Why do those two lag behind?
 lesson:
   minutes: 5
-  predict: whether a read replica shows a write that it has received, and which remedy helps at what price
+  predict: whether a read replica shows a write that it has received, and what each remedy costs
   terms: [primary, log, standby, apply, commit]
-  rule: A read replica receives a write first and applies it later. Its readers see only what it has applied.
-  beyond: If the primary waits for one replica only, the other one may still show the old value.
+  rule: A read replica first receives a write and then applies it. Readers see only the writes that it has applied.
+  beyond: If the primary waits for only one replica, the other replica may still show the old value.
   problems: [read-replicas]
 
 system: postgres
@@ -21,43 +21,43 @@ clients: [{name: ann, at: db2, route: round_robin}]
 data: {photo: cat}
 
 script:
-  - say: One server, the primary db1, takes all writes and lists them in order, in its log. Two read replicas (standbys) copy that log.
+  - say: The primary, db1, accepts all writes and records them in order in its log. Two read replicas, also called standbys, copy that log.
     claim: {all: [{primary: db1}, {replica: db1, key: photo, holds: cat}]}
   - write: {by: ann, key: photo, value: dog}
-  - predict: Ann changes a cat to a dog. That reaches both standbys in 1 ms, but they are busy for 400 ms. What does she read there 50 ms later?
+  - predict: Ann changes her photo from a cat to a dog. Both standbys receive it in 1 ms, but are busy for 400 ms. What will she read there after 50 ms?
     choices: {a: dog, b: cat}
-    note: Most say a, because the write has arrived. Ask what a server must still do with a write that has arrived.
+    note: Most choose a, because the write has arrived. Ask what a server still has to do after it receives a write.
   - pause: 50ms
   - read: {by: ann, key: photo}
     answer: b
-  - say: The cat. db2 has received the dog, but must still apply it to its tables. This busy replica needs 400 ms for that.
+  - say: She sees the cat. db2 has received the write, but still has to apply it to its tables, which takes this busy replica 400 ms.
     claim: {all: [{read: last, returns: cat}, {violated: read_your_writes, by: ann}]}
-    note: An idle replica needs less than a millisecond. Even there, more than half of the reads right after the OK were stale.
+    note: An idle replica needs less than a millisecond. Even so, in our measurements more than half of the reads right after the OK were stale.
   - until: converged
   - set: {synchronous_standby_names: "ANY 2 (db2, db3)"}
-  - say: To commit a write is to make it final and say OK. The primary did that alone, but from now on a commit waits for both standbys.
+  - say: To commit a write is to make it final. So far, the primary has said OK on its own. From now on, each commit waits for both standbys.
     claim: {replica: db2, key: photo, holds: dog}
-  - predict: The primary says OK only when both replicas have the write on disk. Ann will save a fox. What does she read at a standby 50 ms later?
+  - predict: The primary says OK only when both standbys have the write on disk. Ann will save a fox. What will she read from a standby 50 ms later?
     choices: {a: fox, b: dog}
-    note: Most say a, since this is called synchronous replication. It is `synchronous_commit = on`, with both standbys named.
+    note: Most choose a, because this is called synchronous replication. The setting is `synchronous_commit = on`, with both standbys listed as synchronous.
   - write: {by: ann, key: photo, value: fox}
   - pause: 50ms
   - read: {by: ann, key: photo}
     answer: b
-  - say: Still the dog. The fox is safe on three disks, but no standby has applied it yet.
+  - say: She still sees the dog. The fox is safely stored on three disks, but neither standby has applied it yet.
     claim: {all: [{read: last, returns: dog}, {replica: db1, key: photo, holds: fox}]}
   - until: converged
   - set: {synchronous_commit: remote_apply}
   - write: {by: ann, key: photo, value: owl}
   - read: {by: ann, key: photo}
-  - say: "First remedy: the primary waits until both replicas have applied the write. Ann sees her owl, but every write takes 400 ms."
+  - say: One remedy is to make the primary wait until both standbys have applied the write. Ann sees her owl, but every write now takes 400 ms.
     claim: {all: [{read: last, returns: owl}, {write: last, took: 400ms}]}
-    note: This is `synchronous_commit = remote_apply`. Ask what happens to the writes when one of the two replicas is down.
+    note: The setting is `synchronous_commit = remote_apply`. Ask what happens to writes when one of the two standbys is down.
   - set: {synchronous_commit: local, reads_from: primary}
   - write: {by: ann, key: photo, value: bee}
   - read: {by: ann, key: photo}
-  - say: "Second remedy: no write waits, and Ann reads from the primary. She sees her bee at once, but the primary does all the work."
+  - say: Another remedy is to read from the primary. Writes do not wait and Ann sees her bee immediately, but the primary does all the work.
     claim: {all: [{read: last, returns: bee}, {write: last, took: {at_most: 10ms}}, {replica: db2, key: photo, holds: owl}]}
-    note: Many applications do this only for some seconds after a user's write. The token of "Read your own writes" works here too.
+    note: Many applications read from the primary only for a few seconds after a user's write. The token from "Read your own writes" works here too.
 
 expect: [converged]

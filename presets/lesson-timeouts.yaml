@@ -3,13 +3,13 @@
 # `laggard lesson timeouts`: quorums promise nothing about a write that is not acknowledged.
 
 title: Writes without an OK
-about: One write ends in an error, another is still in flight. What do reads at QUORUM return?
+about: One write ends in an error, and another is still in flight. What do reads at QUORUM return?
 lesson:
   minutes: 4
-  predict: what a timeout says about a write, and whether a read at QUORUM can go back
+  predict: what a timeout tells you about a write, and whether a read at QUORUM can return an older value than the read before it
   terms: [timeout]
-  rule: A timeout does not undo a write. Until a write is acknowledged, one read at QUORUM may return it and the next may not.
-  beyond: Reads at QUORUM do not go back if each read copies its value to a quorum before it answers.
+  rule: A timeout does not undo a write. Until a write is acknowledged, one read at QUORUM may return it while the next read does not.
+  beyond: To keep reads at QUORUM from going back in time, each read must copy its value to a quorum before it returns.
   problems: [timeouts]
 
 cluster:
@@ -25,22 +25,22 @@ script:
   - isolate: nyc
   - write: {by: carol, key: balance, value: 200}
   - pause: 1500ms
-  - say: "A partition cuts New York off. Carol writes 200 there, at QUORUM. No second replica acknowledges it in time: a timeout."
+  - say: A partition cuts New York off, and Carol writes 200 there at QUORUM. No second replica acknowledges in time, so she gets a timeout.
     claim: {all: [{timed_out: 1}, {replica: nyc, key: balance, holds: 200}, {replica: ams, key: balance, holds: 100}]}
-  - predict: The partition will end, and the replicas will compare what they hold. What does Alice read then?
+  - predict: The partition will end, and the replicas will compare their data. What will Alice read afterwards?
     choices: {a: 100, b: 200}
-    note: "Most say a: what failed is rolled back, as in the databases that they know. Ask who would do that here."
+    note: Most choose a, because the databases they know roll back a failed write. Ask who would roll it back here.
   - heal: all
   - until: converged
   - read: {by: alice, key: balance}
     answer: b
-  - say: Carol's 200. A timeout says that a write was not acknowledged. It does not say that it was undone.
+  - say: Alice reads Carol's 200. A timeout only means that the write was not acknowledged in time. The write may still have taken effect.
     claim: {read: last, returns: 200}
   - set: {anti_entropy: off}
   - pause: 500ms
-  - predict: Alice will change this price to 12. Before her OK, Carol will read 12 in Amsterdam, at QUORUM. Can Bob then read 10 at QUORUM?
+  - predict: Alice will change the price from 10 to 12. Before she gets an OK, Carol will read 12 at QUORUM. Can Bob then read 10 at QUORUM?
     choices: {a: "yes", b: "no"}
-    note: Most say b, because two quorums always share a replica. Ask whether that replica must have the write.
+    note: Most choose b, because two quorums always share a replica. Ask whether the shared replica must have the write.
   - set: {latency_percent: 400}
   - write: {by: alice, key: price, value: 12}
   - set: {latency_percent: 100}
@@ -50,14 +50,14 @@ script:
   - read: {by: bob, key: price}
   - judge: {a: {read: last, returns: 10}, b: {read: last, returns: 12}}
     answer: a
-  - say: Yes. Alice's messages are delayed, so only Amsterdam has 12. Carol's read went to Amsterdam and London, and Bob's to London and New York.
+  - say: Yes. Alice's messages are delayed, so only Amsterdam has 12. Carol read from Amsterdam and London, but Bob read from London and New York.
     show: operations
     claim: {all: [{read: last, returns: 10}, {replica: ams, key: price, holds: 12}, {replica: lon, key: price, holds: 10}, {replica: nyc, key: price, holds: 10}]}
   - drop_answer: alice
   - pause: 300ms
   - read: {by: bob, key: price}
   - pause: 400ms
-  - say: Now a quorum has the 12, and Bob reads it. R + W > N protects a write only from then on. But Alice's OK is lost, so she gets a timeout.
+  - say: Now a quorum has 12, so Bob reads it. R + W > N protects a write only from this point on. Alice still gets a timeout, as her OK is lost.
     claim: {all: [{read: last, returns: 12}, {replica: lon, key: price, holds: 12}, {replica: nyc, key: price, holds: 12}, {timed_out: 2}]}
 
 expect: [converged, {stale_reads: 0}, {lost_writes: 0}]

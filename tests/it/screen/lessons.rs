@@ -21,9 +21,9 @@ fn a_course_goes_on_next_week_at_the_same_question() {
     notes.wait_text("right  b: 200");
     pty.send("n");
     pty.wait_text("Enter reveal");
-    wait_text_without(&notes, "Most say a", "Carol writes 200");
+    wait_text_without(&notes, "Most choose a", "Carol writes 200");
     assert!(
-        !pty.look().text().contains("Most say a"),
+        !pty.look().text().contains("Most choose a"),
         "the class sees no notes"
     );
     quit(&mut pty);
@@ -104,7 +104,7 @@ fn a_part_begins_at_its_first_lesson_and_the_menu_lists_the_parts() {
     let home = Home::new();
     let mut pty = home.start(&["lesson", "part2"]);
     pty.send("n");
-    pty.wait_text("One server, the primary db1");
+    pty.wait_text("The primary, db1, accepts");
     quit(&mut pty);
     let pty = home.start(&["lesson"]);
     pty.wait_text("Part 1: The basics");
