@@ -107,13 +107,13 @@ impl Cures<'_> {
             Some(affected) => (
                 "No fix was tried.",
                 format!(
-                    "An operation fails with --seed {}. No other anomaly shows in {runs}.",
+                    "An operation fails with --seed {}. No other anomaly occurs in {runs}.",
                     affected.first.0
                 ),
             ),
             None => (
                 "There is nothing to fix.",
-                format!("No client meets an anomaly in {runs}."),
+                format!("No client sees an anomaly in {runs}."),
             ),
         };
         match varied_delays(self.scenario) {
@@ -127,7 +127,7 @@ impl Cures<'_> {
     fn varied_text(&self, verdict: &str, clean: &str, change: String) -> String {
         let change = [change];
         let Ok(scenario) = self.scenario.with_changes(&change) else {
-            let text = format!("{clean} But the delays are fixed, which can hide a race.");
+            let text = format!("{clean} However, the delays are fixed, which can hide a race.");
             return wrapped("", &text, "");
         };
         let scenario = &Arc::new(scenario);
@@ -136,12 +136,12 @@ impl Cures<'_> {
         let option = set_options(&change);
         let Some(mut finding) = varied.first_finding(&unchanged) else {
             let text = format!(
-                "{verdict} {clean} Fixed delays can hide a race, but none shows \
-                 with these varied delays either:"
+                "{verdict} {clean} Fixed delays can hide a race, but none appears with these \
+                 varied delays either:"
             );
             return format!("{}   {option}\n", wrapped("", &text, ""));
         };
-        let text = format!("{clean} But fixed delays hide one, which shows with these:");
+        let text = format!("{clean} However, an anomaly appears when the delays vary:");
         let opening = format!("{}   {option}\n\n", wrapped("", &text, ""));
         finding.options.insert(0, option);
         if self.scope == CuresScope::Named {
@@ -269,14 +269,14 @@ impl Cures<'_> {
 
         let mut text = heading_text(self.scenario, &runs_text(runs, rows.len(), self.seeds));
         text += &wrapped("", &finding.heading, "");
-        text += "The headings are about this one problem, and the figures are about whole runs.\n";
+        text += "The headings refer to this one problem, but the figures describe whole runs.\n";
         if let Some(apology) = finding.report.apology() {
             text += &wrapped("", &apology, "");
         }
         text.push('\n');
         text += &table_text("", &rows);
         if !options.is_empty() {
-            let _ = write!(text, "\nThe options for each change:\n{options}");
+            let _ = write!(text, "\nThe options for each change are:\n{options}");
         }
         text
     }

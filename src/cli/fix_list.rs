@@ -28,8 +28,8 @@ pub(super) fn fix_list(report: &FixReport, first_options: &[String]) -> String {
             let _ = writeln!(text, "{subheading}:");
         }
         text += &wrapped(&format!("{number}. "), &tested.fix.full_title(), INDENT);
-        text += &labelled("Price", &tested.price_remark());
-        text += &labelled("Leaves open", &tested.leaves_open_remark());
+        text += &labelled("Cost", &tested.price_remark());
+        text += &labelled("Does not prevent", &tested.leaves_open_remark());
         text += &option_lines(tested, first_options);
     }
     text

@@ -49,8 +49,8 @@ const MAX_LISTED_KEYS: usize = 12;
 #[derive(Debug, Error)]
 enum WhyError {
     #[error(
-        "--at {at}: the run is over at {end}, and nothing happens after that\n\
-         help: name an earlier time, or leave --at out"
+        "--at {at}: the run ends at {end}, and nothing happens after that\nhelp: choose an \
+         earlier time, or leave out --at"
     )]
     AfterEnd { at: SimTime, end: SimTime },
     #[error("--why {}: {source}", quoted(.what))]
@@ -60,16 +60,19 @@ enum WhyError {
 /// Why the argument of `--why` names nothing that can be explained.
 #[derive(Debug, Error)]
 enum QuestionError {
-    #[error("no read has succeeded by then\nhelp: choose a later time with --at")]
+    #[error("no read has succeeded by that time\nhelp: choose a later time with --at")]
     NothingRead,
-    #[error("the run no longer remembers that version\nhelp: choose an earlier time with --at")]
+    #[error(
+        "that version is no longer in the run's history\nhelp: choose an earlier time with --at"
+    )]
     ForgottenVersion,
     #[error(
         "the run has no such write at that time\nhelp: `laggard run PRESET` prints every write"
     )]
     UnknownWrite,
     #[error(
-        "the run has several keys, and each counts its own versions\nhelp: name the key, as in {example}; the keys are {keys}"
+        "the run has several keys, and each has its own version numbers\nhelp: specify the key, \
+         as in {example}; the keys are {keys}"
     )]
     AmbiguousVersion { example: String, keys: String },
     #[error("{key} has no version {number} by then\nhelp: {}", known_versions(*count))]
@@ -80,7 +83,8 @@ enum QuestionError {
     },
     #[error("there is no key {}\nhelp: its keys are {keys}", quoted(key))]
     UnknownKey { key: String, keys: String },
-    #[error("that is neither a replica nor a version\nhelp: {}name a replica (tokyo), a replica and a key (tokyo:cart), a version (v2 or cart:v2), or last-read", suggestion(near.as_deref()))]
+    #[error("that is neither a replica nor a version\nhelp: {}specify a replica (tokyo), a \
+         replica and a key (tokyo:cart), a version (v2 or cart:v2), or last-read", suggestion(near.as_deref()))]
     UnknownSubject { near: Option<String> },
 }
 
@@ -308,10 +312,10 @@ fn worst_question(timeline: &mut Timeline) -> WhyQuestion {
         Some(DiagnosisSubject::Replica(..) | DiagnosisSubject::CacheEntry(_)) => {}
         None => {
             let text = if varied_delays(timeline.simulation().scenario()).is_some() {
-                "This run has no anomaly, but its fixed delays can hide a race. `laggard cures` \
-                 looks for one under other seeds, and with varied delays."
+                "This run has no anomaly, but its fixed delays can hide a race. Use `laggard \
+                 cures` to search with other seeds and with varied delays."
             } else {
-                "This run has no anomaly. `laggard cures` looks for one under other seeds."
+                "This run has no anomaly. Use `laggard cures` to search with other seeds."
             };
             sentences.push(wrap(text, WIDTH).join("\n"));
             let conflict = kept_conflict_text(timeline);

@@ -138,7 +138,7 @@ fn a_time_after_the_end_of_the_run_is_refused() {
     let output = laggard(preset, &["--why", "last-read", "--at", "99999d"]);
     let printed = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(2), "{printed}");
-    assert!(printed.contains("the run is over at "), "{printed}");
+    assert!(printed.contains("the run ends at "), "{printed}");
 }
 
 #[test]

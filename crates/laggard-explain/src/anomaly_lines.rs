@@ -62,7 +62,7 @@ fn brief_text(timeline: &Timeline, anomaly: &Anomaly) -> Option<String> {
     let node = names.node(anomaly.node);
     let write = write_text(timeline, anomaly.key, anomaly.write?)?;
     Some(match anomaly.kind {
-        AnomalyKind::LostWrite => format!("no replica holds {write} any more"),
+        AnomalyKind::LostWrite => format!("no replica has {write} any more"),
         AnomalyKind::LostUpdate => {
             let client = names.client(anomaly.client?);
             let overwritten = timeline.ledger().record(anomaly.key, anomaly.write?)?;

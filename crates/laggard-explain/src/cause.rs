@@ -170,7 +170,7 @@ impl Cause {
     }
 }
 
-const FORGOTTEN: &str = "the run no longer remembers why";
+const FORGOTTEN: &str = "the cause is no longer in the run's history";
 
 fn anomaly_draft(timeline: &Timeline, anomaly: &Anomaly) -> Draft {
     let run = RunWords::new(timeline, anomaly.key);
@@ -224,13 +224,13 @@ fn evidence_draft(anomaly: &Anomaly) -> Draft {
 fn general_question(kind: AnomalyKind) -> String {
     match kind {
         AnomalyKind::StaleRead => "Why was the read stale?".into(),
-        AnomalyKind::LostWrite => "Why is the write lost?".into(),
-        AnomalyKind::LostUpdate => "Why is the update lost?".into(),
-        AnomalyKind::SplitBrain => "Why is this split brain?".into(),
-        AnomalyKind::CountedTwice => "Why was it counted more than once?".into(),
+        AnomalyKind::LostWrite => "Why was the write lost?".into(),
+        AnomalyKind::LostUpdate => "Why was the update lost?".into(),
+        AnomalyKind::SplitBrain => "Why did a split brain occur?".into(),
+        AnomalyKind::CountedTwice => "Why was the update counted more than once?".into(),
         AnomalyKind::Unavailable => "Why did the operation fail?".into(),
         AnomalyKind::Broken(guarantee) => {
-            format!("Why is \"{}\" broken?", guarantee_text(guarantee))
+            format!("Why was \"{}\" violated?", guarantee_text(guarantee))
         }
     }
 }

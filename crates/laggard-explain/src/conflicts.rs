@@ -152,7 +152,7 @@ pub fn kept_conflict_text(timeline: &Timeline) -> Option<String> {
     let (key, _) = kept_conflict(timeline)?;
     Some(format!(
         "Concurrent writes of {} were all kept. The application must read all of them, and then \
-         merge or delete each.",
+         merge or delete each one.",
         timeline.simulation().names().key(key)
     ))
 }

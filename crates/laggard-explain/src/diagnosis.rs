@@ -74,11 +74,13 @@ impl DiagnosisResult {
         let plan = self.repair.as_ref()?;
         let text = match (plan, self.holder) {
             (RepairPlan::Nothing, Some(holder)) if self.is_of_program => format!(
-                "Waiting, healing and restarting do not bring the write, although {} is running and still has it.",
+                "Waiting, healing and restarting all fail to deliver the write, although {} is \
+                 running and still has it.",
                 names.node(holder)
             ),
             (RepairPlan::Nothing, Some(holder)) => format!(
-                "No repair that was tried helps, but {} is running and still has the write.",
+                "None of the repairs that were tried helps, although {} is running and still has \
+                 the write.",
                 names.node(holder)
             ),
             _ => repair_text(plan, names),
@@ -86,14 +88,15 @@ impl DiagnosisResult {
         Some(match (plan, self.long_wait) {
             (_, None) => text,
             (_, Some(LongWait::Helps(time))) => {
-                format!("{text} Or wait for {}.", short_duration(time))
+                format!("{text} Alternatively, wait {}.", short_duration(time))
             }
             (RepairPlan::Nothing, Some(LongWait::Unfinished(time))) => format!(
-                "Nothing that was tried fixes it within {}, and the program looked no further.",
+                "None of the repairs that were tried works within {}, and the search looked no \
+                 further.",
                 short_duration(time)
             ),
             (_, Some(LongWait::Unfinished(time))) => format!(
-                "{text} Waiting does not help within {}, and the program looked no further.",
+                "{text} Waiting does not help within {}, and the search looked no further.",
                 short_duration(time)
             ),
         })

@@ -442,7 +442,7 @@ script:
         let reports = [0, 1, 2].map(|node| explained(NodeId(node)));
         let without = reports
             .iter()
-            .filter(|report| report.contains("keeps no copy of x; its replicas are "));
+            .filter(|report| report.contains("does not store x, whose replicas are "));
         assert_eq!(without.count(), 2, "{reports:?}");
         assert!(
             !reports.iter().any(|report| report.contains("STALE")),
@@ -454,7 +454,7 @@ script:
     fn a_replica_that_lost_its_disk_is_not_called_fresh() {
         let report = explained(1, "  - destroy: b\n");
         assert!(
-            report.starts_with("b is STALE") && report.contains("it lost its disk, and is down."),
+            report.starts_with("b is STALE") && report.contains("it lost its disk and is down."),
             "{report}"
         );
     }

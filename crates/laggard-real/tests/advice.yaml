@@ -56,7 +56,7 @@ servers:
       MASTER_GTID_WAIT: &gtid_wait SELECT {1}(@@gtid_binlog_pos, 0)
       MASTER_GTID_WAIT, or causal_reads: *gtid_wait
       UPDATE … WHERE version = the one read: *update
-      Users whose privileges override read_only.: SELECT @@{5}
+      Writes by users whose privileges override read_only.: SELECT @@{7}
       a unique request id in the transaction: &insert BEGIN; INSERT INTO item VALUES (1, 1); COMMIT
       read_only = ON: SET GLOBAL {all}; SET GLOBAL read_only = OFF
       read_only and CHANGE MASTER TO: SET GLOBAL {1} = OFF; {3} {4} {5} MASTER_HOST = 'db2'
@@ -79,7 +79,7 @@ servers:
       CHANGE REPLICATION SOURCE TO: "{all} SOURCE_HOST = 'db2'"
       SOURCE_RETRY_COUNT = 0: CHANGE REPLICATION SOURCE TO {all}
       UPDATE … WHERE version = the one read: *update
-      Users whose privileges override read_only.: SELECT @@{5}
+      Writes by users whose privileges override read_only.: SELECT @@{7}
       WAIT_FOR_EXECUTED_GTID_SET: SELECT {all}(@@global.gtid_executed, 1)
       a health check on Seconds_Behind_Source: SHOW REPLICA STATUS
       a unique request id in the transaction: *insert

@@ -96,9 +96,9 @@ impl FixList<'_> {
         } else {
             tested.price_remark().to_string()
         };
-        let mut lines = labelled("Price:", price);
+        let mut lines = labelled("Cost:", price);
         lines.extend(labelled(
-            "Leaves open:",
+            "Does not prevent:",
             tested.leaves_open_remark().to_string(),
         ));
         lines

@@ -82,7 +82,7 @@ impl FixesPage<'_> {
     }
 
     fn settings_lines(&self, tested: &TestedFix, width: u16) -> Vec<Line<'static>> {
-        let price = format!("Price: {}", tested.price_remark());
+        let price = format!("Cost: {}", tested.price_remark());
         let spans = [
             self.styles.span(tested.fix.full_title(), ColourRole::Title),
             self.styles.span(price, ColourRole::Text),

@@ -145,21 +145,21 @@ fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
     let mut stage = favorite_color("w|2re");
     stage.assert_shows(&[
         "Why did Ann read blue?",
-        "oslo acknowledged  green v2  and waited for no other replica.",
-        "Ann asked only lima, which still had  blue v1",
-        "2 s  ○  The write is in flight, and will reach lima.",
+        "oslo acknowledged  green v2  without waiting for other replicas.",
+        "Ann read only from lima, which still had  blue v1",
+        "2 s  ○  The write is in flight and will reach lima.",
         "Reads and writes at QUORUM",
-        "each waits 4 s",
+        "operations wait 4 s",
         "A session token",
         "a read waits 1 s",
-        "Leaves open: Concurrent writes",
+        "Does not prevent: Concurrent writes",
     ]);
     let narrow = stage.text(40, 28);
     for text in [
         "Why did Ann read blue?",
         "The write is in flight",
         "Enter compare",
-        "Price: Both fail",
+        "Cost: Operations fail",
     ] {
         assert!(narrow.contains(text), "{text}\n{narrow}");
     }
@@ -201,11 +201,11 @@ fn a_lost_write_stops_the_clock_and_is_explained_however_fast_the_keys_come() {
             "{keys}"
         );
         stage.assert_shows(&[
-            "green v2  is lost",
+            "green v2  was lost",
             "A partition isolated lima",
-            "Cleo wrote  green v2  at lima, timestamp",
-            "Ben wrote  red v3  at tokyo, timestamp",
-            "Last write wins keeps the later timestamp",
+            "Cleo wrote  green v2  at lima with timestamp",
+            "Ben wrote  red v3  at tokyo with timestamp",
+            "Last-write-wins keeps the later timestamp",
             "Siblings",
         ]);
         stage.keys("⎋ ||");
@@ -230,7 +230,7 @@ fn without_an_anomaly_the_selected_replica_is_explained() {
 fn a_write_that_a_failover_lost_is_explained_by_the_promotion() {
     let mut stage = Stage::new(super::pictures::monitored());
     stage.keys(&format!("pw{}P{}e", "|".repeat(10), "|".repeat(16)));
-    stage.assert_shows(&["became the primary without", "followed the primary's log"]);
+    stage.assert_shows(&["became the primary without", "adopted the primary's log"]);
 }
 
 #[test]

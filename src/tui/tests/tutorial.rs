@@ -158,7 +158,7 @@ fn the_tutorial_loses_a_write_in_a_partition_and_keeps_it_with_siblings() {
 
         stage.keys_slowly("e", pace);
         stage.assert_shows(&[
-            "Why is Cleo's write of green lost?",
+            "Why was Cleo's write of green lost?",
             "Readers must merge the values",
         ]);
         stage.keys_slowly("⏎", pace);

@@ -80,7 +80,7 @@ fn what_would_have_prevented_it_is_tried() {
             .unwrap_or_else(|| panic!("{explanation}"))
     };
     assert!(
-        line("What prevents it").contains("Reads and writes at QUORUM"),
+        line("To prevent it").contains("Reads and writes at QUORUM"),
         "{explanation}"
     );
     assert!(

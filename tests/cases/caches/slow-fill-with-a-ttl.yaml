@@ -1,4 +1,4 @@
-# says: What will fix it: waiting for 4.97s
+# says: To recover: wait 4.97s
 title: An outdated entry with a TTL is fixed by waiting
 system: postgres
 cluster: {replicas: [db1, db2], replication: {postgres: {apply: 1ms}}}

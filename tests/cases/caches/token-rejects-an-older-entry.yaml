@@ -1,4 +1,4 @@
-# says: The race is "no invalidation".
+# says: This race is called "no invalidation".
 title: A session token does not accept an older entry, which other clients still read
 cache: {on_write: nothing}
 clients: [{name: ann, guarantees: [read_your_writes]}, {name: ben}]

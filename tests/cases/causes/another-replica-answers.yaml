@@ -1,5 +1,5 @@
 # one seed: With this seed, b passes the read on to c.
-# says: asked b, but c answered
+# says: contacted b, but c answered
 # says: will reach c.
 # says: c is STALE
 # never says: b is STALE

@@ -1,5 +1,5 @@
-# says: Why is "writes follow reads" broken?
-# says: The earlier write is in flight, and will reach c.
+# says: Why was "writes follow reads" violated?
+# says: The earlier write is in flight and will reach c.
 # says: c is STALE
 title: Writes follow reads is broken because the write that was read is still in flight
 network: {latency: 5ms, links: [{from: a, to: c, latency: 700ms}]}

@@ -1,5 +1,5 @@
 # says: Your read waited for e,
-# says: The write is in flight, and will reach e.
+# says: The write is in flight and will reach e.
 # says: e is STALE
 title: A coordinator without a copy is not taken for the replica that lags
 cluster: {replicas: 5, replication: {leaderless: {n: 3}}}

@@ -1,6 +1,6 @@
 # says: became a replica when the replication factor changed
-# says: What will fix it: repair a now;
-# says: What will fix it: repair c now;
+# says: To recover: repair a, then
+# says: To recover: repair c, then
 title: A read is stale because a larger N has made its node a replica, which needs a repair
 cluster: {replication: {leaderless: {n: 1}}}
 script:

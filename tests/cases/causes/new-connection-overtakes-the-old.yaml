@@ -1,5 +1,5 @@
 # says: 101 s The write is in flight
-# says: waiting for 771ms
+# says: wait 771ms
 # never says: 7.4 s
 title: An arrival that is announced for the wrong time
 system: redis

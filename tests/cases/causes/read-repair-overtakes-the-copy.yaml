@@ -1,4 +1,4 @@
-# says: Another message overtakes the copy
+# says: Another message delivers the write first
 # says: Writes at ALL
 title: A read repair arrives before the copy that is in flight
 system: riak

@@ -1,4 +1,4 @@
-# says: c waits for anti-entropy
+# says: c is waiting for anti-entropy
 title: A read is stale because its replica waits for anti-entropy
 cluster: {replication: {leaderless: {replicate: gossip, anti_entropy: {every: 1h}}}}
 script:

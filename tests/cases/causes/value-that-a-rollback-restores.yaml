@@ -1,5 +1,5 @@
 # why: v1
-# says: replaced it at a (0.00s). It came back to a (1.79s). you read it at a (11.00s). Now it is visible
+# says: replaced it at a (0.00s). It came back to a (1.79s). you read it at a (11.00s). The write is now visible
 title: The history of a value that a rollback restores is told in the order of time
 cluster: {replication: {primary: {}}}
 data: {seat: free}

@@ -1,5 +1,5 @@
 # why: v2
-# says: Now it is in the log of db1, db3, where no reader sees it yet.
+# says: The write is now in the log of db1, db3, but readers cannot see it yet.
 title: A commit that waits for its standby is in the logs of the others
 cluster:
   replicas: [db1, db2, db3]

@@ -1,6 +1,6 @@
 # why: v1
-# says: It is stored at a, where nobody can read it
-# never says: Now it is visible
+# says: The write is stored at a, where nobody can read it
+# never says: The write is now visible
 title: A write is not called visible at a server that is down
 system: redis
 cluster: {replication: {primary: {durability: journal}}}

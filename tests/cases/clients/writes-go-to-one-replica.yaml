@@ -1,6 +1,6 @@
 # why:
 # says: A partition dropped the request to a.
-# says: no replica had accepted the write
+# says: The write timed out, and no replica had accepted it
 title: A setting that sends all writes to one replica moves no client
 cluster: {replicas: [a, b], send_writes_to: a, send_reads_to: b}
 clients: [{name: ann, at: a}, {name: ben, at: b}]

@@ -1,7 +1,7 @@
 # The failed write is the problem, and not the standby that nobody reads (patroni/patroni#178).
 # says: Promoting db2 by hand
 # says: maximum_lag_on_failover=1GiB
-# says: 3 writes given up
+# says: 3 writes are lost
 # why:
 # cures: 1
 title: Patroni does not promote a standby that is too far behind

@@ -1,6 +1,6 @@
 # The old primary is still down and behind, but no client notices that (redisson/redisson#5875).
 # says: 1. Retries for up to
-# never says: Too few replicas in reach
+# never says: Too few reachable replicas
 # why:
 # cures: 1
 title: A new primary refuses writes until a replica has connected

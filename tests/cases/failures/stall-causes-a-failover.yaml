@@ -1,4 +1,4 @@
-# says: No failover for an outage below
+# says: No failover for outages under
 # why:
 title: A primary that stalls for a moment is replaced, and its client is refused
 system: redis

@@ -1,6 +1,6 @@
 # db3 has the write at once, but does not count (EnterpriseDB/repmgr#264).
 # says: 1. Commits that any standby can confirm
-# never says: Too few replicas in reach
+# never says: Too few reachable replicas
 # why:
 # cures: 1
 title: A new primary names only itself as its synchronous standby

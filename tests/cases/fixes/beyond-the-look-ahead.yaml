@@ -1,5 +1,5 @@
 # says: The program looked only 1h beyond the script
-# says: the program looked no further
+# says: the search looked no further
 # never says: pg_rewind
 title: The program says for how long it has looked ahead
 system: postgres

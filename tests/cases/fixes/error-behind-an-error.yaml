@@ -1,4 +1,4 @@
-# says: Both fail without a majority. Here: 1 more failure
+# says: Operations fail without a majority. In this run, 1 more operation fails
 title: The price of a fix names a new error, although the fix removes another
 network: {latency: 20ms}
 script:

@@ -1,5 +1,5 @@
 # The clerk is at the branch, so a read that a fix sends to the primary does not get there.
-# says: Here: 1 more failure.
+# says: In this run, 1 more operation fails.
 # never says: must reach
 title: An office is cut off with its standby
 system: postgres

@@ -1,5 +1,5 @@
 # The step puts Ann beside b. A fix that routes her read to the primary leaves her there.
-# says: Here: 1 more failure.
+# says: In this run, 1 more operation fails.
 # never says: must reach
 title: A client that a step has moved stays behind the partition
 system: redis

@@ -1,6 +1,6 @@
 # With equal delays, every replica has the write when it is acknowledged, so no seed gives a stale read.
 # cures: 99
-# says: But fixed delays hide one
+# says: an anomaly appears when the delays vary
 # says: ConsistentRead
 # never says: nothing to fix
 title: The search for fixes varies delays that hide a race

@@ -1,4 +1,4 @@
-# says: end the long query on ro. Or wait for 15 min
+# says: end the long query on ro. Alternatively, wait 15 min
 # says: max_standby_streaming_delay = 30s
 # never says: pg_rewind
 title: A dump holds the standby back

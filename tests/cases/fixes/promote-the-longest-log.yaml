@@ -1,5 +1,5 @@
 # why: c
-# says: What will fix it: promote b;
+# says: To recover: promote b, then
 title: Without a primary, the replica with the longest log is to be promoted
 cluster: {replication: {primary: {}}}
 network: {latency: 10ms}

@@ -1,4 +1,4 @@
-# says: Writes fail without a majority. Here: 1 more failure
+# says: Writes fail without a majority. In this run, 1 more operation fails
 # says: --set primary.acks=majority
 title: Refusing a write that would be lost is a fix, and the error is its price
 cluster: {replication: {primary: {}}}

@@ -1,4 +1,4 @@
-# says: only a new write
+# says: write the key again
 # never says: restart c
 title: A remedy that loses the write
 system: cassandra

@@ -1,4 +1,4 @@
-# says: after a miss: a retry in the application
+# says: after a miss (a retry in the application)
 title: A reader that misses a new key can ask again
 system: mongodb
 cluster: {replication: {primary: {reads_from: any, acks: 0}}}

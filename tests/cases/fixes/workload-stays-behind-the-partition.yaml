@@ -1,4 +1,4 @@
-# says: Distant writers depend on that place. Here: 3 more failures.
+# says: Distant writers depend on that one replica. In this run, 3 more operations fail.
 # never says: must reach
 # one seed: the workload must write on both sides
 title: A fix that sends the writes of a workload to one replica moves none of its clients

@@ -7,7 +7,7 @@ script:
   - until: converged
   - write: {by: q, key: x, value: 2}
   - pause: 1s
-# says: so 2 v3 is lost
+# says: so 2 v3 was lost
 # says: --set clocks=right
 # says: --set cluster.clocks=hlc
 # never says: --set levels=

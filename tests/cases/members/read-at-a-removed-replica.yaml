@@ -1,6 +1,6 @@
 # why: c
-# says: c has left the cluster, and exchanges no writes with it.
-# says: c has left the cluster, and receives no more writes.
+# says: c has left the cluster and no longer exchanges writes with it.
+# says: c has left the cluster and receives no more writes.
 title: A read at a removed replica is stale because that replica has left the cluster
 system: redis
 data: {x: 1}

@@ -1,6 +1,6 @@
 # why:
-# says: a partition kept Shop from the primary a.
-# never says: Too few replicas in reach
+# says: a partition cut Shop off from the primary a.
+# never says: Too few reachable replicas
 title: A driver whose client is cut off finds no primary, although there is one
 system: mongodb
 cluster: {replicas: [a, b, c]}

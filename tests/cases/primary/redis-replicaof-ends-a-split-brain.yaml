@@ -1,4 +1,4 @@
-# says: until it gets REPLICAOF
+# says: until it receives REPLICAOF
 title: REPLICAOF ends a split brain, and drops the writes of the old primary
 system: redis
 cluster: {replication: {primary: {failover: off}}}

@@ -1,8 +1,8 @@
 # why:
-# says: The answer of a was lost.
+# says: The answer from a was lost.
 # says: although a had accepted the
 # says: every_client.on_timeout=retry_with_key
-# never says: Too few replicas in reach
+# never says: Too few reachable replicas
 title: A write whose answer is lost times out, although it has happened
 system: redis
 cluster: {replicas: 1}

@@ -145,8 +145,8 @@ fn an_endless_wait_is_reported_with_its_cause_and_a_fix() {
                  - write: {key: x, value: 1}\n  - pause: 1s\n  - heal: all\n";
     let printed = found(&folder, &format!("{world}  - until: converged\n"));
     for words in [
-        "this would wait for ever. rome stays behind.",
-        "A partition stopped the copy for rome.",
+        "this would wait for ever. rome remains behind.",
+        "A partition dropped the copy for rome.",
         "`- repair: oslo`",
     ] {
         assert!(printed.contains(words), "{printed}");

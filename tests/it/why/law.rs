@@ -92,20 +92,20 @@ fn check_preset(text: &str) -> Result<usize, String> {
     let named = cures(CuresScope::Named);
     // If this run is harmless, `cures` goes on to other runs, with varied delays.
     let is_harmless = changes.is_empty()
-        && (named.contains("No client meets an anomaly") || named.contains("No other anomaly"));
+        && (named.contains("No client sees an anomaly") || named.contains("No other anomaly"));
     if !is_harmless && printed_changes(&named) != changes {
         return Err(format!("`cures` names other fixes than\n{why}"));
     }
-    if why.contains("No fix that was tried helps") {
+    if why.contains("None of the fixes that were tried helps") {
         let all = cures(CuresScope::All);
         let helpful = [
-            "the safest first",
-            "What turns it off",
-            "What may prevent it",
-            "this write, but not all others",
-            "These also",
-            "These turn",
-            "These avoid",
+            "safest first",
+            "Ways to turn it off",
+            "Fixes that may work",
+            "this write, but not every write",
+            "These fixes also",
+            "These fixes turn",
+            "These fixes avoid",
         ];
         if helpful.iter().any(|heading| all.contains(heading)) {
             return Err(format!("something helps:\n{all}"));

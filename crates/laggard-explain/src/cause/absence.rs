@@ -93,7 +93,7 @@ pub(super) fn add_copy(
         && at < now.now().time + left
     {
         let text = format!(
-            "Another message overtakes the copy, and {} catches up.",
+            "Another message delivers the write first, and {} catches up.",
             now.replica(replica)
         );
         draft.add_step(
@@ -132,7 +132,7 @@ fn uncommitted(missing: MissingWrite<'_>) -> Option<Draft> {
         return None;
     }
     let replica = run.replica(missing.replica);
-    let summary = format!("{replica} did not know that a majority has the write");
+    let summary = format!("{replica} did not know that the write had reached a majority");
     let mut draft = Draft::new(CauseKind::NotCommitted, summary);
     let text = CopyState::NotCommitted.text(&write.words, &replica);
     draft.add(Role::Decisive, read.invoked.position, text);
@@ -188,13 +188,14 @@ fn missing_hint(missing: MissingWrite<'_>) -> Option<Draft> {
         None if episodes.iter().any(outlasts_window) => {
             let window = short_duration(window);
             let text = format!(
-                "{replica} was away longer than the hint window of {window}, so it got no hint."
+                "{replica} was unreachable for longer than the hint window of {window}, so no \
+                 hint was stored for it."
             );
             (write.accepted.time, text)
         }
         None => return None,
     };
-    let summary = format!("{replica} was away for longer than hints are kept");
+    let summary = format!("{replica} was unreachable for longer than hints are kept");
     let mut draft = Draft::new(CauseKind::HintExpired, summary);
     draft.also(CauseKind::MissedWrite);
     draft.add_step(
@@ -218,7 +219,7 @@ fn delayed(missing: MissingWrite<'_>) -> Draft {
     let is_dropped = matches!(state, CopyState::Dropped(..) | CopyState::WillBeLost);
     let mut draft = match episodes.first() {
         Some(episode) => {
-            let summary = format!("{} kept the write from {replica}", episode.noun());
+            let summary = format!("{} kept the write from reaching {replica}", episode.noun());
             Draft::new(CauseKind::MissedWrite, summary)
         }
         None if is_dropped => Draft::new(

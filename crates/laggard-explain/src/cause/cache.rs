@@ -51,7 +51,7 @@ pub(super) fn of_hit(
         position: anomaly.position,
     };
     let mut draft = entry.explain(read.cached?.race);
-    let opening = format!("{} asked the cache, and got", run.client(read.client));
+    let opening = format!("{} read from the cache and got", run.client(read.client));
     let sentence = Sentence::new(opening).parts(run.chips(read.key, entry.value));
     draft.add(Role::Trouble, anomaly.position, sentence);
     Some(draft)
@@ -93,7 +93,7 @@ fn untold(run: RunWords<'_>, cached: &KeyState) -> Draft {
         owners.all(|node| simulation.time_left(node, version) == Some(SimDuration::ZERO))
     };
     if cached.versions().iter().any(has_expired) {
-        let text = "The key has expired in the store, which invalidates nothing.";
+        let text = "The key has expired in the store, but that does not invalidate the cache.";
         draft.add(Role::Decisive, run.now(), Sentence::new(text));
     }
     draft
@@ -195,10 +195,10 @@ impl OldEntry<'_> {
             _ => "the store".to_owned(),
         };
         let text = if in_store.has_decisive_step() {
-            format!("{client} refilled the cache with the old answer of {source}.")
+            format!("{client} refilled the cache with an old value from {source}.")
         } else {
             let client = mid_sentence(&client);
-            format!("Refill from a lagging replica: {client} stored what {source} still had.")
+            format!("Refill from a lagging replica: {client} cached the old value from {source}.")
         };
         let summary = format!(
             "a reader refilled the cache with an old value: {}",
@@ -304,16 +304,20 @@ fn race_clause(race: CacheRace, client: &str) -> String {
         CacheRace::DeleteBeforeCommit => {
             format!("{client} cached a value loaded before the commit")
         }
-        CacheRace::TwoWriters => format!("{owner} older set reached the cache last"),
-        CacheRace::LaggingReplica => format!("{client} stored an old answer of the store"),
-        CacheRace::WriterDied => format!("{client} left before the invalidation arrived"),
+        CacheRace::TwoWriters => format!("{owner} older value reached the cache last"),
+        CacheRace::LaggingReplica => format!("{client} cached an old value from the store"),
+        CacheRace::WriterDied => format!("{client} disconnected before the invalidation arrived"),
         CacheRace::Failover => "the cache's replica had missed the invalidation".to_owned(),
-        CacheRace::Outage => "the cache was down, and missed the invalidation".to_owned(),
-        CacheRace::JoinedOldLoad => format!("{client} loaded the value that other readers share"),
+        CacheRace::Outage => "the cache was down and missed the invalidation".to_owned(),
+        CacheRace::JoinedOldLoad => {
+            format!("{client} loaded the value, and other readers shared that load")
+        }
         CacheRace::LostInvalidation => format!("{owner} message never reached the cache"),
-        CacheRace::LateInvalidation => format!("{owner} message to the cache stayed in flight"),
-        CacheRace::NoInvalidation => format!("{client} left the cache as it was"),
-        CacheRace::UnknownOutcome => format!("{client} got no OK, and so sent no invalidation"),
+        CacheRace::LateInvalidation => format!("{owner} message to the cache was still in flight"),
+        CacheRace::NoInvalidation => format!("{client} did not update the cache"),
+        CacheRace::UnknownOutcome => {
+            format!("{client} got no acknowledgement, and so sent no invalidation")
+        }
         CacheRace::LostInStore => UNTOLD.to_owned(),
     }
 }

@@ -101,7 +101,7 @@ pub(super) fn copy_step(
 ) -> CauseStep {
     match state {
         CopyState::InFlight(left) | CopyState::Gossiped(left) => {
-            let sentence = format!("{subject} is in flight, and will reach {replica}.");
+            let sentence = format!("{subject} is in flight and will reach {replica}.");
             CauseStep::plain(
                 Some(timeline.position().time + left),
                 StepKind::Future,

@@ -212,8 +212,8 @@ impl Draft {
         } else if let Some(first) = self.redundant_episodes.first() {
             let text = episodes_text(&self.redundant_episodes, timeline.simulation());
             let remark = match timeline.simulation().settings().program() {
-                Some(_) => "The same happens without that.",
-                None => "Lag alone would do the same.",
+                Some(_) => "The same problem occurs without that.",
+                None => "Lag alone would have had the same effect.",
             };
             self.add(Role::Faults, first.began, format!("{text} {remark}"));
         }

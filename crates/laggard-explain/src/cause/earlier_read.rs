@@ -78,14 +78,16 @@ impl<'a> EarlierRead<'a> {
             .and_then(|source| self.exposure(source));
         let reason = match exposure {
             Some(Exposure::StandbyAhead(primary)) => format!(
-                ". A standby shows a commit even while {} hides it and waits.",
+                ". A standby shows a commit even while {} is still waiting and hides it.",
                 run.replica(primary)
             ),
             Some(Exposure::AfterCommit) => {
-                ". With AFTER_COMMIT, a commit shows while it still waits for a replica.".into()
+                ". With AFTER_COMMIT, a commit is visible while it is still waiting for a \
+                 replica."
+                    .into()
             }
             Some(Exposure::Restart) => {
-                ". The commit had waited for a standby, but a restart made it visible.".into()
+                ". The commit had been waiting for a standby, but a restart made it visible.".into()
             }
             None => ".".into(),
         };

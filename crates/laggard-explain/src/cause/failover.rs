@@ -110,9 +110,9 @@ pub(super) fn of_rollback(loss: Loss<'_>) -> Draft {
         }
     }
     let reason = if followers.is_empty() {
-        format!("The {role}'s log decides")
+        format!("The {role}'s log takes precedence")
     } else {
-        format!("{} followed the {role}'s log", run.replicas(&followers))
+        format!("{} adopted the {role}'s log", run.replicas(&followers))
     };
     draft.add(Role::Trouble, loss.position, loss.conclusion(&reason));
     draft
@@ -256,11 +256,11 @@ fn stopped_waiting(run: RunWords<'_>, write: &Write<'_>) -> Option<(RunPosition,
             format!("{owner} wait ended when {replicas} of {wanted} replicas had confirmed")
         }
         OperationOutcome::Written(_) if end_of_waiting(run, write, answered)? < write.accepted => {
-            format!("{primary} no longer waited for replicas, and acknowledged")
+            format!("{primary} was no longer waiting for replicas when it acknowledged")
         }
         OperationOutcome::Written(_) => {
             let waited = short_duration(answered.time.since(write.accepted.time));
-            format!("{primary} stopped waiting for a replica after {waited}, and acknowledged")
+            format!("{primary} stopped waiting for a replica after {waited} and acknowledged")
         }
         _ => return None,
     };
@@ -360,7 +360,8 @@ fn restarted_primary(loss: Loss<'_>, primary: NodeId, promotion: Option<Promotio
     let Loss { run, write, .. } = loss;
     let role = run.leader_role();
     let name = run.replica(primary);
-    let summary = format!("the {role} {name} came back without it, and its replicas followed");
+    let summary =
+        format!("the {role} {name} restarted without it, and its replicas copied that state");
     let mut draft = Draft::new(CauseKind::RestartedPrimary, summary);
     draft.also(CauseKind::StorageLost);
     if let Some(removal) = loss.storage_faults() {
@@ -410,7 +411,7 @@ fn promoted_without(loss: Loss<'_>, promotion: Promotion) -> Draft {
         && promotion.position > write.accepted
     {
         draft.summary = format!(
-            "{} kept it from {name}, which became the {role}",
+            "{} kept it from reaching {name}, which became the {role}",
             cut.noun()
         );
     }
@@ -427,15 +428,19 @@ fn add_promotion(run: RunWords<'_>, promotion: Promotion, lacked: &Write<'_>, dr
 
 fn promotion_sentence(run: RunWords<'_>, promotion: Promotion, lacked: &Write<'_>) -> Sentence {
     let name = run.replica(promotion.node);
-    Sentence::new(format!("{name} became the {} without", run.leader_role())).write(&lacked.words)
+    Sentence::new(format!(
+        "{name} became the {} without having received",
+        run.leader_role()
+    ))
+    .write(&lacked.words)
 }
 
 /// Adds a promotion after which `old` went on as a primary.
 fn add_rival(run: RunWords<'_>, promotion: Promotion, old: NodeId, draft: &mut Draft) {
     let state = if run.simulation().settings().needs_replicaof() {
-        "stays one until it gets REPLICAOF"
+        "keeps that role until it receives REPLICAOF"
     } else {
-        "still acted as one"
+        "also kept that role"
     };
     let text = format!(
         "{} became the {}, but {} {state}.",

@@ -202,7 +202,7 @@ fn no_primary_text(run: RunWords<'_>) -> String {
     if let Some(voters) = Voters::of(simulation).filter(|voters| voters.running < voters.needed) {
         let needed = pluralize(voters.needed as u64, voters.noun);
         return format!(
-            "{opening}. A failover needs {needed}, and had {} of {}.",
+            "{opening}. A failover needs {needed}, but had only {} of {}.",
             voters.running, voters.total
         );
     }
@@ -223,7 +223,7 @@ fn no_primary_text(run: RunWords<'_>) -> String {
     } else if is_manual {
         format!("{opening}, and this cluster has no automatic failover.")
     } else if candidates.iter().all(is_barred) {
-        format!("{opening}, and priority 0 kept each running replica from taking over.")
+        format!("{opening}, and no running replica could take over because each had priority 0.")
     } else {
         format!("{opening}.")
     }

@@ -327,7 +327,10 @@ fn sides_clause(
         .collect();
     match &sides[..] {
         [one, other] => format!("a partition separated {one} from {other}"),
-        _ => format!("a partition made {} sides", count_word(sides.len())),
+        _ => format!(
+            "a partition split the cluster into {} groups",
+            count_word(sides.len())
+        ),
     }
 }
 
@@ -394,6 +397,6 @@ fn outages_clause(outages: &[(NodeId, NodeFault)], duration: &str, names: &Displ
     } else if duration.is_empty() {
         format!("{replicas} crashed")
     } else {
-        format!("{replicas} crashed, and was down{duration}")
+        format!("{replicas} crashed and was down{duration}")
     }
 }

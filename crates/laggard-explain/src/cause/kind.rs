@@ -111,7 +111,7 @@ pub enum CauseKind {
     #[strum(serialize = "An outage of the cache")]
     CacheOutage,
     /// The operation could not reach enough replicas.
-    #[strum(serialize = "Too few replicas in reach")]
+    #[strum(serialize = "Too few reachable replicas")]
     Unreachable,
     /// Enough replicas were in reach when the operation failed, but too few had answered.
     #[strum(serialize = "Too few answers from replicas")]

@@ -60,7 +60,7 @@ impl Loss<'_> {
     pub(super) fn conclusion(self, reason: &str) -> Sentence {
         Sentence::new(format!("{reason}, so"))
             .write(&self.write.words)
-            .text("is lost.")
+            .text("was lost.")
     }
 
     /// Returns the events of these `kinds` by which replicas gave the write up, oldest first.
@@ -140,7 +140,7 @@ impl Loss<'_> {
             ([], _) => (disks.clone(), format!("{disks}.")),
             (_, []) => {
                 let they = if crashed.len() == 1 { "it" } else { "they" };
-                let sentence = format!("{crash}, and lost what {they} had only in memory.");
+                let sentence = format!("{crash} and lost the data that {they} had only in memory.");
                 (crash, sentence)
             }
             _ => (

@@ -48,7 +48,7 @@ fn of_timeout(
     let replica = dropped.map_or_else(|| run.contact(operation), |lost| run.replica(lost.node));
     let noun = match message {
         ClientMessage::Request => format!("the request to {replica}"),
-        ClientMessage::Answer => format!("the answer of {replica}"),
+        ClientMessage::Answer => format!("the answer from {replica}"),
     };
     let clause = drop_clause(&noun, partition);
     let kind = match partition {
@@ -66,15 +66,17 @@ fn of_timeout(
     let verb = operation.act.verb();
     let text = match accepted {
         _ if operation.act.is_read() => "The read timed out.".to_owned(),
-        None => format!("It timed out, and no replica had accepted the {verb}."),
+        None => format!("The {verb} timed out, and no replica had accepted it."),
         Some(accepted) => {
             let write = run.write(operation.key, accepted.version.id);
             let coordinator = write.and_then(|write| write.coordinator);
             let replica = coordinator.map_or_else(|| "a replica".into(), |node| run.replica(node));
             if dropped.is_some_and(|dropped| accepted.position < dropped.attempt_began) {
-                format!("It timed out, although {replica} had accepted an earlier attempt.")
+                format!(
+                    "The request timed out, although {replica} had accepted an earlier attempt."
+                )
             } else {
-                format!("It timed out, although {replica} had accepted the {verb}.")
+                format!("The request timed out, although {replica} had accepted the {verb}.")
             }
         }
     };
@@ -111,7 +113,7 @@ fn of_driver(run: RunWords<'_>, anomaly: &Anomaly, operation: &RunOperation) -> 
     let primary = run.replica(*primaries.first()?);
     let client = run.client(client);
     let summary = format!(
-        "a partition kept {} from the primary {primary}",
+        "a partition cut {} off from the primary {primary}",
         mid_sentence(&client)
     );
     let mut draft = Draft::new(CauseKind::ClientCutOff, summary.clone());

@@ -29,7 +29,7 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let client = run.client(operation.client);
     let noun = overwritten.words.noun();
     let summary = format!(
-        "{} had read {}, and wrote {} without having seen {noun}",
+        "{} had read {} and wrote {} without having seen {noun}",
         mid_sentence(&client),
         run.held_text(anomaly.key, found),
         update.words.noun()
@@ -40,7 +40,7 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
         .as_ref()
         .is_some_and(|staleness| staleness.missing.contains(&overwritten.version.id));
     let opening = if was_stale {
-        format!("{} read was stale, and returned", possessive(&client))
+        format!("{} read was stale and returned", possessive(&client))
     } else {
         format!("{client} read")
     };
@@ -69,13 +69,13 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
             draft.also(kind);
         }
     }
-    let sentence = Sentence::new(format!("{client} wrote"))
+    let sentence = Sentence::new(format!("{client} overwrote it with"))
         .write(&update.words)
-        .text(format!("over it, without having read {noun}."));
+        .text(format!("without having read {noun}."));
     draft.add(Role::Trouble, update.accepted, sentence);
 
     let owner = possessive(&overwritten.words.client);
-    draft.question = format!("Why is {} update lost?", mid_sentence(&owner));
+    draft.question = format!("Why was {} update lost?", mid_sentence(&owner));
     draft.write = Some(overwritten.version.id);
     Some(draft)
 }

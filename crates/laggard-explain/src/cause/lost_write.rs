@@ -65,7 +65,7 @@ pub(super) fn of(run: RunWords<'_>, write: WriteId, position: RunPosition) -> Op
 fn question(run: RunWords<'_>, write: &Write<'_>) -> String {
     let words = &run.introduced(write);
     if write.coordinator.is_none() {
-        return format!("Why is the initial value {} lost?", words.text);
+        return format!("Why was the initial value {} lost?", words.text);
     }
     let noun = match words.kind {
         WriteKind::Value => &format!("write of {}", words.text),
@@ -73,7 +73,7 @@ fn question(run: RunWords<'_>, write: &Write<'_>) -> String {
         WriteKind::Update => "update",
     };
     format!(
-        "Why is {} {noun} lost?",
+        "Why was {} {noun} lost?",
         mid_sentence(&possessive(&words.client))
     )
 }
@@ -126,7 +126,10 @@ fn never_stored(loss: Loss<'_>) -> Draft {
     if let Some(expired) = loss.discards(&[DiscardKind::HintExpired]).last() {
         draft.lead_with(CauseKind::HintExpired);
         draft.summary = "its hints expired before any replica had stored it".into();
-        let text = format!("The last hint, for {}, expired.", run.replica(expired.node));
+        let text = format!(
+            "The last hint, which was for {}, expired.",
+            run.replica(expired.node)
+        );
         draft.add(Role::Decisive, expired.position, text);
     }
     let conclusion = loss.conclusion("No replica ever stored the write");

@@ -60,7 +60,7 @@ pub(super) fn add_former_owner(
         return None;
     }
     let text = format!(
-        "{} ceased to own {}, but no cleanup removed its copy.",
+        "{} stopped being an owner of {}, but no cleanup removed its copy.",
         run.replica(node),
         run.key_name(key)
     );

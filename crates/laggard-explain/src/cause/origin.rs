@@ -34,17 +34,19 @@ pub(super) fn add_origin(run: RunWords<'_>, write: &Write<'_>, draft: &mut Draft
         Some((operation, [only])) if operation.contacts.last() == Some(only) => {
             Sentence::new(format!("{replica} acknowledged"))
                 .write(words)
-                .text("and waited for no other replica.")
+                .text("without waiting for other replicas.")
         }
         Some((operation, [])) => {
             let returned = operation.returned.unwrap_or(operation.invoked);
             let when = match returned.time().since(operation.invoked.time()) {
-                SimDuration::ZERO => "at once".to_owned(),
+                SimDuration::ZERO => "immediately".to_owned(),
                 took => format!("after {}", short_duration(took)),
             };
             opening.text(format!("at {replica}. It was acknowledged {when}."))
         }
-        Some((_, several)) => opening.text(format!("and {} confirmed it.", run.replicas(several))),
+        Some((_, several)) => {
+            opening.text(format!("with confirmation from {}.", run.replicas(several)))
+        }
     };
     draft.add(Role::Context, write.accepted, sentence);
 }

@@ -76,14 +76,14 @@ fn of_copy(missing: MissingWrite<'_>) -> Draft {
 /// Explains a write that is in no state and no message any more.
 pub(super) fn of_loss(loss: Loss<'_>) -> Draft {
     let Loss { run, write, .. } = loss;
-    let summary = "no replica and no message has kept it";
+    let summary = "no replica or message still contains it";
     let mut draft = Draft::new(CauseKind::StorageLost, summary);
     add_origin(run, write, &mut draft);
     if let Some(discard) = loss.discards(&[DiscardKind::MemoryLost]).last() {
         add_discard(run, *discard, &mut draft);
     }
     add_replacement(loss, &mut draft);
-    let conclusion = loss.conclusion("No replica and no message had it any more");
+    let conclusion = loss.conclusion("No replica or message contained the write any more");
     draft.add(Role::Trouble, loss.position, conclusion);
     draft
 }
@@ -100,7 +100,7 @@ fn add_discard(run: RunWords<'_>, discard: Discard, draft: &mut Draft) {
             .add(Role::Decisive, discard.position, text)
             .blame(crash.command);
     } else {
-        let text = format!("The program at {replica} stopped showing it.");
+        let text = format!("The program at {replica} stopped showing the write.");
         draft.add(Role::Decisive, discard.position, text);
     }
 }
@@ -114,14 +114,14 @@ fn add_replacement(loss: Loss<'_>, draft: &mut Draft) -> Option<()> {
         CausalOrder::Concurrent if winner.accepted.time < write.accepted.time => {
             "which was written earlier."
         }
-        CausalOrder::Concurrent => "which was written without knowledge of it.",
+        CausalOrder::Concurrent => "which was written concurrently.",
         CausalOrder::Before => "although that is the older write.",
         CausalOrder::After | CausalOrder::Same => return None,
     };
     draft.lead_with(CauseKind::ConcurrentWrites);
     draft.summary = format!("the program kept {} instead", winner.words.noun());
     add_origin(run, &winner, draft);
-    let sentence = Sentence::new("A replica with both kept")
+    let sentence = Sentence::new("A replica that had both writes kept")
         .write(&winner.words)
         .text(format!("instead, {relation}"));
     draft.add(Role::Decisive, dropped.position, sentence);
@@ -150,7 +150,7 @@ pub(super) fn of_timeout(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> 
     let summary = format!("the program at {replica} did not reply in time");
     let mut draft = Draft::new(CauseKind::Failure, summary);
     let text = format!(
-        "{replica} received the {verb} of {}.",
+        "{replica} received a {verb} from {}.",
         mid_sentence(&client)
     );
     draft.add(Role::Context, operation.invoked.position, text);

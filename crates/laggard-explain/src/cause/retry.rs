@@ -39,7 +39,9 @@ pub(super) fn add_retry(
             capitalize(&drop_clause("an answer", lost.partition)),
             mid_sentence(&name)
         ),
-        None => format!("{name} got no OK for a write, and retried it {waited} later as"),
+        None => {
+            format!("{name} got no acknowledgement for a write, and retried it {waited} later as")
+        }
     };
     let sentence = Sentence::new(opening).write(&attempt.words);
     let entry = draft.add(Role::Decisive, attempt.accepted, sentence);
@@ -74,7 +76,7 @@ pub(super) fn of_refusal(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> 
     let began = operation.invoked.position;
     let sentence = Sentence::new(format!("{client} sent"))
         .write(&attempt.words)
-        .text("and, without an OK, sent it again.");
+        .text("and sent it again when no acknowledgement came.");
     draft.add(Role::Decisive, began, sentence);
     let replica = &attempt.words.replica;
     let lost = lost_answer(run, operation, attempt.accepted);
@@ -88,7 +90,8 @@ pub(super) fn of_refusal(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> 
     let entry = draft.add(Role::Decisive, attempt.accepted, text);
     entry.blame(lost.and_then(|lost| order_of(run, lost)));
     let key = run.key_name(anomaly.key);
-    let text = format!("The retry was refused, because that attempt had already changed {key}.");
+    let text =
+        format!("The retry was refused because the earlier attempt had already changed {key}.");
     draft.add(Role::Trouble, anomaly.position, text);
     blame_retry(run, operation.client, began, anomaly.position, &mut draft);
 
@@ -134,15 +137,17 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
     if episodes(run.timeline).iter().any(is_thaw) {
         let sentence = Sentence::new(format!("{client} sent"))
             .write(&first.words)
-            .text("and, when no answer came, sent it again.");
+            .text("and sent it again when no answer came.");
         draft.add(Role::Decisive, operation.invoked.position, sentence);
-        let text = format!("{replica} thawed, and carried out what had waited in its connections.");
+        let text = format!(
+            "{replica} thawed and executed the requests that were waiting in its connections."
+        );
         draft.add(Role::Decisive, second.accepted, text);
     } else {
         let lost = lost_answer(run, operation, first.accepted);
         let ending = match lost {
             Some(lost) => format!("but {}", drop_clause("the answer", lost.partition)),
-            None => "who got no OK".to_owned(),
+            None => "who got no acknowledgement".to_owned(),
         };
         let sentence = Sentence::new(format!("{} counted", first.words.replica))
             .write(&first.words)
@@ -152,7 +157,7 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
         let text = if has_key {
             format!("{client} retried at {replica}, which had not seen the idempotency key.")
         } else {
-            format!("{client} retried at {replica}, without an idempotency key.")
+            format!("{client} retried at {replica} without an idempotency key.")
         };
         draft.add(Role::Decisive, second.accepted, text);
     }

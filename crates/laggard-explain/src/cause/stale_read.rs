@@ -130,19 +130,19 @@ fn read_text(run: RunWords<'_>, read: &RunOperation, source: NodeId, is_unchange
     match run.quorum_of(read) {
         [] if read.contacts.last() != Some(&source) => {
             let source = run.replica(source);
-            format!("{client} asked {contact}, but {source} answered, with")
+            format!("{client} contacted {contact}, but {source} answered with")
         }
         [] => format!("{} read at {contact} {still}returned", possessive(&client)),
         [only] if read.asked.len() == 1 => {
             format!(
-                "{client} asked only {}, which {still}had",
+                "{client} read only from {}, which {still}had",
                 run.replica(*only)
             )
         }
         several => {
             let replicas = run.replicas(several);
             format!(
-                "{} read waited for {replicas}, and got",
+                "{} read waited for {replicas} and returned",
                 possessive(&client)
             )
         }

@@ -48,7 +48,7 @@ pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
     let (task, text) = match (view.apply, view.receiver) {
         (ApplyState::BlockedByQuery, _) => (
             AdminTask::LongQuery,
-            format!("A long query began on {name}, and later kept it from applying its log."),
+            format!("A long query began on {name} and later kept it from applying its log."),
         ),
         (ApplyState::Paused, _) => (
             AdminTask::PauseApply,
@@ -98,11 +98,11 @@ fn without_etcd(missing: MissingWrite<'_>) -> Option<Draft> {
     let was_primary =
         rewound(run.timeline, cut).is_some_and(|then| then.simulation().is_primary(replica));
     let text = if was_primary {
-        format!("The primary {name} was cut off from etcd, and was later demoted.")
+        format!("The primary {name} was cut off from etcd and was later demoted.")
     } else {
         format!("{name} was cut off from etcd.")
     };
-    let summary = format!("{name} could not learn from etcd whom to follow");
+    let summary = format!("{name} could not learn from etcd which server to follow");
     let mut draft = Draft::new(CauseKind::NotFollowing, summary);
     draft.also(CauseKind::Lag);
     draft.add(Role::Decisive, cut, text).blame([cut]);

@@ -206,14 +206,14 @@ pub(super) fn of_kept_conflict(run: RunWords<'_>, one: &Write<'_>, other: &Write
     rivals.add_writes(&mut draft);
     let text = if run.conflict_rule(run.key) == ConflictRule::Winner {
         format!(
-            "{}, so a replica with both shows {}. A losing edit stays hidden, and comes back if \
-             the winner is deleted.",
+            "{}, so a replica that has both writes shows {}. The losing edit stays hidden, and \
+             reappears if the winner is deleted.",
             capitalize(rivals.revision_rule()),
             winner.words.noun()
         )
     } else {
-        "Both are kept, as siblings. A sibling does not say what its writer removed, so a merge \
-         by union brings back what only one writer removed."
+        "Both writes are kept as siblings. A sibling does not record what its writer removed, so \
+         merging them by union brings back any item that only one writer removed."
             .to_owned()
     };
     draft.add_step(
@@ -320,15 +320,15 @@ impl<'a> Rivals<'a> {
                 format!("{} retry has the later timestamp", mid_sentence(&owner))
             }
             Tiebreak::EqualStamps if winner.words.kind == WriteKind::Deletion => {
-                "a deletion wins a tie of timestamps".into()
+                "a deletion wins when timestamps are equal".into()
             }
             Tiebreak::EqualStamps => {
                 format!(
-                    "the timestamps are equal, and {} wins the tie",
+                    "the timestamps were equal and {} won the tie",
                     winner.words.noun()
                 )
             }
-            Tiebreak::LaterStamp { .. } => "last write wins keeps the later timestamp".into(),
+            Tiebreak::LaterStamp { .. } => "last-write-wins keeps the later timestamp".into(),
             Tiebreak::ClientStamp(side) => {
                 let words = &self.side(side).words;
                 let client = mid_sentence(&words.client);
@@ -362,7 +362,7 @@ impl<'a> Rivals<'a> {
                 format!("{concurrency}, and the larger timestamp won")
             }
             Tiebreak::EqualStamps => {
-                format!("{concurrency}, and {winner} won a tie of timestamps")
+                format!("{concurrency}, and {winner} won when the timestamps tied")
             }
             Tiebreak::Revision(rule) => format!("{concurrency}, and {rule}"),
             Tiebreak::Retry(_) | Tiebreak::SameClient => {
@@ -386,7 +386,7 @@ impl<'a> Rivals<'a> {
         match self.obstacles().iter().find(is_between) {
             Some(episode) => format!("{} kept the writes apart", episode.noun()),
             None if self.is_unseen() => "neither write had seen the other".into(),
-            None => "the replicas knew of no order".into(),
+            None => "the replicas could not tell which write came first".into(),
         }
     }
 
@@ -530,14 +530,18 @@ fn write_step(
             .write(words)
             .text("is the initial value.");
     }
-    let mut clauses = vec![format!("at {}", words.replica)];
-    clauses.extend(stamp.map(|stamp| format!("timestamp {stamp}")));
+    let stamp = stamp.map_or_else(String::new, |stamp| format!(" with timestamp {stamp}"));
+    let mut clauses = vec![format!("at {}{stamp}", words.replica)];
     clauses.extend(unseen.map(|unseen| {
         // A client knows its own write, although the replica does not.
         if unseen.words.client == words.client {
-            format!("before {} had {}", words.replica, unseen.words.noun())
+            format!(
+                "before {} had received {}",
+                words.replica,
+                unseen.words.noun()
+            )
         } else {
-            format!("unaware of {}", unseen.words.noun())
+            format!("without seeing {}", unseen.words.noun())
         }
     }));
     Sentence::new(format!("{} wrote", words.client))

@@ -70,7 +70,7 @@ fn withheld(missing: MissingWrite<'_>) -> Option<Draft> {
     let mut draft = Draft::new(CauseKind::TombstonePurged, summary);
     draft.also(CauseKind::MissedWrite);
     let text = format!(
-        "{} left out the tombstone, which expires after {}.",
+        "{} omitted the tombstone, because tombstones expire after {}.",
         run.replicas(&holders),
         short_duration(grace)
     );

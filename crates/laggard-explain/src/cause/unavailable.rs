@@ -89,11 +89,11 @@ fn of_cluster(
         draft.add(Role::Decisive, anomaly.position, detail);
     }
     let result = if outcome.is_refusal() || operation.act.is_read() {
-        "It failed"
+        "The operation failed"
     } else if outcome.last_answer().is_refusal() {
-        "An earlier attempt may have happened, but the last one failed"
+        "An earlier attempt may have taken effect, but the last one failed"
     } else {
-        "It may have happened"
+        "The operation may have taken effect"
     };
     draft.add(
         Role::Trouble,

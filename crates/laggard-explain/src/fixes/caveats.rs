@@ -45,7 +45,7 @@ impl Caveats {
     pub(super) fn untested_text(&self) -> Option<String> {
         Some(match self.spared? {
             FaultedMessage::Cache(kind) => format!(
-                "Untested: the fault of the {} has no effect with this fix.",
+                "Untested: with this fix, the fault in the {} has no effect.",
                 cache_message_text(kind)
             ),
             FaultedMessage::Client { message, .. } => format!(

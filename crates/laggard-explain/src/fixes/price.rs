@@ -74,31 +74,48 @@ impl Price {
         }
     }
 
-    /// Returns the failures and the waits in a few words, or `None` if there are none.
+    /// Returns the failures and the waits as a clause, or `None` if there are none.
     pub fn text(&self) -> Option<String> {
         let mut parts = Vec::new();
         if self.abandoned_writes > 0 {
             let writes = pluralize(self.abandoned_writes, "write");
-            parts.push(format!("{writes} given up"));
+            let verb = if self.abandoned_writes == 1 {
+                "is"
+            } else {
+                "are"
+            };
+            parts.push(format!("{writes} {verb} lost"));
         }
         if self.failures > 0 {
-            parts.push(pluralize(self.failures, "more failure"));
+            let operations = pluralize(self.failures, "more operation");
+            let verb = if self.failures == 1 { "fails" } else { "fail" };
+            parts.push(format!("{operations} {verb}"));
         } else if self.would_fail && self.is_probed {
             parts.push("a read would fail".to_owned());
         } else if self.would_fail {
-            parts.push("an error instead".to_owned());
+            parts.push("the client gets an error".to_owned());
         }
         match (
             self.write_wait.map(short_duration),
             self.read_wait.map(short_duration),
         ) {
-            (Some(write), Some(read)) if write == read => parts.push(format!("each waits {write}")),
-            (Some(write), Some(read)) => parts.push(format!("writes wait {write}, reads {read}")),
+            (Some(write), Some(read)) if write == read => {
+                parts.push(format!("operations wait {write}"));
+            }
+            (Some(write), Some(read)) => {
+                parts.push(format!("writes wait {write}"));
+                parts.push(format!("reads wait {read}"));
+            }
             (Some(write), None) => parts.push(format!("a write waits {write}")),
             (None, Some(read)) => parts.push(format!("a read waits {read}")),
             (None, None) => {}
         }
-        (!parts.is_empty()).then(|| parts.join(", "))
+        let last = parts.pop()?;
+        if parts.is_empty() {
+            Some(last)
+        } else {
+            Some(format!("{} and {last}", parts.join(", ")))
+        }
     }
 
     /// Returns the anomalies that the run still has, such as `2 stale reads`.

@@ -18,9 +18,9 @@ use super::{
 use crate::cause::CauseKind;
 
 /// The heading of the fixes under which a fault of the run has no meaning.
-const UNTESTED: &str = "What may prevent it, but did not meet the same fault";
+const UNTESTED: &str = "Fixes that may work, but were not tested against the same fault";
 /// The heading of the fixes that are [partial](TestedFix::is_partial).
-const PARTIAL: &str = "What helps this write, but not all others of the run";
+const PARTIAL: &str = "Fixes that help this write, but not every write in the run";
 
 /// A practice of the table, made to measure for one run.
 #[derive(Debug, Clone, PartialEq)]
@@ -167,7 +167,7 @@ impl Fix {
         if self.words.is_empty() {
             self.title()
         } else {
-            format!("{}: {}", self.title(), self.words)
+            format!("{} ({})", self.title(), self.words)
         }
     }
 }
@@ -175,7 +175,10 @@ impl Fix {
 impl TestedFix {
     /// Returns the price in any run, and the one that was measured in this run.
     pub fn price_remark(&self) -> FixRemark<'_> {
-        let measured = self.price.text().map(|text| format!("Here: {text}."));
+        let measured = self
+            .price
+            .text()
+            .map(|text| format!("In this run, {text}."));
         FixRemark::new(
             &self.fix.practice.price,
             [measured, self.caveats.crossing_text()],
@@ -193,7 +196,7 @@ impl TestedFix {
     /// Returns what the fix does not prevent in any run, and what remains in this run.
     pub fn leaves_open_remark(&self) -> FixRemark<'_> {
         let remaining = self.price.remaining_text();
-        let remaining = remaining.map(|text| format!("Still here: {text}."));
+        let remaining = remaining.map(|text| format!("This run still has {text}."));
         FixRemark::new(
             &self.fix.leaves_open,
             [remaining, self.caveats.untested_text()],
@@ -237,12 +240,18 @@ impl FixOutcome {
 
     fn heading(self) -> &'static str {
         match self {
-            Self::Prevents => "These also prevent it",
-            Self::ErrorInstead => "These turn it into an error",
-            Self::OnlyAtThatMoment => "These fail if a fault shifts a little, or with another seed",
-            Self::WrongInTheEnd => "With these, it is still wrong once the run has settled",
-            Self::HarmsOtherwise => "These prevent it, but lose a write or leave the cache old",
-            Self::NoEffect => "These do not prevent it",
+            Self::Prevents => "These fixes also prevent it",
+            Self::ErrorInstead => "These fixes turn it into an error",
+            Self::OnlyAtThatMoment => {
+                "These fixes fail with another seed, or if a fault moves slightly"
+            }
+            Self::WrongInTheEnd => {
+                "With these fixes, the data is still wrong after the run has settled"
+            }
+            Self::HarmsOtherwise => {
+                "These fixes prevent it, but lose a write or leave the cache stale"
+            }
+            Self::NoEffect => "These fixes do not prevent it",
         }
     }
 }
@@ -257,11 +266,11 @@ impl FixReport {
         } else if are_all(|tested| tested.is_partial) {
             PARTIAL
         } else if are_all(|tested| tested.fix.practice.ends_protection) {
-            "This failure is a protection at work. What turns it off"
+            "This failure is a deliberate safeguard. Ways to turn it off"
         } else if self.is_about_replica {
-            "What keeps clients from reading its old value, the safest first"
+            "Ways to keep clients from reading the old value, safest first"
         } else {
-            "What prevents it, the safest first"
+            "Ways to prevent it, safest first"
         }
     }
 
@@ -309,7 +318,7 @@ impl FixReport {
                     && !tested.is_partial
             }));
             if outcome == FixOutcome::ErrorInstead {
-                let heading = "These avoid it in this script, but do not address its cause";
+                let heading = "These fixes avoid it in this script, but do not address its cause";
                 groups.push(self.group(heading, |tested| {
                     only_avoids(tested) && !is_untested(tested)
                 }));
@@ -333,17 +342,19 @@ impl FixReport {
     /// Returns what to say if a finished search names no fix, or `None` if there is nothing to say.
     pub fn apology(&self) -> Option<String> {
         let mut text = match (&self.state, self.avoiding()) {
-            (SearchState::TooLong, _) => "The run is too long to try fixes on it.".to_owned(),
+            (SearchState::TooLong, _) => {
+                "The run is too long for fixes to be tested on it.".to_owned()
+            }
             (SearchState::OwnProgram, _) => {
                 format!("{}.", capitalize(&NotForPrograms::Fixes.to_string()))
             }
             (SearchState::Done, _) if !self.named.is_empty() => return None,
             (SearchState::Done, None) if self.is_about_workload => {
-                "No single change removes every anomaly of this kind from the workload. Some may \
-                 make it rarer."
+                "No single change removes every anomaly of this kind from the workload, although \
+                 some changes may make it rarer."
                     .to_owned()
             }
-            (SearchState::Done, None) => "No fix that was tried helps.".to_owned(),
+            (SearchState::Done, None) => "None of the fixes that were tried helps.".to_owned(),
             (SearchState::Done, Some(tested)) => format!(
                 "None of the usual fixes works here. This script avoids the problem with {}, which \
                  does not address its cause.",
@@ -377,15 +388,15 @@ impl FixReport {
     }
 }
 
-/// Says that a fix prevents `problem`, what it costs, and what it leaves open.
+/// Says that a fix prevents `problem`, what it costs, and what it does not prevent.
 fn prevention_text(tested: &TestedFix, problem: &str) -> String {
     let problem = if tested.is_partial {
-        "it for this write, but not for all others"
+        "it for this write, though not for every write"
     } else {
         problem
     };
     format!(
-        "What prevents {problem}: {}. Price: {} Leaves open: {}",
+        "To prevent {problem}: {}. Cost: {} Does not prevent: {}",
         tested.fix.full_title(),
         tested.price_remark(),
         tested.leaves_open_remark()

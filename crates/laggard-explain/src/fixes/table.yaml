@@ -3,6 +3,7 @@
 # `change` names a variant of `Change`, and `causes` names variants of `CauseKind`. Of the entries
 # with the same `family`, only the first that works is named. `systems` lists the systems that have
 # the fix, each with its own words (empty if the name has them) and their source.
+# `price` is a sentence that follows "Cost:", and `leaves_open` completes "Does not prevent:".
 # `uptake` says which entries are tried first (`usual`) and last (`rare`).
 # `leaves_open_with` replaces `leaves_open` if the problem has the cause that it names.
 # `ends_protection` marks a fix that avoids a failure by giving up what the failure protects.
@@ -14,9 +15,9 @@ practices:
 
   - change: idempotency_key
     causes: [retry]
-    name: one key for all attempts
-    price: The store must keep the keys.
-    leaves_open: An attempt at a replica that has not seen the key.
+    name: the same key for every attempt
+    price: The store must remember every key that it has seen.
+    leaves_open: A duplicate at a replica that has not seen the key.
     systems: &idempotency_keys
       generic: ["an idempotency key", "Helland, Idempotence Is Not a Medical Condition, ACM Queue 2012"]
       dynamodb: &client_request_token ["TransactWriteItems with ClientRequestToken", "DynamoDB API Reference, TransactWriteItems"]
@@ -30,16 +31,16 @@ practices:
   - change: read_back
     causes: [retry]
     name: reading back after a refused retry
-    price: Each write needs a value of its own.
-    leaves_open: Another write that replaces the value before the retry.
+    price: Every write must have a unique value.
+    leaves_open: Doubt if another write replaces the value before the retry.
     systems:
       any: ["look for one's own token in the value", common practice]
 
   - change: no_retry
     causes: [retry]
     name: no second attempt
-    price: A timeout reaches the application.
-    leaves_open: A write that timed out may or may not have happened.
+    price: The application must handle timeouts.
+    leaves_open: Uncertainty about whether a timed-out write took effect.
     systems:
       cassandra: ["setIdempotent(false)", "DataStax Java driver, Query idempotence"]
       any: ["no automatic retry of writes", "RFC 9110, 9.2.2 Idempotent Methods"]
@@ -48,8 +49,8 @@ practices:
     causes: [read_modify_write]
     family: conditional_writes
     name: conditional writes
-    price: The loser must read and try again.
-    leaves_open: Writers that leave the condition out.
+    price: A rejected writer must read the key again and retry.
+    leaves_open: Overwrites by clients that omit the condition.
     systems:
       generic: ["compare-and-set on the version", "Kleppmann, Designing Data-Intensive Applications, chapter 7"]
       dynamodb: &condition_expression ["a ConditionExpression on a version", "DynamoDB Developer Guide, Optimistic locking with version number"]
@@ -65,8 +66,8 @@ practices:
   - change: bootstrap
     causes: [empty_replica]
     name: a bootstrap for each new replica
-    price: Joining takes as long as the copy.
-    leaves_open: The replica that it copies from may lack a write.
+    price: A new replica must wait for its data.
+    leaves_open: Copying from a replica that is itself missing a write.
     systems:
       cassandra: ["auto_bootstrap: true", &topology "Cassandra manual, Adding, replacing, moving and removing nodes"]
       leaderless: &transfer ["a transfer before it answers", "Dynamo paper, 4.9"]
@@ -75,8 +76,8 @@ practices:
   - change: cleanup
     causes: [former_owner]
     name: a cleanup after each join
-    price: It rewrites the data on disk.
-    leaves_open: An operator must remember it after every join.
+    price: A cleanup rewrites the data on disk.
+    leaves_open: Old copies, if an operator forgets the cleanup.
     systems:
       cassandra: ["nodetool cleanup", *topology]
       leaderless: ["", *topology]
@@ -84,8 +85,8 @@ practices:
   - change: right_clocks
     causes: [wrong_clock]
     name: correct clocks
-    price: Somebody must watch the clocks.
-    leaves_open: Writes that are closer together than the clocks' error.
+    price: The clocks must be monitored.
+    leaves_open: Misordering of writes that are closer than the clock error.
     systems:
       cassandra: ["NTP on all nodes and clients", "Cassandra manual, Dynamo, Data Versioning"]
       riak: &ntp [NTP, "Kingsbury, The trouble with timestamps, 2013"]
@@ -96,16 +97,16 @@ practices:
   - change: increasing_timestamps
     causes: [equal_timestamps, client_timestamp, wrong_clock]
     name: increasing timestamps from the client
-    price: Every statement must use that clock.
-    leaves_open: A second writer, whose clock differs.
+    price: Every statement must use the client's clock.
+    leaves_open: Conflicts with a second writer whose clock differs.
     systems:
       cassandra: ["the driver's monotonic generator", "DataStax Java driver, Query timestamps"]
 
   - change: server_timestamps
     causes: [client_timestamp, wrong_clock]
     name: timestamps from one source
-    price: Clients cannot order their writes.
-    leaves_open: Servers whose clocks differ from each other.
+    price: Clients cannot set the order of their writes.
+    leaves_open: Lost writes when the servers' clocks disagree.
     systems:
       cassandra: ["the servers, without USING TIMESTAMP", "DataStax Java driver, Query timestamps"]
       leaderless: ["the servers", "DataStax Java driver, Query timestamps"]
@@ -114,7 +115,7 @@ practices:
     causes: [long_query]
     name: a limit on the standby's delay
     price: Long queries may be cancelled.
-    leaves_open: Reads during the {time} for which the standby waits.
+    leaves_open: Stale reads during the {time} that the standby waits.
     systems:
       postgres: ["max_standby_streaming_delay = {time}", &conflicts "PostgreSQL manual, Hot Standby, Handling Query Conflicts"]
 
@@ -122,31 +123,31 @@ practices:
     causes: [long_query]
     name: feedback from the standby
     price: Dead rows pile up on the primary.
-    leaves_open: Conflicts over locks, as when a table is truncated.
+    leaves_open: Lock conflicts, for example when a table is truncated.
     systems:
       postgres: ["hot_standby_feedback = on", *conflicts]
 
   - change: slots
     causes: [log_removed]
-    name: a log that waits for each standby
-    price: A dead standby can fill the disk.
-    leaves_open: A standby that is cut off still answers with old data.
+    name: keeping the log until each standby has it
+    price: If a standby dies, the log can fill the disk.
+    leaves_open: Stale reads at a standby that is cut off.
     systems:
       postgres: ["a replication slot", "PostgreSQL manual, Replication Slots"]
 
   - change: keep_connecting
     causes: [gave_up]
     name: replicas that never stop reconnecting
-    price: MySQL's automatic change of source never begins.
-    leaves_open: Old rows until the next attempt to connect.
+    price: MySQL never switches to another source automatically.
+    leaves_open: Stale reads until the next connection attempt.
     systems:
       mysql: ["SOURCE_RETRY_COUNT = 0", "MySQL manual, CHANGE REPLICATION SOURCE TO Statement"]
 
   - change: follow_new_primary
     causes: [not_following]
     name: repointing {replica} at a failover
-    price: It is one more step in a failover.
-    leaves_open: A standby that is ahead of the new primary.
+    price: Every failover needs one more step.
+    leaves_open: Divergence of a standby that is ahead of the new primary.
     systems:
       postgres: ["a new primary_conninfo", &failover "PostgreSQL manual, Failover"]
       mariadb: ["CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
@@ -156,7 +157,7 @@ practices:
     causes: [two_primaries, not_following]
     name: making {replica} a standby before it returns
     price: Clients must find the new primary.
-    leaves_open: Writes that only the old primary had.
+    leaves_open: The loss of writes that only the old primary had.
     systems:
       postgres: ["standby.signal", *failover]
       mariadb: ["read_only and CHANGE MASTER TO", "MariaDB documentation, Changing a Replica to Become the Primary"]
@@ -165,24 +166,24 @@ practices:
   - change: replica_of
     causes: [not_following, two_primaries]
     name: repointing {replica} at a failover
-    price: It drops what the new primary lacks.
-    leaves_open: A server that the operator cannot reach.
+    price: The server discards any writes that the new primary lacks.
+    leaves_open: Stale data on a server that the operator cannot reach.
     systems:
       redis: [REPLICAOF, "Redis documentation, REPLICAOF"]
 
   - change: patroni_rewind
     causes: [not_following]
     name: a rewind of diverged servers
-    price: Its own last writes are discarded.
-    leaves_open: Reads at that server until it is rewound.
+    price: The rewound server loses its last writes.
+    leaves_open: Stale reads at a diverged server until it is rewound.
     systems:
       patroni: ["use_pg_rewind: true", "Patroni documentation, Dynamic Configuration Settings"]
 
   - change: read_only_replicas
     causes: [two_primaries, concurrent_writes]
     name: replicas that refuse writes
-    price: A failover must switch it off.
-    leaves_open: Users whose privileges override read_only.
+    price: A failover must make the new primary writable.
+    leaves_open: Writes by users whose privileges override read_only.
     systems:
       mariadb: ["read_only = ON", "MariaDB documentation, Read-Only Replicas"]
       mysql: ["read_only = ON", "MySQL manual, Server System Variables"]
@@ -193,8 +194,8 @@ practices:
     causes: [stopped_waiting]
     family: semi_sync
     name: commits that keep waiting
-    price: Commits hang without a replica.
-    leaves_open: Promoting a replica that did not get the write.
+    price: Commits hang if no replica is available.
+    leaves_open: The promotion of a replica that did not receive the write.
     systems:
       mariadb: ["rpl_semi_sync_master_timeout = 86400000", &semi_sync "MariaDB documentation, Semisynchronous Replication"]
       mysql: ["rpl_semi_sync_source_timeout = 86400000", &mysql_semi_sync "MySQL manual, Semisynchronous Replication"]
@@ -203,8 +204,8 @@ practices:
     causes: [failover, two_primaries, storage_lost, restarted_primary, early_read]
     family: semi_sync
     name: commits that wait for a replica
-    price: Commits hang without a replica.
-    leaves_open: Promoting a replica that did not get the write.
+    price: Commits hang if no replica is available.
+    leaves_open: The promotion of a replica that did not receive the write.
     systems:
       mariadb: ["semi-sync, with a long timeout", *semi_sync]
       mysql: ["semi-sync, with a long timeout", *mysql_semi_sync]
@@ -212,9 +213,9 @@ practices:
   - change: after_sync
     causes: [failover, two_primaries, storage_lost, restarted_primary]
     family: semi_sync
-    name: commits that show only after the wait
-    price: Commits hang without a replica.
-    leaves_open: Promoting a replica that did not get the write.
+    name: commits that are hidden until confirmed
+    price: Commits hang if no replica is available.
+    leaves_open: The promotion of a replica that did not receive the write.
     systems:
       mariadb: ["AFTER_SYNC, with a long timeout", *semi_sync]
       mysql: ["AFTER_SYNC, with a long timeout", *mysql_semi_sync]
@@ -224,24 +225,24 @@ practices:
     family: patroni
     name: commits that wait for a standby
     price: Commits hang when that standby fails.
-    leaves_open: With no standby left, the leader commits alone.
+    leaves_open: Unreplicated commits when no standby is left.
     systems:
       patroni: ["synchronous_mode: true", &modes "Patroni documentation, Replication modes"]
 
   - change: patroni_strict
     causes: [stopped_waiting, failover, two_primaries, storage_lost]
     family: patroni
-    name: commits that never go on alone
-    price: Commits hang without a standby.
-    leaves_open: A commit whose client cancels the wait.
+    name: commits that always wait for a standby
+    price: Commits hang if no standby is available.
+    leaves_open: The loss of a commit whose client cancels the wait.
     systems:
       patroni: ["synchronous_mode_strict: true", *modes]
 
   - change: flush_commits
     causes: [storage_lost, restarted_primary]
     name: writes that wait for the disk
-    price: Each write waits for the disk.
-    leaves_open: A lost disk, and a failover.
+    price: Every write is slower.
+    leaves_open: Data loss from a failed disk or a failover.
     systems:
       postgres: ["synchronous_commit = on", "PostgreSQL manual, Asynchronous Commit"]
       redis: ["appendonly yes, appendfsync always", &persistence "Redis documentation, Replication, Safety of replication when master has persistence turned off"]
@@ -255,8 +256,8 @@ practices:
     causes: [failover, two_primaries, storage_lost, restarted_primary]
     family: synchronous_standbys
     name: commits that wait for a standby
-    price: Commits hang without a standby.
-    leaves_open: Promoting a standby that did not get the write.
+    price: Commits hang if no standby is available.
+    leaves_open: The promotion of a standby that did not receive the write.
     systems:
       postgres: ["synchronous_standby_names = 'ANY 1 (*)'", &synchronous "PostgreSQL manual, Synchronous Replication"]
 
@@ -265,7 +266,7 @@ practices:
     family: synchronous_standbys
     name: commits that wait for all standbys
     price: Commits hang while any standby is down.
-    leaves_open: A commit whose client cancels the wait.
+    leaves_open: The loss of a commit whose client cancels the wait.
     systems:
       postgres: [synchronous_standby_names, *synchronous]
 
@@ -274,7 +275,7 @@ practices:
     family: acknowledgements
     name: writes acknowledged by a majority
     price: Writes fail without a majority.
-    leaves_open: A write that failed may still be read, and then vanish.
+    leaves_open: Reads of a failed write that later disappears.
     systems:
       mongodb: ['w: "majority"', "MongoDB manual, Rollbacks During Replica Set Failover"]
 
@@ -283,7 +284,7 @@ practices:
     family: acknowledgements
     name: writes that wait for a majority
     price: Writes fail without a majority.
-    leaves_open: A failover can still choose a replica without the write.
+    leaves_open: A failover to a replica that lacks the write.
     systems:
       redis: ["WAIT, with a check of its count", &wait "Redis documentation, WAIT"]
       primary: ["acks: majority", "Kleppmann, Designing Data-Intensive Applications, chapter 5"]
@@ -291,8 +292,8 @@ practices:
   - change: min_replicas
     causes: [two_primaries, failover]
     name: no writes without a replica
-    price: Writes fail while no replica follows.
-    leaves_open: The writes in the {time} after the last replica is gone.
+    price: Writes fail while no replica is connected.
+    leaves_open: Lost writes in the {time} after the last replica is gone.
     systems:
       redis: ["min-replicas-to-write, min-replicas-max-lag", "Redis documentation, Replication, Allow writes only with N attached replicas"]
       primary: ["min_replicas: 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
@@ -301,7 +302,7 @@ practices:
     causes: [restarted_primary]
     name: a failover before any restart
     price: Writes fail until the failover.
-    leaves_open: Writes that no replica had received.
+    leaves_open: The loss of writes that no replica had received.
     systems:
       redis: ["no automatic restart for {time}", *persistence]
       primary: ["no automatic restart for {time}", *persistence]
@@ -309,8 +310,8 @@ practices:
   - change: planned_handover
     causes: [two_primaries, failover]
     name: a handover that pauses writes
-    price: Writes wait until it is over.
-    leaves_open: A primary that is down or cut off.
+    price: Writes wait until the handover is complete.
+    leaves_open: Lost writes when the primary is down or cut off.
     systems:
       redis: ["CLIENT PAUSE … WRITE before the failover", "Redis documentation, CLIENT PAUSE"]
       primary: [a switchover, "Redis documentation, FAILOVER"]
@@ -318,8 +319,8 @@ practices:
   - change: fence_old_primary
     causes: [two_primaries]
     name: stopping {replica} before the promotion
-    price: It needs a way to reach that machine.
-    leaves_open: Writes that the new primary had not received.
+    price: You need a way to reach the old primary.
+    leaves_open: The loss of writes that the new primary had not received.
     systems:
       postgres: &stonith ["fencing (STONITH)", *failover]
       mariadb: *stonith
@@ -329,8 +330,8 @@ practices:
   - change: catch_up_before_promotion
     causes: [failover]
     name: a successor that catches up first
-    price: The promotion comes later.
-    leaves_open: An old primary that is gone for good.
+    price: The promotion is delayed.
+    leaves_open: Lost writes when the old primary is gone for good.
     systems:
       postgres: ["compare the LSNs", *failover]
       mariadb: [MASTER_GTID_WAIT, "MariaDB documentation, Changing a Replica to Become the Primary"]
@@ -340,7 +341,7 @@ practices:
     causes: [failover, restarted_primary]
     name: promoting {replica}, which has the write
     price: The replicas must be compared first.
-    leaves_open: Writes that no replica had received.
+    leaves_open: The loss of writes that no replica had received.
     systems:
       postgres: ["the highest LSN", *failover]
       mariadb: ["the latest GTID", "MaxScale documentation, MariaDB Monitor"]
@@ -350,9 +351,9 @@ practices:
 
   - change: equal_priorities
     causes: [failover]
-    name: a failover to the newest replica
+    name: a failover to the most up-to-date replica
     price: You cannot choose the successor.
-    leaves_open: Writes that no replica had received.
+    leaves_open: The loss of writes that no replica had received.
     systems:
       redis: ["the same replica-priority everywhere", *selection]
       primary: ["equal priorities", *selection]
@@ -363,7 +364,7 @@ practices:
     causes: [concurrent_writes, wrong_clock, client_timestamp, read_modify_write]
     name: siblings
     price: Readers must merge the values.
-    leaves_open: A rule such as "only one buyer" can still break.
+    leaves_open: Violations of a rule such as "only one buyer".
     systems:
       riak: ["allow_mult = true, with the causal context", "Riak manual, Conflict Resolution"]
       dynamo: &siblings ["both writes are kept", "Dynamo paper, 4.4"]
@@ -372,8 +373,8 @@ practices:
   - change: hybrid_clocks
     causes: [wrong_clock]
     name: hybrid logical clocks
-    price: One fast clock drags the others along.
-    leaves_open: Writes of which neither replica had seen the other.
+    price: One fast clock pulls all the other clocks forward.
+    leaves_open: The loss of one of two concurrent writes.
     systems:
       leaderless: ["timestamps that never go back", "Kulkarni et al., Logical Physical Clocks, 2014"]
 
@@ -381,8 +382,8 @@ practices:
     causes: [concurrent_writes, wrong_clock]
     family: one_write_location
     name: all writes at {replica}
-    price: Distant writers depend on that place.
-    leaves_open: The later write still replaces the earlier one, unread.
+    price: Distant writers depend on that one replica.
+    leaves_open: Overwrites of a value that the writer has not read.
     systems:
       dynamodb-global: ["write to one Region", &write_modes "DynamoDB Developer Guide, Write modes with DynamoDB global tables"]
       regions: ["one write region", *write_modes]
@@ -393,8 +394,8 @@ practices:
     causes: [concurrent_writes, read_modify_write]
     family: one_write_location
     name: conditional writes, all at {replica}
-    price: The loser must read and try again.
-    leaves_open: Writes in flight when that place changes.
+    price: A rejected writer must read the key again and retry.
+    leaves_open: Conflicts while the writes move to another replica.
     systems:
       dynamodb-global: ["write to one Region", *write_modes]
       regions: ["one write region", *write_modes]
@@ -405,8 +406,8 @@ practices:
   - change: longer_grace
     causes: [tombstone_purged]
     name: tombstones that are kept for {time}
-    price: Tombstones take space and slow reads.
-    leaves_open: A replica that goes without a repair for longer.
+    price: Tombstones take up space and slow down reads.
+    leaves_open: The same problem if a replica goes unrepaired for longer.
     systems:
       cassandra: ["a larger gc_grace_seconds", &repair "Cassandra manual, Repair"]
       riak: [delete_mode, "Riak manual, Object Deletion Reference"]
@@ -415,8 +416,8 @@ practices:
   - change: repair_within_grace
     causes: [tombstone_purged]
     name: a repair every {time}
-    price: A repair loads disks and network.
-    leaves_open: A replica that is down for longer than the grace period.
+    price: A repair puts load on the disks and the network.
+    leaves_open: The same problem if an outage outlasts the grace period.
     systems:
       cassandra: ["nodetool repair within gc_grace_seconds", *repair]
       leaderless: ["anti-entropy within gc_grace", *repair]
@@ -424,8 +425,8 @@ practices:
   - change: replace_instead_of_restart
     causes: [tombstone_purged]
     name: replacing {replica} instead of restarting it
-    price: It must copy all its data again.
-    leaves_open: Writes that only this replica had.
+    price: The replacement must copy all the data again.
+    leaves_open: The loss of writes that only this replica had.
     systems:
       cassandra: [replace_address, *topology]
       leaderless: ["", *topology]
@@ -434,7 +435,7 @@ practices:
     causes: [hint_expired]
     name: a hint window of {time}
     price: Hints fill the coordinators' disks.
-    leaves_open: A longer outage, and reads before the hints are replayed.
+    leaves_open: Stale reads before hints arrive, or after a longer outage.
     systems:
       cassandra: [max_hint_window, "Cassandra manual, Hints"]
       leaderless: ["", "Cassandra manual, Hints"]
@@ -443,17 +444,17 @@ practices:
 
   - change: flush_on_restart
     causes: [cache_outage]
-    name: a cache that returns empty
-    price: The store answers until it has refilled.
-    leaves_open: A delete that is lost while the cache stays up.
+    name: a cache that restarts empty
+    price: The store serves the reads until the cache has refilled.
+    leaves_open: The loss of a delete while the cache stays up.
     systems:
-      any: ["a flush before it takes reads", common practice]
+      any: ["flush it before it serves reads", common practice]
 
   - change: no_cached_not_found
     causes: [cached_not_found]
     name: a cache that does not keep "not found"
-    price: Each read of a missing key is a load.
-    leaves_open: The read that loads can still miss the new key.
+    price: Every read of a missing key goes to the store.
+    leaves_open: A stale miss in the store itself.
     systems:
       any: ["no negative caching", "Amazon Builders' Library, Caching challenges and strategies"]
 
@@ -461,7 +462,7 @@ practices:
     causes: [delete_before_commit, two_writers, missing_invalidation]
     name: a delete after the commit
     price: The next reader must load the key.
-    leaves_open: It does not stop a slow fill, or a refill from a replica.
+    leaves_open: A slow fill, or a refill from a lagging replica.
     systems:
       any: [cache-aside, "Nishtala et al., Scaling Memcache at Facebook, 2013, section 2"]
 
@@ -470,16 +471,16 @@ practices:
     family: fills
     name: a lease for each fill
     price: The cache must hand out tokens.
-    leaves_open: It does not stop a refill from a replica, or a lost delete.
+    leaves_open: A refill from a lagging replica, or a lost delete.
     systems:
-      any: ["a token that a delete destroys", "Nishtala et al., Scaling Memcache at Facebook, 2013, section 3.2.1"]
+      any: ["a token that a delete invalidates", "Nishtala et al., Scaling Memcache at Facebook, 2013, section 3.2.1"]
 
   - change: load_from_primary
     causes: [stale_refill]
     family: fills
     name: fills from the primary
-    price: The primary answers every miss.
-    leaves_open: It does not stop a slow fill, or a lost delete.
+    price: The primary serves every cache miss.
+    leaves_open: A slow fill or a lost delete.
     systems:
       any: ["never from a replica", common practice]
 
@@ -487,16 +488,16 @@ practices:
     causes: [slow_fill, stale_refill]
     family: fills
     name: leases, and fills from the primary
-    price: The primary answers every miss.
-    leaves_open: It does not stop a lost delete.
+    price: The primary serves every cache miss.
+    leaves_open: A lost delete.
     systems:
       any: ["", "Nishtala et al., Scaling Memcache at Facebook, 2013, sections 3.2.1 and 5"]
 
   - change: watcher
     causes: [missing_invalidation, stale_refill]
     name: deletes from the log of {replica}
-    price: It is one more service to run.
-    leaves_open: Reads before the watcher's delete arrives.
+    price: The watcher is one more service to run.
+    leaves_open: Stale reads before the watcher's delete arrives.
     systems:
       any: ["a watcher, with leases", "Nishtala et al., Scaling Memcache at Facebook, 2013, section 4.1"]
 
@@ -505,7 +506,7 @@ practices:
     causes: [stale_refill]
     name: fills from the primary for {time}
     price: The cache must remember recent writes.
-    leaves_open: A lag of more than {time}, and a lost delete.
+    leaves_open: A lost delete, or a stale refill if the lag exceeds {time}.
     systems:
       any: ["a marker, set by each write", "Nishtala et al., Scaling Memcache at Facebook, 2013, section 5"]
 
@@ -515,21 +516,21 @@ practices:
     price: The cache must compare versions.
     leaves_open: A slow fill after the newer entry is evicted.
     systems:
-      any: ["an older value never replaces a newer", "Meta, Cache made consistent, 2022"]
+      any: ["an old value never replaces a newer one", "Meta, Cache made consistent, 2022"]
 
   - change: second_delete
     causes: [slow_fill, stale_refill, delete_before_commit, missing_invalidation]
     name: a second delete after {time}
-    price: Each write causes a second miss.
-    leaves_open: Reads until then, a later fill, and the loss of both deletes.
+    price: Each write causes a second cache miss.
+    leaves_open: Stale reads until then, a later fill, or two lost deletes.
     systems:
       any: ["a delayed double delete", common practice]
 
   - change: ttl
     causes: [missing_invalidation, cache_outage, cached_not_found, slow_fill, stale_refill, delete_before_commit, two_writers]
     name: a TTL of {time}
-    price: The store answers more reads.
-    leaves_open: An old value is still served for up to {time}.
+    price: The store serves more reads.
+    leaves_open: Stale reads for up to {time}.
     systems:
       any: ["each entry expires", "Azure Architecture Center, Cache-Aside pattern"]
 
@@ -539,8 +540,8 @@ practices:
     causes: [lag, missed_write, hint_expired, empty_replica, unreachable, unanswered]
     family: levels
     name: reads and writes at LOCAL_QUORUM
-    price: Both fail without a local majority.
-    leaves_open: Reads in another data centre than the write.
+    price: Operations fail without a local majority.
+    leaves_open: Stale reads in other data centres.
     systems:
       cassandra: ["", &levels "Cassandra manual, Dynamo, Tunable Consistency"]
       leaderless: ["", *levels]
@@ -549,7 +550,7 @@ practices:
     causes: [lag, missed_write, hint_expired, empty_replica]
     name: writes at EACH_QUORUM
     price: Writes fail if a data centre is cut off.
-    leaves_open: Concurrent writes that both succeed, and failed ones that stay.
+    leaves_open: Concurrent writes, or failed writes that still take effect.
     systems:
       cassandra: &each_quorum ["with reads at LOCAL_QUORUM", *levels]
       leaderless: *each_quorum
@@ -558,8 +559,8 @@ practices:
     causes: [sloppy_quorum, missed_write, empty_replica, divided_writes]
     family: levels
     name: strict quorums
-    price: Both fail without a majority of owners.
-    leaves_open: Concurrent writes that both succeed, and failed ones that stay.
+    price: Operations fail without a majority of the key's owners.
+    leaves_open: Concurrent writes, or failed writes that still take effect.
     systems:
       riak: ["pr=quorum and pw=quorum", "Riak manual, Replication Properties"]
       leaderless: ["no stand-ins", "Riak manual, Replication Properties"]
@@ -568,8 +569,8 @@ practices:
     causes: [lag, missed_write, hint_expired, empty_replica, storage_lost, divided_writes, unreachable, unanswered]
     family: levels
     name: reads and writes at QUORUM
-    price: Both fail without a majority.
-    leaves_open: Concurrent writes that both succeed, and failed ones that stay.
+    price: Operations fail without a majority.
+    leaves_open: Concurrent writes, or failed writes that still take effect.
     systems:
       cassandra: ["R + W > RF", *levels]
       riak: ["r=quorum and w=quorum", "Riak manual, Replication Properties"]
@@ -581,8 +582,8 @@ practices:
     causes: [lag, missed_write, hint_expired, empty_replica, sloppy_quorum]
     family: levels
     name: reads at ALL, writes at QUORUM
-    price: Each read needs all N answers.
-    leaves_open: A write that none of the current replicas has.
+    price: Every replica must answer each read.
+    leaves_open: Stale reads if none of the current replicas has the write.
     systems:
       cassandra: ["", *levels]
       riak: ["r=all", "Riak manual, Replication Properties"]
@@ -593,8 +594,8 @@ practices:
     uptake: rare
     causes: [lag, missed_write, storage_lost, divided_writes, unreachable, unanswered]
     name: writes at ALL, reads at ONE
-    price: Each write needs all N answers.
-    leaves_open: Concurrent writes that both succeed, and failed ones that stay.
+    price: Every replica must confirm each write.
+    leaves_open: Concurrent writes, or failed writes that still take effect.
     systems:
       cassandra: ["", *levels]
       riak: ["w=all", "Riak manual, Replication Properties"]
@@ -605,8 +606,8 @@ practices:
     uptake: rare
     causes: [lag, missed_write]
     name: blocking read repair
-    price: A read may wait for a second round.
-    leaves_open: Replicas that the read did not ask.
+    price: A read may need a second round trip.
+    leaves_open: Stale data on replicas that the read did not contact.
     systems:
       cassandra: ["read_repair = 'BLOCKING'", "Cassandra manual, Read repair"]
       leaderless: ["", "Cassandra manual, Read repair"]
@@ -615,9 +616,9 @@ practices:
     causes: [missed_write, hint_expired, empty_replica]
     family: repair
     name: a repair after each outage
-    leaves_open_with: &spreads_deleted [[tombstone_purged, "Once the tombstone is purged, it spreads the deleted value."]]
-    price: A repair loads disks and network.
-    leaves_open: Reads before the repair has finished.
+    leaves_open_with: &spreads_deleted [[tombstone_purged, "The spread of a deleted value once its tombstone is purged."]]
+    price: A repair puts load on the disks and the network.
+    leaves_open: Stale reads before the repair has finished.
     systems:
       cassandra: ["nodetool repair", *repair]
       riak: ["a partition repair", "Riak manual, Repairing Partitions"]
@@ -628,10 +629,10 @@ practices:
   - change: repair_after_resize
     causes: [empty_replica]
     family: repair
-    name: a repair after each move of keys
+    name: a repair whenever keys move
     leaves_open_with: *spreads_deleted
-    price: A repair loads disks and network.
-    leaves_open: Reads before the repair has finished.
+    price: A repair puts load on the disks and the network.
+    leaves_open: Stale reads before the repair has finished.
     systems:
       cassandra: ["nodetool repair --full", *topology]
       riak: ["a partition repair", "Riak manual, Repairing Partitions"]
@@ -642,8 +643,8 @@ practices:
     causes: [lag, missed_write, not_committed]
     family: strong
     name: strong reads
-    price: They cost more, and need the leader.
-    leaves_open: Writes that were made in another region.
+    price: Strong reads are more expensive and need the leader.
+    leaves_open: Stale reads of data that was written in another region.
     systems:
       dynamodb: &consistent_read ["ConsistentRead = true", "DynamoDB Developer Guide, DynamoDB read consistency"]
       dynamodb-global: *consistent_read
@@ -654,7 +655,7 @@ practices:
     family: strong
     name: strong reads, all at {replica}
     price: Distant readers depend on that region.
-    leaves_open: Writes that were made in another region.
+    leaves_open: Stale reads of data that was written in another region.
     systems:
       dynamodb-global: ["ConsistentRead in the write Region", *write_modes]
       regions: ["the write region", *write_modes]
@@ -662,8 +663,8 @@ practices:
   - change: strong_regions
     causes: [lag, missed_write, not_committed, concurrent_writes, failover]
     name: strong consistency
-    price: Writes wait for any other regions.
-    leaves_open: A client can still overwrite a write that it never read.
+    price: Writes must wait for any other regions.
+    leaves_open: Overwrites of a value that the writer has not read.
     systems:
       cosmos: ["the account's level Strong", "Cosmos DB documentation, Consistency levels"]
       dynamodb-global: ["the multi-Region mode MRSC", "DynamoDB Developer Guide, How DynamoDB global tables work"]
@@ -674,7 +675,7 @@ practices:
     causes: [lag, missed_write, empty_replica, long_query, paused, log_removed, gave_up, not_following, not_committed, early_read]
     name: reads from the primary only
     price: The replicas no longer share the load.
-    leaves_open: A primary that has been replaced and does not know it.
+    leaves_open: Stale reads at a primary that has just been replaced.
     systems:
       postgres: ["target_session_attrs=primary", "PostgreSQL manual, libpq, Parameter Key Words"]
       mariadb: ["send these reads to the writer", "MaxScale documentation, Readwritesplit"]
@@ -687,8 +688,8 @@ practices:
     causes: [failover, two_primaries]
     family: acknowledgements
     name: reads of committed data only
-    price: Such a read can be a little behind.
-    leaves_open: Old data at a primary that has been replaced.
+    price: Reads can lag slightly behind the latest write.
+    leaves_open: Stale reads at a primary that has been replaced.
     systems:
       mongodb: ['read and write concern "majority"', 'MongoDB manual, Read Concern "majority"']
 
@@ -697,15 +698,15 @@ practices:
     causes: [lag, missed_write]
     name: commits that wait for the replay
     price: Commits hang while any standby is down.
-    leaves_open: A standby that is not named as synchronous.
+    leaves_open: Stale reads at a standby that is not listed as synchronous.
     systems:
       postgres: ["synchronous_commit = remote_apply", *synchronous]
 
   - change: wait_for_own_write
     causes: [lag, missed_write, long_query]
-    name: reads that wait for one's own write
-    price: The client must keep a log position.
-    leaves_open: Other clients can still read the old value.
+    name: reads that wait for the client's write
+    price: The client must track a log position.
+    leaves_open: Stale reads by other clients.
     systems:
       postgres: ["poll pg_last_wal_replay_lsn()", "PostgreSQL manual, System Administration Functions"]
       mariadb: ["MASTER_GTID_WAIT, or causal_reads", "MaxScale documentation, Readwritesplit"]
@@ -715,7 +716,7 @@ practices:
     causes: [lag, missed_write, reordering, two_primaries, not_committed]
     name: a session token
     price: A lagging replica makes clients wait.
-    leaves_open: Other clients can still read the old value.
+    leaves_open: Stale reads by other clients.
     systems:
       mongodb: ["a causal session, with majority concerns", "MongoDB manual, Causal Consistency and Read and Write Concerns"]
       cosmos: ["Session level, with the SessionToken", "Cosmos DB documentation, Manage consistency levels"]
@@ -726,8 +727,8 @@ practices:
     causes: [lag, missed_write]
     family: acknowledgements
     name: writes acknowledged by every replica
-    price: Writes fail while one replica is down.
-    leaves_open: A write that failed may still be read.
+    price: Writes fail while any replica is down.
+    leaves_open: Reads of a write that was reported as failed.
     systems:
       mongodb: ["a write concern w of all members", "MongoDB manual, Write Concern"]
       redis: ["WAIT for all of them after each write", *wait]
@@ -736,8 +737,8 @@ practices:
   - change: refuse_when_cut_off
     causes: [missed_write, empty_replica]
     name: no reads at a replica that is cut off
-    price: Reads fail at such a replica.
-    leaves_open: Ordinary lag, and the time until the replica notices.
+    price: Reads fail while their replica is cut off.
+    leaves_open: Stale reads due to lag, or before the cut is noticed.
     systems:
       redis: ["replica-serve-stale-data no", "Redis, redis.conf"]
       primary: ["cut_off: refuse", "Redis, redis.conf"]
@@ -746,8 +747,8 @@ practices:
     uptake: usual
     causes: [lag]
     name: reads from the primary for {time}
-    price: The primary answers more reads.
-    leaves_open: Other clients, and a lag of more than {time}.
+    price: The primary serves more reads.
+    leaves_open: Stale reads by other clients, or if the lag exceeds {time}.
     systems:
       postgres: &recent_writer ["after each write of the session", "Rails Guides, Multiple Databases, Automatic Role Switching"]
       mariadb: *recent_writer
@@ -757,7 +758,7 @@ practices:
     causes: [lag, missed_write, empty_replica]
     name: a second read at the leader on a miss
     price: Each missing key costs a second read.
-    leaves_open: An old value of a key that exists.
+    leaves_open: Stale reads of a key that already exists.
     systems:
       any: ["a fallback in the application", common practice]
 
@@ -765,24 +766,24 @@ practices:
     uptake: usual
     causes: [lag]
     name: a second read {time} after a miss
-    price: A key that is really missing is slow.
-    leaves_open: An old value of a key that exists, and a longer lag.
+    price: Reading a key that really is missing takes longer.
+    leaves_open: Stale reads of existing keys, or misses under a longer lag.
     systems:
       any: ["a retry in the application", common practice]
 
   - change: sticky_sessions
     causes: [lag, missed_write, reordering]
     name: sticky sessions
-    price: The load spreads less evenly.
-    leaves_open: Other clients' writes, and a change of replica.
+    price: The load is spread less evenly.
+    leaves_open: Stale reads of others' writes, or after changing replicas.
     systems:
       any: ["one replica for each client", "Vogels, Eventually Consistent, 2008"]
 
   - change: skip_lagging_replicas
     causes: [lag, missed_write, long_query, paused, log_removed, gave_up, not_following]
     name: no reads at replicas that lag
-    price: The other servers get their reads.
-    leaves_open: A lag below {time}, and one that the check cannot see.
+    price: The remaining servers must serve more reads.
+    leaves_open: Stale reads if the lag is below {time} or goes undetected.
     systems:
       postgres: ["a health check on replay_lag", "PostgreSQL manual, The Cumulative Statistics System"]
       mariadb: ["max_replication_lag={time}", "MaxScale documentation, Readwritesplit"]
@@ -791,8 +792,8 @@ practices:
   - change: hints
     causes: [missed_write]
     name: hinted handoff
-    price: Hints take space.
-    leaves_open: Reads before the hints are replayed, and a lost holder.
+    price: Hints take up disk space.
+    leaves_open: Stale reads before the hints arrive, or if they are lost.
     systems:
       cassandra: [hinted_handoff_enabled, "Cassandra manual, Hints"]
       leaderless: ["", "Dynamo paper, 4.6"]
@@ -801,8 +802,8 @@ practices:
     causes: [missed_write, empty_replica]
     name: anti-entropy every {time}
     leaves_open_with: *spreads_deleted
-    price: It sends messages all the time.
-    leaves_open: Reads before the next exchange.
+    price: The replicas exchange messages all the time.
+    leaves_open: Stale reads before the next exchange.
     systems:
       riak: ["active anti-entropy", "Riak manual, Active Anti-Entropy"]
       couchdb: ["a continuous replication", "CouchDB manual, Replication"]
@@ -813,8 +814,8 @@ practices:
     uptake: rare
     causes: [lag]
     name: a wait of {time} before each read
-    price: Every read comes that much later.
-    leaves_open: A lag of more than {time}, which nothing rules out.
+    price: Every read is delayed.
+    leaves_open: Stale reads whenever the lag exceeds {time}.
     systems:
       any: ["a delay in the application", common practice]
 
@@ -823,9 +824,9 @@ practices:
   - change: retry_with_key
     causes: [lost_message, client_cut_off]
     family: retries
-    name: retries that all carry one key
-    price: The store must keep the keys.
-    leaves_open: A longer fault, and a replica that has not seen the key.
+    name: retries that all carry the same key
+    price: The store must remember every key that it has seen.
+    leaves_open: Errors in a longer outage, or a duplicate at a replica that has not seen the key.
     systems: *idempotency_keys
 
   - change: retry_without_key
@@ -833,15 +834,15 @@ practices:
     family: retries
     name: retries after a timeout
     price: A retry can undo a newer write.
-    leaves_open: A longer fault. An increment can count twice.
+    leaves_open: Errors in a longer outage, or increments that count twice.
     systems:
       any: ["only for writes that are safe to repeat", "RFC 9110, 9.2.2 Idempotent Methods"]
 
   - change: find_server
     causes: [wrong_server]
     name: clients that look for the right server
-    price: Clients need a list of servers, or a proxy.
-    leaves_open: The time in which no server can serve them.
+    price: Clients need a proxy or a list of servers.
+    leaves_open: Errors while no suitable server is available.
     systems:
       postgres: ["several hosts, with target_session_attrs", "PostgreSQL manual, libpq, Specifying Multiple Hosts"]
       redis: ["ask ROLE or Sentinel for the master", "Redis documentation, Sentinel client spec"]
@@ -851,8 +852,8 @@ practices:
   - change: retry_refusal
     causes: &failures [unreachable, unanswered, unlisted_standby, no_primary, wrong_server, failure]
     name: retries for up to {time}
-    price: The client waits. Only its last attempt is played.
-    leaves_open: A longer outage, and writes whose outcome is unknown.
+    price: The client waits longer. Only its last attempt is simulated.
+    leaves_open: Errors in a longer outage, or writes with unknown outcomes.
     systems:
       any: ["a backoff in the application", "Amazon Builders' Library, Timeouts, retries, and backoff with jitter"]
 
@@ -860,15 +861,15 @@ practices:
     causes: [unlisted_standby, unreachable]
     name: commits that any standby can confirm
     price: A failover must find the standby that has the write.
-    leaves_open: Commits hang without a standby.
+    leaves_open: Hanging commits when no standby is available.
     systems:
       postgres: [synchronous_standby_names, *synchronous]
 
   - change: more_voters
     causes: [no_primary]
     name: more voting members
-    price: They need machines of their own.
-    leaves_open: &new_primary The time of the failover, and clients that do not follow it.
+    price: The new members need their own machines.
+    leaves_open: &new_primary Errors until clients have found the new primary.
     systems:
       mongodb: ["an odd number, if need be with an arbiter", "MongoDB manual, Replica Set Deployment Architectures"]
       redis: ["at least three Sentinels", "Redis documentation, Sentinel, Example Sentinel deployments"]
@@ -877,7 +878,7 @@ practices:
   - change: majority_quorum
     causes: [no_primary]
     name: a failover that a majority can start
-    price: Fewer monitors must see the primary fail.
+    price: Fewer monitors have to agree that the primary has failed.
     leaves_open: *new_primary
     systems:
       redis: ["a lower quorum in Sentinel", "Redis documentation, Sentinel, Configuring Sentinel"]
@@ -886,7 +887,7 @@ practices:
   - change: eligible_replicas
     causes: [no_primary]
     name: replicas that may be promoted
-    price: Each must be fit to be the primary.
+    price: Each replica must be able to serve as the primary.
     leaves_open: *new_primary
     systems:
       redis: ["a replica-priority above 0", *selection]
@@ -896,24 +897,24 @@ practices:
   - change: replace_arbiter
     causes: [unreachable]
     name: a member with data in place of the arbiter
-    price: It stores a whole copy.
-    leaves_open: The loss of a majority.
+    price: The new member stores a full copy of the data.
+    leaves_open: Errors when a majority of the members is unavailable.
     systems:
       mongodb: ["", "MongoDB manual, Mitigate Performance Issues with a PSA Replica Set"]
 
   - change: spare_replica
     causes: [unreachable]
     name: one more replica that can confirm writes
-    price: It needs a machine of its own.
-    leaves_open: A primary that is cut off from all replicas.
+    price: The new replica needs its own machine.
+    leaves_open: Errors when the primary is cut off from all replicas.
     systems:
       any: ["", "PostgreSQL manual, Synchronous Replication, Planning for High Availability"]
 
   - change: more_copies
     causes: [unreachable]
     name: three copies of each key
-    price: They take space, and old data needs a repair.
-    leaves_open: Two replicas of a key that are down together.
+    price: The copies take up space, and existing data needs a repair.
+    leaves_open: Errors when two replicas of a key are down at once.
     systems:
       cassandra: ["a replication factor of 3", "Cassandra manual, Dynamo, Replication Strategy"]
       riak: ["n_val = 3", "Riak manual, Replication Properties"]
@@ -924,15 +925,15 @@ practices:
     causes: [unanswered, unreachable]
     name: a timeout of {time}
     price: Clients wait longer for an error.
-    leaves_open: Replicas that answer even later, or never.
+    leaves_open: Timeouts when replicas answer even later, or not at all.
     systems:
       any: ["", common practice]
 
   - change: lower_minimum
     causes: [unreachable, unanswered]
     name: writes that need only one replica
-    price: Fewer replicas may have a write.
-    leaves_open: Writes fail while no replica follows.
+    price: An acknowledged write may be on fewer replicas.
+    leaves_open: Failed writes while no replica is connected.
     systems:
       redis: ["min-replicas-to-write 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
       primary: ["min_replicas: 1", "Redis documentation, Replication, Allow writes only with N attached replicas"]
@@ -941,7 +942,7 @@ practices:
     causes: [no_primary]
     may_lose_writes: true
     name: an automatic failover
-    price: It can lose writes that no replica has.
+    price: A failover can lose writes that no replica has received.
     leaves_open: *new_primary
     systems:
       postgres: ["a manager such as Patroni", *failover]
@@ -951,7 +952,7 @@ practices:
   - change: shorter_lock
     causes: [no_primary]
     name: a leader lock of {time}
-    price: A short hiccup causes a failover.
+    price: Even a brief interruption can cause a failover.
     leaves_open: *new_primary
     systems:
       patroni: ["ttl, loop_wait and retry_timeout", "Patroni documentation, Dynamic Configuration Settings"]
@@ -959,8 +960,8 @@ practices:
   - change: faster_failover
     causes: *failures
     name: a failover after {time}
-    price: A short hiccup causes a failover.
-    leaves_open: Operations until the failover has ended.
+    price: Even a brief interruption can cause a failover.
+    leaves_open: Errors until the failover is complete.
     systems:
       redis: [down-after-milliseconds, "Redis documentation, Sentinel"]
       mongodb: [electionTimeoutMillis, "MongoDB manual, Replica Set Elections"]
@@ -968,9 +969,9 @@ practices:
 
   - change: slower_failover
     causes: [failover, two_primaries, no_primary, wrong_server]
-    name: no failover for an outage below {time}
-    price: A real failure is noticed later.
-    leaves_open: A longer outage.
+    name: no failover for outages under {time}
+    price: A real failure takes longer to detect.
+    leaves_open: A failover during a longer outage.
     systems:
       redis: [down-after-milliseconds, "Redis documentation, Sentinel"]
       mongodb: [electionTimeoutMillis, "MongoDB manual, Replica Set Elections"]
@@ -979,9 +980,9 @@ practices:
 
   - change: patroni_failsafe
     causes: *failures
-    name: a leader that goes on without etcd
-    price: The leader must reach all members.
-    leaves_open: An outage of etcd together with that of a member.
+    name: a leader that continues without etcd
+    price: The leader must be able to reach every member.
+    leaves_open: Errors when etcd and a member are down at the same time.
     systems:
       patroni: ["failsafe_mode: true", "Patroni documentation, DCS Failsafe Mode"]
 
@@ -989,8 +990,8 @@ practices:
     causes: [no_primary]
     may_lose_writes: true
     name: promoting {replica} by hand
-    price: It gives up the writes that this replica lacks.
-    leaves_open: The old primary may return, and clients must find the new one.
+    price: Any writes that this replica lacks are lost.
+    leaves_open: Two primaries if the old one returns, or errors until clients find the new one.
     systems:
       patroni: ["patronictl failover", "Patroni documentation, patronictl"]
       postgres: ["pg_ctl promote", *failover]
@@ -1002,8 +1003,8 @@ practices:
     ends_protection: true
     may_lose_writes: true
     name: a failover to a standby that lags
-    price: It gives up the writes that the standby lacks.
-    leaves_open: A standby that is even further behind.
+    price: Any writes that the standby lacks are lost.
+    leaves_open: Errors when the standby is even further behind.
     systems:
       patroni: ["a higher maximum_lag_on_failover", *modes]
 
@@ -1011,9 +1012,9 @@ practices:
     causes: &too_few [unreachable, unanswered, unlisted_standby, failure]
     family: no_replica
     ends_protection: true
-    name: commits that go on alone after {time}
-    price: A failover can lose such writes.
-    leaves_open: Writes while there is no primary.
+    name: commits that stop waiting after {time}
+    price: A failover can lose acknowledged writes.
+    leaves_open: Failed writes while there is no primary.
     systems:
       mariadb: ["rpl_semi_sync_master_timeout = 1000", *semi_sync]
       mysql: ["rpl_semi_sync_source_timeout = 1000", *mysql_semi_sync]
@@ -1022,9 +1023,9 @@ practices:
     causes: *too_few
     family: no_replica
     ends_protection: true
-    name: commits that go on without a standby
-    price: The loss of the leader can lose such writes.
-    leaves_open: Commits hang until Patroni drops the standby.
+    name: commits that proceed without a standby
+    price: Acknowledged writes can be lost if the leader fails.
+    leaves_open: Hanging commits until Patroni drops the standby.
     systems:
       patroni: ["synchronous_mode_strict: false", *modes]
 
@@ -1032,7 +1033,7 @@ practices:
     causes: *too_few
     name: a sloppy quorum
     price: Quorums no longer overlap.
-    leaves_open: Stale reads until the hints are handed over.
+    leaves_open: Stale reads until the hints are delivered.
     systems:
       riak: ["pr=0 and pw=0", "Riak manual, Replication Properties"]
       leaderless: ["stand-ins answer", "Dynamo paper, 4.6"]
@@ -1043,8 +1044,8 @@ practices:
     family: no_replica
     ends_protection: true
     name: writes that need no replica
-    price: A failover can lose such writes.
-    leaves_open: Writes while there is no primary.
+    price: A failover can lose acknowledged writes.
+    leaves_open: Failed writes while there is no primary.
     systems:
       redis: ["no WAIT, and min-replicas-to-write 0", *wait]
       mongodb: ["w: 1", "MongoDB manual, Write Concern"]

@@ -7,44 +7,46 @@ use laggard_sim::SimTime;
 pub(crate) fn absence_clause(cause: AbsenceCause, replica: &str) -> String {
     let predicate = match cause {
         AbsenceCause::Gap(GapKind::DiskLost, _) => "lost its disk",
-        AbsenceCause::Gap(GapKind::MemoryLost, _) => "crashed, and lost what it had only in memory",
+        AbsenceCause::Gap(GapKind::MemoryLost, _) => {
+            "crashed and lost the data that it had only in memory"
+        }
         AbsenceCause::Gap(GapKind::RolledBack, _) => "discarded data to follow another log",
         AbsenceCause::Gap(GapKind::BecameReplica, _) => {
             "became a replica when the replication factor changed"
         }
-        AbsenceCause::Gap(GapKind::Joined, _) => {
-            "was added later, and no copy has brought it the write"
-        }
+        AbsenceCause::Gap(GapKind::Joined, _) => "was added later and has not received the write",
         AbsenceCause::Gap(GapKind::JoinedEmpty, _) => {
-            "joined without bootstrap, so it copied nothing"
+            "joined without a bootstrap, so it copied no data"
         }
         AbsenceCause::Gap(GapKind::TookOver, _) => {
-            "took the key over without the write when the members changed"
+            "took over the key when the membership changed, but did not receive the write"
         }
         AbsenceCause::Gap(GapKind::Replaced, _) => {
             "replaced a lost machine, and its copy lacked the write"
         }
         AbsenceCause::Gap(GapKind::CleanedUp, _) => "deleted the key in a cleanup",
         AbsenceCause::MembersChanged(_) => {
-            "stayed a replica when the members changed, and those with the write did not"
+            "remained a replica when the membership changed, but the nodes that had the write \
+             did not"
         }
         AbsenceCause::HoldersRemoved(_) => {
-            "stayed a replica when the replication factor changed, and those with the write did not"
+            "remained a replica when the replication factor changed, but the nodes that had the \
+             write did not"
         }
-        AbsenceCause::HasLeft => "has left the cluster, and receives no more writes",
+        AbsenceCause::HasLeft => "has left the cluster and receives no more writes",
         AbsenceCause::HoldersLeft => {
-            "cannot get the write, because the replica that has it has left the cluster"
+            "cannot receive the write, because the replica that stores it has left the cluster"
         }
-        AbsenceCause::Hinted => "has not yet received the hint that holds the write",
+        AbsenceCause::Hinted => "has not yet received the hint that contains the write",
         AbsenceCause::WasDown => "was down when the write was made",
-        AbsenceCause::Deposed => "believes that it still leads, and ignores its successor",
+        AbsenceCause::Deposed => "believes that it is still the leader and ignores its successor",
         AbsenceCause::PromotedWithout => "became the primary without the write",
         AbsenceCause::CutOff => "is cut off from every replica that has the write",
-        AbsenceCause::AwaitsGossip => "waits for anti-entropy to bring the write",
+        AbsenceCause::AwaitsGossip => "is waiting for anti-entropy to deliver the write",
         AbsenceCause::AwaitsRegion => "is in a region that the write has not reached yet",
-        AbsenceCause::FollowsNoHolder => "follows no server that has the write",
-        AbsenceCause::AwaitsLog => "waits for that part of the log, which no message carries now",
-        AbsenceCause::NeverSent => "was sent no copy by the coordinator of the write",
+        AbsenceCause::FollowsNoHolder => "does not follow any server that has the write",
+        AbsenceCause::AwaitsLog => "is waiting for that part of the log, which is not in flight",
+        AbsenceCause::NeverSent => "was not sent a copy by the write's coordinator",
     };
     format!("{replica} {predicate}")
 }

@@ -26,36 +26,45 @@ pub fn outdated_entry_text(
 pub(crate) fn race_rule_text(race: CacheRace) -> String {
     let rule = match race {
         CacheRace::SlowFill => {
-            "A reader began its load before the write was committed, and stored the old value after the writer's delete or set."
+            "A reader began its load before the write was committed, and stored the old value \
+             after the writer had deleted or updated the entry."
         }
         CacheRace::DeleteBeforeCommit => {
             "The writer deleted the key first, and a reader loaded the old value before the write was committed."
         }
         CacheRace::TwoWriters => {
-            "Their sets reached the cache in the other order than their writes reached the store."
+            "Two writers' updates reached the cache in the opposite order from the one in which \
+             they reached the store."
         }
         CacheRace::LaggingReplica => {
-            return "A reader began its load after the write was committed, and the store did not return the write yet.".to_owned();
+            return "A reader began its load after the write was committed, but the store still \
+                 returned the old value."
+                .to_owned();
         }
-        CacheRace::WriterDied => "It had committed, but its delete or set never reached the cache.",
+        CacheRace::WriterDied => {
+            "The writer had committed, but its delete or update never reached the cache."
+        }
         CacheRace::Failover => {
-            "The cache's replica took over before it had the writer's delete or set."
+            "The cache's replica took over before it had received the writer's delete or update."
         }
         CacheRace::JoinedOldLoad => {
-            "Under single flight, this reader joined a load that began before the write was committed."
+            "Because of single flight, this reader joined a load that began before the write was \
+             committed."
         }
         CacheRace::Outage => {
-            "The cache was down when the delete or set came, and kept its old entry."
+            "The cache was down when the delete or update arrived, so it kept its old entry."
         }
-        CacheRace::LostInvalidation => "The writer's delete or set was dropped.",
+        CacheRace::LostInvalidation => "The writer's delete or update was dropped.",
         CacheRace::LateInvalidation => {
-            "The writer stopped waiting for its delete or set, which had not arrived."
+            "The writer stopped waiting for its delete or update, which had not reached the \
+             cache."
         }
         CacheRace::NoInvalidation => "Writers do not tell the cache about their writes.",
         CacheRace::UnknownOutcome => {
-            "The write happened, but its writer got no acknowledgement, and so left the cache alone."
+            "The write took effect, but the writer got no acknowledgement and so did not update \
+             the cache."
         }
         CacheRace::LostInStore => "The store lost a write after the cache had stored it.",
     };
-    format!("The race is \"{}\". {rule}", race.name())
+    format!("This race is called \"{}\". {rule}", race.name())
 }

@@ -79,16 +79,16 @@ impl ReplicaFinding<'_> {
         match self {
             Self::NoCopy { owners } => {
                 format!(
-                    "{node} keeps no copy of {key}; its replicas are {}.",
+                    "{node} does not store {key}, whose replicas are {}.",
                     names.nodes(owners).join(", ")
                 )
             }
             Self::UnreadCopy { owners } => format!(
-                "{node} has a copy of {key}, but does not own it; its replicas are {}.",
+                "{node} has a copy of {key} but does not own it. The owners are {}.",
                 names.nodes(owners).join(", ")
             ),
             Self::HasLeft => {
-                format!("{node} has left the cluster, and exchanges no writes with it.")
+                format!("{node} has left the cluster and no longer exchanges writes with it.")
             }
             Self::Conflict { here, other, there } => format!(
                 "{node} is IN CONFLICT: it holds {} ({}), {} holds {} ({}), and neither is known to be based on the other.",
@@ -106,7 +106,7 @@ impl ReplicaFinding<'_> {
             ),
             Self::LostDisk(status) => {
                 format!(
-                    "{node} holds nothing of {key}: it lost its disk, and is {}.",
+                    "{node} has no data for {key}: it lost its disk and is {}.",
                     status.name()
                 )
             }
@@ -118,21 +118,21 @@ impl ReplicaFinding<'_> {
                 versions,
                 age: SimDuration::ZERO,
             } => format!(
-                "{node} is STALE: it has just fallen behind, and lacks {}.",
+                "{node} is STALE: it has just fallen behind and is missing {}.",
                 pluralize(*versions, "version")
             ),
             Self::StaleSinceGap { versions, age } => format!(
-                "{node} is STALE: it lacks {}, and the oldest write that it lacks is {age} old.",
+                "{node} is STALE: it is missing {}, and the oldest missing write is {age} old.",
                 pluralize(*versions, "version")
             ),
             Self::Stale { versions, time } => {
                 format!(
-                    "{node} is STALE: it has been behind for {time}, and lacks {}.",
+                    "{node} is STALE: it has been behind for {time} and is missing {}.",
                     pluralize(*versions, "version")
                 )
             }
             Self::Fresh => {
-                format!("{node} is fresh: it has every acknowledged write that is not lost.")
+                format!("{node} is fresh: it has every acknowledged write that has not been lost.")
             }
             Self::Leader { role, later: None } => format!("{node} is the {role}."),
             Self::Leader {
@@ -157,11 +157,11 @@ pub(crate) fn missing_write_text(
     names: &DisplayNames,
 ) -> String {
     let origin = match trace.coordinator {
-        Some(coordinator) => format!("acknowledged at {}", names.node(coordinator)),
-        None => "the initial value".to_owned(),
+        Some(coordinator) => format!("which was acknowledged at {}", names.node(coordinator)),
+        None => "which is the initial value".to_owned(),
     };
     let version = names.version(trace.name);
-    let lacks = format!("It lacks {} ({version}), {origin}.", trace.value);
+    let lacks = format!("It is missing {} ({version}), {origin}.", trace.value);
     let whereabouts = copy.text(write, names.node(node));
     match copy.since() {
         Some(at) => format!(
@@ -199,7 +199,10 @@ pub(crate) fn outlived_text(cause: OutlivedBy, write: &str) -> String {
     match cause {
         OutlivedBy::Loss => format!("But the store has lost {write}, and only the cache has it."),
         OutlivedBy::Expiry => {
-            format!("But {write} has expired in the store. The cache does not know that deadline.")
+            format!(
+                "But {write} has expired in the store, and the cache does not know about the \
+                 expiry."
+            )
         }
     }
 }
@@ -228,11 +231,11 @@ pub enum RepairPlan {
 /// Returns a repair plan as a sentence.
 pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
     let fix = match repair {
-        RepairPlan::Nothing => "only a new write; nothing else that was tried helps".into(),
-        RepairPlan::ByItself(after) => format!("waiting for {after}"),
+        RepairPlan::Nothing => "write the key again. Nothing else that was tried helps".into(),
+        RepairPlan::ByItself(after) => format!("wait {after}"),
         RepairPlan::Commands(all, SimDuration::ZERO) => commands_text(all, names),
         RepairPlan::Commands(all, after) => {
-            format!("{}; then it takes {after}", commands_text(all, names))
+            format!("{}, then wait {after}", commands_text(all, names))
         }
         RepairPlan::BeforeEviction {
             commands,
@@ -244,13 +247,13 @@ pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
                 steps.push(commands_text(commands, names));
             }
             if *after > SimDuration::ZERO {
-                steps.push(format!("wait for {after}"));
+                steps.push(format!("wait {after}"));
             }
             let eviction = commands_text(&[Command::Cache(CacheCommand::Evict(*key))], names);
             format!("{}, and only then {eviction}", steps.join(", "))
         }
     };
-    format!("What will fix it: {fix}.")
+    format!("To recover: {fix}.")
 }
 
 /// Lists commands that repair replicas, as instructions to the user.
@@ -265,17 +268,17 @@ fn command_text(command: &Command, names: &DisplayNames) -> String {
     match command {
         Command::Heal(_) => "heal the partition".into(),
         Command::Fault(fault, node) => format!("{} {}", fault.info().name, names.node(*node)),
-        Command::Repair(Some(node)) => format!("repair {} now", names.node(*node)),
+        Command::Repair(Some(node)) => format!("repair {}", names.node(*node)),
         Command::Promote(node, _) => format!("promote {}", names.node(*node)),
         Command::Repair(None) => "repair each replica".into(),
         Command::Members(MemberChange::Replace(node)) => format!("replace {}", names.node(*node)),
         Command::Message {
             fault: MessageFault::Deliver,
             ..
-        } => "deliver the message that you hold".into(),
+        } => "deliver the message that you are holding".into(),
         Command::Cache(CacheCommand::Fault(fault)) if fault.fault == MessageFault::Deliver => {
             format!(
-                "deliver the {} that you hold",
+                "deliver the {} that you are holding",
                 cache_message_text(fault.message)
             )
         }
@@ -354,14 +357,14 @@ pub fn endless_wait_text(
     setting: Option<&str>,
 ) -> String {
     let missing = missing.map_or_else(String::new, |(node, text)| {
-        format!(" {node} stays behind. {text}")
+        format!(" {node} remains behind. {text}")
     });
     let steps = match steps {
         [] => String::new(),
         steps => format!(" Put {} before this step.", steps.join(" and ")),
     };
     let setting = setting.map_or_else(String::new, |setting| {
-        format!(" Or let the replicas compare by themselves: `{setting}`.")
+        format!(" Alternatively, let the replicas repair each other with `{setting}`.")
     });
     format!("this would wait for ever.{missing}{steps}{setting} The run gave up")
 }

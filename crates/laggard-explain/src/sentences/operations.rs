@@ -115,11 +115,11 @@ pub fn standing_text(
             )
         }
         OperationStatus::Fresh => {
-            "Fresh: it misses nothing that was acknowledged before it began.".into()
+            "Fresh: it includes every write that was acknowledged before it began.".into()
         }
-        OperationStatus::Refused => "It failed, and nothing was done.".into(),
+        OperationStatus::Refused => "It failed and had no effect.".into(),
         OperationStatus::Unknown if *operation.act != KeyOperation::Read => {
-            "Its outcome is unknown: it may have happened.".into()
+            "Its outcome is unknown: it may have taken effect.".into()
         }
         OperationStatus::Unknown | OperationStatus::Acknowledged | OperationStatus::Waiting => {
             return None;

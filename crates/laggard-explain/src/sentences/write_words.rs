@@ -153,9 +153,9 @@ impl CopyState {
             Self::BehindPartition => format!("A partition blocks the copy for {replica}."),
             Self::BehindCutLink => format!("A cut link blocks the copy for {replica}."),
             Self::WillBeLost => format!("The link will lose the copy for {replica}."),
-            Self::HeldByUser => format!("You hold the copy for {replica} back."),
+            Self::HeldByUser => format!("You are holding the copy for {replica}."),
             Self::Dropped(DropReason::Partition(_), _) => {
-                format!("A partition stopped the copy for {replica}.")
+                format!("A partition dropped the copy for {replica}.")
             }
             Self::Dropped(DropReason::Lost, _) => format!("The link lost the copy for {replica}."),
             Self::Dropped(DropReason::Down, _) => {
@@ -171,10 +171,10 @@ impl CopyState {
                 "Replication to {replica} broke off, and resumes in {}.",
                 short_duration(left)
             ),
-            Self::ReceiverDown => format!("{replica} is down, and lacks {version}."),
-            Self::ReceiverFrozen => format!("{replica} is frozen, and lacks {version}."),
+            Self::ReceiverDown => format!("{replica} is down and lacks {version}."),
+            Self::ReceiverFrozen => format!("{replica} is frozen and lacks {version}."),
             Self::NotApplied => {
-                format!("{replica} has received {version}, but has not applied it yet.")
+                format!("{replica} has received {version} but has not applied it yet.")
             }
             Self::Uncommitted => {
                 format!("{replica} hides {version} until its commit has finished.")
@@ -185,7 +185,7 @@ impl CopyState {
             Self::Overridden => {
                 format!("The conflict rule prefers the value at {replica} to {version}.")
             }
-            Self::CaughtUp(_) => format!("{replica} has caught up since."),
+            Self::CaughtUp(_) => format!("{replica} has since caught up."),
             Self::TooLate(_) => {
                 format!(
                     "{} reached {replica} too late for the read.",
@@ -232,7 +232,7 @@ impl ConflictRule {
                 "The timestamps are equal, so the value decides."
             }
             Self::LastWriteWins => "The later timestamp will win.",
-            Self::Siblings => "Both are kept, as siblings.",
+            Self::Siblings => "Both are kept as siblings.",
             Self::Winner => "One will show, and the other is kept hidden.",
             Self::Opaque => "The program decides which one stays.",
             Self::LogOrder => "Only one log can stay.",

@@ -162,10 +162,13 @@ impl WriteFinding {
                 } else {
                     format!("wrote {} to {key}", version_of_named_key(write))
                 };
-                format!("{client} {did}; {node} accepted it at {}.", time(at))
+                format!(
+                    "{client} {did}, and {node} accepted the write at {}.",
+                    time(at)
+                )
             }
             Self::Repeated { client, versions } => format!(
-                "{} sent this write more than once, and its attempts made the versions {}.",
+                "{} sent this write more than once, and the attempts created versions {}.",
                 names.client(*client),
                 list_text(
                     versions.iter().map(|number| format!("v{number}")),
@@ -181,7 +184,7 @@ impl WriteFinding {
                 match answer {
                     None => format!("No answer has reached {client} yet."),
                     Some((outcome, at)) if outcome.is_ok() => {
-                        format!("{client} got the OK at {}.", time(at))
+                        format!("{client} received the acknowledgement at {}.", time(at))
                     }
                     Some((outcome, at)) => {
                         let error =
@@ -195,7 +198,10 @@ impl WriteFinding {
                 }
             }
             Self::Stored(places) => {
-                format!("It reached {}.", places_text(places, precision, names))
+                format!(
+                    "The write reached {}.",
+                    places_text(places, precision, names)
+                )
             }
             Self::Restored(places) => {
                 format!("It came back to {}.", places_text(places, precision, names))
@@ -209,7 +215,7 @@ impl WriteFinding {
                 let at = time(at);
                 let later = match later_reads {
                     0 => String::new(),
-                    count => format!("; {} returned it, too", pluralize(*count, "later read")),
+                    count => format!(", and {} also returned it", pluralize(*count, "later read")),
                 };
                 format!(
                     "{} read it at {} ({at}){later}.",
@@ -240,9 +246,9 @@ impl WriteFinding {
                     )
                 }
             }
-            Self::Shown(showing) => format!("Now it is visible at {}.", nodes(showing)),
+            Self::Shown(showing) => format!("The write is now visible at {}.", nodes(showing)),
             Self::Unreadable(stopped) => format!(
-                "It is stored at {}, where nobody can read it during the outage.",
+                "The write is stored at {}, where nobody can read it during the outage.",
                 nodes(stopped)
             ),
             Self::Beside { node, sibling } => {
@@ -253,17 +259,19 @@ impl WriteFinding {
                 )
             }
             Self::Hidden(hiding) => format!(
-                "It lost a conflict, and is now kept hidden at {}.",
+                "The write lost a conflict and is now kept hidden at {}.",
                 nodes(hiding)
             ),
-            Self::Merged(merged) => format!("Now it is merged into {key} at {}.", nodes(merged)),
+            Self::Merged(merged) => {
+                format!("The write is now merged into {key} at {}.", nodes(merged))
+            }
             Self::Logged(servers) => {
                 format!(
-                    "Now it is in the log of {}, where no reader sees it yet.",
+                    "The write is now in the log of {}, but readers cannot see it yet.",
                     nodes(servers)
                 )
             }
-            Self::HeldNowhere => "Now no replica holds it.".into(),
+            Self::HeldNowhere => "No replica has the write any more.".into(),
         }
     }
 }
@@ -281,10 +289,10 @@ impl WriteEnding {
                 )
             }
             Self::Discarded(DiscardReason::Resynced | DiscardReason::RolledBack) => {
-                format!("{places} discarded it to follow a log without it.")
+                format!("{places} discarded it in order to follow a log that does not contain it.")
             }
             Self::Discarded(DiscardReason::Crashed) => {
-                format!("{places} lost it in a crash: it was only in memory.")
+                format!("{places} lost it in a crash, because it was only in memory.")
             }
             Self::Discarded(DiscardReason::NoLongerShown) => {
                 format!("{places} stopped showing it.")
@@ -293,7 +301,9 @@ impl WriteEnding {
                 format!("{places} deleted it in a cleanup.")
             }
             Self::Left => format!("{places} left the cluster with it."),
-            Self::Purged => format!("{places} forgot the deletion: the grace period was over."),
+            Self::Purged => {
+                format!("{places} forgot the deletion, because the grace period was over.")
+            }
             Self::DiskLost => format!("{places} lost it when the disk failed."),
         }
     }

@@ -31,8 +31,8 @@ pub enum SearchError {
     },
     /// The goal holds in a run in which nothing goes wrong.
     #[error(
-        "the goal {} holds when nothing goes wrong\n\
-         help: name what should go wrong, such as 'stale read', or put `not: {{…}}` around the goal",
+        "the goal {} holds even when nothing goes wrong\nhelp: specify what should go wrong, \
+         such as 'stale read', or put `not: {{…}}` around the goal",
         quoted(goal)
     )]
     GoalAlreadyHolds {
@@ -41,12 +41,12 @@ pub enum SearchError {
     },
     /// The goal is a split brain, but the cluster has no primary.
     #[error(
-        "a split brain has two primaries, and this cluster has none\n\
-         help: 'lost write' looks for writes that replace each other"
+        "a split brain needs two primaries, but this cluster has none\nhelp: 'lost write' looks \
+         for writes that replace each other"
     )]
     NoPrimary,
     /// A run reached the goal, but the preset written from it does not. This is a bug.
-    #[error("the search reached the goal, but a preset does not repeat that run")]
+    #[error("the search reached the goal, but the run could not be reproduced as a preset")]
     NotReproduced,
     /// The user's program has behaved differently when a run was repeated.
     #[error(

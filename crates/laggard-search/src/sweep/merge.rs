@@ -28,19 +28,22 @@ pub enum MergeError {
     #[error("{} cannot be read: {}", .0.display(), .1)]
     Unreadable(PathBuf, io::Error),
     /// The name of this file is not a valid shard name.
-    #[error("{} is not a shard of a sweep\nhelp: name the folder of `laggard sweep --out`, or files in it under their own names", .0.display())]
+    #[error("{} is not a shard of a sweep\nhelp: specify the folder that `laggard sweep --out` \
+         wrote, or files from it under their original names", .0.display())]
     NoShard(PathBuf),
     /// No complete shard was found.
     #[error(
-        "no complete shard is there\nhelp: `laggard sweep PRESET --shard 0/2 --out FOLDER` writes one"
+        "no complete shard was found\nhelp: `laggard sweep PRESET --shard 0/2 --out FOLDER` \
+         writes one"
     )]
     Empty,
     /// The shards belong to different sweeps. The list has a file pattern for each sweep.
-    #[error("these are shards of different sweeps\nhelp: name the files of one:\n  {}", .0.join("\n  "))]
+    #[error("these are shards of different sweeps\nhelp: specify the files of only one sweep:\n  {}", .0.join("\n  "))]
     SeveralSweeps(Vec<String>),
     /// Some shards are missing.
     #[error(
-        "of {count} shards these are missing: {list}\nhelp: start them again with the same command"
+        "the sweep has {count} shards, and these are missing: {list}\nhelp: run them again with \
+         the same command"
     )]
     Missing {
         /// The number of shards in the sweep.
@@ -49,7 +52,8 @@ pub enum MergeError {
         list: String,
     },
     /// The file has a missing or damaged row at this line, counted from 1.
-    #[error("{}, line {}: a row is missing or damaged\nhelp: remove the file, and play its shard again", .0.display(), .1)]
+    #[error("{}, line {}: a row is missing or damaged\nhelp: remove the file and run its shard \
+         again", .0.display(), .1)]
     Damaged(PathBuf, u64),
 }
 

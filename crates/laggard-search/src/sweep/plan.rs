@@ -82,7 +82,7 @@ pub enum SweepArgumentError {
     #[error("seeds are FIRST..LAST, such as 1..1000")]
     MalformedSeeds,
     /// The first seed is greater than the last. Holds the range that was probably meant.
-    #[error("the first seed comes first: {0}")]
+    #[error("the lower seed must come first: {0}")]
     ReversedSeeds(SeedRange),
     /// A seed is too large for spreadsheets to hold exactly.
     #[error("a seed of a sweep has at most 15 digits")]
@@ -97,7 +97,7 @@ pub enum SweepArgumentError {
     #[error("write SETTING=a,b,c, such as network.loss=0%,1%,5%")]
     MalformedAxis,
     /// The axis varies the seed.
-    #[error("seeds have an option of their own: --seeds 1..1000")]
+    #[error("seeds have their own option: --seeds 1..1000")]
     SeedAxis,
     /// One value of the axis is empty.
     #[error("a value is empty; write ~ for the default")]

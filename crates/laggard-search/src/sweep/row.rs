@@ -38,17 +38,14 @@ pub enum RowFormat {
 /// The columns for reads, then for writes.
 const LATENCY_COLUMNS: [[(&str, &str); 3]; 2] = [
     [
-        (
-            "total_read_ms",
-            "The time that all successful reads took together",
-        ),
+        ("total_read_ms", "The total time of all successful reads"),
         (
             "slowest_read_ms",
-            "The time of the slowest one; 0.0 without one",
+            "The time of the slowest read, or 0.0 if there was none",
         ),
         (
             "read_latencies",
-            "All their times with three digits, as text: `2*0ms 1*402ms`",
+            "All read times to three digits, as text: `2*0ms 1*402ms`",
         ),
     ],
     [

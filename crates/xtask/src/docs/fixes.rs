@@ -25,7 +25,7 @@ fn general(text: &str) -> String {
 
 /// Returns a table with the numbers of the fixes for each cause.
 fn causes() -> String {
-    let mut table = Table::new(&["cause", "fixes, the safest first"]);
+    let mut table = Table::new(&["cause", "fixes, safest first"]);
     for cause in CauseKind::iter() {
         let numbered = (1..).zip(&FIX_TABLE.practices);
         let fixes = numbered
@@ -37,7 +37,7 @@ fn causes() -> String {
 }
 
 fn practices() -> String {
-    let mut table = Table::new(&["fix", "price", "leaves open", "systems"]);
+    let mut table = Table::new(&["fix", "cost", "does not prevent", "systems"]);
     for (number, practice) in (1..).zip(&FIX_TABLE.practices) {
         let systems = practice.systems.keys().map(|platform| platform.title());
         table.add_row(&[

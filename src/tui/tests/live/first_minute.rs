@@ -36,7 +36,7 @@ fn the_first_minute_shows_staleness_a_lost_write_and_every_moment_again() {
     program.send("e");
     program.assert_shows(&[
         "Why did Ann read blue?",
-        "Ann asked only lima",
+        "Ann read only from lima",
         "in flight",
         "Reads and writes at QUORUM",
     ]);
@@ -69,5 +69,9 @@ fn a_lost_write_is_explained_even_if_all_keys_come_at_once() {
     let mut program = open_paused();
     program.send("2pw3wPge ");
     program.advance_until("lost?");
-    program.assert_shows(&["at lima, timestamp", "at tokyo, timestamp", "Siblings"]);
+    program.assert_shows(&[
+        "at lima with timestamp",
+        "at tokyo with timestamp",
+        "Siblings",
+    ]);
 }

@@ -50,7 +50,7 @@ fn an_eviction_is_advised_only_after_the_source_has_caught_up() {
     let stale = ["isolate: db2", WRITE, SETTLE, READ, SETTLE, READ];
     let details = explain(shop("1ms", "load_from: db2", &stale)).details;
     let (_, advice) = details
-        .split_once("What will fix it: heal the partition, wait for ")
+        .split_once("To recover: heal the partition, wait ")
         .expect(&details);
     let (time, _) = advice
         .split_once(", and only then evict price")

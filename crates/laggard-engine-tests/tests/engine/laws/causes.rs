@@ -104,7 +104,10 @@ fn every_anomaly_has_a_cause_and_is_gone_without_the_faults_that_it_names() {
             let context = format!("{}\n{cause:#?}\n{text}", anomaly.told());
             assert!(!cause.kinds.is_empty(), "{context}");
             assert!((2..=4).contains(&cause.steps.len()), "{context}");
-            assert!(!cause.summary.contains("no longer remembers"), "{context}");
+            assert!(
+                !cause.summary.contains("no longer in the run's history"),
+                "{context}"
+            );
             assert_eq!(Cause::summary_of(&run, anomaly), cause.summary, "{context}");
             if cause.faults.is_empty() && cause.retries.is_empty() {
                 continue;

@@ -236,7 +236,7 @@ fn a_cause_names_nothing_that_only_built_in_protocols_have() {
         "coordinator",
         "anti-entropy",
         "wins",
-        "no longer remembers",
+        "no longer in the run's history",
         "will reach",
     ];
     for_scripts(Conditions::Hostile, |text| {

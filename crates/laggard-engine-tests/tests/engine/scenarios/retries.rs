@@ -89,7 +89,7 @@ fn the_fix_adds_a_key_to_retries_that_a_step_has_turned_on() {
     let unfixed = play(&preset(QUORUM, false, &steps)).timeline;
     let fix = possible_changes(&unfixed, KeyId(0))
         .into_iter()
-        .find(|fix| fix.description.contains("one key for all attempts"))
+        .find(|fix| fix.description.contains("the same key for every attempt"))
         .expect("offered");
     let fixed = Arc::new(scenario.with_changes(&fix.set).expect("a preset"));
     assert_eq!(fixed.text.matches("idempotency_key: true").count(), 2);
