@@ -1,4 +1,4 @@
-# says: TIMEOUT, a had 1 of 2 answers in time
+# says: TIMEOUT, a received 1 of 2 answers in time
 title: A quorum write behind a partition times out, and is not rolled back
 data: {x: 1}
 script:

@@ -89,13 +89,16 @@ fn general_outcome_text(
         ),
         Unavailable { required, alive } => coded(
             "UNAVAILABLE",
-            format!("{required} must answer, and {replica} counts {alive} as up"),
+            format!(
+                "{replica} needs {} but sees {alive}",
+                pluralize(u64::from(*required), "live replica")
+            ),
             "Ask for a lower level (?level=one), or heal the cluster.",
         ),
         NoReplicas { good, required } => coded(
             "NOREPLICAS",
             format!(
-                "{replica} needs {} and has {good}",
+                "{replica} needs {} but has {good}",
                 pluralize(u64::from(*required), "good replica")
             ),
             "Heal the cluster, or let the primary write with fewer replicas.",
@@ -107,17 +110,19 @@ fn general_outcome_text(
             match (operation, primary) {
                 (Read, _) => text(
                     "not primary",
-                    format!("{replica} may not answer this read, and reached no primary"),
+                    format!("{replica} may not answer this read and could not reach a primary"),
                     advice,
                 ),
                 (Write, Some(primary)) => coded(
                     "READONLY",
-                    format!("{replica} takes no writes; it believes that {primary} is the primary"),
+                    format!(
+                        "{replica} refuses writes, because it believes that {primary} is the primary"
+                    ),
                     advice,
                 ),
                 (Write, None) => coded(
                     "READONLY",
-                    format!("{replica} takes no writes, and knows of no primary"),
+                    format!("{replica} refuses writes and knows of no primary"),
                     advice,
                 ),
             }
@@ -133,8 +138,10 @@ fn general_outcome_text(
         ConditionFailed { found } => coded(
             "CONDITION",
             match found {
-                Some(_) => "the key holds a version that the condition does not allow".to_owned(),
-                None => "the key holds nothing, which the condition does not allow".to_owned(),
+                Some(_) => {
+                    "the current version of the key does not satisfy the condition".to_owned()
+                }
+                None => "the key has no value, which does not satisfy the condition".to_owned(),
             },
             "Read it again at the same replica (?at=NAME), and send its ETag with If-Match.",
         )
@@ -200,7 +207,7 @@ fn general_outcome_text(
             label: format!("TIMEOUT {received}/{required}"),
             ..coded(
                 "TIMEOUT",
-                format!("{replica} had {received} of {required} answers in time"),
+                format!("{replica} received {received} of {required} answers in time"),
                 unknown,
             )
         },
@@ -219,7 +226,7 @@ fn general_outcome_text(
         ),
         PrimaryUnreachable => coded(
             "MASTERDOWN",
-            format!("{replica} has lost its primary, and does not answer from its own copy"),
+            format!("{replica} has lost its primary and does not answer from its own copy"),
             "Ask the primary, or let replicas answer all the same (cut_off: answer).",
         ),
         Loading => coded(
@@ -237,7 +244,7 @@ fn general_outcome_text(
         ),
         ClientLeft => text(
             "client left",
-            format!("{replica} had no answer when the client left"),
+            format!("{replica} had not answered when the client left"),
             unknown,
         ),
     }
@@ -248,7 +255,7 @@ fn sql_error_text(error: SqlError, server: &str, names: &DisplayNames) -> Outcom
     let (label, reason, advice) = match error {
         SqlError::ReadOnly => (
             "read-only",
-            format!("{server} is not a primary and takes no writes"),
+            format!("{server} is not a primary and refuses writes"),
             "Ask the primary.",
         ),
         SqlError::StartingUp => (
