@@ -1,7 +1,7 @@
 title: The answer before the question
 about: >-
-  A chat on three machines. At oslo Ann says hello, and then asks "Pizza?". Ben reads that at lima and answers "Yes!".
-  Cleo is far away, at rome. As soon as the answer is there, she reads it and looks for the question.
+  In a chat on three machines, Ann says hello at oslo and then asks "Pizza?". Ben reads that at lima and answers "Yes!".
+  Cleo is far away, at rome. When the answer arrives there, she reads it and looks for the question.
 play:
   goal: Make Cleo read Ben's answer and find no question.
   reached: {all: [{violated: writes_follow_reads, by: ben}, {read: last, by: cleo, outcome: ok}, {read: last, returns: null}]}
@@ -9,18 +9,18 @@ play:
   least: 1
   allow: [reorder]
   hints:
-    - Only the order in which copies reach rome matters to Cleo.
+    - All that matters to Cleo is the order in which the copies reach rome.
     - Wait until the question is about to reach rome. The answer is right behind it.
   debrief: |
-    Ben answered because he had read the question: one write caused the other (causality).
-    But the two copies went to rome on different paths, and the answer overtook the question. rome showed each as it came.
-    Nothing was lost, and the question arrived a moment later. A store that never shows an effect before its cause has causal consistency.
+    Ben answered because he had read the question, so one write caused the other (causality).
+    But the two copies took different paths to rome, and the answer overtook the question. rome showed each one as it arrived.
+    Nothing was lost, and the question arrived a moment later. A store that never shows an effect before its cause is causally consistent.
   never_promised: that writes become visible in the order of cause and effect.
   cures:
     - {say: Stamp each write with a logical clock (Lamport), set: [cluster.clocks=lamport]}
-    - say: Hide an answer until what its writer had read is there too
+    - say: Hide a write until everything that its writer had read has arrived
       set: ["clients.1.guarantees=[writes_follow_reads]"]
-      price: Each write must carry a list of its causes. One late cause hides all that depends on it.
+      price: Each write must carry a list of its causes. One late write hides every write that depends on it.
     - {say: Confirm a write only when two machines have it, set: [cluster.replication.leaderless.write=2]}
 cluster: {replicas: [oslo, lima, rome]}
 network:

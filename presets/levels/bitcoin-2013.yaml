@@ -1,7 +1,7 @@
 title: "Bitcoin, 2013: the longer chain wins"
 about: >-
-  Each write adds a block to a chain, and everybody believes the longest chain. pool1 and pool2 will add five blocks in turn;
-  the first has Ann's payment. The old version refuses their chain, and adds two blocks to its own, without the payment.
+  Each write adds a block to a chain, and everybody trusts the longest chain. pool1 and pool2 will take turns to add five blocks.
+  The first contains Ann's payment. The old version rejects their chain, and adds two blocks without the payment to its own.
 play:
   goal: Let pool1 confirm Ann's payment. Then make the shop read "unpaid".
   reached: {all: [{write: last, by: ann, outcome: ok}, {read: last, returns: unpaid}, {replica: store, key: chain, holds: unpaid}]}
@@ -11,12 +11,12 @@ play:
   turns: [story]
   hints:
     - The old chain gets two blocks. The chain with the payment must stay shorter.
-    - One pool alone adds enough blocks to stay ahead.
+    - Either pool on its own adds enough blocks to stay ahead.
     - Let Ann's block pass. Then stop both pools before they add another.
   debrief: |
-    The old chain ended up longer, so the shop believes it. The block with Ann's payment no longer counts. No setting makes a block final.
-    In March 2013 version 0.8 accepted a block that some older nodes refused. Two pools went back to 0.7, and its chain overtook. At least one large payment was spent twice.
-    Here the pools only stop, and lost messages stand for the refusal. CouchDB's rule, the longer history wins, stands for Bitcoin's: most work wins. In a tie, a hash decides here.
+    The old chain ended up longer, so the shop trusts it. The block with Ann's payment no longer counts. No setting can make a block final.
+    In March 2013, version 0.8 accepted a block that some older nodes rejected. Two pools went back to 0.7, whose chain then took the lead. At least one large payment was spent twice.
+    In this level the pools simply stop, and lost messages represent the rejection. The longer history wins, as in CouchDB, with a hash to break ties. In Bitcoin, the most work wins.
   never_promised: that a block is final.
   source: BIP 50, "March 2013 Chain Fork Post-Mortem", github.com/bitcoin/bips
 seed: 1

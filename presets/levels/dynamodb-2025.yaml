@@ -1,6 +1,6 @@
 title: "DynamoDB, 2025: checked long ago, written now"
 about: >-
-  The name service (dns) says which plan is active, and each plan holds DynamoDB's address. Two programs (enactors) switch plans.
+  The name service (dns) records which plan is active, and each plan contains DynamoDB's address. Two programs (enactors) switch plans.
   Each first checks that its plan is newer. ada (in zone1) activates plan1. Then bob (in zone2) activates plan2, and later deletes the old plan1.
 play:
   goal: Leave DynamoDB without an address. Make the deleted plan1 the active plan, with one late message.
@@ -14,12 +14,12 @@ play:
   turns: [data, messages]
   hints:
     - The write that reaches dns last wins. An enactor checks only once, before it writes.
-    - A late check changes nothing, because the story waits for it. Let ada's check pass.
+    - Delaying the check changes nothing, because ada waits for its result. Let the check pass.
     - Delay ada's second request, the one that writes plan1.
   debrief: |
-    ada's check was right, but its write arrived after bob's and replaced the newer plan. Then bob deleted plan1. That is a race between check and write.
-    At Amazon one of three enactors was very slow, and the same happened. DynamoDB's regional name had no address until people repaired it by hand.
-    Here a small database stands for the DNS, and bob deletes plan1 without looking.
+    ada's check was correct, but its write arrived after bob's and replaced the newer plan. Then bob deleted plan1. This is a check-then-write race.
+    The same happened at Amazon, where one of three enactors was very slow. DynamoDB's regional name had no address until engineers repaired it by hand.
+    In this level, a small database represents the DNS, and bob deletes plan1 without checking whether it is active.
   never_promised: that what you checked is still true when you write.
   source: AWS, "Summary of the Amazon DynamoDB Service Disruption in Northern Virginia (US-EAST-1) Region", aws.amazon.com/message/101925
   cures:

@@ -1,7 +1,7 @@
 title: "GitHub, 2012: the one that was out of date"
 about: >-
-  db1 takes all writes (it is the primary); db2 and db3 copy them. One watcher, on db3, picks a new primary if it misses db1 for a second.
-  Ann creates a repository with the free number 16. Later Eve asks db3 for 16 too, and gets it only if it is free.
+  db1 accepts all writes (it is the primary), and db2 and db3 copy them. A watcher on db3 picks a new primary if db1 is silent for a second.
+  Ann creates a repository with the unused number 16. Later, Eve asks db3 for 16 too, and gets it only if it is unused.
 play:
   goal: Give the number 16 to both Ann and Eve. Each must get an OK.
   reached: {all: [{write: last, by: ann, outcome: ok}, {write: last, by: eve, outcome: ok}]}
@@ -13,9 +13,9 @@ play:
     - The watcher cannot tell a dead db1 from a broken link.
     - Cut db3 off before Ann's write reaches it.
   debrief: |
-    db3 missed Ann's write and made itself the primary, alone. Two primaries (a split brain) then gave out the same number.
-    At GitHub a node that was out of date elected itself. New records got numbers that others had. For seven minutes outsiders could open 16 private repositories.
-    GitHub had configured a majority, but the cluster manager broke that rule. Here a single watcher stands for this fault.
+    db3 missed Ann's write and made itself the primary on its own. The two primaries (a split brain) then gave out the same number.
+    At GitHub, an out-of-date node elected itself. New records got numbers that were already in use. For seven minutes, outsiders could open 16 private repositories.
+    GitHub had configured a majority vote, but the cluster manager broke that rule. In this level, the single watcher represents that fault.
   never_promised: that MySQL's numbers agree with those that GitHub kept in Redis.
   source: GitHub, "GitHub availability this week", 2012-09-14, github.blog/2012-09-14-github-availability-this-week
   cures:

@@ -1,7 +1,7 @@
-title: "GitHub, 2018: 43 seconds apart, a day to mend"
+title: "GitHub, 2018: 43 seconds apart, a day to recover"
 about: >-
-  east takes all writes (it is the primary) and sends copies afterwards. If two of the three sites miss it for a second,
-  they make west the primary (a failover). cloud only votes and copies. Ann opens an issue, and closes it 20 seconds later.
+  east accepts all writes (it is the primary) and sends copies afterwards. If two of the three sites lose contact with it for a second,
+  they make west the primary (a failover). cloud only votes and keeps a copy. Ann opens an issue and closes it 20 seconds later.
 play:
   goal: Ann closes her issue and gets an OK. Make it open again, with one partition that heals by itself.
   reached:
@@ -14,24 +14,24 @@ play:
   least: 1
   allow: [{do: partition, for: 4300ms}]
   hints:
-    - After a failover the old primary must follow the new one. It drops what only it had.
-    - east confirms writes even while it is cut off. But a partition lasts only 4.3 seconds.
-    - Cut east off just before "closed" can leave it.
+    - After a failover, the old primary must follow the new one, so it drops any writes that only it has.
+    - east confirms writes even while it is cut off, but a partition lasts only 4.3 seconds.
+    - Cut east off just before it can send the copy of "closed".
   debrief: |
-    east confirmed "closed", but the copy never arrived. The other two made west the primary. Then east followed west and dropped the write.
-    At GitHub the link was down for 43 seconds. Afterwards each coast had writes that the other lacked. Recovery took 24 hours.
-    Here the partition is a tenth as long, and east just forgets. GitHub kept such writes, 954 in one cluster, and sorted them by hand.
+    east confirmed "closed", but the copies never arrived. The other two sites made west the primary, so east followed west and dropped the write.
+    At GitHub, the link was down for 43 seconds. Afterwards, each coast had writes that the other lacked. Recovery took 24 hours.
+    Here the partition is a tenth as long, and east simply discards the write. GitHub kept such writes (954 in one cluster) and reconciled them by hand.
   never_promised: that a confirmed write is anywhere but on the primary.
   source: GitHub, "October 21 post-incident analysis", 2018-10-30, github.blog/2018-10-30-oct21-post-incident-analysis
   cures:
     - say: Never make the other coast the primary
       set: [cluster.replication.primary.priorities.west=0]
-      price: While east is cut off, the west cannot write. If east is gone for good, people must act.
+      price: While east is cut off, west cannot write. If east is gone for good, an operator must step in.
     - {say: Fail over twice as fast, set: [cluster.replication.primary.failover.after=500ms]}
     - {say: Let Ann read only from the primary, set: [cluster.replication.primary.reads_from=primary]}
     - say: Confirm a write only when a second site has it (semi-synchronous)
       set: [cluster.replication.primary.acks=1]
-      price: A primary that is cut off can confirm nothing.
+      price: A primary that is cut off cannot confirm any writes.
 seed: 1
 cluster:
   replicas: [east, west, cloud]

@@ -1,7 +1,7 @@
 title: "GoCardless, 2017: which copy takes over?"
 about: >-
-  PostgreSQL on main confirms a payment once the copy near has it (a synchronous standby). The copy far gets it
-  2 seconds later (asynchronous). Soon main loses its disks, and no program promotes a standby. You are the operator.
+  PostgreSQL on main confirms a payment once the copy "near" has it (a synchronous standby). The copy "far" gets it
+  2 seconds later (asynchronous). Soon main will lose its disks. You are the operator who must promote a standby.
 play:
   goal: Find the mistake that GoCardless did not make. Promote a standby so that the shop reads Ann's confirmed payment as unpaid.
   reached: {all: [{write: last, by: ann, outcome: ok}, {read: last, by: shop, outcome: stale}, {read: last, returns: unpaid}]}
@@ -9,12 +9,12 @@ play:
   least: 1
   allow: [{do: promote, at: [near, far]}]
   hints:
-    - The shop reads from the newest primary. A standby that becomes primary takes no more copies.
+    - The shop reads from the newest primary. Once a standby becomes the primary, it accepts no more copies.
     - near has every confirmed payment. When does far lack one?
-    - Promote far after Ann's OK, before her payment reaches far.
+    - Promote far after Ann's OK, but before her payment reaches far.
   debrief: |
     Ann's OK meant that near had the payment. You promoted far, which did not have it yet. The payment is still on near, where nobody looks.
-    This loss is a what-if: GoCardless lost nothing. Its primary lost three disks, and Pacemaker promoted nobody. Engineers did it by hand; the service was down for 1 hour 50 minutes.
+    This loss is hypothetical, as GoCardless lost no data. Its primary lost three disks, and Pacemaker failed to promote a standby. Engineers did that by hand, and the service was down for 1 hour 50 minutes.
   never_promised: that every standby has a confirmed write, or that a good copy is a running service.
   source: 'GoCardless, "Incident review: API and Dashboard outage on 10 October 2017", gocardless.com/blog/incident-review-api-and-dashboard-outage-on-10th-october'
   cures:

@@ -1,7 +1,7 @@
-title: "Google, 2020: rather no answer than an old one"
+title: "Google, 2020: better no answer than an old one"
 about: >-
-  A leader keeps the accounts, and copies in europe and asia answer when people sign in (a read). For safety, a copy
-  refuses after 60 seconds without a message from the leader. Ann signs in at 0, 50 and 100 seconds; Ben at 25, 75 and 100.
+  A leader stores the accounts, and copies in europe and asia answer when people sign in (a read). For safety, a copy
+  refuses reads after 60 seconds without hearing from the leader. Ann signs in at 0, 50 and 100 seconds, and Ben at 25, 75 and 100.
 play:
   goal: Let Ann and Ben sign in twice each. Then have both refused, with one partition.
   reached:
@@ -13,14 +13,14 @@ play:
   least: 1
   allow: [partition]
   hints:
-    - One copy that is cut off refuses one person. What do both copies depend on?
+    - Cutting off one copy locks out only one person. What do both copies depend on?
     - The 60 seconds must end after the sign-in at 75 seconds, and before those at 100.
     - Cut the leader off at 25 seconds.
   debrief: |
-    Both copies were up, and their data was right. But without messages they could not know that, so they refused. They chose consistency over availability.
-    At Google a quota system took the database's space away. The leader could not write, and soon most reads were too old. Signing in failed for 47 minutes.
-    Here a partition stands for the quota, and the 60 seconds are this level's own.
-  never_promised: an answer. Only that an answer is not too old.
+    Both copies were up and had correct data, but without messages they could not know that, so they refused. They chose consistency over availability.
+    At Google, a quota system took away the database's storage space. The leader could not write, and soon most reads were too old. Signing in failed for 47 minutes.
+    In this level, a partition takes the place of the quota, and the limit of 60 seconds is invented.
+  never_promised: an answer, but only that any answer it gives is not too old.
   source: Google Cloud, incident 20013, 14 December 2020, status.cloud.google.com/incident/zall/20013
   cures:
     - {say: Let the leader send heartbeats twice as often, set: [cluster.replication.primary.ack_every=500ms]}

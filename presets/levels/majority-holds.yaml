@@ -19,11 +19,11 @@ play:
   hints:
     - Keep the ticket from rome, and remove oslo. Who wins the election?
     - A machine never votes for one whose log is behind its own.
-    - Not every goal can be reached. When a story is over, you may say so.
+    - Some goals are impossible. When the story is over, you can say so.
   debrief: |
-    Two machines have a confirmed ticket, and a new primary needs two votes. So at least one voter has the ticket.
-    That voter refuses a candidate whose log is behind its own. A machine without the ticket cannot win. Raft has the same rule.
-    The search proves this only for these moves and this story. It tried no lost disk and no operator who forces a primary.
+    A confirmed ticket is on two machines, and a new primary needs two votes, so at least one of its voters has the ticket.
+    That voter rejects any candidate whose log is behind its own, so a machine without the ticket cannot win. Raft has the same rule.
+    The search proves this only for these moves and this story. It did not try losing a disk, or an operator who forces a promotion.
   never_promised: that a write gets an answer, or that a write without an answer survives.
 cluster:
   replicas: [oslo, lima, rome]

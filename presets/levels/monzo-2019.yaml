@@ -1,7 +1,7 @@
 title: "Monzo, 2019: two of the three are new"
 about: >-
-  The bank keeps Ann's balance on three Cassandra servers: the first three after its place ▲ on the ring. A read asks two (a quorum).
-  If they differ, the newer value wins, and the other server gets it too (read repair). Ann pays in, and looks three times.
+  The bank stores Ann's balance on three Cassandra servers: the first three after its position ▲ on the ring. A read asks two (a quorum).
+  If they differ, the newer value wins and is copied to the other server (read repair). Ann makes a deposit and checks it three times.
 play:
   goal: Ann's 250 pounds are confirmed, and no server loses them. Make her last read find nothing, without any error.
   reached:
@@ -15,12 +15,12 @@ play:
   allow: [{do: add_empty, say: "Add an empty server just before {} on the ring"}]
   turns: [story]
   hints:
-    - One empty server is not enough. A read that asks it repairs it.
+    - One empty server is not enough, because a read that reaches it will repair it.
     - Both servers that a read asks must be empty at the same time. If a has no copy, it asks the first two after ▲.
     - Add two servers before b after the write, with no read in between.
   debrief: |
-    Two empty servers agreed that there is no balance. Two of three are a quorum, so nobody asked b, which had the money.
-    Monzo added six servers to its 21. With auto_bootstrap: false they answered at once, without their data. Customers saw wrong balances and failed payments.
+    Two empty servers agreed that there was no balance. Two out of three is a quorum, so nobody asked b, which had the money.
+    Monzo added six servers to its existing 21. Because of auto_bootstrap: false, they answered reads before they had any data. Customers saw wrong balances and failed payments.
   never_promised: that a quorum knows the newest write after its members have changed.
   source: Monzo, "We had issues with Monzo on 29th July", 2019-09-08, monzo.com/blog/2019/09/08/why-monzo-wasnt-working-on-july-29th
   cures:

@@ -1,7 +1,7 @@
 title: The old favorite color
 about: >-
-  Ann's favorite color is blue. Two machines keep it: oslo for Ann, lima for her friend Ben.
-  Soon she changes it to green, and oslo sends a copy to lima. Later Ben looks.
+  Ann's favorite color is blue. Two machines store it: oslo for Ann, and lima for her friend Ben.
+  Soon she will change it to green, and oslo will send a copy to lima. Later, Ben will look it up.
 play:
   goal: Ann changes her color to green. Make Ben read blue afterwards.
   reached: {read: last, returns: blue}
@@ -9,11 +9,11 @@ play:
   least: 1
   allow: [{do: delay, by: 5s}]
   hints:
-    - Ben asks only lima. He reads blue if green is not there yet.
+    - Ben asks only lima, so he reads blue if green is not there yet.
   debrief: |
-    Ann got "done" as soon as oslo had green. lima had not received it yet, so it gave Ben the old color. That is a stale read.
-    Nothing was lost: green reached lima later. Copies that differ for a while and agree in the end are called eventually consistent.
-  never_promised: that Ben sees the newest color at once.
+    Ann was told "done" as soon as oslo had green. lima had not received green yet, so it gave Ben the old color. This is called a stale read.
+    Nothing was lost, because green reached lima later. Copies that differ for a while but agree in the end are called eventually consistent.
+  never_promised: that Ben would see the newest color immediately.
   cures:
     - {say: Send messages ten times as fast, set: [network.latency=50ms]}
     - {say: Ask both machines whenever somebody reads, set: [cluster.replication.leaderless.read=all]}

@@ -14,8 +14,8 @@ play:
     - Ben's fill carries 10. Let it arrive after Ann's delete.
   debrief: |
     Ben loaded 10 while that was the price. You delayed his fill, so Ann's delete came first and found nothing to delete.
-    Then the fill put 10 into the cache. Nothing removes it until the next write, so a delay of 3 seconds has no end.
-    In a real shop, a pause of the reader's process between its load and its fill is enough.
+    Then the fill put 10 into the cache. Nothing removes it until the next write, so a delay of 3 seconds has a lasting effect.
+    In a real shop, this can happen whenever the reader's process pauses between its load and its fill.
   never_promised: that a fill is newer than the last delete.
   cures:
     - {say: Delete once more after a second, set: [cache.delete_again_after=1s]}
@@ -24,7 +24,7 @@ play:
       price: The old price is still served for up to 10 seconds, and the database gets more loads.
     - say: Give each miss a lease, which a delete ends, and refuse a fill without it
       set: [cache.fill=lease]
-      price: Other readers wait while one holds the lease. It does not help if loads go to a lagging replica.
+      price: Other readers wait while one reader holds the lease. A lease does not help if loads go to a lagging replica.
 cluster: {replicas: [db]}
 cache: {latency: 200ms}
 clients: [{name: ann, at: db}, {name: ben, at: db}, {name: cleo, at: db}]

@@ -1,8 +1,8 @@
 title: I saved it, and it is not there
 about: >-
-  Three machines keep Ann's profile photo, a cat. She saves a dog, and then a fox.
-  Each time oslo says "saved" and sends a copy to lima and to rome.
-  Then Ann opens her profile, and that page comes from rome.
+  Three machines store Ann's profile photo, a cat. She saves a dog and then a fox.
+  Each time, oslo says "saved" and sends copies to lima and rome.
+  Then Ann opens her profile page, which is served by rome.
 play:
   goal: Ann saves the fox. Make her own page, which comes from rome, show an older photo.
   reached: {all: [{write: last, by: ann, outcome: ok}, {any: [{read: last, returns: dog}, {read: last, returns: cat}]}]}
@@ -14,9 +14,9 @@ play:
     - If rome misses the dog, it still gets the fox. Which copy must never arrive?
   debrief: |
     oslo said "saved" before the other machines had the fox. You dropped the copy for rome, and nobody sent it again.
-    The fox is safe at oslo and lima. But Ann's page came from rome, so she saw the dog.
-    Some systems promise that you always see what you have saved yourself. They call that "read your writes".
-  never_promised: that to Ann. rome keeps the dog until she saves another photo.
+    The fox is safe at oslo and lima, but Ann's page came from rome, so she saw the dog.
+    Some systems guarantee that you always see what you have saved yourself. This is called "read your writes".
+  never_promised: that Ann would see her own writes. rome keeps the dog until she saves another photo.
   cures:
     - {say: Send a lost copy again after 5 seconds, set: [cluster.replication.leaderless.retransmit=5s]}
     - say: Show Ann's page only from a machine that has her last change

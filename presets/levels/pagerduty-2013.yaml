@@ -1,7 +1,7 @@
 title: "PagerDuty, 2013: three sites, two on one wire"
 about: >-
-  PagerDuty wakes people when their servers fail. It runs at three sites, so that one may fail. An alarm goes out when
-  two sites have it (a quorum). linode takes the alarm, sends copies, and waits at most 2 seconds for one receipt.
+  PagerDuty wakes people up when their servers fail. It runs at three sites so that it can survive losing one. An alarm goes out when
+  two sites have it (a quorum). linode receives the alarm, sends copies, and waits up to 2 seconds for one receipt.
 play:
   goal: Let the test alarm succeed, and make the fire alarm fail. All sites stay up, and no link is cut.
   reached: {all: [{write: last, by: monitor, outcome: ok}, {write: last, by: sensor, outcome: error}]}
@@ -12,13 +12,13 @@ play:
     - {do: slow, at: [aws1, aws2], by: 1500ms}
   turns: [story]
   hints:
-    - linode needs a receipt from only one of the two others.
-    - The copy travels there, and the receipt travels back. Together they must take more than 2 seconds.
+    - linode needs a receipt from only one of the other two sites.
+    - The copy has to travel there and the receipt back. This round trip must take more than 2 seconds.
     - After the test alarm, slow down both aws1 and aws2 to 1.5 seconds.
   debrief: |
-    Every site was up and every message arrived, but no receipt came within 2 seconds. For a timeout, slow is the same as down.
-    You needed two moves; PagerDuty needed one fault. Its two Amazon regions used the same exchange point, and that became slow. For 18 minutes no notification went out. Then what had waited was sent.
-    Here Cassandra's rules stand for the agreement between the sites.
+    Every site was up and every message arrived, but no receipt came within 2 seconds. A timeout cannot tell a slow site from a dead one.
+    You needed two moves, but at PagerDuty one fault was enough. Its two Amazon regions used the same exchange point, which became slow. Notifications were held up for 18 minutes, and then sent.
+    Here, Cassandra's rules represent the agreement between the sites.
   never_promised: to survive trouble at two sites at once.
   source: PagerDuty, "Outage Post-Mortem – April 13, 2013", pagerduty.com/blog/outage-post-mortem-april-13-2013
   cures:
@@ -28,7 +28,7 @@ play:
       price: An alarm that only one site has is lost if that site fails.
     - say: Wait up to 5 seconds (write_request_timeout)
       set: [cluster.replication.leaderless.timeout=5s]
-      price: A real failure shows only after 5 seconds, and a still slower link beats this limit too.
+      price: A real failure is noticed only after 5 seconds, and an even slower link exceeds this limit too.
 seed: 1
 system: cassandra
 cluster:

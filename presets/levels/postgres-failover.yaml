@@ -1,7 +1,7 @@
 title: Committed, and gone after the failover
 about: >-
-  PostgreSQL: the primary db1 sends its log to two standbys, db2 and db3. Ann pays an order, and db1 commits that.
-  Soon db1 crashes and loses its disk. The operator makes db2 the primary (a failover), as the emergency plan says. Then Ann looks at her order.
+  The PostgreSQL primary, db1, sends its log to two standbys, db2 and db3. Ann pays for an order, and db1 commits the payment.
+  Then db1 crashes and loses its disk. Following the emergency plan, the operator makes db2 the primary (a failover). Ann then checks her order.
 system: postgres
 play:
   goal: Ann's payment is committed. Make the new primary tell her that the order is unpaid.
@@ -10,12 +10,12 @@ play:
   least: 1
   allow: [cut]
   hints:
-    - The operator promotes db2, whatever it has. Nobody looks at db3.
+    - The operator always promotes db2, and never looks at db3.
     - Cut the link from db1 to db2 before the payment has crossed it.
   debrief: |
-    db1 answered COMMIT as soon as its own disk had the payment. By default it waits for no standby (asynchronous replication).
-    Your cut kept the payment from db2. db3 had it, but the operator promoted db2 without comparing the two.
-    A promoted standby goes on from the log that it has. It fetches nothing from other standbys, and reports no loss.
+    db1 confirmed the commit as soon as the payment was on its own disk. By default, it does not wait for a standby (asynchronous replication).
+    Cutting the link kept the payment from db2. db3 had it, but the operator promoted db2 without comparing the two.
+    A promoted standby continues from the log that it has. It does not fetch anything from other standbys, or report any loss.
   never_promised: that a standby has a commit, unless you tell the primary to wait for that standby.
   cures:
     - {say: "Use the strictest commit: synchronous_commit = remote_apply", set: [cluster.replication.postgres.synchronous_commit=remote_apply]}

@@ -1,6 +1,6 @@
 title: Two out of three
 about: >-
-  Cassandra on three machines, at level QUORUM: a write is confirmed when two machines have it, and a read needs answers from two.
+  Cassandra runs on three machines at level QUORUM. A write is confirmed when two machines have it, and a read needs answers from two.
   Ann changes a door code from 1111 to 2222 at lima. Three seconds later Ben reads it at rome.
 system: cassandra
 play:
@@ -13,12 +13,12 @@ play:
   hints:
     - Ann's write is confirmed. How many machines can still have the old code?
     - Ben needs two answers, and the newer one wins. Can both be old?
-    - Not every goal can be reached. When a story is over, you may say so.
+    - Some goals are impossible. When the story is over, you can say so.
   debrief: |
-    Two machines have a confirmed write, and two answer a read. Among three machines these pairs always share one (W + R > N).
-    That machine has the new code, and the newer timestamp wins. After an OK for Ann, Ben could get an error, but no old answer.
-    The search proves this only for these moves and this story. It tried no lost disk, no wrong clock and no second writer.
-  never_promised: that an answer comes, or that a write that timed out had no effect.
+    A confirmed write is on two machines, and two machines answer each read. With only three machines, these pairs always overlap (W + R > N).
+    The shared machine has the new code, and the newer timestamp wins. Once Ann has her OK, Ben may get an error, but never the old code.
+    The search proves this only for these moves and this story. It did not try a lost disk, a wrong clock or a second writer.
+  never_promised: that every request gets an answer, or that a write that timed out had no effect.
 cluster:
   replicas: [oslo, lima, rome]
   replication:

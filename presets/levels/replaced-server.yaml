@@ -1,6 +1,6 @@
 title: The replacement that copied too little
 about: >-
-  Cassandra on three machines, at level QUORUM: two confirm a write, and two answer a read. Ann changes a door code from 1111 to 2222,
+  Cassandra runs on three machines at level QUORUM: two confirm a write, and two answer a read. Ann changes a door code from 1111 to 2222
   and checks it. Ben reads it 40 seconds later. A machine that dies is replaced properly, so the new one copies its data before it answers.
 system: cassandra
 play:
@@ -11,18 +11,18 @@ play:
   allow: [drop, replace]
   hints:
     - A confirmed write may be on only two of the three machines.
-    - A replacement copies from one machine, the nearest. oslo and rome are near each other.
+    - A replacement copies its data only from the nearest machine, and oslo and rome are near each other.
     - Drop the copy for rome. When Ann has her OK, replace oslo.
   debrief: |
     The code was confirmed by two machines, and one of them died. Its replacement copied from the machine that had missed the write.
-    So only lima had the code, and the other two made a quorum without it. Nothing was skipped, and nobody saw an error.
-    Hints (missed writes that are kept for later) are off here. Real ones cover three hours, and die with the machine that keeps them.
+    Only lima still had the code, and the other two machines formed a quorum without it. No step was skipped, and nobody saw an error.
+    Hints (missed writes that are kept for later) are off here. Normally they cover three hours, and are lost with the machine that keeps them.
   never_promised: that a write stays on a quorum when a machine is replaced. Run a repair afterwards.
   cures:
     - {say: Give a read five times as long (read_request_timeout), set: [cluster.replication.leaderless.timeout=10s]}
     - say: Let the machines compare their data every few seconds (repair)
       set: ["cluster.replication.leaderless.anti_entropy={every: 3s}"]
-      price: A real repair reads all data and takes hours. Until it has run, the old code can be read.
+      price: A real repair reads all the data and takes hours. Until it has finished, the old code can still be read.
     - say: Read from all three machines (consistency level ALL)
       set: [cluster.replication.leaderless.read=all]
       price: While one machine is down or being replaced, every read fails.

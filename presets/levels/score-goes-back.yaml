@@ -10,11 +10,11 @@ play:
   allow: [hold, release]
   hints:
     - An old score is not enough. Ben must see a newer score first, and an older one after it.
-    - Let lima have 2-0, and keep it from rome.
+    - Let 2-0 reach lima, but hold back the copy for rome.
     - Release the copy after Ben has read at rome, and before Eve does.
   debrief: |
-    Ben read 2-0 at lima and then 1-0 at rome. No machine ever went back: he moved to one that was further behind.
-    The promise that a reader never goes back in time is called monotonic reads.
+    Ben read 2-0 at lima and then 1-0 at rome. No machine ever went back, but Ben moved to a machine that was further behind.
+    The guarantee that reads never go back in time is called monotonic reads.
     Then the copy arrived, and Eve found nothing wrong. Such faults are hard to find, because they leave no trace in the data.
   never_promised: that your next read is at least as new as your last one.
   cures:

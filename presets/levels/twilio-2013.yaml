@@ -1,7 +1,7 @@
 title: "Twilio, 2013: three copies of nothing"
 about: >-
-  Twilio keeps its customers' credit in Redis. redis1 takes the writes (it is the primary); redis2 and redis3 copy whatever it has.
-  Ann buys 20 dollars of credit and makes a call, which leaves 19. Later the billing program looks.
+  Twilio stores its customers' credit in Redis. redis1, the primary, accepts the writes, and redis2 and redis3 copy whatever it has.
+  Ann buys 20 dollars of credit, and a call leaves her with 19. Later, billing checks it.
 play:
   goal: Let Redis confirm Ann's 19 dollars. Then leave all three machines without her credit. Touch only one.
   reached:
@@ -15,13 +15,13 @@ play:
   allow: [{do: destroy, for: 4s, say: "Restart {} with a wrong file: after 4s it is back, and empty"}]
   turns: [story]
   hints:
-    - An empty replica copies the primary. What do full replicas do with an empty primary?
-    - A later write would bring the credit back. And the copying takes a few seconds.
+    - An empty replica copies the primary. What do replicas that have data do when the primary is empty?
+    - A later write would bring the credit back. Also remember that copying takes a few seconds.
     - Restart redis1 just after the write of 19, before Ann reads.
   debrief: |
     redis1 came back empty and was still the primary. Its replicas replaced their good data with a full copy of nothing.
-    Twilio's primary restarted with a wrong configuration, dropped all balances and refused writes. So automatic recharging took money again and again. It hit 1.4% of customers.
-    The report does not say what the replicas did. Here they follow Redis's rules.
+    Twilio's primary restarted with the wrong configuration, dropped all balances and refused writes. Automatic recharging then billed 1.4% of customers again and again.
+    Twilio's report does not say what the replicas did. In this level, they follow the rules of Redis.
   never_promised: that Redis keeps what it has confirmed.
   source: 'Twilio, "Billing Incident Post-Mortem: Breakdown, Analysis and Root Cause", July 2013, twilio.com/blog/2013/07/billing-incident-post-mortem-breakdown-analysis-and-root-cause.html'
   cures:

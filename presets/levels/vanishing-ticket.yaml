@@ -1,7 +1,7 @@
 title: The vanishing ticket
 about: >-
-  Ann books the last seat. oslo is the machine in charge (the primary): it confirms at once, then sends copies to lima and rome.
-  If those two receive nothing from oslo for 3 seconds, they elect lima to take charge. Later Ann checks her seat.
+  Ann books the last seat. oslo is the machine in charge (the primary). It confirms immediately, and then sends copies to lima and rome.
+  If they hear nothing from oslo for 3 seconds, they elect lima to take charge. Later, Ann checks her seat.
 play:
   goal: Ann's ticket is confirmed. Make it vanish, so that all three machines say that the seat is free.
   reached:
@@ -18,14 +18,14 @@ play:
     - Cut oslo off before any copy of the ticket has arrived.
   debrief: |
     oslo confirmed the ticket while no other machine had it. Your cut in the network (a partition) stopped the copies.
-    lima received nothing from oslo and took charge (a failover). It knew of no ticket.
-    When oslo came back, it undid the ticket to match lima (a rollback). Now no machine shows it: a lost write.
+    lima heard nothing from oslo, so it took charge (a failover) without knowing about the ticket.
+    When oslo came back, it undid the booking to match lima (a rollback). Now no machine has the ticket. This is called a lost write.
   never_promised: that a confirmed change survives when another machine takes charge.
   cures:
     - {say: Let another machine take charge after only 2 seconds, set: [cluster.replication.primary.election.timeout=2s]}
     - say: Confirm only when a second machine has the ticket
       set: [cluster.replication.primary.acks=1]
-      price: Ann still has no seat, but nobody told her that she had one.
+      price: Ann still has no seat, but she was never told that she had one.
     - {say: Let Ann ask only the machine in charge, set: [cluster.replication.primary.reads_from=primary]}
 cluster:
   replicas: [oslo, lima, rome]
