@@ -21,31 +21,31 @@ clients:
 data: {cart: {set: [book, pen]}}
 
 script:
-  - say: A cart with a book and a pen in it, open on a phone and on a laptop.
+  - say: A cart that contains a book and a pen is open on a phone and on a laptop.
     claim: {replica: ams, key: cart, holds: [book, pen]}
   - isolate: nyc
   - remove: {by: phone, key: cart, value: book}
   - add: {by: laptop, key: cart, value: cup}
   - until: settled
-  - say: A partition separates the two. The phone removes the book, and the laptop adds a cup.
+  - say: A partition separates the two devices. The phone removes the book, and the laptop adds a cup.
     claim: {all: [{replica: lon, key: cart, holds: pen}, {replica: nyc, key: cart, holds: [book, pen, cup]}]}
-  - predict: The partition will heal. What is in the cart then?
+  - predict: The partition will heal. What will be in the cart then?
     choices: {a: [book, pen, cup], b: [pen, cup], c: pen}
   - heal: nyc
   - until: converged
   - read: {by: laptop, key: cart}
     answer: b
-  - say: Both edits took effect. The phone had seen the book and removed it, so it is gone. It had never seen the cup, so the cup stays.
+  - say: Both edits took effect. The book is gone because the phone removed it. The phone never saw the cup, so the cup stays.
     claim: {replica: nyc, key: cart, holds: [cup, pen]}
   - isolate: nyc
   - remove: {by: phone, key: cart, value: pen}
   - add: {by: laptop, key: cart, value: pen}
   - until: settled
-  - say: In a second partition the phone removes the pen, while the laptop adds a pen again.
+  - say: During a second partition, the phone removes the pen while the laptop adds the pen again.
     claim: {all: [{replica: ams, key: cart, holds: cup}, {replica: nyc, key: cart, holds: [cup, pen]}]}
   - heal: nyc
   - until: converged
-  - say: The pen stays. The remove cancelled only the pen that it had seen, and the laptop had added a new one.
+  - say: The pen stays. The remove cancelled only the add that the phone had seen, not the laptop's new add.
     claim: {replica: ams, key: cart, holds: [cup, pen]}
 
 expect:

@@ -5,7 +5,7 @@
 # distinguish "never added" from "removed". See cart-or-set for a data type that can.
 
 title: "The cart as siblings: a book comes back"
-about: Two carts are merged by their union, so an item that one side removed comes back.
+about: Two carts are merged by taking their union, so an item that one side removed comes back.
 seed: 4
 system: dynamo
 
@@ -23,7 +23,7 @@ clients:
 data: {cart: book+pen}
 
 script:
-  - say: A cart with a book and a pen in it, open on a phone and on a laptop.
+  - say: A cart that contains a book and a pen is open on a phone and on a laptop.
     claim: {replica: ams, key: cart, holds: book+pen}
   - isolate: nyc
   - read: {by: phone, key: cart}
@@ -31,22 +31,22 @@ script:
   - write: {by: phone, key: cart, value: pen}
   - write: {by: laptop, key: cart, value: book+pen+cup}
   - pause: 2s
-  - say: A partition separates the two. The phone removes the book, and the laptop adds a cup.
+  - say: A partition separates the two devices. The phone removes the book, and the laptop adds a cup.
     claim: {all: [{replica: lon, key: cart, holds: pen}, {replica: nyc, key: cart, holds: book+pen+cup}]}
   - heal: nyc
   - until: converged
   - read: {by: phone, key: cart}
     claim: {read: last, returns: [pen, book+pen+cup]}
-  - say: Both carts are still there, side by side. The store does not decide; the shop must.
+  - say: The store keeps both carts side by side, and leaves it to the shop to merge them.
     claim: {replica: nyc, key: cart, siblings: [pen, book+pen+cup]}
-  - say: The shop's rule is the safe one. It will keep whatever is in any of the carts, so that no sale is lost.
-  - predict: The phone will merge the two carts by this rule. What does the laptop read then?
+  - say: The shop plays it safe. It keeps every item that is in either cart, so that no sale is lost.
+  - predict: The phone will merge the two carts using this rule. What will the laptop read then?
     choices: {a: pen, b: pen+cup, c: book+pen+cup}
   - write: {by: phone, key: cart, value: book+pen+cup}
   - until: converged
   - read: {by: laptop, key: cart}
     answer: c
-  - say: The book is back, though somebody took it out on purpose. Deleted items can resurface.
+  - say: The book is back, even though it was removed on purpose. With a union, deleted items can reappear.
     claim: {read: last, returns: book+pen+cup}
 
 expect:

@@ -4,7 +4,7 @@
 # hours that it is down. Later writes get no hint.
 
 title: Cassandra's hints, and the end of their window
-about: A replica is down for four hours. It later receives the first write as a hint, but not the second one.
+about: A replica is down for four hours. Afterwards, a hint brings it the first write that it missed, but not the second.
 seed: 36
 system: cassandra
 cluster: {replicas: [oslo, lima, rome]}
@@ -27,24 +27,24 @@ script:
   - pause: 150min
   - write: {by: alice, key: y, value: 2}
   - pause: 1s
-  - say: After three and a half hours Alice writes y. The hint window is over, so no hint is stored.
+  - say: After three and a half hours, Alice writes y. The hint window has passed, so no hint is stored.
     claim: {all: [{replica: lima, key: y, holds: 2}, {refused: 0}]}
   - pause: 30min
   - restart: rome
   - until: {replica: rome, key: x, holds: 2}
-  - say: After four hours Rome is back, and Oslo delivers its hint for x.
+  - say: After four hours, Rome comes back and Oslo delivers its hint for x.
     claim: {replica: rome, key: x, holds: 2}
-  - predict: Carol reads y in Rome, at level ONE. What does she get?
+  - predict: Carol will read y in Rome at level ONE. What will she get?
     choices: {a: 2, b: 1}
   - read: {by: carol, key: y}
     answer: b
     claim: {all: [{read: last, stale: true}, {replica: rome, key: y, holds: 1}]}
-  - say: The old value. No message in flight will change it. Only a repair, or a read that compares replicas, will.
+  - say: She gets the old value, and no message is on its way to update it. Only a repair, or a read that compares replicas, will fix it.
   - repair: all
   - until: converged
   - read: {by: carol, key: y}
     claim: {read: last, returns: 2}
-  - say: A repair has brought y to Rome. Hints cover short failures, but longer ones need a repair.
+  - say: A repair has brought y to Rome. Hints cover short outages, but longer outages need a repair.
 
 expect:
   - converged

@@ -5,7 +5,7 @@
 # (Cassandra manual, Architecture, Dynamo: "Picking consistency levels".)
 
 title: Cassandra in two data centres
-about: A partition separates two data centres. LOCAL_QUORUM stays available but is stale, and EACH_QUORUM fails.
+about: A partition separates two data centres. LOCAL_QUORUM stays available but returns stale data, while EACH_QUORUM fails.
 seed: 31
 system: cassandra
 
@@ -42,35 +42,35 @@ script:
   - pause: 200ms
   - read: {by: carol, key: price}
     claim: {all: [{read: last, returns: 15}, {timed_out: 0}, {refused: 0}]}
-  - say: Within Europe, a LOCAL_QUORUM read sees a LOCAL_QUORUM write, because two sets of two out of three overlap.
-  - predict: Bob reads the price in New York, at LOCAL_QUORUM. What does he get?
+  - say: Within Europe, a LOCAL_QUORUM read sees a LOCAL_QUORUM write, because any two majorities of its three replicas overlap.
+  - predict: Bob will read the price in New York at LOCAL_QUORUM. What will he get?
     choices: {a: 15, b: 12}
   - read: {by: bob, key: price}
     answer: b
     claim: {all: [{read: last, stale: true}, {timed_out: 0}]}
-  - say: Twelve, without any warning. The local quorums of two data centres have no replica in common.
+  - say: He gets 12, without any warning. The local quorums of two data centres have no replica in common.
     claim: {stale_reads: 1}
   - pause: 100ms
   - write: {by: alice, key: stock, value: 4, level: each_quorum}
   - say: Alice writes the stock at EACH_QUORUM, which needs two of three replicas in each data centre.
   - until: {timed_out: 1}
-  - predict: Alice's write has timed out. Carol reads the stock in Berlin. What does she get?
+  - predict: Alice's write has timed out. Carol will read the stock in Berlin. What will she get?
     choices: {a: 5, b: 4}
   - read: {by: carol, key: stock}
     answer: b
     claim: {all: [{replica: ams, key: stock, holds: 4}, {replica: nyc, key: stock, holds: 5}]}
-  - say: Four. A timeout does not undo a write. Europe has the write, and America does not.
+  - say: She gets 4, because a timeout does not undo a write. Europe has the write, but America does not.
     claim: {timed_out: 1}
   - pause: 100ms
   - heal: all
-  - say: The partition has healed, but America is still behind. Next, an operator will let the replicas compare what they hold.
+  - say: The partition has healed, but America is still behind. Next, an operator will run a repair, in which the replicas compare their data.
   - set: {anti_entropy: {every: 1s}}
   - until: converged
   - read: {by: bob, key: price}
     claim: {read: last, returns: 15}
   - read: {by: bob, key: stock}
     claim: {read: last, returns: 4}
-  - say: All replicas agree again. LOCAL_QUORUM stayed available but was stale. EACH_QUORUM timed out, yet its write took effect.
+  - say: All replicas agree again. LOCAL_QUORUM stayed available but returned stale data. The EACH_QUORUM write timed out, yet it took effect.
 
 expect:
   - converged

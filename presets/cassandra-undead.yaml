@@ -5,7 +5,7 @@
 # because the other replicas still have the tombstone, which wins. (Measured with Cassandra 5.0.9, three nodes.)
 
 title: "Cassandra's undead value: deleted, but read at ALL"
-about: Cassandra. Two of three replicas have deleted a value, yet every read at ALL returns it.
+about: Two of three Cassandra replicas have deleted a value, yet every read at ALL returns it.
 seed: 4
 system: cassandra
 
@@ -34,16 +34,16 @@ script:
   - pause: 40s
   - restart: rome
   - pause: 5s
-  - predict: Rome is back, with the photo. Alice reads at ALL, so all three replicas must answer. What does she see?
+  - predict: Rome is back and still has the photo. Alice will read at ALL, so all three replicas must answer. What will she see?
     choices: {a: null, b: embarrassing}
   - read: {by: alice, key: photo, level: all}
     answer: b
     claim: {read: last, returns: embarrassing}
-  - say: The photo. Oslo and Lima have tombstones, but those are older than gc_grace, so both leave them out of their answers.
+  - say: She sees the photo. The tombstones in Oslo and Lima are older than gc_grace, so both replicas leave them out of their answers.
     claim: {replica: oslo, key: photo, lacks: embarrassing}
   - read: {by: alice, key: photo, level: all}
     claim: {all: [{read: last, returns: embarrassing}, {replica: lima, key: photo, lacks: embarrassing}]}
-  - say: Oslo and Lima do not take the photo that a read sends them, so each read finds it again. Only a repair within gc_grace prevents this.
+  - say: Oslo and Lima ignore the photo that each read sends them, so the next read finds it again. Only a repair within gc_grace prevents this.
     claim: {stale_reads: {at_least: 2}}
 
 expect:

@@ -5,7 +5,7 @@
 # it is repaired first. The default of ten days is thirty seconds here.
 
 title: A Cassandra zombie after gc_grace
-about: A replica misses a delete, and returns after the others have purged the tombstone.
+about: A replica misses a delete, and comes back after the other replicas have purged the tombstone.
 seed: 66
 system: cassandra
 
@@ -30,19 +30,19 @@ script:
   - pause: 1s
   - read: {by: alice, key: secret, level: quorum}
     claim: {read: last, returns: null}
-  - say: Rome is down, and Alice deletes the letter. Oslo and Lima have a tombstone, but it is too late for a hint.
+  - say: Alice deletes the letter while Rome is down. Oslo and Lima store a tombstone, but Rome has been down too long to get a hint.
     claim: {all: [{replica: oslo, key: secret, lacks: love-letter}, {replica: rome, key: secret, holds: love-letter}]}
   - pause: 60s
-  - say: gc_grace is over, so Oslo and Lima have purged the tombstone. Now they have neither the letter nor a record of its deletion.
+  - say: gc_grace has passed, so Oslo and Lima have purged the tombstone. They now have neither the letter nor a record of its deletion.
   - restart: rome
-  - predict: Rome is back with the letter. A repair will run next. What does Alice read then?
+  - predict: Rome is back and still has the letter. A repair will run next. What will Alice read then?
     choices: {a: null, b: love-letter}
   - repair: all
   - until: converged
   - read: {by: alice, key: secret}
     answer: b
     claim: {all: [{replica: oslo, key: secret, holds: love-letter}, {replica: lima, key: secret, holds: love-letter}]}
-  - say: The letter is back, everywhere. The repair found it in Rome and nothing in Oslo and Lima, as if they had missed a write.
+  - say: The letter is back on every replica. The repair found it only in Rome, so it looked as if Oslo and Lima had missed a write.
 
 expect:
   - converged

@@ -26,33 +26,33 @@ clients:
 data: {price: 9}
 
 script:
-  - say: Amsterdam's clock is five seconds fast. Nobody has noticed.
+  - say: Amsterdam's clock is five seconds fast, but nobody has noticed.
   - write: {by: alice, key: price, value: 10}
   - until: converged
   - read: {by: bob, key: price}
     claim: {read: last, returns: 10}
-  - say: Bob has read the 10, and will correct it to 12. There is no doubt which comes later.
+  - say: Bob has read the 10 and will correct it to 12, so there is no doubt about which write comes later.
     claim: {replica: nyc, key: price, holds: 10}
   - write: {by: bob, key: price, value: 12}
-  - predict: Bob's write has been acknowledged. What does he read now?
+  - predict: Bob's write has been acknowledged. What will he read now?
     choices: {a: 9, b: 10, c: 12}
   - read: {by: bob, key: price}
     answer: b
-  - say: Still 10. Its timestamp is in the future, so the replica that acknowledged 12 dropped it at once.
+  - say: He still reads 10. The timestamp of the 10 is in the future, so the replica that acknowledged the 12 dropped it immediately.
     claim: {replica: nyc, key: price, holds: 10}
   - pause: 600ms
-  - say: The other replicas drop it too. No replica has the 12.
+  - say: The other replicas drop the 12 too, so no replica has it.
     claim: {lost_writes: 1}
   - pause: 2s
   - skew: {replica: ams, by: -5s}
-  - say: Amsterdam's clock is right again, but the 10 keeps its future timestamp. Until that time, every new write loses to it.
+  - say: Amsterdam's clock is correct again, but the 10 keeps its future timestamp. Until that time comes, every new write loses to it.
     claim: {replica: ams, key: price, holds: 10}
   - pause: 5s
   - write: {by: carol, key: price, value: 15}
   - until: converged
   - read: {by: bob, key: price}
     claim: {read: last, returns: 15}
-  - say: That time has passed. Carol writes 15, and the later write wins again.
+  - say: The clocks have now passed the timestamp of the 10. Carol writes 15, and the later write wins again.
     claim: converged
 
 expect:

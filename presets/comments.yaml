@@ -25,7 +25,7 @@ clients:
 
 script:
   - write: {by: alice, key: post, value: lost my cat}
-  - say: Alice posts in Amsterdam. The copy to London takes a moment, but the one to New York takes three seconds.
+  - say: Alice posts in Amsterdam. Her post reaches London quickly, but takes three seconds to reach New York.
     claim: {replica: ams, key: post, holds: lost my cat}
   - until: {replica: lon, key: post, holds: lost my cat}
   - read: {by: bob, key: post}
@@ -33,16 +33,16 @@ script:
   - until: {replica: nyc, key: reply, holds: how sad}
   - read: {by: carol, key: reply}
     claim: {read: last, returns: how sad}
-  - predict: Carol in New York reads the reply "how sad". What does she see as the post?
+  - predict: In New York, Carol reads the reply "how sad". What will she see when she reads the post?
     choices: {a: null, b: lost my cat}
   - read: {by: carol, key: post}
     answer: a
     claim: {violated: writes_follow_reads, by: bob}
-  - say: Nothing at all. The reply has overtaken the post that it answers.
+  - say: She sees nothing, because the reply has overtaken the post that it answers.
     claim: {replica: nyc, key: post, holds: null}
   - until: settled
   - set: {client: bob, guarantees: [writes_follow_reads]}
-  - say: Now Bob's session guarantees that writes follow reads. Each of his replies names the writes that he has read.
+  - say: Now Bob's session guarantees that writes follow reads. Each of his replies lists the writes that he has read.
   - write: {by: alice, key: post2, value: found her}
   - until: {replica: lon, key: post2, holds: found her}
   - read: {by: bob, key: post2}
@@ -55,11 +55,11 @@ script:
   - until: {replica: nyc, key: reply2, holds: wonderful}
   - read: {by: carol, key: reply2}
     claim: {read: last, returns: wonderful}
-  - predict: Now Carol sees "wonderful". What does she see as the post?
+  - predict: Now Carol sees the reply "wonderful". What will she see when she reads the post?
     choices: {a: null, b: found her}
   - read: {by: carol, key: post2}
     answer: b
-  - say: The post came first, and then the reply. Nobody waits but the reply itself.
+  - say: This time the post appeared before the reply. Only the reply itself had to wait.
     claim: {read: last, returns: found her}
 
 expect:

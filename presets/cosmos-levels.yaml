@@ -5,7 +5,7 @@
 # strong would cost is in the notes: there every write waits for every region.
 
 title: "Cosmos DB: the levels of a far reader"
-about: One log and two regions. It shows what each level returns in the far region, and what it costs the writers.
+about: One log is replicated to two regions. See what each level returns in the distant region, and what it costs the writers.
 seed: 8
 system: cosmos
 
@@ -39,42 +39,42 @@ data: {price: 10, stock: 5}
 script:
   - write: {by: ann, key: price, value: 11}
   - {pause: 50ms}
-  - say: Ann writes 11 in the region us. Three of the four replicas there must acknowledge it, and eu receives it later.
+  - say: Ann writes 11 in the us region. Three of the four replicas there must acknowledge the write, and eu receives it later.
     claim: {all: [{replica: us1, key: price, holds: 11}, {replica: eu1, key: price, holds: 10}]}
   - read: {by: bob, key: price, level: eventual}
     claim: {read: last, returns: 10}
   - read: {by: bob, key: price, level: bounded_staleness}
     claim: {all: [{read: last, returns: 10}, {read: last, stale: {versions: 1}}]}
-  - say: Bob reads 10 in eu. That is one version behind, which the bound of three allows. Without faults, eventual and bounded staleness look alike.
+  - say: Bob reads 10 in eu, one version behind, which is within the bound of three. Without faults, eventual and bounded staleness look alike.
     claim: {replica: eu2, key: price, holds: 10}
   - until: converged
 
   - write: {by: bob, key: stock, value: 4}
-  - say: Bob writes 4 in eu. His write must go to the region us and come back. Until then no replica of eu has it.
+  - say: Bob writes 4 in eu. His write must travel to the us region and back before any replica in eu has it.
     claim: {replica: eu2, key: stock, holds: 5}
   - {pause: 420ms}
-  - predict: Bob asks for his own write at level session. What does he get?
+  - predict: Bob will read the key that he has just written, at the session level. What will he get?
     choices: {a: 5, b: 4}
   - read: {by: bob, key: stock, level: session}
     answer: b
-  - say: 4. His session token names the oldest version that he may be shown, so he reads his own write.
+  - say: He gets 4. His session token specifies the oldest version that he may be shown, so he reads his own write.
     claim: {read: last, returns: 4}
   - until: converged
   - pause: 3s
 
   - partition: [[us], [eu]]
-  - say: Now a partition separates the regions. Ann will keep writing in the region us, as long as the bound allows.
+  - say: Now a partition separates the regions. Ann will keep writing in the us region for as long as the bound allows.
     claim: {replica: us1, key: price, holds: 11}
   - write: {by: ann, key: price, value: 12}
   - {after: 100ms, write: {by: ann, key: price, value: 13}}
   - {after: 100ms, write: {by: ann, key: price, value: 14}}
   - {after: 100ms, write: {by: ann, key: price, value: 15}}
   - pause: 100ms
-  - say: Three writes succeeded, and the fourth was refused, because eu would have fallen too far behind.
+  - say: Three writes succeeded, but the fourth was refused because eu would have fallen too far behind.
     claim: {all: [{refused: 1}, {replica: us1, key: price, holds: 14}, {replica: eu1, key: price, holds: 11}]}
   - read: {by: eve, key: price, level: bounded_staleness}
     claim: {read: last, stale: {versions: 3}}
-  - say: Eve reads 11, and no reader is ever more than three versions behind. Writers pay for that while the partition lasts.
+  - say: Eve reads 11. No reader is ever more than three versions behind, but writers pay for this guarantee during a partition.
     claim: {read: last, returns: 11}
   - heal: all
   - until: converged
@@ -84,9 +84,9 @@ script:
   - until: converged
   - read: {by: eve, key: price, level: consistent_prefix}
     claim: {read: last, returns: 15}
-  - say: The partition is over. Eve reads at consistent prefix, which asks one replica and sets no limit on staleness. It shows a prefix of the log.
+  - say: The partition is over. Eve reads at consistent prefix, which returns a prefix of the log from one replica, with no limit on staleness.
     claim: converged
-  - say: Set the level to strong in the preset and run it again. Every write then takes a round trip to eu, and none succeeds during the partition.
+  - say: Try running the preset again with the level set to strong. Each write then needs a round trip to eu, so none succeeds in the partition.
 
 expect:
   - converged: {within: 30s}

@@ -4,7 +4,7 @@
 # last write wins. A PN-counter keeps each replica's increments and decrements separately, and loses nothing.
 
 title: A counter on both sides of a partition
-about: Read, add one and write back loses increments across a partition; a counter that merges loses none.
+about: Reading a number, adding to it and writing it back loses increments during a partition. A counter that merges loses none.
 seed: 12
 
 cluster:
@@ -33,7 +33,7 @@ script:
   - increment: {by: bob, key: likes}
   - increment: {by: bob, key: likes}
   - decrement: {by: alice, key: likes, amount: 4}
-  - say: On the counter, Alice adds 1 and subtracts 4. Bob adds 2, on the other side of a partition.
+  - say: Alice adds 1 to the counter and then subtracts 4. On the other side of a partition, Bob adds 2.
     claim: {all: [{replica: ams, key: likes, holds: 7}, {replica: nyc, key: likes, holds: 12}]}
   - read: {by: alice, key: tally}
   - write: {by: alice, key: tally, value: 11}
@@ -42,21 +42,21 @@ script:
   - read: {by: bob, key: tally}
   - write: {by: bob, key: tally, value: 11}
   - write: {by: bob, key: tally, value: 12}
-  - say: On tally, the plain number, they do the same. Each reads it and writes the result back.
+  - say: They make the same changes to tally, the plain number, by reading it and writing the result back.
     claim: {all: [{replica: ams, key: tally, holds: 7}, {replica: nyc, key: tally, holds: 12}]}
   - until: settled
     claim: {all: [{replica: ams, key: likes, holds: 7}, {replica: nyc, key: likes, holds: 12}]}
-  - predict: It began at ten. Alice subtracted three in all, and Bob added two. What does the plain number say after the partition?
+  - predict: The plain number began at ten. Alice subtracted three in total, and Bob added two. What will it be after the partition?
     choices: {a: 7, b: 9, c: 12}
   - heal: nyc
   - until: converged
   - read: {by: alice, key: tally}
     answer: c
-  - say: Twelve. The last write won, and what Alice had counted is gone without an error.
+  - say: It is twelve. The last write won, so Alice's changes are gone without an error.
     claim: {all: [{replica: ams, key: tally, holds: 12}, {lost_writes: 1}]}
   - read: {by: alice, key: likes}
     claim: {all: [{read: last, returns: 9}, {replica: nyc, key: likes, holds: 9}]}
-  - say: The counter says nine. Each replica keeps its own sums of what it added and what it took, and merging takes the larger of each.
+  - say: The counter shows nine. Each replica keeps its own totals of additions and subtractions, and a merge takes the maximum of each total.
     claim: {replica: ams, key: likes, holds: 9}
 
 expect:

@@ -5,7 +5,7 @@
 # nodes stand in for them. (DeCandia et al., 2007, section 4.6: sloppy quorum and hinted handoff.)
 
 title: Dynamo's sloppy quorum misses a write
-about: Two of three home replicas are down, and stand-ins take the write. A read then asks the replicas that missed it.
+about: Two of a key's three replicas are down, so stand-ins accept the write. A read then goes to the replicas that missed it.
 seed: 17
 system: dynamo
 
@@ -27,7 +27,7 @@ data: {cart: tea}
 script:
   - read: {by: alice, key: cart}
     claim: {read: last, returns: tea}
-  - say: There are five nodes, and Oslo, Rome and Lima hold the cart. Alice reads it.
+  - say: Of the five nodes, Oslo, Rome and Lima hold the cart. Alice reads it.
     claim:
       all:
         - {replica: oslo, key: cart, holds: tea}
@@ -38,19 +38,19 @@ script:
   - say: Two of the three go down. A strict quorum of two would now refuse every write.
   - write: {by: alice, key: cart, value: tea+jam}
   - pause: 1500ms
-  - say: Dynamo accepts Alice's write. Oslo has it, and Bern and Cork stand in for Rome and Lima. Each keeps it as a hint for the real owner.
+  - say: Dynamo accepts Alice's write. Oslo stores it, while Bern and Cork stand in for Rome and Lima and keep it as a hint for them.
     claim: {all: [{replica: oslo, key: cart, holds: tea+jam}, {refused: 0}, {timed_out: 0}]}
   - restart: rome
   - restart: lima
-  - predict: Rome and Lima are back, and Bob reads at once. R = 2 of N = 3. What is in the cart?
+  - predict: Rome and Lima are back, and Bob will read immediately, with R = 2 and N = 3. What will be in the cart?
     choices: {a: tea+jam, b: tea}
   - read: {by: bob, key: cart}
     answer: b
     claim: {read: last, stale: true}
-  - say: Only tea. Rome and Lima answered first, and neither of them has the write. Only Oslo and the stand-ins have it.
+  - say: The cart has only tea. Rome and Lima answered first, but only Oslo and the stand-ins have Alice's write.
     claim: {stale_reads: 1}
   - pause: 100ms
-  - say: Oslo was asked as well. When its answer comes, Rome will repair itself and Lima. The hints would do that later.
+  - say: The read also went to Oslo. When Oslo's answer arrives, Rome will repair itself and Lima. Otherwise, the hints would do that later.
     claim: {replica: rome, key: cart, holds: tea}
   - until: converged
   - read: {by: bob, key: cart}

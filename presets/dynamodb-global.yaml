@@ -30,10 +30,10 @@ clients:
 data: {motto: hello}
 
 script:
-  - say: Two regions have three replicas each, and us1 and eu1 lead them. A write needs a majority only in its own region.
+  - say: There are two regions of three replicas each, led by us1 and eu1. A write needs a majority only in its own region.
   - write: {by: ann, key: motto, value: howdy}
   - {pause: 50ms}
-  - predict: Ann has her OK in the region us. Bob asks for a strongly consistent read in eu, right now. What does he get?
+  - predict: Ann has received her OK in the us region. Bob immediately makes a strongly consistent read in eu. What will he get?
     choices: {a: hello, b: howdy}
   - read: {by: bob, key: motto, level: strong}
     answer: a
@@ -45,7 +45,7 @@ script:
 
   - write: {by: ann, key: seat 1, value: ann, if_absent: true}
   - write: {by: cid, key: seat 1, value: cid, if_absent: true}
-  - say: One seat is free. Ann and Cid ask for it in one region, each on condition that nobody has it.
+  - say: One seat is free. Ann and Cid both book it in the same region, each on condition that nobody else has it.
     claim: {replica: us1, key: seat 1, holds: null}
   - until: {refused: 1}
   - until: converged
@@ -54,16 +54,16 @@ script:
 
   - write: {by: ann, key: seat 2, value: ann, if_absent: true}
   - {after: 10ms, write: {by: bob, key: seat 2, value: bob, if_absent: true}}
-  - say: Now Ann and Bob ask for another seat, from two regions at once.
+  - say: Now Ann and Bob book another seat at the same time, in different regions.
     claim: {replica: eu1, key: seat 2, holds: null}
   - pause: 50ms
-  - say: Each leader found the seat free. Both have said yes.
+  - say: Each leader found that the seat was free, so both bookings were accepted.
     claim:
       all:
         - {replica: us1, key: seat 2, holds: ann}
         - {replica: eu1, key: seat 2, holds: bob}
         - {refused: 1}
-  - predict: Who has the seat in the end?
+  - predict: Who will have the seat in the end?
     choices: {a: ann, b: bob, c: both, d: nobody}
   - until: converged
   - read: {by: ann, key: seat 2, level: strong}

@@ -5,7 +5,7 @@
 # answers. (Amazon DynamoDB Developer Guide, "Read consistency"; Elhemali et al., USENIX ATC 2022, section 3.)
 
 title: A stale read in DynamoDB
-about: DynamoDB's default read may be stale; a strongly consistent one, from the leader, is not.
+about: DynamoDB's default read may be stale. A strongly consistent read goes to the leader and is never stale.
 seed: 4
 system: dynamodb
 
@@ -30,23 +30,23 @@ script:
     claim: {primary: zone-a}
   - write: {by: shop, key: stock, value: 4}
   - pause: 100ms
-  - say: One item is sold. The write is acknowledged, because two of three replicas have it, zone-a and zone-b.
+  - say: One item is sold. The write is acknowledged because two of the three replicas, zone-a and zone-b, have it.
     claim:
       all:
         - {replica: zone-b, key: stock, holds: 4}
         - {replica: zone-c, key: stock, holds: 5}
         - {timed_out: 0}
-  - predict: A reader in zone-c makes a default read. How many are left?
+  - predict: A reader in zone-c makes a default read. How many items will it report?
     choices: {a: 5, b: 4}
   - read: {by: reader, key: stock}
     answer: a
     claim: {read: last, stale: true}
-  - say: Five. An eventually consistent read costs half, may be answered by any copy, and is the default.
+  - say: It reports five. The default is an eventually consistent read, which costs half as much and can be answered by any replica.
     claim: {stale_reads: 1}
-  - say: The same reader will ask again, and this time for a strongly consistent read.
+  - say: The same reader will try again, this time with a strongly consistent read.
   - read: {by: reader, key: stock, level: strong}
     claim: {timed_out: 1}
-  - say: No answer. Only the leader may answer a strong read. The replica in zone-c is up, but must not.
+  - say: The read gets no answer. The replica in zone-c is up, but only the leader may answer a strong read.
     claim: {read: last, outcome: error}
   - heal: all
   - until: converged
@@ -56,12 +56,12 @@ script:
     claim: {all: [{replica: zone-b, key: stock, holds: 3}, {replica: zone-c, key: stock, holds: 4}]}
   - read: {by: reader, key: stock, level: strong}
     claim: {all: [{read: last, returns: 3}, {read: last, stale: false}]}
-  - say: Three. The leader's answer is right, but the round trip took over a second.
+  - say: The read returns three. The leader's answer is correct, but the round trip took over a second.
     claim: {read: last, took: 1s}
   - until: converged
   - read: {by: reader, key: stock}
     claim: {all: [{read: last, returns: 3}, {stale_reads: 1}]}
-  - say: Now zone-c has it too. An eventually consistent read is stale only for a while.
+  - say: Now zone-c has the write too. Eventually consistent reads are stale only for a while.
     claim: converged
 
 expect:

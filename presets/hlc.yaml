@@ -8,7 +8,7 @@
 # the later one.
 
 title: Hybrid logical clocks (HLC)
-about: Hybrid logical clocks keep cause before effect, however wrong the machines' clocks are.
+about: Hybrid logical clocks order a cause before its effect, no matter how wrong the machines' clocks are.
 seed: 2014
 
 cluster:
@@ -30,20 +30,20 @@ clients:
 data: {price: 9, stock: 100}
 
 script:
-  - say: Amsterdam's clock is five seconds fast, as in the preset `clock-skew`. This time every message carries a clock.
+  - say: Amsterdam's clock is five seconds fast, as in the preset `clock-skew`. This time, every message carries its sender's clock.
   - write: {by: alice, key: price, value: 10}
   - until: converged
   - read: {by: bob, key: price}
     claim: {read: last, returns: 10}
-  - say: Bob sees 10, and will correct it to 12. By New York's own clock, his write would count as older than Alice's.
+  - say: Bob sees 10 and will correct it to 12. By New York's own clock, his write would count as older than Alice's.
     claim: {replica: nyc, key: price, holds: 10}
   - write: {by: bob, key: price, value: 12}
-  - predict: Bob's write has been acknowledged. What does he read now?
+  - predict: Bob's write has been acknowledged. What will he read now?
     choices: {a: 9, b: 10, c: 12}
   - read: {by: bob, key: price}
     answer: c
   - until: converged
-  - say: 12, everywhere. Amsterdam's message had pushed New York's clock ahead, so the later write got the later timestamp.
+  - say: Every replica has 12. Amsterdam's message pushed New York's clock ahead, so the later write got the later timestamp.
     claim: {all: [{lost_writes: 0}, {replica: ams, key: price, holds: 12}]}
   # Act two.
   - isolate: nyc
@@ -53,12 +53,12 @@ script:
   - say: Now New York is cut off. Alice writes 90 in Amsterdam, and four seconds later Bob writes 70 in New York.
     claim: {all: [{replica: ams, key: stock, holds: 90}, {replica: nyc, key: stock, holds: 70}]}
   - heal: all
-  - predict: Bob wrote later than Alice, without seeing her write. The partition has healed. Which value remains?
+  - predict: Bob wrote later than Alice, without seeing her write. The partition has healed. Which value will survive?
     choices: {a: 70, b: 90}
   - until: converged
   - read: {by: bob, key: stock}
     answer: b
-  - say: 90. Neither writer saw the other write, so Amsterdam's fast clock wins. Hybrid clocks only keep the order of cause and effect.
+  - say: The 90 survives. Neither writer saw the other's write, so Amsterdam's fast clock wins. Hybrid clocks preserve only causal order.
     claim: {lost_writes: 1}
 
 expect:

@@ -28,6 +28,6 @@ script:
   - read: {by: ben, key: color}
     claim: {read: last, returns: green}
   # The screen shows the result of the stage here, and the hint only after a failure.
-  - hint: "replicas share no memory. How can lima learn of a write that only oslo has received?"
+  - hint: replicas share no memory. How can lima find out about a write that only oslo has received?
 
 expect: [converged, {timed_out: 0}]

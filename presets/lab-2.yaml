@@ -17,7 +17,7 @@ network: {latency: {uniform: {min: 400ms, max: 900ms}}}
 clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}]
 
 script:
-  - say: "Your task: all replicas must choose the same of two concurrent writes. Ben and Cleo will write in the same instant, and either of them may win."
+  - say: "Your task: all replicas must agree on the winner of two concurrent writes. Ben and Cleo will write at the same instant, and either may win."
   - write: {by: ben, key: color, value: green}
   - write: {by: cleo, key: color, value: red}
   # Replicas may agree for a moment while the first messages are in flight.
@@ -28,7 +28,7 @@ script:
         - any: [{replica: oslo, key: color, holds: green}, {replica: oslo, key: color, holds: red}]
     within: 15s
   - pause: 2s
-  - say: "All three cards must now show the same value. Next, Ann writes pink. It comes after both writes, so it must replace them."
+  - say: All three cards must now show the same value. Next, Ann will write pink. Her write comes after the other two, so it must replace them.
   - write: {by: ann, key: color, value: pink}
   - until:
       all:
@@ -39,6 +39,6 @@ script:
   - read: {by: ben, key: color}
     claim: {read: last, returns: pink}
   # The screen shows the result of the stage here, and the hint only after a failure.
-  - hint: "messages arrive in a different order at each replica. What could travel with a value, so that all choose the same one, even in a tie?"
+  - hint: messages arrive in a different order at each replica. What could you send with a value so that all replicas choose the same winner, even in a tie?
 
 expect: [converged, {timed_out: 0}]

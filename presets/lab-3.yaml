@@ -17,7 +17,7 @@ network: {latency: {uniform: {min: 400ms, max: 900ms}}}
 clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}]
 
 script:
-  - say: "Your task: accept writes during a partition, and spread them after it. First, Ann writes green while the network is whole."
+  - say: "Your task: accept writes during a partition, and spread them once it has healed. First, Ann writes green while the network still works."
   - write: {by: ann, key: color, value: green}
   - until:
       all:
@@ -29,7 +29,7 @@ script:
   - write: {by: ann, key: color, value: red}
   - write: {by: ben, key: pet, value: cat}
   - pause: 12s
-  - say: "Lima is cut off. Ann has sent the color red to oslo, and Ben the pet cat to lima. The partition will now heal, and nobody will write again."
+  - say: Lima is cut off. Ann has set the color to red at oslo, and Ben has set the pet to cat at lima. The partition will now heal, with no more writes.
   - heal: all
   - until:
       all:
@@ -45,6 +45,6 @@ script:
   - read: {by: ben, key: color}
     claim: {read: last, returns: red}
   # The screen shows the result of the stage here, and the hint only after a failure.
-  - hint: "a partition drops messages, and no replica is told when it heals. Which of your methods runs even if nothing arrives?"
+  - hint: a partition drops messages, and no replica is notified when it heals. Which of your methods runs even if no message arrives?
 
 expect: [converged, {timed_out: 0}]

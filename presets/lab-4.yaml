@@ -6,7 +6,7 @@
 # be long enough for one that gossips with one random peer a second.
 
 title: "Lab 4: A write after a restart"
-about: Write a replica whose new writes win, although a crash has erased its memory.
+about: Write a replica whose new writes win even after a crash has erased its memory.
 
 key: color
 cluster:
@@ -35,7 +35,7 @@ script:
   - pause: 1s
   - crash: lima
   - pause: 2s
-  - say: "Lima has crashed, which erases all that a program keeps there. It will restart, and Ben will write pink there in the same instant."
+  - say: Lima has crashed, which erases everything that your program stored there. As soon as lima restarts, Ben will write pink there.
   - restart: lima
   - write: {by: ben, key: color, value: pink}
   - until:

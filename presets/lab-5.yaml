@@ -17,7 +17,7 @@ network: {latency: {uniform: {min: 200ms, max: 3s}}, loss: 20%, duplicate: 10%}
 clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: tokyo}]
 
 script:
-  - say: "Your task: agree although the network loses, repeats and reorders messages. First, Ann writes the drink tea at oslo."
+  - say: "Your task: the replicas must agree even though the network loses, duplicates and reorders messages. First, Ann sets the drink to tea at oslo."
   - write: {by: ann, key: drink, value: tea}
   - until:
       all:
@@ -69,7 +69,7 @@ script:
   - pause: 4s
 
   - restart: oslo
-  - say: "Oslo has restarted. It must get all three keys back, although nobody writes again."
+  - say: Oslo has restarted. It must get all three keys back, even though nobody will write again.
   - until:
       all:
         - converged
@@ -79,6 +79,6 @@ script:
   - read: {by: ann, key: color}
     claim: {any: [{read: last, returns: red}, {read: last, returns: pink}]}
   # The screen shows the result of the stage here, and the hint only after a failure.
-  - hint: "the replica that accepted a write may be down or out of reach. Who else could pass the write on, to whom, and for how long?"
+  - hint: the replica that accepted a write may be down or unreachable. Who else could pass the write on, to whom, and for how long?
 
 expect: [converged, {timed_out: 0}]

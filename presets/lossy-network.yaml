@@ -5,7 +5,7 @@
 # them the replicas agree in the end.
 
 title: A lossy network
-about: Loss, duplication and reordering under load. Single messages fail, but gossip repeats until all agree.
+about: A busy network loses, duplicates and reorders messages. Gossip keeps resending the data until all replicas agree.
 seed: 20
 
 cluster:
@@ -34,7 +34,7 @@ script:
   - say: Half a minute of reads and writes will follow, at W = QUORUM and R = ONE. Watch how many writes time out.
   - until: settled
     within: 5min
-  - say: The clients have stopped, and gossip has delivered what the network had dropped. Everybody agrees.
+  - say: The clients have stopped, and gossip has delivered the writes that the network dropped. All replicas agree.
     claim: converged
 
 expect:

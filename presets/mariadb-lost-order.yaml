@@ -5,7 +5,7 @@
 # replica lacks a row that they have seen. With `semi_sync: after_sync` nobody sees it.
 
 title: MariaDB loses an order that everybody saw
-about: MariaDB (or MySQL), semi-synchronous with AFTER_COMMIT. Others read a commit that no replica has; then the primary crashes.
+about: Semi-synchronous MariaDB (or MySQL) with AFTER_COMMIT shows a commit that no replica has, and then the primary crashes.
 seed: 1
 system: mariadb
 
@@ -25,17 +25,17 @@ clients:
 data: {order: none}
 
 script:
-  - say: "db1 is the primary, and semi-synchronous: it says OK only when a replica has received the write, or after 10 s."
+  - say: "The primary, db1, is semi-synchronous: it says OK only when a replica has received the write, or after 10 s."
     claim: {primary: db1}
   - partition: [[db1], [db2, db3]]
   - write: {by: alice, key: order, value: tea}
   - pause: 1s
-  - predict: A partition cuts both replicas off. Alice orders tea, and her commit waits. What does the packer read at db1?
+  - predict: A partition cuts both replicas off. Alice orders tea, and her commit waits. What will the packer read at db1?
     choices: {a: none, b: tea, c: a timeout}
   - read: {by: packer, key: order}
     answer: b
   - read: {by: billing, key: order}
-  - say: Tea, and billing reads it too. With AFTER_COMMIT the primary shows the row first, and waits afterwards.
+  - say: The packer reads tea, and so does billing. With AFTER_COMMIT, the primary makes the row visible before it waits for a replica.
     claim: {all: [{read: last, returns: tea}, {replica: db2, key: order, holds: none}, {replica: db3, key: order, holds: none}]}
   - pause: 1s
   - crash: db1
@@ -43,10 +43,10 @@ script:
   - until: {primary: db2}
   - admin: {at: db3, do: follow, primary: db2}
   - pause: 1s
-  - say: db1 crashes, and Alice never gets her OK. The administrator promotes db2, and tells db3 to follow it.
+  - say: db1 crashes, so Alice never gets her OK. The administrator promotes db2 and tells db3 to follow it.
     claim: {all: [{primary: db2}, {not: {primary: db1}}, {write: last, outcome: error}]}
   - read: {by: packer, at: db2, key: order}
-  - say: The order that two clients saw is gone, but it was never acknowledged. With AFTER_SYNC nobody would have seen it.
+  - say: The order that two clients saw is gone, although it was never acknowledged. With AFTER_SYNC, nobody would have seen it.
     claim: {all: [{read: last, returns: none}, {violated: monotonic_reads, by: packer}, {lost_writes: 0}]}
 
 expect:

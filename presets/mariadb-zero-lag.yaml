@@ -6,7 +6,7 @@
 # primary every second, would show the true lag.
 
 title: MariaDB reports zero lag, and is hours behind
-about: MariaDB (or MySQL). After a failover one replica still follows the old primary. It reports no lag, and gets nothing new.
+about: After a failover, one MariaDB (or MySQL) replica still follows the old primary. It reports no lag, but receives no new writes.
 seed: 1
 system: mariadb
 
@@ -31,12 +31,12 @@ script:
   - pause: 1s
   - say: The administrator promotes db2, and the shop lowers the price there. db3 still follows db1, which gets no more writes.
     claim: {all: [{primary: db1}, {replica: db2, key: price, holds: 80}, {replica: db3, key: price, holds: 100}]}
-  - predict: The balancer skips replicas that report more than 1 s of lag. What does Bob read three hours later?
+  - predict: The load balancer skips replicas that report more than 1 s of lag. What will Bob read three hours later?
     choices: {a: 80, b: 100, c: an error}
   - pause: 3h
   - read: {by: bob, key: price}
     answer: b
-  - say: "100, from db3. It has applied all that db1 sent, so it reports Seconds_Behind_Master: 0. The balancer believes it."
+  - say: "He reads 100 from db3. It has applied everything that db1 sent, so it reports Seconds_Behind_Master: 0, and the load balancer trusts that."
     claim: {all: [{read: last, returns: 100}, {replica: db3, key: price, holds: 100}, {elapsed: 3h}]}
   - admin: {at: db3, do: follow, primary: db2}
   - until: {replica: db3, key: price, holds: 80}

@@ -4,7 +4,7 @@
 # default write concern to w: 1. (MongoDB manual, "Replica Set Arbiter", "Default MongoDB Read Concerns/Write Concerns".)
 
 title: "A MongoDB arbiter: 3 votes, 2 copies"
-about: The secondary is down and every default write succeeds. Majority reads stand still, and an acknowledged write is lost.
+about: While the secondary is down, default writes still succeed. Majority reads stop advancing, and an acknowledged write is lost.
 seed: 7
 system: mongodb
 
@@ -27,16 +27,16 @@ script:
   - say: ams is the primary and lon is the secondary. par is an arbiter, which votes but holds no data.
   - crash: lon
   - pause: 15s
-  - say: lon is down. ams stays primary, because it has two of the three votes together with par.
+  - say: lon is down. ams remains the primary, because ams and par together have two of the three votes.
     claim: {primary: ams}
   - write: {by: alice, key: order, value: paid}
-  - say: "Alice's payment is acknowledged at once. With this arbiter the default is w: 1, not w: majority."
+  - say: "Alice's payment is acknowledged immediately, because with this arbiter the default is w: 1 rather than w: majority."
     claim: {write: last, outcome: ok}
-  - predict: Alice reads her order with read concern majority. What does she get?
+  - predict: Alice will read her order with read concern majority. What will she get?
     choices: {a: paid, b: open}
   - read: {by: alice, key: order, level: majority}
     answer: b
-  - say: A majority needs two copies, and only ams has the payment. Majority reads stand still until lon is back.
+  - say: A majority needs two copies, but only ams has the payment. Majority reads return the old data until lon is back.
   - write: {by: alice, key: refund, value: asked, level: majority}
   - until: {timed_out: 1}
   - say: "For the same reason, a write with w: majority times out with code 64."
@@ -49,7 +49,7 @@ script:
   - until: converged
   - read: {by: alice, key: order}
     claim: {read: last, returns: open}
-  - say: ams has rolled the payment back. With a third copy in place of the arbiter, the default would have kept it.
+  - say: ams has rolled the payment back. With a third copy instead of the arbiter, the default write concern would have protected it.
     claim: {lost_writes: 1}
 
 expect:

@@ -5,7 +5,7 @@
 # Replica Set Failover", "Write Concern".)
 
 title: "A MongoDB rollback: w: 1 is lost"
-about: A replica set of three loses its primary to a partition. One acknowledged write is rolled back, one is not.
+about: A partition cuts off the primary of a three-member replica set. One acknowledged write is rolled back, while another survives.
 seed: 7
 system: mongodb
 
@@ -30,32 +30,32 @@ data: {order: open, coupon: unused, refund: none}
 script:
   - write: {by: alice, key: order, value: paid, level: quorum}
   - pause: 1s
-  - say: "Alice paid with w: majority. She had her OK once two of the three members had the payment."
+  - say: "Alice paid with w: majority, so she got her OK once two of the three members had the payment."
     claim: {all: [{timed_out: 0}, {replica: lon, key: order, holds: paid}]}
   - isolate: ams
   - write: {by: alice, key: coupon, value: used}
   - pause: 1s
-  - say: "Now ams is isolated. Her coupon is written with w: 1, and ams says yes at once."
+  - say: "Now ams is isolated. Alice's coupon is written with w: 1, so ams acknowledges it immediately."
     claim: {all: [{replica: ams, key: coupon, holds: used}, {replica: lon, key: coupon, holds: unused}]}
   - write: {by: alice, key: refund, value: asked, level: quorum}
   - until: {timed_out: 1}
-  - say: "The refund asked for w: majority and ran into its timeout. A timeout undoes nothing: ams has it."
+  - say: "The refund was written with w: majority and timed out. A timeout does not undo a write, so ams still has the refund."
     claim: {replica: ams, key: refund, holds: asked}
   - until: {primary: lon}
-  - say: After ten seconds of silence, lon stood for election and won with par's vote. par itself has priority 0.
+  - say: After ten seconds without hearing from ams, lon called an election and won with par's vote. par cannot be elected, as its priority is 0.
   - until: {not: {primary: ams}}
-  - say: ams has reached no majority for ten seconds, and has stepped down. It still holds writes that no other member has.
+  - say: ams could not reach a majority for ten seconds, so it has stepped down. It still holds writes that no other member has.
     claim: {all: [{replica: ams, key: coupon, holds: used}, {lost_writes: 0}]}
   - write: {by: bob, key: order, value: shipped}
   - pause: 1s
-  - predict: The partition will heal, and ams will rejoin. What becomes of the coupon?
+  - predict: The partition will heal, and ams will rejoin. What will happen to the coupon?
     choices: {a: used, b: unused}
   - heal: all
   - until: converged
   - read: {by: alice, key: coupon}
     answer: b
     claim: {lost_writes: 1}
-  - say: "It is unused again. ams rolled back the coupon, confirmed with w: 1, and the unconfirmed refund. Only the w: majority payment was safe."
+  - say: "The coupon is unused again. ams rolled back this w: 1 write and the unacknowledged refund. Only the w: majority payment was safe."
     claim: {all: [{replica: ams, key: coupon, holds: unused}, {replica: ams, key: refund, holds: none}, {replica: ams, key: order, holds: shipped}]}
 
 expect:

@@ -4,7 +4,7 @@
 # answers reads. `START REPLICA` repairs it, and `source_retry_count: 0` prevents it.
 
 title: A MySQL replica gives up during an outage
-about: MySQL. The primary is down for twelve minutes. Its replica stops reconnecting after nine, and keeps its old rows.
+about: A MySQL primary is down for twelve minutes. Its replica stops trying to reconnect after nine, and keeps its old rows.
 seed: 1
 system: mysql
 
@@ -27,9 +27,9 @@ script:
   - pause: 5s
   - write: {by: shop, key: price, value: 80}
   - pause: 1s
-  - say: The primary db1 was down for twelve minutes. Now it runs again, and the shop lowers the price to 80.
+  - say: The primary, db1, was down for twelve minutes. Now it is running again, and the shop lowers the price to 80.
     claim: {all: [{primary: db1}, {replica: db1, key: price, holds: 80}]}
-  - predict: Both servers run, and the network works. What does Bob read at db2 five minutes later?
+  - predict: Both servers are running, and the network works. What will Bob read at db2 five minutes later?
     choices: {a: 80, b: 100, c: an error}
   - pause: 5m
   - read: {by: bob, key: price}

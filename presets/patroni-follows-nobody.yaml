@@ -5,7 +5,7 @@
 # follows nobody. The check `/replica` says 200 for every standby that runs, so the balancer sends it readers.
 
 title: "Patroni: a healthy replica follows nobody"
-about: PostgreSQL under Patroni. After a failover the old primary passes every health check, and its lag grows without end.
+about: After a failover under Patroni, the old PostgreSQL primary passes every health check while its lag keeps growing.
 seed: 1
 system: postgres
 
@@ -26,7 +26,7 @@ clients:
 data: {price: 100}
 
 script:
-  - say: db1 is the primary, since its Patroni holds the leader lock in etcd. Next, db1 will lose etcd, and nothing else.
+  - say: db1 is the primary because its Patroni holds the leader lock in etcd. Next, db1 will lose its connection to etcd, but no other connection.
     claim: {primary: db1}
   - admin: {at: db1, do: cut_etcd}
   - until: {not: {primary: db1}}
@@ -36,18 +36,18 @@ script:
   - pause: 12s
   - write: {by: shop, key: price, value: 80}
   - pause: 1s
-  - say: The lock ran out, and a standby took over. The shop lowers the price to 80. db1 runs again, as a standby.
+  - say: The lock expired, and a standby took over. The shop lowers the price to 80. db1 is running again, now as a standby.
     claim: {all: [{write: last, outcome: ok}, {replica: db2, key: price, holds: 80}, {replica: db3, key: price, holds: 80}]}
-  - predict: All health checks pass. In five seconds the balancer will send Bob to db1. What does he read?
+  - predict: All health checks pass. In five seconds, the load balancer will send Bob to db1. What will he read?
     choices: {a: 80, b: 100, c: an error}
   - pause: 5s
   - read: {by: bob, key: price}
     answer: b
-  - say: 100. Only etcd could tell db1 whom to follow, so it follows nobody. The check /replica asks only whether it runs.
+  - say: He reads 100. Without etcd, db1 does not know the new primary, so it follows nobody. The /replica check tests only that db1 is running.
     claim: {all: [{read: last, returns: 100}, {replica: db1, key: price, holds: 100}]}
   - admin: {at: db1, do: heal_etcd}
   - until: converged
-  - say: db1 reaches etcd again, learns who leads, and catches up.
+  - say: db1 reaches etcd again, finds out which server is the primary, and catches up.
     claim: {replica: db1, key: price, holds: 80}
 
 expect:

@@ -5,7 +5,7 @@
 # each user gives him those, as long as that standby runs.
 
 title: "PostgreSQL: a price goes back and forth"
-about: PostgreSQL with two read replicas behind a load balancer. One has more lag, so each reload shows another price.
+about: Two PostgreSQL read replicas sit behind a load balancer. One lags more than the other, so each reload shows a different price.
 seed: 1
 system: postgres
 
@@ -28,21 +28,21 @@ script:
   - write: {by: shop, key: price, value: 80}
   - pause: 300ms
   - read: {by: bob, key: price}
-  - say: The shop lowers the price from 100 to 80. The balancer sends Bob to db2, and he sees 80.
+  - say: The shop lowers the price from 100 to 80. The load balancer sends Bob to db2, where he sees 80.
     claim: {all: [{read: last, returns: 80}, {replica: db2, key: price, holds: 80}]}
-  - predict: Bob reloads, and nobody has changed the price again. What does he see?
+  - predict: Nobody changes the price again. What will Bob see when he reloads?
     choices: {a: 80, b: 100, c: an error}
   - pause: 300ms
   - read: {by: bob, key: price}
     answer: b
-  - say: 100 again. This time the balancer chose db3, which applies each write 3 s late. That breaks monotonic reads.
+  - say: He sees 100 again. This time the load balancer chose db3, which applies each write 3 s late. This breaks monotonic reads.
     claim: {all: [{read: last, returns: 100}, {violated: monotonic_reads, by: bob}, {replica: db3, key: price, holds: 100}]}
   - pause: 300ms
   - read: {by: bob, key: price}
     claim: {read: last, returns: 80}
   - pause: 300ms
   - read: {by: bob, key: price}
-  - say: 80, then 100. The price goes back and forth until db3 has applied the write.
+  - say: He sees 80 and then 100. The price goes back and forth until db3 has applied the write.
     claim: {all: [{read: last, returns: 100}, {stale_reads: 2}]}
   - until: converged
   - set: {client: bob, route: sticky}
@@ -52,7 +52,7 @@ script:
     claim: {read: last, returns: 60}
   - pause: 300ms
   - read: {by: bob, key: price}
-  - say: "One fix: the balancer keeps Bob at one standby, db2. The price falls to 60, and he sees 60 twice."
+  - say: One fix is to keep Bob on the same standby, db2. The price falls to 60, and he sees 60 both times.
     claim: {all: [{read: last, returns: 60}, {replica: db3, key: price, holds: 80}]}
   - until: converged
 

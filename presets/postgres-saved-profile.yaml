@@ -5,7 +5,7 @@
 # Only then do their readers see it. A faster network would not help, and neither would `synchronous_commit = on`.
 
 title: "PostgreSQL: I saved my profile, and see the old one"
-about: PostgreSQL with read replicas. A standby has received the write, and has not applied it yet (replica lag).
+about: A PostgreSQL read replica has received a write, but has not applied it yet (replica lag).
 seed: 1
 system: postgres
 
@@ -23,15 +23,15 @@ clients:
 data: {city: Oslo}
 
 script:
-  - say: db1 is the primary. The balancer sends it all writes, and sends reads to the standbys db2 and db3.
+  - say: The load balancer sends all writes to the primary, db1, and all reads to the standbys, db2 and db3.
     claim: {all: [{primary: db1}, {replica: db2, key: city, holds: Oslo}]}
   - write: {by: ann, key: city, value: Rome}
-  - predict: Ann saves Rome and gets OK. The network takes 1 ms. What does her next page show, 50 ms later?
+  - predict: Ann saves Rome and gets an OK. The network takes 1 ms. What will her next page show 50 ms later?
     choices: {a: Rome, b: Oslo, c: an error}
   - pause: 50ms
   - read: {by: ann, key: city}
     answer: b
-  - say: Oslo. The standby has received her write, but applies it only after 400 ms. Until then its readers see Oslo.
+  - say: It shows Oslo. The standby has received her write, but applies it only after 400 ms. Until then, its readers see Oslo.
     claim: {all: [{read: last, returns: Oslo}, {violated: read_your_writes, by: ann}, {replica: db1, key: city, holds: Rome}]}
   - until: converged
   - read: {by: ann, key: city}
@@ -41,7 +41,7 @@ script:
   - write: {by: ann, key: city, value: Bern}
   - pause: 50ms
   - read: {by: ann, key: city}
-  - say: "One fix: the application reads from the primary. Ann saves Bern and sees it at once. The standbys still show Rome."
+  - say: One fix is to read from the primary. Ann saves Bern and sees it immediately, while the standbys still show Rome.
     claim: {all: [{read: last, returns: Bern}, {read: last, took: {at_most: 10ms}}, {replica: db2, key: city, holds: Rome}]}
   - until: converged
 

@@ -5,7 +5,7 @@
 # Here db2 is frozen, which makes the wait long enough to watch. On a healthy cluster it lasts about a millisecond.
 
 title: "PostgreSQL: a standby is ahead of its primary"
-about: PostgreSQL with a synchronous standby. While a commit waits, another standby shows it, and the primary does not.
+about: While a PostgreSQL commit waits for the synchronous standby, another standby already shows it, but the primary does not.
 seed: 1
 system: postgres
 
@@ -26,27 +26,27 @@ clients:
 data: {invoice: open}
 
 script:
-  - say: Each commit at the primary db1 waits for db2, the synchronous standby. No commit waits for db3.
+  - say: Each commit at the primary, db1, waits for the synchronous standby, db2. Commits do not wait for db3.
     claim: {all: [{primary: db1}, {replica: db3, key: invoice, holds: open}]}
   - freeze: db2
   - write: {by: alice, key: invoice, value: paid}
   - pause: 1s
   - read: {by: bob, key: invoice}
-  - say: db2 freezes. Alice pays the invoice, and her commit waits. Bob reads at db3, which shows it as paid already.
+  - say: db2 freezes. Alice pays the invoice, and her commit waits. Bob reads from db3, which already shows the invoice as paid.
     claim: {all: [{read: last, returns: paid}, {replica: db2, key: invoice, holds: open}]}
-  - predict: Bob wants to be sure, and asks the primary. What does it answer?
+  - predict: To be sure, Bob will read from the primary. What will it answer?
     choices: {a: paid, b: open, c: a timeout}
   - pause: 500ms
   - read: {by: bob, at: db1, key: invoice}
     answer: b
-  - say: Open. The primary hides a commit until db2 confirms it. A standby shows whatever it has applied.
+  - say: It says that the invoice is open. The primary hides a commit until db2 acknowledges it, but a standby shows whatever it has applied.
     claim: {all: [{read: last, returns: open}, {replica: db3, key: invoice, holds: paid}, {violated: monotonic_reads, by: bob}]}
   - pause: 1s
   - thaw: db2
   - until: converged
   - pause: 500ms
   - read: {by: bob, at: db1, key: invoice}
-  - say: db2 wakes and confirms the commit. Only now does Alice get her OK, and the primary shows the payment.
+  - say: db2 resumes and acknowledges the commit. Only now does Alice get her OK, and only now does the primary show the payment.
     claim: {all: [{read: last, returns: paid}, {write: last, outcome: ok}, {write: last, took: 2s}]}
 
 expect:

@@ -32,12 +32,12 @@ script:
     claim: {all: [{read: last, returns: 150}, {read: last, stale: false}, {refused: 0}, {timed_out: 0}]}
   - say: Two of three are enough. Bob reads what Alice has just written, although New York has not received it.
     claim: {replica: nyc, key: balance, holds: 100}
-  - predict: Carol is in New York, alone. What does she get?
+  - predict: Carol is in New York, which is cut off. What will her read return?
     choices: {a: 100, b: 150, c: a timeout}
   - read: {by: carol, key: balance}
     answer: c
     claim: {timed_out: 1}
-  - say: A timeout, after three seconds. New York has the old value, but one replica is not a quorum.
+  - say: She gets a timeout after three seconds. New York has the old value, but one replica is not a quorum.
     claim: {replica: nyc, key: balance, holds: 100}
   - heal: nyc
   - until: converged
@@ -48,21 +48,21 @@ script:
   - pause: 1s
   - read: {by: alice, key: balance}
     claim: {all: [{refused: 1}, {timed_out: 1}]}
-  - say: Unavailable, because 2 replicas are needed and 1 is up. Amsterdam knows that the others are down, and refuses at once.
+  - say: The store is unavailable, because 2 replicas are needed and only 1 is up. Amsterdam knows this, so it refuses the request immediately.
     claim: {read: last, outcome: error}
   - set: {write: one, read: one}
   - write: {by: alice, key: balance, value: 175}
   - pause: 1s
   - restart: lon
   - restart: nyc
-  - say: At level ONE, Amsterdam is enough, and Alice's 175 is acknowledged. The others have restarted with their old data.
+  - say: At level ONE, Amsterdam alone is enough, so Alice's 175 is acknowledged. London and New York have restarted with their old data.
     claim: {all: [{replica: ams, key: balance, holds: 175}, {replica: nyc, key: balance, holds: 150}]}
-  - predict: Carol asks New York, with R = ONE. What does she read?
+  - predict: Carol will read in New York with R = ONE. What will she get?
     choices: {a: 100, b: 150, c: 175}
   - read: {by: carol, key: balance}
     answer: b
     claim: {read: last, stale: {versions: 1}}
-  - say: She gets an answer at once, but it is stale, because 1 + 1 is not more than 3.
+  - say: She gets an answer immediately, but it is stale, because R + W = 1 + 1 is not greater than N = 3.
     claim: {read: last, stale: true}
   - until: converged
   - read: {by: carol, key: balance}

@@ -6,7 +6,7 @@
 # (Measured with Redis 7.0.15 and 7.4.1, three servers with a Sentinel each: 10.0 to 10.8 s.)
 
 title: Redis loses orders after the heal
-about: Redis and Sentinel. For ten seconds after a partition heals, the old primary acknowledges writes that it will lose.
+about: For ten seconds after a partition heals, the old primary under Redis Sentinel acknowledges writes that it will lose.
 seed: 3
 system: redis
 
@@ -32,22 +32,22 @@ script:
     claim: {all: [{primary: redis1}, {primary: redis2}, {lost_writes: 0}]}
   - heal: all
   - pause: 5s
-  - say: Five seconds ago the cable was plugged in again. Every server reaches every other. Alice still asks redis1.
+  - say: The network was repaired five seconds ago, so all servers can reach each other. Alice is still connected to redis1.
     claim: {primary: redis1}
   - write: {by: alice, key: order, value: tea}
     claim: {all: [{refused: 0}, {replica: redis1, key: order, holds: tea}]}
   - say: She orders tea, and redis1 says OK. Both servers act as the primary, although no partition separates them.
     claim: {all: [{primary: redis1}, {primary: redis2}]}
   - until: {not: {primary: redis1}}
-  - say: Ten seconds after the heal, a Sentinel tells redis1 to follow redis2. redis1 asks for a full copy, and waits.
+  - say: Ten seconds after the partition healed, a Sentinel tells redis1 to follow redis2. redis1 requests a full copy of the data and waits.
     claim: {replica: redis1, key: order, holds: tea}
-  - predict: Nobody else orders anything. What does Alice read once all servers agree?
+  - predict: Nobody else orders anything. What will Alice read once all servers agree?
     choices: {a: tea, b: none}
   - until: converged
   - read: {by: alice, key: order}
     answer: b
     claim: {lost_writes: 1}
-  - say: The order of tea is lost. After you repair a network, wait half a minute before you accept writes again.
+  - say: Alice's order is lost. After you repair a network, wait half a minute before you accept writes again.
     claim: {not: {primary: redis1}}
 
 expect:

@@ -6,7 +6,7 @@
 # boxes": what the isolated primary accepted is lost for ever.)
 
 title: A Redis failover loses acknowledged writes
-about: Redis and Sentinel. Split brain while the old primary is isolated; then it rejoins and discards its writes.
+about: Redis Sentinel replaces an isolated primary, which causes a split brain. The old primary then rejoins and discards its writes.
 seed: 5
 system: redis
 
@@ -34,25 +34,25 @@ script:
     claim: {primary: redis1}
   - write: {by: alice, key: ticket, value: alice}
   - pause: 1s
-  - say: Alice has her OK, but the partition stops the write. The Sentinels (monitors) on the other side have not given up on redis1 yet.
+  - say: Alice has her OK, but the partition blocks replication. The Sentinels (monitors) on the other side have not given up on redis1 yet.
     claim: {all: [{replica: redis1, key: ticket, holds: alice}, {replica: redis2, key: ticket, holds: free}, {refused: 0}]}
   - until: {primary: redis2}
-  - say: Two of three Sentinels agreed and promoted redis2. redis1 has not noticed. This is split brain.
+  - say: Two of the three Sentinels agreed to promote redis2, but redis1 still acts as the primary. This is called split brain.
     claim: {all: [{primary: redis1}, {primary: redis2}]}
   - write: {by: bob, key: ticket, value: bob}
   - pause: 1s
   - write: {by: alice, key: visits, value: 2}
   - pause: 1s
-  - say: Both primaries say OK to everything. Nothing is lost yet.
+  - say: Both primaries acknowledge every write. Nothing has been lost yet.
     claim: {all: [{lost_writes: 0}, {replica: redis3, key: ticket, holds: bob}, {replica: redis1, key: visits, holds: 2}]}
-  - predict: The partition will heal. Who has the ticket then?
+  - predict: The partition will heal. Who will have the ticket then?
     choices: {a: alice, b: bob, c: free}
   - heal: all
   - until: converged
   - read: {by: alice, key: ticket}
     answer: b
     claim: {all: [{not: {primary: redis1}}, {lost_writes: 2}]}
-  - say: Bob. The Sentinels told redis1 to follow redis2. A full resync replaced its data, so two acknowledged writes are gone.
+  - say: Bob has it. The Sentinels told redis1 to follow redis2. A full resync replaced redis1's data, so two acknowledged writes are gone.
     claim: {all: [{replica: redis1, key: ticket, holds: bob}, {replica: redis1, key: visits, holds: 1}]}
 
 expect:

@@ -5,7 +5,7 @@
 # (redis.io: "WAIT does not make Redis a strongly consistent system".)
 
 title: Redis WAIT counts replicas, and undoes nothing
-about: A Redis primary with one replica. WAIT reports how many replicas have a write, and the write stays even if that is 0.
+about: A Redis primary has one replica. WAIT reports how many replicas have a write, but the write stays even if the answer is 0.
 seed: 11
 system: redis
 
@@ -25,30 +25,30 @@ data: {stock: 10}
 
 script:
   - write: {by: alice, key: stock, value: 9, wait: {replicas: 1, timeout: 1s}}
-  - say: redis1 takes the writes and streams them to redis2. Alice sells one item, and then sends WAIT 1 1000.
+  - say: redis1 accepts the writes and streams them to redis2. Alice sells one item and then sends WAIT 1 1000.
   - pause: 500ms
-  - say: "WAIT answered 1 after one round trip: redis2 has it."
+  - say: WAIT returned 1 after one round trip, which means that redis2 has the write.
     claim: {all: [{replica: redis2, key: stock, holds: 9}, {timed_out: 0}]}
   - write: {by: alice, key: stock, value: 8, wait: {replicas: 2, timeout: 1s}}
-  - say: Now she sells another and sends WAIT 2 1000, although there is only one replica.
+  - say: Now she sells another item and sends WAIT 2 1000, although there is only one replica.
   - pause: 1500ms
-  - say: It waited for a whole second and answered 1. WAIT returns no error when too few replicas have the write.
+  - say: WAIT blocked for a whole second and then returned 1. It does not return an error when too few replicas have the write.
     claim: {all: [{refused: 0}, {timed_out: 0}, {replica: redis2, key: stock, holds: 8}]}
   - freeze: redis2
   - write: {by: alice, key: stock, value: 7, wait: {replicas: 1, timeout: 1s}}
   - pause: 1500ms
-  - say: redis2 is frozen. WAIT answered 0, and redis1 keeps the write all the same.
+  - say: redis2 is frozen. WAIT returned 0, but redis1 keeps the write anyway.
     claim: {all: [{replica: redis1, key: stock, holds: 7}, {replica: redis2, key: stock, holds: 8}]}
-  - predict: redis2 will resume. What does Bob read there a second later?
+  - predict: redis2 will resume. What will Bob read there a second later?
     choices: {a: 8, b: 7, c: 10}
   - thaw: redis2
   - pause: 1s
   - read: {by: bob, key: stock}
     answer: b
-  - say: 7. The stream waited in redis2's socket, so nothing was lost.
+  - say: He reads 7. The replication stream was waiting in redis2's socket, so nothing was lost.
   - write: {by: bob, key: stock, value: 99}
   - pause: 500ms
-  - say: Bob's write gets READONLY, because a replica takes no writes. To make the primary refuse risky writes too, set min-replicas-to-write.
+  - say: Bob's write fails with READONLY, as replicas accept no writes. To make the primary refuse risky writes too, set min-replicas-to-write.
     claim: {refused: 1}
   - set: {min_replicas: 1}
   - isolate: redis1
@@ -58,7 +58,7 @@ script:
     claim: {all: [{replica: redis1, key: stock, holds: 6}, {refused: 1}]}
   - write: {by: alice, key: stock, value: 5}
   - pause: 1s
-  - say: "NOREPLICAS: the next write is refused, and nothing was done."
+  - say: The next write is refused with NOREPLICAS, and changes nothing.
     claim: {all: [{refused: 2}, {replica: redis1, key: stock, holds: 6}]}
   - heal: all
   - until: converged

@@ -30,17 +30,17 @@ script:
   - write: {by: bob, key: cart, value: tea+fig}
   - say: Now Alice adds jam and Bob adds fig, at the same moment.
     claim: {all: [{replica: oslo, key: cart, holds: tea+jam}, {replica: lima, key: cart, holds: tea+fig}]}
-  - predict: A quorum will acknowledge both writes. What does Carol read then?
+  - predict: A quorum will acknowledge both writes. What will Carol read then?
     choices: {a: tea+jam, b: tea+fig, c: [tea+jam, tea+fig]}
   - pause: 700ms
   - read: {by: carol, key: cart}
     answer: c
     claim: {lost_writes: 0}
-  - say: Both, as siblings. A quorum decides which replicas take part, but it does not order the writes.
+  - say: She reads both values, as siblings. A quorum determines which replicas take part, but it does not order the writes.
     claim: {read: last, returns: [tea+jam, tea+fig]}
   - pause: 1s
-  - say: Alice will add gum without reading again. Her context still says that she has seen tea, and tea alone.
-  - predict: How many siblings are there after her write?
+  - say: Alice will add gum without reading again. Her context still says that she has seen only tea.
+  - predict: How many siblings will there be after her write?
     choices: {a: one, b: two, c: three}
   - write: {by: alice, key: cart, value: tea+jam+gum}
   - until: settled
@@ -50,11 +50,11 @@ script:
       b: {replica: oslo, key: cart, siblings: 2}
       c: {replica: oslo, key: cart, siblings: 3}
     answer: c
-  - say: Three. Alice had not read her own write, so she could not replace it. Every write without a read adds one.
+  - say: There are three. Alice had not read her own write, so she could not replace it. Every write without a read adds a sibling.
     claim: {read: last, returns: [tea+jam, tea+fig, tea+jam+gum]}
   - pause: 1s
   - write: {by: carol, key: cart, value: tea+jam+gum+fig}
-  - say: Carol has read all three and merges them. Her context says what her write replaces.
+  - say: Carol has read all three siblings and merges them. Her context tells the store which values her write replaces.
     claim: {replica: rome, key: cart, holds: tea+jam+gum+fig}
   - until: settled
   - read: {by: bob, key: cart}

@@ -23,12 +23,12 @@ data: {address: Oslo}
 script:
   - say: Three servers each hold a copy of the data. The load balancer sends requests to them in turn.
   - write: {by: ann, key: address, value: Rome}
-  - predict: Ann has moved to Rome, and her change is confirmed. She presses reload at once. What does she see?
+  - predict: Ann has changed her city to Rome and received an OK. What will she see if she reloads immediately?
     choices: {a: Oslo, b: Rome}
   - read: {by: ann, key: address}
     answer: a
     claim: {violated: read_your_writes, by: ann}
-  - say: Oslo. The reload went to web2, which has not received her change yet. To Ann, it looks as if her change were lost.
+  - say: She sees Oslo. The reload went to web2, which has not received her change yet. To Ann, it looks as if her change has been lost.
     claim: {replica: web2, key: address, holds: Oslo}
   - until: converged
   # Sticky.
@@ -36,28 +36,28 @@ script:
   - write: {by: ann, key: address, value: Paris}
   - read: {by: ann, key: address}
     claim: {read: last, returns: Paris}
-  - say: A sticky session sends Ann to the same server each time. It has her own writes, whatever the others have.
+  - say: A sticky session sends Ann to the same server each time. That server has her writes, even if the other servers do not.
     claim: {all: [{replica: web1, key: address, holds: Paris}, {replica: web2, key: address, holds: Rome}]}
   - until: converged
   # The sticky server crashes.
   - write: {by: ann, key: address, value: Bern}
   - crash: web1
-  - predict: Ann's server has crashed, a moment after it confirmed Bern. She presses reload. What does she see?
+  - predict: Ann's server has crashed just after it acknowledged her change to Bern. What will she see when she reloads?
     choices: {a: Paris, b: Bern}
   - read: {by: ann, key: address}
     answer: a
-  - say: Paris. The load balancer has bound her to another server, which knows nothing of her session.
+  - say: She sees Paris. The load balancer has moved her to another server, which knows nothing about her session.
     claim: {read: last, returns: Paris}
   - restart: web1
   - until: converged
   # A token.
   - set: {client: ann, route: round_robin, guarantees: [read_your_writes], by: token, when_unable: wait}
   - write: {by: ann, key: address, value: Lima}
-  - predict: Ann saves Lima, and now carries a token that names her last write. Her reload goes to another server. What does she see?
+  - predict: Ann saves Lima, and now carries a token that identifies her last write. Her reload will go to another server. What will she see?
     choices: {a: Bern, b: Lima}
   - read: {by: ann, key: address}
     answer: b
-  - say: Lima. Her token showed the server that it lacked her write, so it made her wait. The promise no longer depends on one server.
+  - say: She sees Lima. Her token told the server that it was missing her write, so it waited. The guarantee no longer depends on one server.
     claim: {read: last, took: 400ms}
 
 expect:

@@ -4,7 +4,7 @@
 # a client that has read them all writes one that replaces them. The store picks no winner, so the reader must.
 
 title: "Siblings: keep both, decide later"
-about: Siblings keep what last-write-wins would drop; a write by somebody who has read both merges them.
+about: Siblings keep the values that last write wins would drop. A client that has read both can merge them with a write.
 seed: 8
 
 cluster:
@@ -31,27 +31,27 @@ script:
   - until: settled
   - say: Alice adds jam and Bob adds fig. Neither can see the other's write.
     claim: {all: [{replica: lon, key: cart, holds: tea+jam}, {replica: nyc, key: cart, holds: tea+fig}]}
-  - predict: The partition will heal. What does Carol read in London then?
+  - predict: The partition will heal. What will Carol read in London then?
     choices: {a: tea+jam, b: tea+fig, c: [tea+jam, tea+fig]}
   - heal: nyc
   - until: converged
   - read: {by: carol, key: cart}
     answer: c
     claim: {replica: ams, key: cart, siblings: 2}
-  - say: Both. Neither cart had seen the other, so neither may replace it.
+  - say: She reads both carts. Neither writer had seen the other's cart, so neither cart may replace the other.
     claim: {read: last, returns: [tea+jam, tea+fig]}
   - pause: 1s
   - write: {by: carol, key: cart, value: tea+jam+fig}
-  - say: Carol merges them, and her write says that she has seen both. In London it has replaced the two siblings.
+  - say: Carol merges the carts, and her write records that she has seen both. In London, it has already replaced the two siblings.
     claim: {replica: lon, key: cart, holds: tea+jam+fig}
   - until: converged
   - read: {by: bob, key: cart}
     claim: {all: [{read: last, returns: tea+jam+fig}, {replica: nyc, key: cart, siblings: 1}]}
-  - say: All hold one value. Had Carol not read first, there would now be three. Next, Alice will write gum without reading.
+  - say: All replicas hold one value. If Carol had not read first, there would now be three. Next, Alice will write gum without reading.
     claim: converged
   - write: {by: alice, key: cart, value: gum, context: none}
   - until: converged
-  - say: Two again. A write replaces only what its client has read.
+  - say: There are two siblings again, because a write replaces only the values that its client has read.
     claim: {replica: nyc, key: cart, siblings: [tea+jam+fig, gum]}
 
 expect:

@@ -5,7 +5,7 @@
 # eleven for 64, if all replicas send at the same moment. Here each one has its own timer.
 
 title: Gossip among sixty-four replicas
-about: Gossip alone spreads a write to 64 replicas; push-pull is quicker than push.
+about: Gossip alone spreads a write to 64 replicas. Push-pull gossip is faster than push gossip.
 seed: 64
 
 cluster:
@@ -31,7 +31,7 @@ script:
   - say: Two, four, eight... At first, nearly every message reaches a replica that lacks the write.
     claim: diverged
   - until: converged
-  - say: All sixty-four have it. The last ones took the longest, because most messages reached replicas that already had it.
+  - say: All sixty-four have the write. The last few took the longest, because most messages went to replicas that already had it.
     claim: converged
   - pause: 1s
   - set: {anti_entropy: {every: 500ms, style: push_pull}}

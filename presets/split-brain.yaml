@@ -29,7 +29,7 @@ clients:
 data: {seat12a: free, seat12b: free}
 
 script:
-  - say: Five data centres sell seats. A partition is about to split them, three against two.
+  - say: Five data centres sell seats. A partition is about to split them into groups of three and two.
   - partition: [[ams, lon, par], [nyc, sfo]]
   - pause: 1s
   # Act one.
@@ -57,13 +57,13 @@ script:
   # Act two.
   - set: {write: quorum, read: quorum}
   - partition: [[ams, lon, par], [nyc, sfo]]
-  - say: Now the same with W = R = QUORUM, which is three of five. The partition is back, and seat 12B is free.
+  - say: We try again with W = R = QUORUM, which is three of five. The partition is back, and seat 12B is free.
     claim: {replica: ams, key: seat12b, holds: free}
   - write: {by: alice, key: seat12b, value: alice}
   - pause: 1s
   - write: {by: bob, key: seat12b, value: bob}
   - until: {timed_out: 1}
-  - say: Alice's side is a majority and confirms. Bob's side has only two of the three replicas that it needs, and times out.
+  - say: Alice's side has a majority, so her booking is confirmed. Bob's side has only two of the three replicas it needs, so his times out.
     claim: {all: [{timed_out: 1}, {refused: 0}]}
   - predict: The partition will heal. Who sits in 12B?
     choices: {a: alice, b: bob, c: free}
@@ -71,7 +71,7 @@ script:
   - until: converged
   - read: {by: alice, key: seat12b}
     answer: b
-  - say: Bob again! His request timed out, but two replicas had stored it, with a later timestamp than Alice's. Nothing rolls it back.
+  - say: Bob wins again! His request timed out, but two replicas had stored it with a later timestamp than Alice's, and nothing rolls it back.
     claim: {all: [{replica: ams, key: seat12b, holds: bob}, {lost_writes: 2}]}
 
 expect:

@@ -25,7 +25,7 @@ clients:
 data: {color: blue}
 
 script:
-  - say: Sixty-four replicas hold blue. A message takes half a second to a neighbour, and five seconds to the opposite corner.
+  - say: Sixty-four replicas hold blue. A message takes half a second to reach a neighbour, and five seconds to reach the opposite corner.
   - write: {by: ann, key: color, value: green}
   - pause: 500ms
   - write: {by: ben, key: color, value: red}
@@ -36,7 +36,7 @@ script:
   - say: The waves have met. Red has the later timestamp, so it replaces green, and green cannot replace red.
     claim: {all: [{replica: n1, key: color, holds: green}, {replica: n28, key: color, holds: red}]}
   - until: converged
-  - say: All sixty-four hold red. Ann's write was acknowledged, and it is lost.
+  - say: All sixty-four replicas hold red. Ann's write is lost, even though it was acknowledged.
     claim: {all: [{replica: n1, key: color, holds: red}, {lost_writes: 1}]}
 
 expect:

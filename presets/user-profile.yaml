@@ -31,10 +31,10 @@ script:
   - say: Three cities hold a copy of user123's profile. They all say blue.
   - write: {by: visitor, key: user123.profile, value: '{"favorite_color":"green"}'}
     claim: {replica: lima, key: user123.profile, holds: '{"favorite_color":"blue"}'}
-  - say: PUT was answered with OK. Only Oslo has the write so far.
+  - say: The PUT request was answered with OK, but so far only Oslo has the write.
   - read: {by: visitor, at: lima, key: user123.profile}
     claim: {read: last, stale: {versions: 1}}
-  - say: GET went to the next replica, and that still says blue.
+  - say: The GET request went to the next replica, which still says blue.
   - until: converged
   - read: {by: visitor, at: lima, key: user123.profile}
     claim: {read: last, returns: '{"favorite_color":"green"}'}

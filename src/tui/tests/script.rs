@@ -159,12 +159,12 @@ fn the_picture_tells_who_asked_and_what_came_back() {
     let mut stage = Stage::built_in("quorum");
     play_until(&mut stage, "Two of three are enough");
     stage.assert_shows(&["Alice wrote  150  OK", "2 acknowledged", "Bob read  150"]);
-    play_until(&mut stage, "What does she get?");
+    play_until(&mut stage, "What will her read return?");
     stage.keys("⎋n|");
     stage.assert_shows(&["Carol", "●○"]);
     stage.keys("|||");
     stage.assert_shows(&["Carol", "TIMEOUT"]);
-    play_until(&mut stage, "Unavailable");
+    play_until(&mut stage, "The store is unavailable");
     stage.assert_shows(&["Alice", "REFUSED"]);
 }
 
