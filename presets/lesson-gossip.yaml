@@ -34,11 +34,11 @@ data:
 
 script:
   - write: {by: ann, key: news, value: rain}
-  - say: "Only 1 of 64 replicas has the new value, rain. Instead of one sending to all, they gossip: each round, each sends to one random peer."
+  - say: Only 1 of 64 replicas has the new value, rain. Instead of broadcasting, each replica sends to one random peer per round. This is gossip.
     claim: {all: [{replica: n1, key: news, holds: rain}, {replica: n64, key: news, holds: fog}]}
   - pause: 1200ms
     show: rounds
-  - say: If all replicas sent at the same moment, each round could at most double the count. Here they take turns, so three rounds reach 15.
+  - say: If all replicas sent simultaneously, a round could at most double the count. Here they take turns, so three rounds reach 15 replicas.
     claim: diverged
   - predict: The table shows that 4 replicas need 2.6 rounds on average, and 16 need 6.4. How many rounds will these 64 replicas need in total?
     choices: {a: about 5, b: about 10, c: about 26}

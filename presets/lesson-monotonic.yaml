@@ -32,7 +32,7 @@ script:
     note: Many choose b, because of the guarantee. Ask what Ben has written.
   - read: {by: ben, at: far, key: points}
     answer: a
-  - say: He sees 0 after 10. Read-your-writes does not help, as Ben wrote nothing. The guarantee that reads never go back is called monotonic reads.
+  - say: He sees 0. Read-your-writes does not help, because Ben wrote nothing. The guarantee that reads never go back is called monotonic reads.
     show: operations
     claim: {all: [{read: last, returns: 0}, {violated: monotonic_reads, by: ben}]}
   - until: converged

@@ -63,7 +63,7 @@ script:
   - pause: 1s
   - write: {by: bob, key: seat12b, value: bob}
   - until: {timed_out: 1}
-  - say: Alice's side has a majority, so her booking is confirmed. Bob's side has only two of the three replicas it needs, so his times out.
+  - say: Alice's side has a majority, so she gets an OK. Bob's side has only two of the three replicas it needs, so his booking times out.
     claim: {all: [{timed_out: 1}, {refused: 0}]}
   - predict: The partition will heal. Who sits in 12B?
     choices: {a: alice, b: bob, c: free}
