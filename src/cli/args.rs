@@ -32,7 +32,7 @@ pub(super) use self::{
 #[cfg(feature = "native")]
 pub(super) use self::{
     find::{DEFAULT_PROGRAM_RUNS, DEFAULT_RUNS},
-    grade::{GradeFormat, NameSource},
+    grade::GradeFormat,
     sweep::{SweepFormatArg, SweepOutputArgs},
 };
 use self::{

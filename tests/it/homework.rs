@@ -1,6 +1,7 @@
 //! The homework of the course, graded by the real program.
 
 use std::{
+    collections::BTreeSet,
     fs,
     io::Write as _,
     path::Path,
@@ -8,18 +9,30 @@ use std::{
 };
 
 use laggard::{
-    course::parts::Part,
+    course::{lessons::lesson_name, parts::Part},
     presets::{find, problems_of},
 };
-use laggard_practice::{Homework, letter};
+use laggard_practice::{Homework, LessonProblems, Syllabus, letter};
 use laggard_sim::Seed;
+
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+fn syllabus(lessons: &[String]) -> Syllabus {
+    let problems = |lesson: &String| LessonProblems {
+        name: lesson_name(lesson).to_owned(),
+        problems: problems_of(&find(lesson).expect("built in")).expect("valid"),
+    };
+    let part = Part::all().into_iter().find(|part| part.lessons == lessons);
+    Syllabus {
+        part: part.map_or_else(|| lesson_name(&lessons[0]).to_owned(), |part| part.name()),
+        lessons: lessons.iter().map(problems).collect(),
+    }
+}
 
 /// Returns a student's homework for these presets, with all answers right.
 fn solved(lessons: &[String], student: &str) -> Homework {
-    let problems = |lesson: &String| problems_of(&find(lesson).expect("built in")).expect("valid");
-    let problems: Vec<_> = lessons.iter().flat_map(problems).collect();
     let student = student.parse().expect("a name");
-    let mut homework = Homework::new(&problems, student, Seed(2027)).expect("valid");
+    let mut homework = Homework::new(&syllabus(lessons), student, Seed(2027)).expect("valid");
     homework.answers = homework
         .questions
         .iter()
@@ -46,14 +59,42 @@ fn grade(homework: &str, folder: &Path) -> String {
 }
 
 #[test]
-#[ignore = "makes 3,000 questions"]
+fn the_lessons_of_a_part_have_about_the_same_weight() {
+    for part in Part::all() {
+        let syllabus = syllabus(&part.lessons);
+        let mut asked = BTreeSet::new();
+        for number in 0..200 {
+            let student = format!("student {number}").parse().expect("a name");
+            let chosen = syllabus.choose(&student, Seed(2027));
+            assert_eq!(chosen.len(), syllabus.question_count());
+            let counts: BTreeSet<usize> = (0..part.lessons.len())
+                .filter(|lesson| !syllabus.lessons[*lesson].problems.is_empty())
+                .map(|lesson| chosen.iter().filter(|index| index.lesson == lesson).count())
+                .collect();
+            let (least, most) = counts.first().zip(counts.last()).expect("lessons");
+            assert!(
+                *most <= 2 * least && most - least <= 1,
+                "{}: {counts:?}",
+                part.name()
+            );
+            asked.extend(chosen);
+        }
+        let problems = syllabus.lessons.iter().map(|lesson| lesson.problems.len());
+        assert_eq!(asked.len(), problems.sum::<usize>(), "{}", part.name());
+    }
+}
+
+#[test]
+#[ignore = "makes 4,500 questions"]
 fn thirty_right_homeworks_pass_and_no_copy_does() {
-    for part in &Part::all()[..2] {
+    for part in Part::all() {
         let folder = tempfile::tempdir().expect("a folder");
         let original = solved(&part.lessons, "Ann Lee");
         for number in 1..=30 {
             let mut homework = solved(&part.lessons, &format!("student {number}"));
-            let file = folder.path().join(format!("{}.yaml", homework.student));
+            let file = folder
+                .path()
+                .join(format!("{}.yaml", homework.student.slug()));
             fs::write(file, homework.to_yaml()).expect("written");
 
             homework.answers.clone_from(&original.answers);
@@ -67,7 +108,8 @@ fn thirty_right_homeworks_pass_and_no_copy_does() {
             assert!(!homework.score().passes(), "{number} copies the words");
         }
         let table = grade(&part.name(), folder.path());
-        assert_eq!(table.matches(",pass,24,24,\n").count(), 30, "{table}");
+        let perfect = format!(",pass,{0},{0},\n", original.questions.len());
+        assert_eq!(table.matches(&perfect).count(), 30, "{table}");
     }
 }
 
@@ -88,19 +130,44 @@ fn every_file_of_a_folder_gets_a_row() {
         ("ben.yaml", ben.to_yaml()),
         ("cleo.yaml", cleo.to_yaml()),
         ("copied.yaml", ann.clone()),
-        ("renamed.yaml", ann.replace("ann-lee", "renamed")),
+        ("renamed.yaml", ann.replace("Ann Lee", "renamed")),
+        (
+            "part.yaml",
+            self::solved(&["lesson-lag".to_owned()], "part").to_yaml(),
+        ),
+        (
+            "old.yaml",
+            solved("old")
+                .to_yaml()
+                .replace(VERSION, "0.0.1")
+                .replace("Which", "What"),
+        ),
+        (
+            "patch.yaml",
+            solved("patch").to_yaml().replace(VERSION, "0.0.1"),
+        ),
+        (
+            "bo-wu-uni-example.yaml",
+            solved("bo.wu@uni.example").to_yaml(),
+        ),
+        ("ada.yaml", solved("Ad\u{e0}").to_yaml()),
+        ("00123.yaml", solved("00123").to_yaml()),
+        ("1-1.yaml", solved("=1+1").to_yaml()),
+        ("Thumbs.db", String::new()),
+        ("desktop.ini", String::new()),
         ("seed.yaml", solved("seed").to_yaml().replace("2027", "7")),
         (
             "letter.yaml",
             solved("letter").to_yaml().replace("answer: ", "answer: ="),
         ),
-        ("cut.yaml", ann[..100].to_owned()),
+        ("cut.conflicts.yaml", ann[..100].to_owned()),
         ("empty.yaml", String::new()),
         ("scan.pdf", "%PDF\0".to_owned()),
     ] {
         fs::write(folder.path().join(file), text).expect("written");
     }
-    insta::assert_snapshot!(grade("conflicts", folder.path()));
+    let table = grade("conflicts", folder.path()).replace(VERSION, "VERSION");
+    insta::assert_snapshot!(table);
 }
 
 #[test]
@@ -111,21 +178,164 @@ fn a_folder_can_name_the_student() {
     let homework = solved(&["lesson-retries".to_owned()], "ann").to_yaml();
     fs::write(ann.join("answer.yaml"), homework).expect("written");
 
-    for (arguments, directory, status, row) in [
-        ("retries . --names folder", folder.path(), 0, ",ann,pass,"),
-        (
-            "retries answer.yaml --names folder",
-            ann.as_path(),
-            0,
-            ",ann,pass,",
-        ),
-        ("retries .", folder.path(), 1, ",,refused,"),
-    ] {
+    for (arguments, directory) in [("retries .", folder.path()), ("retries answer.yaml", &ann)] {
         let output = run_grade(arguments, directory);
         let table = String::from_utf8_lossy(&output.stdout);
-        assert_eq!(output.status.code(), Some(status), "{arguments}: {table}");
-        assert!(table.contains(row), "{arguments}: {table}");
+        assert_eq!(output.status.code(), Some(0), "{arguments}: {table}");
+        assert!(table.contains(",ann,pass,"), "{arguments}: {table}");
     }
+}
+
+/// Returns the file of a student who has not answered the first `open` questions on conflicts.
+fn answers(student: &str, open: usize) -> String {
+    let mut homework = solved(&["lesson-conflicts".to_owned()], student);
+    homework.answers[..open].fill(None);
+    homework.to_yaml()
+}
+
+/// Grades the files with a class list. Returns the report and the list, with its invisible
+/// characters spelled out.
+fn with_class_list(homework: &str, list: &str, files: &[(&str, String)]) -> String {
+    let folder = tempfile::tempdir().expect("a folder");
+    fs::write(folder.path().join("class.csv"), list).expect("written");
+    for (name, text) in files {
+        let path = folder.path().join(name);
+        fs::create_dir_all(path.parent().expect("a folder")).expect("a folder");
+        fs::write(path, text).expect("written");
+    }
+    let output = run_grade(
+        &format!("{homework} . --class-list class.csv"),
+        folder.path(),
+    );
+    let report = String::from_utf8_lossy(&output.stderr).replace("\r\n", "\n");
+    let list = String::from_utf8_lossy(&output.stdout);
+    let list = list.replace('\r', "<CR>").replace('\u{feff}', "<BOM>");
+    format!("{}\n{list}", report.replace('\\', "/"))
+}
+
+#[test]
+fn moodles_gradebook_gets_a_column() {
+    let list = "\
+First name,Last name,ID number,Email address,Course total (Real)
+Ann,Lee,00123,ann@uni.example,-
+Ann,Lee,00124,lee@uni.example,-
+Bo,Wu,00125,bo.wu@uni.example,12.00
+Ad\u{e0},O'Neil,00126,ada@uni.example,-1.00
+Cy,Copy,00127,cy@uni.example,-
+=1+1,Absent,00128,absent@uni.example,-
+";
+    let files = [
+        (
+            "Ann Lee_11_assignsubmission_file/a.yaml",
+            answers("00123", 0),
+        ),
+        ("Ann Lee_12_assignsubmission_file/a.yaml", String::new()),
+        (
+            "Bo Wu_13_assignsubmission_file_b.yaml",
+            answers("bo.wu@uni.example", 1),
+        ),
+        (
+            "Bo Wu_13_assignsubmission_file_c.yaml",
+            answers("bo.wu@uni.example", 2),
+        ),
+        (
+            "Ada ONeil_14_assignsubmission_file_/a.yaml",
+            answers("Addie", 2),
+        ),
+        (
+            "Cy Copy_15_assignsubmission_file/00123.yaml",
+            answers("00123", 0),
+        ),
+        (
+            "Di Gone_16_assignsubmission_file/a.yaml",
+            answers("Di Gone", 0),
+        ),
+        ("__MACOSX/a.yaml", String::new()),
+    ];
+    insta::assert_snapshot!(with_class_list("conflicts", list, &files));
+}
+
+const WORKSHEET: &str = "\u{feff}\
+Identifier,Status,Grade,Maximum Grade,Grade can be changed,Last modified (grade)
+Participant 4712,Submitted,,10.00,Yes,-
+Participant 4713,Submitted,,10.00,Yes,-
+Participant 4714,Submitted,,10.00,Yes,-
+Participant 712,No submission,,10.00,Yes,-
+";
+
+#[test]
+fn moodles_anonymous_worksheet_gets_its_grades() {
+    let files = [
+        (
+            "Participant_4712_assignsubmission_file/a.yaml",
+            answers("Ann", 1),
+        ),
+        (
+            "Participant_4713_assignsubmission_file/a.yaml",
+            answers("Bo", 0),
+        ),
+        (
+            "Participant_4714_assignsubmission_file/a.yaml",
+            answers("Bo", 0),
+        ),
+    ];
+    insta::assert_snapshot!(with_class_list("conflicts", WORKSHEET, &files));
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn the_lab_fills_in_a_class_list() {
+    let files = [
+        (
+            "Participant_4712_assignsubmission_file/replica.py",
+            laggard_program::TEMPLATE.to_owned(),
+        ),
+        (
+            "Participant_4713_assignsubmission_file/replica.pdf",
+            String::new(),
+        ),
+    ];
+    insta::assert_snapshot!(with_class_list("lab-1", WORKSHEET, &files));
+}
+
+#[test]
+fn canvas_gradebook_gets_a_column() {
+    let list = "\u{feff}\
+Student;ID;SIS User ID;SIS Login ID;Section;Essay (7);Current Score\r
+;;;;;Manual Posting;\r
+    Points Possible;;;;;10,00;(read only)\r
+Lee, Ann;123;00123;ann;A;9,50;95,00\r
+Wu, Bo;124;00124;bo.wu@uni.example;A;;\r
+Copy, Cy;125;00125;cy;A;;\r
+Roy, Di;126;00126;di;A;;\r
+Absent, Ed;127;00127;ed;A;;\r
+";
+    let files = [
+        (
+            "leeann_LATE_123_456_ann-lee.conflicts-1.yaml",
+            answers("Ann Lee", 0),
+        ),
+        ("wubo_124_457_answers.yaml", answers("bo.wu@uni.example", 1)),
+        (
+            "copycy_125_458_ann-lee.conflicts.yaml",
+            answers("Ann Lee", 0),
+        ),
+        ("LATE_anon_x7Kq2_459_answers.yaml", answers("00126", 2)),
+        ("anon_b3Zt9_460_answers.yaml", answers("nobody", 0)),
+    ];
+    insta::assert_snapshot!(with_class_list("conflicts", list, &files));
+}
+
+#[test]
+fn a_sheet_explains_each_mistake() {
+    let mut homework = solved(&["lesson-conflicts".to_owned()], "Ann Lee");
+    homework.answers[0] = homework.answers[0].map(|right| (right + 1) % 2);
+    homework.answers[3] = None;
+    let folder = tempfile::tempdir().expect("a folder");
+    fs::write(folder.path().join("ann-lee.yaml"), homework.to_yaml()).expect("written");
+    run_grade("conflicts ann-lee.yaml --sheets sheets", folder.path());
+    let sheet = fs::read_to_string(folder.path().join("sheets/ann-lee.conflicts.txt"));
+    insta::assert_snapshot!(sheet.expect("a sheet"));
 }
 
 #[test]
@@ -152,7 +362,9 @@ fn a_wrong_argument_grades_nothing_and_exits_with_2() {
     for (arguments, message) in [
         ("part9 .", "part1, part2"),
         ("retries ben.yaml", "there is no file or folder `ben.yaml`"),
-        ("retries .", "there is no submission"),
+        ("retries .", "there are no submissions"),
+        ("retries . --class-list x.csv", "cannot use `x.csv`"),
+        ("lab . --sheets out", "only for homework"),
     ] {
         let output = run_grade(arguments, folder.path());
         let error = String::from_utf8_lossy(&output.stderr);
@@ -191,7 +403,7 @@ fn a_list_finds_the_lessons_beside_it() {
     ] {
         fs::write(folder.path().join(file), text).expect("written");
     }
-    assert!(grade("../list.txt", &answers).contains("ann,pass,2,2"));
+    assert!(grade("../list.txt", &answers).contains("ann,pass,"));
 }
 
 #[test]

@@ -10,7 +10,7 @@ use laggard_preset::{
     file::to_inline_yaml,
     problem::quoted,
 };
-use laggard_sim::Seed;
+use laggard_sim::{RandomPurpose, RandomStream, Seed};
 use serde::Deserialize;
 use unicode_normalization::{UnicodeNormalization as _, char::is_combining_mark};
 
@@ -22,31 +22,44 @@ use crate::{
 
 /// The share of right answers that passes, in percent.
 pub const PASS_PERCENT: usize = 75;
-/// Problems are asked a second time until there are this many questions. If a guess is right one
-/// time in three, 4 of 100,000 copied homeworks of this length pass.
+/// The length of a homework that has enough problems. If a guess is right one time in three, 4 of
+/// 100,000 copied homeworks of this length pass.
 const ENOUGH_QUESTIONS: usize = 24;
+/// The version of laggard, which all crates of the workspace share.
+const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// How often a question is drawn again if the homework has it already.
 const MAX_REDRAWS: usize = 8;
 const MAX_NAME_BYTES: usize = 120;
 /// The name in the command that the guide tells teachers to send.
 const PLACEHOLDER: &str = "your-name";
 
-/// A student's name in lower case, with a hyphen between its words. `Ann Lee` and `ann_lee` are
-/// thus the same student.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct StudentName(String);
+/// A student's name, e-mail address or ID number. It is displayed exactly as it was typed.
+#[derive(Debug, Clone)]
+pub struct StudentName {
+    typed: String,
+    slug: String,
+}
 
 impl StudentName {
-    /// Returns true if `text`, the name of a file, has all words of this name in any order. Accents
-    /// do not count, because course platforms remove them.
-    pub fn is_in(&self, text: &str) -> bool {
-        let bare =
-            |text: &str| -> String { text.nfd().filter(|c| !is_combining_mark(*c)).collect() };
-        let text = bare(&normalized(text));
-        let name = bare(&self.0);
-        let mut words = name.split('-');
-        words.all(|word| text.split('-').any(|other| other == word))
+    /// Returns the name in lower case, with a hyphen between its words. The slug names the file and
+    /// chooses the questions, so `Ann Lee` and `ann_lee` get the same homework.
+    pub fn slug(&self) -> &str {
+        &self.slug
     }
+
+    /// Returns true if `text`, the name of a file, has all words of this name in any order.
+    pub fn is_in(&self, text: &str) -> bool {
+        let words = name_words(text);
+        let own = name_words(&self.slug);
+        own.iter().all(|word| words.contains(word))
+    }
+}
+
+/// Returns the words of a name in lower case and without accents, which course platforms may remove.
+pub fn name_words(name: &str) -> Vec<String> {
+    let slug = normalized(name);
+    let bare: String = slug.nfd().filter(|c| !is_combining_mark(*c)).collect();
+    bare.split_terminator('-').map(str::to_owned).collect()
 }
 
 fn normalized(text: &str) -> String {
@@ -60,20 +73,22 @@ impl FromStr for StudentName {
     type Err = SheetError;
 
     fn from_str(text: &str) -> Result<Self, SheetError> {
-        let name = normalized(text);
-        if name.is_empty() || name.len() > MAX_NAME_BYTES {
+        let slug = normalized(text);
+        let is_too_long = text.len().max(slug.len()) > MAX_NAME_BYTES;
+        if slug.is_empty() || is_too_long || text.contains(char::is_control) {
             return Err(SheetError::InvalidName);
         }
-        if name == PLACEHOLDER {
+        if slug == PLACEHOLDER {
             return Err(SheetError::Placeholder);
         }
-        Ok(Self(name))
+        let typed = text.to_owned();
+        Ok(Self { typed, slug })
     }
 }
 
 impl fmt::Display for StudentName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        f.write_str(&self.typed)
     }
 }
 
@@ -81,16 +96,29 @@ impl fmt::Display for StudentName {
 #[derive(Debug, thiserror::Error)]
 pub enum SheetError {
     /// The file is not YAML, or not a file of answers.
-    #[error("the file is damaged, or is no homework: {0}")]
+    #[error("the file is damaged or is not a homework file: {0}")]
     Damaged(String),
-    /// The student's name is empty or too long.
-    #[error("a student's name needs a letter or a digit, and at most {MAX_NAME_BYTES} bytes")]
+    /// The student's name is empty, too long, or not printable.
+    #[error(
+        "a student's name must contain a letter or a digit, and be one line of at most {MAX_NAME_BYTES} bytes"
+    )]
     InvalidName,
     /// The student has copied the teacher's command without filling in a name.
-    #[error("write your own name there, as it is on the class list")]
+    #[error("replace this placeholder with your own name, as it appears on the class list")]
     Placeholder,
+    /// The student has done the homework of other lessons.
+    #[error("the file is the homework for {}, not for {}", quoted(.found), quoted(.expected))]
+    OtherPart {
+        /// The part in the file.
+        found: String,
+        /// The part that was set.
+        expected: String,
+    },
+    /// The student's version of laggard asks other questions.
+    #[error("the file was made with laggard {}, which asks different questions than this version ({VERSION})", quoted(.0))]
+    OtherVersion(String),
     /// The student has used another seed.
-    #[error("it was made with --seed {found}, but the seed here is {expected}")]
+    #[error("the file was made with --seed {found}, not with --seed {expected}")]
     OtherSeed {
         /// The seed in the file.
         found: u64,
@@ -99,11 +127,11 @@ pub enum SheetError {
     },
     /// The question with this number differs from that of the homework.
     #[error(
-        "question {0} differs; the file was made for other or edited lessons, for another name, or with another version of laggard"
+        "question {0} is not the one that this student was set, so the file or the lesson has been edited"
     )]
     OtherQuestion(usize),
     /// The file has too few or too many questions.
-    #[error("it has {found} questions instead of {expected}")]
+    #[error("the file has {found} questions instead of {expected}")]
     OtherLength {
         /// The number of questions in the file.
         found: usize,
@@ -122,10 +150,12 @@ pub enum SheetError {
 
 /// A file that a student has handed in.
 #[derive(Debug, Deserialize)]
-#[serde(expecting = "`student`, `seed` and `answers`")]
+#[serde(expecting = "`student`, `part`, `seed`, `version` and `answers`")]
 pub struct AnswerSheet {
     student: String,
+    part: String,
     seed: u64,
+    version: String,
     answers: Vec<WrittenAnswer>,
 }
 
@@ -153,7 +183,10 @@ impl AnswerSheet {
                 None => format!(
                     "{}; {}",
                     error.message,
-                    error.help.as_deref().unwrap_or("ask for it again")
+                    error
+                        .help
+                        .as_deref()
+                        .unwrap_or("ask the student to send it again")
                 ),
             })
         })?;
@@ -171,6 +204,81 @@ impl AnswerSheet {
     }
 }
 
+/// The problems that a teacher has set as homework.
+#[derive(Debug)]
+pub struct Syllabus {
+    /// What was set, such as `part1` or the names of the lessons.
+    pub part: String,
+    /// The lessons in their order. Those without problems are not asked.
+    pub lessons: Vec<LessonProblems>,
+}
+
+/// The problems of one lesson.
+#[derive(Debug)]
+pub struct LessonProblems {
+    /// The name of the lesson.
+    pub name: String,
+    /// The problems in their order.
+    pub problems: Vec<Problem>,
+}
+
+/// The place of a problem in a [`Syllabus`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ProblemIndex {
+    /// The index of the lesson.
+    pub lesson: usize,
+    /// The index of the problem within its lesson.
+    pub problem: usize,
+}
+
+impl Syllabus {
+    /// Returns the problem at `index`.
+    pub fn problem(&self, index: ProblemIndex) -> &Problem {
+        &self.lessons[index.lesson].problems[index.problem]
+    }
+
+    /// Returns the number of questions, which is the same for every student.
+    pub fn question_count(&self) -> usize {
+        let sizes = self.lessons.iter().map(|lesson| lesson.problems.len());
+        let lessons = sizes.clone().filter(|size| *size > 0).count();
+        ENOUGH_QUESTIONS.min(2 * sizes.sum::<usize>()).max(lessons)
+    }
+
+    /// Chooses the problem of each of a student's questions.
+    ///
+    /// The lessons share the questions equally, and the problems of a lesson share its questions
+    /// equally. The seed and the student's name decide where the remainder goes.
+    pub fn choose(&self, student: &StudentName, seed: Seed) -> Vec<ProblemIndex> {
+        let sizes = self.lessons.iter().map(|lesson| lesson.problems.len());
+        let sizes: Vec<(usize, usize)> = sizes.enumerate().filter(|(_, size)| *size > 0).collect();
+        let mut random = mix(seed, student.slug()).stream(RandomPurpose::Prediction, [0, 0]);
+        let lesson_shares = equal_shares(self.question_count(), sizes.len(), &mut random);
+        let mut chosen = Vec::new();
+        for ((lesson, size), lesson_share) in sizes.into_iter().zip(lesson_shares) {
+            let shares = equal_shares(lesson_share, size, &mut random);
+            for round in 0..lesson_share {
+                let asked = (0..size).filter(|problem| shares[*problem] > round);
+                chosen.extend(asked.map(|problem| ProblemIndex { lesson, problem }));
+            }
+        }
+        chosen
+    }
+}
+
+/// Divides `total` into `count` shares that differ by at most one.
+fn equal_shares(total: usize, count: usize, random: &mut RandomStream) -> Vec<usize> {
+    if count == 0 {
+        return Vec::new();
+    }
+    let mut shares = vec![total / count; count];
+    let mut smaller: Vec<usize> = (0..count).collect();
+    for _ in 0..total % count {
+        let index = smaller.swap_remove(random.index(smaller.len()));
+        shares[index] += 1;
+    }
+    shares
+}
+
 /// The questions of one student, and the answers so far.
 #[derive(Debug, Clone)]
 pub struct Homework {
@@ -178,7 +286,11 @@ pub struct Homework {
     pub student: StudentName,
     /// The teacher's seed.
     pub seed: Seed,
-    /// A case of each problem, and then a second case of some.
+    /// What was set, as in [`Syllabus::part`].
+    pub part: String,
+    /// For each question, the problem of which it is a case.
+    pub problems: Vec<ProblemIndex>,
+    /// The questions, in the order of their lessons.
     pub questions: Vec<Question>,
     /// For each question, the index of the student's choice.
     pub answers: Vec<Option<usize>>,
@@ -213,14 +325,15 @@ impl Homework {
     /// # Errors
     /// Fails if a problem has a mistake.
     pub fn new(
-        problems: &[Problem],
+        syllabus: &Syllabus,
         student: StudentName,
         seed: Seed,
     ) -> Result<Self, ProblemError> {
-        let count = ENOUGH_QUESTIONS.clamp(problems.len(), 2 * problems.len());
+        let problems = syllabus.choose(&student, seed);
         let mut questions: Vec<Question> = Vec::new();
-        for (index, problem) in problems.iter().cycle().take(count).enumerate() {
-            let mut case = mix(seed, &format!("{student} {index}"));
+        for (position, index) in problems.iter().enumerate() {
+            let problem = syllabus.problem(*index);
+            let mut case = mix(seed, &format!("{} {position}", student.slug()));
             let mut question = problem.question(case)?;
             for _ in 0..MAX_REDRAWS {
                 if questions
@@ -236,27 +349,23 @@ impl Homework {
         Ok(Self {
             student,
             seed,
+            part: syllabus.part.clone(),
+            answers: vec![None; problems.len()],
+            problems,
             questions,
-            answers: vec![None; count],
         })
     }
 
     /// Takes the answers from a file.
     ///
     /// # Errors
-    /// Fails if the file belongs to other questions, or has an answer that is no choice.
+    /// Fails if the file belongs to other questions, or has an answer that is not a choice.
     pub fn fill_in(&mut self, sheet: &AnswerSheet) -> Result<(), SheetError> {
-        if sheet.seed != self.seed.0 {
-            return Err(SheetError::OtherSeed {
-                found: sheet.seed,
-                expected: self.seed.0,
-            });
+        if let Some(mismatch) = self.mismatch(sheet) {
+            return Err(mismatch);
         }
         let mut answers = Vec::new();
         for (number, (question, written)) in (1..).zip(self.questions.iter().zip(&sheet.answers)) {
-            if written.question != question.text {
-                return Err(SheetError::OtherQuestion(number));
-            }
             let choice = |answer: &String| {
                 choice_index(question, answer).ok_or_else(|| SheetError::NoSuchChoice {
                     number,
@@ -265,14 +374,39 @@ impl Homework {
             };
             answers.push(written.answer.as_ref().map(choice).transpose()?);
         }
-        if sheet.answers.len() != self.questions.len() {
-            return Err(SheetError::OtherLength {
-                found: sheet.answers.len(),
-                expected: self.questions.len(),
-            });
-        }
         self.answers = answers;
         Ok(())
+    }
+
+    /// Returns the reason why `sheet` has other questions than this homework. If the questions are
+    /// the same, the name of the part and the version do not matter.
+    fn mismatch(&self, sheet: &AnswerSheet) -> Option<SheetError> {
+        let mut pairs = self.questions.iter().zip(&sheet.answers);
+        let differing = pairs.position(|(question, written)| written.question != question.text);
+        let has_same_length = sheet.answers.len() == self.questions.len();
+        if sheet.seed == self.seed.0 && differing.is_none() && has_same_length {
+            return None;
+        }
+        Some(if sheet.part != self.part {
+            SheetError::OtherPart {
+                found: sheet.part.clone(),
+                expected: self.part.clone(),
+            }
+        } else if sheet.seed != self.seed.0 {
+            SheetError::OtherSeed {
+                found: sheet.seed,
+                expected: self.seed.0,
+            }
+        } else if sheet.version != VERSION {
+            SheetError::OtherVersion(sheet.version.clone())
+        } else if let Some(index) = differing {
+            SheetError::OtherQuestion(index + 1)
+        } else {
+            SheetError::OtherLength {
+                found: sheet.answers.len(),
+                expected: self.questions.len(),
+            }
+        })
     }
 
     /// Returns a number that tells this homework from those with another seed or other questions.
@@ -299,8 +433,10 @@ impl Homework {
     /// Returns the file to hand in, with the questions, their choices and the student's answers.
     pub fn to_yaml(&self) -> String {
         let mut lines = vec![
-            format!("student: {}", to_inline_yaml(&self.student.0)),
+            format!("student: {}", to_inline_yaml(&self.student.typed)),
+            format!("part: {}", to_inline_yaml(&self.part)),
             format!("seed: {}", self.seed.0),
+            format!("version: {VERSION}"),
             "answers:".to_owned(),
         ];
         for (number, (question, answer)) in (1..).zip(self.questions.iter().zip(&self.answers)) {

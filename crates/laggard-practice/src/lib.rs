@@ -25,7 +25,10 @@ mod template;
 mod variables;
 
 pub use error::ProblemError;
-pub use homework::{AnswerSheet, Homework, PASS_PERCENT, Score, SheetError, StudentName};
+pub use homework::{
+    AnswerSheet, Homework, LessonProblems, PASS_PERCENT, ProblemIndex, Score, SheetError,
+    StudentName, Syllabus, name_words,
+};
 pub use problem::{Problem, read_problems};
 pub use question::{Choice, Question, letter};
 

@@ -2,7 +2,7 @@ use laggard_sim::Seed;
 use serde_yaml::Value;
 
 use crate::{
-    AnswerSheet, Homework, Problem, StudentName, read_problems,
+    AnswerSheet, Homework, LessonProblems, Problem, StudentName, Syllabus, read_problems,
     template::{Scope, inline},
     variables::values,
 };
@@ -121,10 +121,22 @@ fn a_choice_that_is_never_right_does_not_favour_the_common_answer() {
     problems[0].check(Seed(0)).expect("balanced");
 }
 
+fn syllabus() -> Syllabus {
+    let lesson = LessonProblems {
+        name: "lag".into(),
+        problems: problems(),
+    };
+    Syllabus {
+        part: "lag".into(),
+        lessons: vec![lesson],
+    }
+}
+
 #[test]
 fn the_spelling_of_a_name_does_not_matter() {
     let name: StudentName = " Zo\u{eb}  Lee".parse().expect("a name");
-    assert_eq!("ZOE\u{308}_lee".parse().ok().as_ref(), Some(&name));
+    let other: StudentName = "ZOE\u{308}_lee".parse().expect("a name");
+    assert_eq!(other.slug(), name.slug());
     assert!(name.is_in("17_Zoe\u{308} Lee.part1 (2)"));
     assert!(name.is_in("zoe-lee.part1"));
     assert!("YOUR NAME".parse::<StudentName>().is_err());
@@ -135,7 +147,7 @@ fn the_spelling_of_a_name_does_not_matter() {
 #[test]
 fn a_file_that_is_cut_anywhere_is_refused_or_lacks_an_answer() {
     let student = "007".parse().expect("a name");
-    let mut homework = Homework::new(&problems(), student, Seed(u64::MAX)).expect("valid");
+    let mut homework = Homework::new(&syllabus(), student, Seed(u64::MAX)).expect("valid");
     let blank = homework.clone();
     homework.answers = vec![None, Some(1)];
     let text = homework.to_yaml();
@@ -152,7 +164,7 @@ fn a_file_that_is_cut_anywhere_is_refused_or_lacks_an_answer() {
 fn no_homework_asks_a_question_twice() {
     for seed in 0..30 {
         let student = "ann".parse().expect("a name");
-        let homework = Homework::new(&problems(), student, Seed(seed)).expect("valid");
+        let homework = Homework::new(&syllabus(), student, Seed(seed)).expect("valid");
         assert_ne!(homework.questions[0].text, homework.questions[1].text);
     }
 }

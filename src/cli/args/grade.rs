@@ -7,54 +7,56 @@ use clap::ValueEnum;
 use crate::cli::threads::threads_parser;
 
 const HELP: &str = "\
-A submission is the file that `laggard lesson part1 --student NAME
---seed N` writes.
+For homework, a submission is the file that a student creates with
+`laggard lesson part1 --student NAME --seed N`. You can grade a folder of
+submissions exactly as it was downloaded from Moodle or Canvas.
 
-For `lab`, a submission is a program, as for --program. It must pass each stage
-with ten seeds, from --seed on. In a folder, only .py files are run. A .txt list
-of presets without problems names other stages. There is no sandbox: the
-programs can do all that you can, so grade them in a container.
+For `lab`, a submission is a program like those that --program runs. The program
+must pass each stage with ten consecutive seeds, starting at --seed. In a
+folder, only .py files are run. To use your own stages, give a .txt file that
+lists presets without practice problems. There is no sandbox: the programs run
+with your permissions, so grade them in a container.
 
 Examples:
-  laggard grade part1 answers/ --seed 2027 --format csv    a table for the folder
-  laggard grade lab replica.py                             all stages of the lab
+  laggard grade part1 answers/ --seed 2027    grade every file in the folder
+  laggard grade part1 answers/ --seed 2027 --class-list class.csv -o marks.csv
+  laggard grade lab replica.py                run all stages of the lab
 
-Exit status: 0 all pass, 1 some fail or are refused, 2 an argument is wrong.";
+The exit status is 0 if every submission passes, 1 if a submission fails, is
+refused or is not on the class list, and 2 if an argument is invalid.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = HELP)]
 pub(crate) struct GradeArgs {
-    /// A part of the course (part1), a lesson, `lab`, or a .txt list of lessons or stages
+    /// What was set: a part of the course (part1), a lesson, `lab`, or a .txt file that lists lessons or stages
     pub(crate) homework: String,
-    /// Files, or folders with files at any depth
+    /// The submitted files, or folders that contain them at any depth
     #[arg(required = true)]
     pub(crate) submissions: Vec<PathBuf>,
     /// The seed that you gave the students, or the first of the ten seeds of the lab
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub(crate) seed: u64,
-    /// Where the name of a student comes from
-    #[arg(long, value_enum, value_name = "FROM", default_value_t = NameSource::File)]
-    pub(crate) names: NameSource,
-    /// How to write the results
+    /// Add a column of marks to this CSV file from Moodle or Canvas, and print the result. The report then goes to standard error
+    #[arg(long, value_name = "FILE")]
+    pub(crate) class_list: Option<PathBuf>,
+    /// Write the class list with its marks to this file instead of standard output
+    #[arg(short, long, value_name = "FILE", requires = "class_list")]
+    pub(crate) output: Option<PathBuf>,
+    /// Write a feedback sheet for each student's homework into this folder
+    #[arg(long, value_name = "FOLDER")]
+    pub(crate) sheets: Option<PathBuf>,
+    /// The format of the report, which has a row for each file
     #[arg(long, value_enum, default_value_t = GradeFormat::Table)]
     pub(crate) format: GradeFormat,
-    /// The number of threads, which does not change the result [default: one for each core]
+    /// The number of threads, which does not affect the result [default: one per core]
     #[arg(long, value_name = "N", value_parser = threads_parser())]
     pub(crate) threads: Option<u16>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(crate) enum NameSource {
-    /// The name of the file, as in ann.yaml
-    File,
-    /// The name of the folder, as in ann/answer.yaml
-    Folder,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum GradeFormat {
-    /// For people
+    /// Aligned columns
     Table,
-    /// For spreadsheets (RFC 4180)
+    /// CSV for a spreadsheet (RFC 4180)
     Csv,
 }

@@ -1,7 +1,7 @@
 //! Finds and reads the submissions that the arguments of `laggard grade` name.
 
 use std::{
-    ffi::{OsStr, OsString},
+    ffi::OsStr,
     fs,
     path::{Path, PathBuf},
 };
@@ -9,8 +9,6 @@ use std::{
 use laggard_preset::{document::read_bytes, problem::DocumentErrors};
 use laggard_program::is_python_file;
 use laggard_sim::SharedSort;
-
-use crate::cli::args::NameSource;
 
 /// The reason why a submission cannot be read.
 #[derive(Debug, thiserror::Error)]
@@ -98,27 +96,12 @@ impl SubmissionFiles {
     }
 }
 
-/// Returns true for hidden files, and for the folders that Python and the archiver of macOS add.
+/// Returns true for hidden files, and for the files and folders that Python, Windows and the
+/// archiver of macOS add.
 fn is_left_by_tool(name: &OsStr) -> bool {
-    name.as_encoded_bytes().starts_with(b".") || name == "__pycache__" || name == "__MACOSX"
-}
-
-pub(super) fn student_name(path: &Path, source: NameSource) -> String {
-    let name = match source {
-        NameSource::File => path.file_stem().map(ToOwned::to_owned),
-        NameSource::Folder => folder_name(path),
-    };
-    name.unwrap_or_default().to_string_lossy().into_owned()
-}
-
-/// Returns the name of the folder that contains `file`, even if the path does not spell it out.
-fn folder_name(file: &Path) -> Option<OsString> {
-    let folder = file.parent()?;
-    if let Some(name) = folder.file_name() {
-        return Some(name.to_owned());
-    }
-    let absolute = folder.join(".").canonicalize().ok()?;
-    absolute.file_name().map(ToOwned::to_owned)
+    const NAMES: [&str; 4] = ["__pycache__", "__MACOSX", "Thumbs.db", "desktop.ini"];
+    name.as_encoded_bytes().starts_with(b".")
+        || NAMES.iter().any(|known| name.eq_ignore_ascii_case(known))
 }
 
 /// Reads a submission. Pipes and devices are refused, because reading them might never end.

@@ -2,6 +2,7 @@
 //! has its own processes, which end as soon as it is graded.
 
 use std::{
+    collections::BTreeMap,
     path::{Path, PathBuf},
     sync::{Arc, Mutex, PoisonError},
     time::{Duration, Instant},
@@ -19,9 +20,12 @@ use laggard_support::{text::join, threads};
 use laggard_term::shell::{shell_quote, with_program_option};
 
 use super::{
-    GradeResult,
-    files::{SubmissionKind, student_name},
-    list_files, print_grades,
+    GradeResult, Report,
+    class_list::{ClassList, Mark},
+    files::{SubmissionKind, read_submission},
+    list_files,
+    sender::Sender,
+    table::printable,
 };
 use crate::{
     cli::{
@@ -53,8 +57,8 @@ const COLUMNS: [&str; 7] = [
 ];
 
 const NO_SANDBOX: &str = "\
-warning: there is no sandbox, so these programs can do all that you can
-help: grade programs that you have not read in a container";
+warning: there is no sandbox, so these programs run with your permissions
+help: use a container to grade programs that you have not read";
 
 /// A preset that a program must pass.
 pub(super) struct Stage {
@@ -117,7 +121,11 @@ pub(super) fn stages(argument: &str) -> CliResult<Option<Vec<Stage>>> {
     Ok((!stages.is_empty()).then_some(stages))
 }
 
-pub(super) fn grade(stages: &[Stage], args: &GradeArgs) -> CliResult {
+pub(super) fn grade(
+    stages: &[Stage],
+    class: Option<&ClassList>,
+    args: &GradeArgs,
+) -> CliResult<Report> {
     let files = list_files(args, SubmissionKind::Program)?;
     let is_single_file = matches!(&args.submissions[..], [only] if !only.is_dir());
     if !is_single_file {
@@ -129,18 +137,69 @@ pub(super) fn grade(stages: &[Stage], args: &GradeArgs) -> CliResult {
         let reason = "in a folder, only .py files are run";
         grades.push(ProgramGrade::Refused(reason.to_owned()));
     }
+    let paths = files.into_paths();
+    let senders: Vec<Sender> = paths.iter().map(|path| Sender::of(path)).collect();
     let mut rows = vec![COLUMNS.map(str::to_owned).to_vec()];
-    for (path, grade) in files.into_paths().iter().zip(&grades) {
+    let mut marks = Vec::new();
+    for ((path, sender), grade) in paths.iter().zip(&senders).zip(&grades) {
+        let mark = Mark {
+            file: path.to_string_lossy().into_owned(),
+            result: grade.result(),
+            points: match grade {
+                ProgramGrade::Played(failures) => Some(stages.len() - failures.len()),
+                ProgramGrade::Refused(_) => None,
+            },
+            rows: class.map_or_else(Vec::new, |class| class.rows_of(sender)),
+        };
         let mut row = vec![
-            path.to_string_lossy().into_owned(),
-            student_name(path, args.names),
-            grade.result().to_string(),
+            mark.file.clone(),
+            student(sender, &senders),
+            mark.result.to_string(),
         ];
         row.extend(grade.details(path, stages.len()));
         rows.push(row);
+        marks.push(mark);
     }
-    let results: Vec<GradeResult> = grades.iter().map(ProgramGrade::result).collect();
-    Ok(print_grades(&rows, &results, args.format))
+    Ok(Report {
+        rows,
+        notes: identical_programs(&paths, &marks),
+        marks,
+        maximum: stages.len(),
+    })
+}
+
+/// Returns the student's account, or else the name of the file. If several students have used that
+/// name, the folder tells them apart.
+fn student(sender: &Sender, all: &[Sender]) -> String {
+    let is_namesake = |other: &Sender| other.file == sender.file && other.folder != sender.folder;
+    match &sender.account {
+        Some(account) => account.label(),
+        None if all.iter().any(is_namesake) => sender.folder.clone(),
+        None => sender.stem().to_owned(),
+    }
+}
+
+/// Returns a warning for each group of identical programs that have earned points. A program does
+/// not name its author, so the teacher has to decide for whom it counts.
+fn identical_programs(paths: &[PathBuf], marks: &[Mark]) -> Vec<String> {
+    let mut groups: BTreeMap<Vec<u8>, Vec<String>> = BTreeMap::new();
+    for (path, mark) in paths.iter().zip(marks) {
+        if mark.points.is_some_and(|points| points > 0)
+            && let Ok(code) = read_submission(path)
+        {
+            let file = format!("`{}`", printable(&mark.file));
+            groups.entry(code).or_default().push(file);
+        }
+    }
+    let copies = groups.into_values().filter(|files| files.len() > 1);
+    copies
+        .map(|files| {
+            format!(
+                "warning: these programs are identical: {}",
+                files.join(", ")
+            )
+        })
+        .collect()
 }
 
 /// Grades the programs on all threads, and shows the progress meanwhile.

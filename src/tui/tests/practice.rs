@@ -1,6 +1,6 @@
 //! Practice problems and homework, played by keys alone.
 
-use laggard_practice::{Homework, Question, letter};
+use laggard_practice::{Homework, LessonProblems, Question, Syllabus, letter};
 use laggard_sim::{Seed, scenario::ScriptStep};
 use laggard_testkit::{runs, sample};
 
@@ -133,10 +133,17 @@ fn a_class_sees_the_run_against_its_most_common_mistake() {
 fn homework_reveals_nothing_and_lets_the_student_change_an_answer() {
     let lesson = find("lesson-conflicts").expect("built in");
     let problems = problems_of(&lesson).expect("valid");
+    let syllabus = Syllabus {
+        part: "conflicts".into(),
+        lessons: vec![LessonProblems {
+            name: "conflicts".into(),
+            problems,
+        }],
+    };
     let student = "Ann".parse().expect("a name");
     let mut stage = Stage::launched("favorite-color");
     let effects = stage.ui.start_homework(Assignment {
-        homework: Homework::new(&problems, student, Seed(1)).expect("valid"),
+        homework: Homework::new(&syllabus, student, Seed(1)).expect("valid"),
         lesson: lesson.lesson,
         file: "ann.yaml".into(),
         saved: None,

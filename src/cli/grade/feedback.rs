@@ -1,0 +1,158 @@
+//! What students and teachers learn from a homework: a sheet for each student, and the problems that
+//! the class has missed.
+
+use std::{cmp::Reverse, collections::BTreeMap, fs, path::Path};
+
+use laggard_practice::{
+    Homework, PASS_PERCENT, ProblemIndex, Question, Score, StudentName, Syllabus, letter,
+};
+use laggard_sim::{SharedSort as _, scenario::StepAction};
+
+use super::table::{format_rows, printable};
+use crate::cli::{
+    args::GradeFormat,
+    error::CliResult,
+    output::{FileError, write_output},
+};
+
+const SHEET_WIDTH: usize = 80;
+
+/// What is kept of a marked homework, whose runs would take too much memory in a large class.
+pub(super) struct Feedback {
+    pub(super) student: StudentName,
+    pub(super) score: Score,
+    /// For each problem that was asked, whether any of its questions lacks the right answer.
+    missed: BTreeMap<ProblemIndex, bool>,
+    sheet: String,
+}
+
+impl Feedback {
+    pub(super) fn new(homework: &Homework, syllabus: &Syllabus) -> Self {
+        let score = homework.score();
+        let mut missed = BTreeMap::new();
+        let mut lines = vec![
+            format!("Student: {}", printable(&homework.student.to_string())),
+            format!("Homework: {}, with seed {}", homework.part, homework.seed.0),
+            format!(
+                "Result: {} of {} answers are right. The pass mark is {PASS_PERCENT} %.",
+                score.right,
+                score.total()
+            ),
+            String::new(),
+            "To see the picture that belongs to a question, open your homework again.".to_owned(),
+        ];
+        for (position, question) in homework.questions.iter().enumerate() {
+            let (index, answer) = (homework.problems[position], homework.answers[position]);
+            *missed.entry(index).or_default() |= answer != Some(question.answer);
+            lines.push(String::new());
+            lines.push(format!(
+                "Question {}: {} (lesson {})",
+                position + 1,
+                syllabus.problem(index).title,
+                syllabus.lessons[index.lesson].name
+            ));
+            lines.extend(review(question, answer));
+        }
+        Self {
+            student: homework.student.clone(),
+            score,
+            missed,
+            sheet: textwrap::fill(&lines.join("\n"), SHEET_WIDTH) + "\n",
+        }
+    }
+}
+
+/// Returns the lines about one question. After a mistake they include the sentences that end the run
+/// which the practice would show.
+fn review(question: &Question, answer: Option<usize>) -> Vec<String> {
+    let choice = |index: usize| format!("({}) {}", letter(index), question.choices[index].text);
+    let mut lines = vec![question.text.clone()];
+    if answer == Some(question.answer) {
+        lines.push(format!(
+            "  Your answer is right: {}",
+            choice(question.answer)
+        ));
+        return lines;
+    }
+    lines.push(match answer {
+        Some(answer) => format!("  Your answer is wrong: {}", choice(answer)),
+        None => "  You did not answer this question.".to_owned(),
+    });
+    lines.push(format!(
+        "  The right answer is: {}",
+        choice(question.answer)
+    ));
+
+    let run = &question.choices[answer.unwrap_or(question.answer)].evidence;
+    let closing = run
+        .script
+        .iter()
+        .rev()
+        .map_while(|step| match &step.action {
+            StepAction::Say(sentence) => Some(sentence.to_string()),
+            _ => None,
+        });
+    let mut sentences: Vec<String> = closing.collect();
+    sentences.reverse();
+    lines.push(format!(
+        "What the simulation shows: {}",
+        sentences.join(" ")
+    ));
+    lines
+}
+
+/// Writes the file `STUDENT.HOMEWORK.txt` into `folder` for each student.
+pub(super) fn write_sheets(folder: &Path, homework: &str, class: &[&Feedback]) -> CliResult<()> {
+    fs::create_dir_all(folder).map_err(|source| FileError::Write {
+        path: folder.to_owned(),
+        source,
+    })?;
+    for feedback in class {
+        let file = folder.join(format!("{}.{homework}.txt", feedback.student.slug()));
+        write_output(&feedback.sheet, Some(&file))?;
+    }
+    Ok(())
+}
+
+/// How many students were asked a problem, and how many of them missed it.
+#[derive(Clone, Copy, Default)]
+struct Tally {
+    asked: usize,
+    missed: usize,
+}
+
+/// Returns a table of the problems that students have missed, with the largest share first. Returns
+/// `None` if there are no such problems, or if there is only one student.
+pub(super) fn most_missed(syllabus: &Syllabus, class: &[&Feedback]) -> Option<String> {
+    let mut tallies: BTreeMap<ProblemIndex, Tally> = BTreeMap::new();
+    for (index, is_missed) in class.iter().flat_map(|feedback| &feedback.missed) {
+        let tally = tallies.entry(*index).or_default();
+        tally.asked += 1;
+        tally.missed += usize::from(*is_missed);
+    }
+    let mut tallies: Vec<_> = tallies
+        .into_iter()
+        .filter(|(_, tally)| tally.missed > 0)
+        .collect();
+    if class.len() < 2 || tallies.is_empty() {
+        return None;
+    }
+    tallies.shared_sort_by_key(|(_, tally)| Reverse(1000 * tally.missed / tally.asked));
+
+    let mut rows = vec![
+        ["missed by", "lesson", "problem"]
+            .map(str::to_owned)
+            .to_vec(),
+    ];
+    for (index, Tally { asked, missed }) in tallies {
+        rows.push(vec![
+            format!("{missed} of {asked}"),
+            syllabus.lessons[index.lesson].name.clone(),
+            syllabus.problem(index).title.clone(),
+        ]);
+    }
+    let table = format_rows(&rows, GradeFormat::Table);
+    Some(format!(
+        "The problems that students missed most often:\n{table}"
+    ))
+}

@@ -1,0 +1,255 @@
+//! Marks the files of answers, and decides for which student each of them counts.
+
+use std::{collections::BTreeMap, path::Path, slice::from_ref};
+
+use laggard_practice::{AnswerSheet, Homework, ProblemError, SheetError, StudentName, Syllabus};
+use laggard_sim::Seed;
+use laggard_support::{text::join, threads};
+
+use super::{
+    GradeResult, Report,
+    class_list::{ClassList, Mark},
+    feedback::{Feedback, most_missed, write_sheets},
+    files::{SubmissionError, SubmissionKind, read_submission},
+    list_files,
+    sender::{Sender, spelling, spellings},
+};
+use crate::{
+    cli::{args::GradeArgs, error::CliResult, homework::ProblemSet, threads::thread_count},
+    course::lessons::lesson_name,
+};
+
+const COLUMNS: [&str; 6] = ["file", "student", "result", "right", "questions", "reason"];
+
+/// The reason why a file has no score.
+#[derive(Debug, thiserror::Error)]
+enum Refusal {
+    #[error(transparent)]
+    Unreadable(#[from] SubmissionError),
+    #[error(transparent)]
+    InvalidSheet(#[from] SheetError),
+    #[error("the file contains the homework of {0}, but is not named after that student")]
+    Misnamed(StudentName),
+    #[error("the file contains the homework of {0}, but another student handed it in")]
+    Copied(StudentName),
+    #[error("several students handed in the homework of {0}; remove the copies and grade again")]
+    Disputed(StudentName),
+    #[error("the teacher's lesson has a mistake in {0}")]
+    InvalidProblem(#[from] ProblemError),
+}
+
+struct GradedFile<'a> {
+    path: &'a Path,
+    sender: Sender,
+    /// The student whom the file's text names, unless the file is known to be someone else's.
+    author: Option<StudentName>,
+    /// True if the path of the file shows that its author has sent it.
+    is_from_author: bool,
+    /// The matching rows of the class list.
+    rows: Vec<usize>,
+    feedback: Result<Feedback, Refusal>,
+}
+
+pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Report> {
+    let syllabus = ProblemSet::of(from_ref(&args.homework))?.syllabus;
+    let paths = list_files(args, SubmissionKind::Homework)?.into_paths();
+    let paths: Vec<&Path> = paths.iter().map(AsRef::as_ref).collect();
+    let mut files = threads::map(&paths, thread_count(args.threads), |path| {
+        GradedFile::read(path, &syllabus, Seed(args.seed))
+    });
+    for file in &mut files {
+        file.attribute(class);
+    }
+    refuse_copies(&mut files);
+
+    let name = lesson_name(&args.homework);
+    let best = best_of_each_student(&files);
+    if let Some(folder) = &args.sheets {
+        write_sheets(folder, name, &best)?;
+    }
+    let mut rows = vec![COLUMNS.map(str::to_owned).to_vec()];
+    rows.extend(files.iter().map(|file| file.row(name, &files)));
+    Ok(Report {
+        rows,
+        marks: files.iter().map(GradedFile::mark).collect(),
+        maximum: syllabus.question_count(),
+        notes: most_missed(&syllabus, &best).into_iter().collect(),
+    })
+}
+
+impl<'a> GradedFile<'a> {
+    fn read(path: &'a Path, syllabus: &Syllabus, seed: Seed) -> Self {
+        let mut author = None;
+        let mut mark = || -> Result<Feedback, Refusal> {
+            let sheet = AnswerSheet::parse(&read_submission(path)?)?;
+            let student = sheet.student()?;
+            author = Some(student.clone());
+            let mut homework = Homework::new(syllabus, student, seed)?;
+            homework.fill_in(&sheet)?;
+            Ok(Feedback::new(&homework, syllabus))
+        };
+        let feedback = mark();
+        Self {
+            path,
+            sender: Sender::of(path),
+            author,
+            is_from_author: false,
+            rows: Vec::new(),
+            feedback,
+        }
+    }
+
+    /// Finds the file's rows in the class list, and refuses the file if its path and its text point
+    /// to different students.
+    fn attribute(&mut self, class: Option<&ClassList>) {
+        self.rows = class.map_or_else(Vec::new, |class| class.rows_of(&self.sender));
+        let Some(author) = self.author.clone() else {
+            return;
+        };
+        let named = class.map_or_else(Vec::new, |class| class.rows_named(&author.to_string()));
+        if named.iter().any(|row| self.rows.contains(row)) {
+            self.rows.retain(|row| named.contains(row));
+            self.is_from_author = true;
+            return;
+        }
+        if !named.is_empty() && !self.rows.is_empty() {
+            return self.disown(Refusal::Copied(author));
+        }
+
+        self.is_from_author = is_named_after(&self.sender, &author);
+        if !self.is_from_author && self.sender.account.is_none() {
+            return self.disown(Refusal::Misnamed(author));
+        }
+        if self.rows.is_empty() {
+            self.rows = named;
+        }
+    }
+
+    fn disown(&mut self, refusal: Refusal) {
+        self.author = None;
+        self.feedback = Err(refusal);
+    }
+
+    fn has_same_author(&self, other: &Self) -> bool {
+        let authors = self.author.as_ref().zip(other.author.as_ref());
+        authors.is_some_and(|(own, theirs)| own.slug() == theirs.slug())
+    }
+
+    fn has_same_sender(&self, other: &Self) -> bool {
+        self.sender.account == other.sender.account && self.rows == other.rows
+    }
+
+    fn mark(&self) -> Mark {
+        let score = self.feedback.as_ref().ok().map(|feedback| &feedback.score);
+        Mark {
+            file: self.path.to_string_lossy().into_owned(),
+            result: match score {
+                Some(score) if score.passes() => GradeResult::Pass,
+                Some(_) => GradeResult::Fail,
+                None => GradeResult::Refused,
+            },
+            points: score.map(|score| score.right),
+            rows: self.rows.clone(),
+        }
+    }
+
+    /// Returns the student's identifier as it was typed, or else what the path says. `homework` is
+    /// the name that follows the student's in the name of a file.
+    fn student(&self, homework: &str) -> String {
+        match (&self.author, &self.sender.account) {
+            (Some(author), _) => author.to_string(),
+            (None, Some(account)) => account.label(),
+            (None, None) => {
+                let split = self.sender.file.split_once(&format!(".{homework}"));
+                split
+                    .map_or(self.sender.stem(), |(student, _)| student)
+                    .to_owned()
+            }
+        }
+    }
+
+    /// Returns the cells of the [`COLUMNS`].
+    fn row(&self, homework: &str, all: &[Self]) -> Vec<String> {
+        let mut reasons = Vec::new();
+        let mut counts = [String::new(), String::new()];
+        match &self.feedback {
+            Ok(Feedback { score, .. }) => {
+                let files = all
+                    .iter()
+                    .filter(|other| self.has_same_author(other))
+                    .count();
+                if files > 1 {
+                    reasons.push(format!("this student has {files} files"));
+                }
+                for (what, numbers) in [("wrong", &score.wrong), ("no answer", &score.open)] {
+                    if !numbers.is_empty() {
+                        reasons.push(format!("{what}: {}", join(numbers, " ")));
+                    }
+                }
+                counts = [score.right, score.total()].map(|count| count.to_string());
+            }
+            Err(refusal) => reasons.push(refusal.to_string()),
+        }
+        let Mark { file, result, .. } = self.mark();
+        let [right, total] = counts;
+        vec![
+            file,
+            self.student(homework),
+            result.to_string(),
+            right,
+            total,
+            reasons.join(", "),
+        ]
+    }
+}
+
+/// Returns true if the sender's account has the name of `author`. Without an account, the name of
+/// the file or its folder decides.
+fn is_named_after(sender: &Sender, author: &StudentName) -> bool {
+    let Some(account) = &sender.account else {
+        return author.is_in(&sender.file) || author.is_in(&sender.folder);
+    };
+    account.name().is_some_and(|name| {
+        author.is_in(name) || spellings(author.slug()).contains(&spelling(name))
+    })
+}
+
+/// Ensures that one homework does not count for two students. If several have handed it in, it
+/// counts only for a student who alone is known to be its author.
+fn refuse_copies(files: &mut [GradedFile<'_>]) {
+    let refusal_of = |file: &GradedFile<'_>| {
+        let author = file.author.clone().filter(|_| file.feedback.is_ok())?;
+        let rivals: Vec<&GradedFile<'_>> = files
+            .iter()
+            .filter(|other| other.feedback.is_ok() && other.has_same_author(file))
+            .filter(|other| !other.has_same_sender(file))
+            .collect();
+        let has_rival_author = rivals.iter().any(|rival| rival.is_from_author);
+        if rivals.is_empty() {
+            return None;
+        }
+        match (file.is_from_author, has_rival_author) {
+            (true, false) => None,
+            (false, true) => Some(Refusal::Copied(author)),
+            (true, true) | (false, false) => Some(Refusal::Disputed(author)),
+        }
+    };
+    let refusals: Vec<Option<Refusal>> = files.iter().map(refusal_of).collect();
+    for (file, refusal) in files.iter_mut().zip(refusals) {
+        if let Some(refusal) = refusal {
+            file.disown(refusal);
+        }
+    }
+}
+
+/// Returns the feedback on the file with the highest score of each student.
+fn best_of_each_student<'a>(files: &'a [GradedFile<'_>]) -> Vec<&'a Feedback> {
+    let mut best: BTreeMap<&str, &Feedback> = BTreeMap::new();
+    for feedback in files.iter().filter_map(|file| file.feedback.as_ref().ok()) {
+        let kept = best.entry(feedback.student.slug()).or_insert(feedback);
+        if feedback.score.right > kept.score.right {
+            *kept = feedback;
+        }
+    }
+    best.into_values().collect()
+}
