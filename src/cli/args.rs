@@ -241,7 +241,7 @@ pub(super) enum CliCommand {
         /// If you give several lessons or presets, they open in that order. You can also list them
         /// in a .txt file, one per line [default: where you left off, or part1]
         lessons: Vec<String>,
-        /// Do the homework of these lessons under this name (in quotes if it has a space), and write the file to hand in
+        /// Do the homework of these lessons, and write the file to hand in. Give your name (in quotes if it contains a space), e-mail address or ID number as it appears on the class list
         #[arg(long, value_name = "NAME", requires_all = ["lessons", "seed"], conflicts_with_all = ["watch", "serve"])]
         student: Option<laggard_practice::StudentName>,
         /// The seed of the practice problems, or the teacher's seed for homework

@@ -140,7 +140,7 @@ fn every_file_of_a_folder_gets_a_row() {
             solved("old")
                 .to_yaml()
                 .replace(VERSION, "0.0.1")
-                .replace("Which", "What"),
+                .replace("question: \"", "question: \"Once, "),
         ),
         (
             "patch.yaml",
