@@ -262,7 +262,7 @@ test("a playable handout opens its lesson, and a handout links to it", async (t)
   const handout = join(scratch, "handout.html");
   native("handout", "cap", "--playable", join(folder, "laggard.html"), "-o", playable);
   await (await open(t, pathToFileURL(playable).href)).shows("CAP and PACELC");
-  native("handout", "lag", "--format", "html", "-o", handout);
+  native("handout", "lag", "--page", "laggard.html", "-o", handout);
   const { page, shows } = await open(t, pathToFileURL(handout).href);
   await page.getByRole("link", { name: "Play it in your browser" }).click();
   await shows("Lag, and the time");

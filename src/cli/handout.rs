@@ -113,7 +113,7 @@ pub(super) fn load_content(
         lesson: lesson_names()
             .position(|lesson| lesson == preset)
             .map(|place| place + 1),
-        page: page.address(),
+        page: page.known_address(),
         link: RunLink::to_preset(&scenario, seed),
     };
     Ok(with_progress_message(preset, &scenario, || {

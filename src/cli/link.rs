@@ -91,25 +91,22 @@ impl PresentationArgs {
 
 impl PageArgs {
     /// Returns the page's address from `--page`, or from `LAGGARD_PAGE` at run time or at build
-    /// time. If none of these is set, returns the page's file name, which works as a link from a
-    /// document in the same folder.
-    pub(super) fn address(&self) -> String {
+    /// time.
+    pub(super) fn known_address(&self) -> Option<String> {
         let variable = env::var("LAGGARD_PAGE").ok();
         let given = self
             .page
             .as_deref()
             .or(variable.as_deref())
-            .or(option_env!("LAGGARD_PAGE"))
-            .unwrap_or_default();
-        match given.split('#').next() {
-            None | Some("") => PAGE_FILE.to_owned(),
-            Some(address) => address.to_owned(),
-        }
+            .or(option_env!("LAGGARD_PAGE"))?;
+        let address = given.split('#').next()?;
+        (!address.is_empty()).then(|| address.to_owned())
     }
 
-    /// Like [`Self::address`], but turns the file name into a `file:` URL if the file can be found.
+    /// Like [`Self::known_address`], but falls back on the page's file name, which becomes a `file:`
+    /// URL if the file can be found.
     pub(super) fn local_address(&self) -> String {
-        let address = self.address();
+        let address = self.known_address().unwrap_or_else(|| PAGE_FILE.to_owned());
         if address == PAGE_FILE
             && let Some(file) = find_page_file()
         {

@@ -163,6 +163,26 @@ fn a_handout_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked()
     browser.wait(&format!("{SEEN}.includes('behind')"));
 }
 
+#[test]
+#[ignore = "needs Chromium"]
+fn a_handout_in_landscape_has_one_page_for_each_step() {
+    let Some(mut browser) = Browser::phone() else {
+        return;
+    };
+    for (arguments, steps) in [
+        (
+            &["handout", "lag", "--format", "html"][..],
+            "header, #story > li, .asks > details, .rule, footer",
+        ),
+        (&["handout", "lag", "--format", "html", "--answers"], "div"),
+    ] {
+        let page = page_file(&laggard(arguments));
+        browser.open(&format!("file://{}", page.path().display()));
+        let steps = browser.run(&format!("document.querySelectorAll('{steps}').length"));
+        assert_eq!(steps, browser.count_landscape_pages(), "{arguments:?}");
+    }
+}
+
 /// Renders an SVG image in the browser, and returns its width and a `w` or `b` for each pixel.
 const PIXELS: &str = "(async () => {
     const picture = new Image();

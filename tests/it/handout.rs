@@ -18,6 +18,7 @@ static FIRST_PAGE: LazyLock<String> = LazyLock::new(|| laggard("handout 2 --form
 fn laggard(arguments: &str) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
         .args(arguments.split(' '))
+        .env("LAGGARD_PAGE", "")
         .output();
     let output = output.expect("a program");
     assert!(
@@ -30,6 +31,16 @@ fn laggard(arguments: &str) -> String {
 #[test]
 fn a_lesson_on_paper() {
     insta::assert_snapshot!(laggard("handout quorum"));
+}
+
+#[test]
+fn a_handout_links_to_the_web_page_only_if_its_address_is_known() {
+    for format in ["markdown", "html"] {
+        let command = format!("handout lag --format {format}");
+        assert!(!laggard(&command).contains("in your browser"));
+        let linked = laggard(&format!("{command} --page https://example.org/lab"));
+        assert!(linked.contains("https://example.org/lab#lesson%20lag"));
+    }
 }
 
 #[test]

@@ -21,8 +21,8 @@ pub struct PresetReference {
     pub preset: Option<String>,
     /// The number of a lesson of the course, from 1.
     pub lesson: Option<usize>,
-    /// The address of the web page.
-    pub page: String,
+    /// The address of the web page, if one is known.
+    pub page: Option<String>,
     /// The link that opens the run in the web page.
     pub link: RunLink,
 }
@@ -102,7 +102,7 @@ impl HandoutContent {
 
         content.items = content.build_items();
         if content.items.is_empty() {
-            let text = "The preset has no narration, so this is the end of its run.".into();
+            let text = "This preset has no narration. The picture shows the end of its run.".into();
             let position = content.report.timeline.end();
             content.items.push(HandoutItem {
                 line: NarrationLine { text, position },
@@ -118,6 +118,14 @@ impl HandoutContent {
 
     pub fn lesson(&self) -> Option<&Lesson> {
         self.scenario().lesson.as_deref()
+    }
+
+    /// Returns the sentence that says what the lesson teaches.
+    pub(super) fn objective(&self) -> Option<String> {
+        let predict = &self.lesson()?.predict;
+        Some(format!(
+            "After this lesson, you will be able to predict {predict}."
+        ))
     }
 
     pub fn has_questions(&self) -> bool {
@@ -164,10 +172,10 @@ impl HandoutContent {
             format!("laggard {preset}")
         };
         vec![
-            (open, "step by step"),
+            (open, "watch it step by step"),
             (
                 format!("laggard run {preset} --seed {seed}"),
-                "every event as a line",
+                "print every event",
             ),
         ]
     }

@@ -75,7 +75,7 @@ impl Markup {
         self.block(
             "",
             "p",
-            &format!("The run, at {}: {code}", event.position.time),
+            &format!("In the simulation, at {}: {code}", event.position.time),
         )
     }
 
@@ -93,13 +93,13 @@ impl Markup {
         }
     }
 
-    /// Returns a paragraph whose first sentence, `label`, is a link.
-    pub(super) fn link(self, label: &str, address: &str, text: &str) -> String {
+    /// Returns a paragraph that consists of a link.
+    pub(super) fn link(self, label: &str, address: &str) -> String {
         let link = match self {
             Self::Markdown => format!("[{label}](<{address}>)"),
             Self::Html => format!("<a href=\"{}\">{label}</a>", escape_xml(address)),
         };
-        self.block("", "p", &format!("{link}. {}", self.escape(text)))
+        self.block("", "p", &format!("{link}."))
     }
 
     pub(super) fn commands(self, lines: &[String]) -> String {
@@ -112,11 +112,19 @@ impl Markup {
         }
     }
 
-    /// Keeps elements on one printed page.
+    /// Keeps elements on one printed page. In landscape, they have that page to themselves.
     pub(super) fn together(self, elements: String) -> String {
         match self {
             Self::Markdown => elements,
             Self::Html => format!("<div>{elements}</div>\n"),
+        }
+    }
+
+    /// Shows elements only when the handout is printed in landscape.
+    pub(super) fn only_on_slides(self, elements: &str) -> String {
+        match self {
+            Self::Markdown => String::new(),
+            Self::Html => format!("<aside class=\"slide-only\">{elements}</aside>"),
         }
     }
 

@@ -16,7 +16,7 @@ use super::{
     content::{AnsweredQuestion, HandoutContent, NarrationLine},
     frames::{moment_names, select_moments},
     markup::{Markup, describe_runs, fill_template, plates},
-    sheet::terms,
+    sheet::{rerun, terms},
 };
 use crate::print::plate::cluster_paragraph;
 
@@ -110,7 +110,7 @@ impl<'a> HandoutPage<'a> {
         let title = &self.content.scenario().title;
         let items = self.items();
         let run = self.frames.render(&format!(
-            "The replicas at the time that is chosen below: {title}"
+            "{title}: the replicas at the time selected with the slider"
         ));
         // Times are formatted as everywhere else in the program.
         let times: Vec<String> = self
@@ -130,7 +130,7 @@ impl<'a> HandoutPage<'a> {
             ("story", items),
             ("rule", self.rule()),
             ("events", self.events()),
-            ("footer", self.footer()),
+            ("footer", rerun(self.content, Markup::Html)),
         ];
         fill_template(PAGE, &parts)
     }
@@ -166,12 +166,8 @@ impl<'a> HandoutPage<'a> {
         if !about.is_empty() {
             let _ = write!(text, "<p class=\"about\">{}</p>", escape_xml(about));
         }
-        if let Some(lesson) = self.content.lesson() {
-            let _ = write!(
-                text,
-                "<p>After it you can predict {}.</p>",
-                escape_xml(&lesson.predict)
-            );
+        if let Some(objective) = self.content.objective() {
+            let _ = write!(text, "<p>{}</p>", escape_xml(&objective));
         }
         text
     }
@@ -184,20 +180,21 @@ impl<'a> HandoutPage<'a> {
             let at = item.line.position;
             let frame = self.frame_index(at);
 
-            // If nothing has happened since the last picture, a new picture would look the same.
+            // If nothing has happened since the last picture, only a slide needs to repeat it.
             let mut anchor = String::new();
-            let mut still = "";
-            if last.replace(at) != Some(at) {
+            let mut still = self.stills[&at].clone();
+            if last.replace(at) == Some(at) {
+                still = Markup::Html.only_on_slides(&still);
+            } else {
                 // The link points to its own anchor, so it works without JavaScript.
                 let name = &self.names[frame];
                 anchor = format!(
                     "<a class=\"when\" id=\"t={name}\" href=\"#t={name}\">{}</a>",
                     at.time
                 );
-                still = &self.stills[&at];
             }
 
-            let still = self.figure(&item.line, still);
+            let still = self.figure(&item.line, &still);
             let words = escape_xml(&item.line.text);
             let (class, body) = match &item.question {
                 None if self.content.is_before_answers(index) => {
@@ -251,7 +248,7 @@ impl<'a> HandoutPage<'a> {
         let frame = self.frame_index(at);
         let _ = write!(
             text,
-            "<details data-at=\"{frame}\"><summary>Let the run answer</summary>"
+            "<details data-at=\"{frame}\"><summary>Show the answer</summary>"
         );
         if let Some(answer) = question.lettered_answer() {
             let _ = write!(text, "<p class=\"answer\">{}</p>", escape_xml(&answer));
@@ -302,13 +299,12 @@ impl<'a> HandoutPage<'a> {
         } else {
             rule
         };
-        format!("<section class=\"rule\"><h2>To remember</h2>{rule}</section>")
+        format!("<section class=\"rule\"><h2>What to remember</h2>{rule}</section>")
     }
 
     fn events(&self) -> String {
-        let mut text = String::from(
-            "<details id=\"events\"><summary>Everything that happened</summary><table>",
-        );
+        let mut text =
+            String::from("<details id=\"events\"><summary>All events of the run</summary><table>");
         for event in self.content.events.iter().take(MAX_EVENTS) {
             let frame = self.frame_index(event.position);
             let link = format!(
@@ -326,30 +322,10 @@ impl<'a> HandoutPage<'a> {
         if hidden > 0 {
             let _ = write!(
                 text,
-                "<p>And {hidden} more: <code>laggard run</code> has them all.</p>"
+                "<p>The table leaves out the last {hidden} of the events. <code>laggard run</code> prints them all.</p>"
             );
         }
         text + "</details>"
-    }
-
-    fn footer(&self) -> String {
-        let seed = self.content.seed.0;
-        let link = escape_xml(&format!(
-            "{}{}",
-            self.content.reference.page, self.content.reference.link
-        ));
-        let mut text = format!(
-            "<h2>Do it yourself</h2><p><a href=\"{link}\">Play it in your browser</a>. The same seed, {seed}, gives the same run.</p>"
-        );
-        let commands = self.content.commands().into_iter();
-        // Each command is escaped by itself, because `escape_xml` removes line breaks.
-        let commands: Vec<String> = commands
-            .map(|(command, comment)| format!("# {comment}\n{}", escape_xml(&command)))
-            .collect();
-        if !commands.is_empty() {
-            let _ = write!(text, "<pre>{}</pre>", commands.join("\n\n"));
-        }
-        text
     }
 }
 
@@ -376,6 +352,6 @@ fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String 
 /// Hides text that gives away an answer until the reader opens it.
 fn covered(html: &str) -> String {
     format!(
-        "<details class=\"later\"><summary>Read this after you have answered</summary>{html}</details>"
+        "<details class=\"later\"><summary>Read this after you have chosen your answer</summary>{html}</details>"
     )
 }

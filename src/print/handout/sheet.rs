@@ -27,7 +27,8 @@ pub fn handout(title: &str, lessons: &[HandoutContent], markup: Markup) -> Strin
     if !definitions.is_empty() {
         let mut sheet = markup.heading("Terms");
         if lessons.iter().any(HandoutContent::has_questions) {
-            sheet += &markup.paragraph("Read these after you have answered the questions.");
+            sheet +=
+                &markup.paragraph("Read these definitions after you have answered the questions.");
         }
         sheets.push(sheet + &definitions);
     }
@@ -52,7 +53,7 @@ pub fn answers(
         }
         sheets.push(sheet);
     }
-    markup.document(&format!("{title}: the answers"), &sheets)
+    markup.document(&format!("{title}: answers"), &sheets)
 }
 
 /// Returns a paragraph from the glossary for each term that the lesson introduces.
@@ -65,6 +66,29 @@ pub(super) fn terms(content: &HandoutContent, markup: Markup) -> String {
         .filter_map(|name| TERMS.iter().find(|term| term.name == name))
         .map(|term| markup.labelled(&format!("{}:", term.name), term.meaning))
         .collect()
+}
+
+/// Returns the section that says how to repeat the run. It links to the web page only if the
+/// page's address is known.
+pub(super) fn rerun(content: &HandoutContent, markup: Markup) -> String {
+    let PresetReference { page, link, .. } = &content.reference;
+    let mut text = String::new();
+    if let Some(page) = page {
+        text += &markup.link("Play it in your browser", &format!("{page}{link}"));
+    }
+    let commands = content.commands();
+    if let Some(width) = commands.iter().map(|(command, _)| command.width()).max() {
+        let lines: Vec<String> = commands
+            .iter()
+            .map(|(command, comment)| format!("{command:<width$}  # {comment}"))
+            .collect();
+        text += &markup.paragraph("These commands repeat the same run in a terminal:");
+        text += &markup.commands(&lines);
+    }
+    if text.is_empty() {
+        return text;
+    }
+    markup.together(markup.heading("Try it yourself") + &text)
 }
 
 /// Writes the sheets of one lesson.
@@ -80,10 +104,8 @@ impl Sheet<'_> {
         let Self { content, markup } = *self;
         let pictures = self.pictures(content.items.iter().map(|item| &item.line));
         let has_questions = content.has_questions();
-        let mut text = self.heading("");
-        if let Some(lesson) = content.lesson() {
-            text += &markup.paragraph(&format!("After it you can predict {}.", lesson.predict));
-        }
+        let objective = content.objective().map(|text| markup.paragraph(&text));
+        let mut text = markup.together(self.heading("") + &objective.unwrap_or_default());
 
         let mut number = 0;
         let mut last = None;
@@ -97,25 +119,21 @@ impl Sheet<'_> {
                 let asked = self.question(number, &item.line) + &markup.choices(&question.choices);
                 text += &markup.together(asked + &pictures[&at]);
             } else {
-                text += &if has_questions {
+                let sentence = if has_questions {
                     markup.paragraph(&item.line.text)
                 } else {
                     markup.sentence(&item.line)
                 };
                 // If nothing has happened since the last picture, a new picture would look the same.
                 let is_new = !has_questions && last.replace(at) != Some(at);
-                if let Some(comparison) = self.comparison(&item.line) {
-                    text += &comparison;
-                } else if is_new {
-                    text += &pictures[&at];
-                }
+                text += &self.step(sentence, &item.line, &pictures[&at], is_new);
             }
         }
 
         if !has_questions {
             text += &self.rule();
         }
-        text + &self.rerun()
+        text + &rerun(content, markup)
     }
 
     /// Returns each answer with the event, the sentences and the pictures that explain it, and then
@@ -123,18 +141,16 @@ impl Sheet<'_> {
     fn answers(&self) -> String {
         let Self { content, markup } = *self;
         let pictures = self.pictures(content.narration());
-        let mut text = self.heading(": the answers");
+        let mut text = markup.together(self.heading(": answers"));
         let mut number = 0;
         let mut drawn = None;
         for (index, item) in content.items.iter().enumerate() {
             let Some(question) = &item.question else {
                 if !content.is_before_answers(index) {
-                    text += &markup.paragraph(&item.line.text);
-                    text.extend(self.comparison(&item.line));
-                    if content.has_drawing(&item.line) && drawn != Some(item.line.position) {
-                        drawn = Some(item.line.position);
-                        text += &pictures[&item.line.position];
-                    }
+                    let at = item.line.position;
+                    let is_new = content.has_drawing(&item.line) && drawn.replace(at) != Some(at);
+                    let sentence = markup.paragraph(&item.line.text);
+                    text += &self.step(sentence, &item.line, &pictures[&at], is_new);
                 }
                 continue;
             };
@@ -161,14 +177,26 @@ impl Sheet<'_> {
         if number == 0 {
             text += &markup.paragraph("This lesson has no questions.");
         }
-        text + &self.rule() + &self.rerun()
+        text + &self.rule() + &rerun(content, markup)
+    }
+
+    /// Returns a sentence with its comparison or its picture. A slide always has the picture, but
+    /// paper has it only if it `is_new`.
+    fn step(&self, sentence: String, line: &NarrationLine, picture: &str, is_new: bool) -> String {
+        let figure = match self.comparison(line) {
+            Some(comparison) => comparison,
+            None if is_new => picture.to_owned(),
+            None => self.markup.only_on_slides(picture),
+        };
+        self.markup.together(sentence + &figure)
     }
 
     fn rule(&self) -> String {
         let Some(lesson) = self.content.lesson() else {
             return String::new();
         };
-        let mut text = self.markup.heading("To remember") + &self.markup.quotation(&lesson.rule);
+        let mut text =
+            self.markup.heading("What to remember") + &self.markup.quotation(&lesson.rule);
         if let Some(beyond) = &lesson.beyond {
             text += &self.markup.paragraph(beyond);
         }
@@ -187,26 +215,6 @@ impl Sheet<'_> {
     fn question(&self, number: u32, line: &NarrationLine) -> String {
         self.markup
             .labelled(&format!("Question {number}."), &line.text)
-    }
-
-    fn rerun(&self) -> String {
-        let Self { content, markup } = *self;
-        let PresetReference { page, link, .. } = &content.reference;
-        let mut text = markup.heading("Do it yourself");
-        text += &markup.link(
-            "Play it in your browser",
-            &format!("{page}{link}"),
-            &format!("The same seed, {}, gives the same run.", content.seed.0),
-        );
-        let commands = content.commands();
-        if let Some(width) = commands.iter().map(|(command, _)| command.width()).max() {
-            let lines: Vec<String> = commands
-                .iter()
-                .map(|(command, comment)| format!("{command:<width$}  # {comment}"))
-                .collect();
-            text += &markup.commands(&lines);
-        }
-        markup.together(text)
     }
 
     /// Draws the cluster at the position of each line.

@@ -165,6 +165,15 @@ impl Browser {
         fs::write(file, STANDARD.decode(text).expect("Base64")).expect("a file");
     }
 
+    /// Prints the page in landscape, and returns the number of pages.
+    pub(crate) fn count_landscape_pages(&mut self) -> usize {
+        const PAGE: &[u8] = b"/Type /Page\n";
+        let printed = self.call("Page.printToPDF", &json!({"landscape": true}));
+        let text = printed["data"].as_str().expect("a document");
+        let pdf = STANDARD.decode(text).expect("Base64");
+        pdf.windows(PAGE.len()).filter(|part| *part == PAGE).count()
+    }
+
     /// Simulates losing the network if `lost` is true, and restores it otherwise.
     pub(crate) fn lose_network(&mut self, lost: &Value) {
         let how = json!({"offline": lost, "latency": 0, "downloadThroughput": -1, "uploadThroughput": -1});
