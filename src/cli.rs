@@ -56,6 +56,8 @@ mod notes;
 #[cfg(feature = "native")]
 mod progress;
 #[cfg(feature = "native")]
+mod quiz;
+#[cfg(feature = "native")]
 mod serve;
 #[cfg(feature = "native")]
 mod staleness;

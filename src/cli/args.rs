@@ -181,8 +181,8 @@ pub(super) struct ProgramArgs {
 /// The option that sets which web page links open.
 #[derive(Debug, clap::Args)]
 pub(super) struct PageArgs {
-    /// The address of the web page that links open [default: `LAGGARD_PAGE`, or else the file
-    /// laggard.html]
+    /// The address of the web page that links open [default: `LAGGARD_PAGE`]. If no address is
+    /// known, handouts have no link, and other links open the file laggard.html
     #[arg(long, value_name = "URL")]
     pub(super) page: Option<String>,
 }
@@ -263,7 +263,7 @@ pub(super) enum CliCommand {
         appearance: AppearanceArgs,
     },
 
-    /// Write a lesson or a part of the course as a handout
+    /// Write a handout, slides or a Moodle quiz
     #[command(display_order = CommandGroup::Teach.order())]
     Handout(HandoutArgs),
 
@@ -455,25 +455,29 @@ pub(super) struct ExportArgs {
 
 #[derive(Debug, clap::Args)]
 pub(super) struct HandoutArgs {
-    /// A lesson of the course by its name or number, a part (part1), a list (.txt), a built-in preset, a YAML file, or - for standard input
+    /// The name or number of a lesson, a part of the course (part1), a list of lessons (.txt), a built-in preset, a YAML file, or - for standard input
     pub(super) lesson: String,
 
-    /// Write the answer sheet instead, with each answer and its reason
+    /// Write the answers and their explanations instead of the questions
     #[arg(long)]
     pub(super) answers: bool,
 
-    /// The format of the handout [default: html if the file of -o ends in .html, else markdown]
+    /// The format to write [default: html for a .html file, moodle for a .xml file, otherwise markdown]
     #[arg(long, value_enum)]
     pub(super) format: Option<HandoutFormatArg>,
 
-    /// Write a copy of this web page (laggard.html) that opens the lesson and works offline
-    #[arg(long, value_name = "PAGE.html", conflicts_with_all = ["answers", "format", "page"])]
+    /// The number of cases of each problem in a Moodle quiz [default: 20]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1_000))]
+    pub(super) cases: Option<u16>,
+
+    /// Write a copy of the given web page (laggard.html) that opens the lesson and works offline
+    #[arg(long, value_name = "PAGE.html", conflicts_with_all = ["answers", "cases", "format", "page"])]
     pub(super) playable: Option<PathBuf>,
 
     #[command(flatten)]
     pub(super) page: PageArgs,
 
-    /// Run with this seed instead of the preset's
+    /// Use this seed instead of the preset's own; in a quiz, the seed selects the cases
     #[arg(long, value_name = "N")]
     pub(super) seed: Option<u64>,
 
@@ -486,8 +490,10 @@ pub(super) struct HandoutArgs {
 pub(super) enum HandoutFormatArg {
     /// Printable text, with pictures drawn in characters
     Markdown,
-    /// Pictures in colour: pages to print for a part or for answers, else a page with a slider for time
+    /// A web page with pictures in colour, which becomes slides when it is printed in landscape
     Html,
+    /// Moodle XML for a question bank, with many cases of each practice problem
+    Moodle,
 }
 
 /// What a picture or a recording shows.

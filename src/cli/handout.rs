@@ -1,4 +1,4 @@
-//! `laggard handout`: a lesson on paper or as a page.
+//! `laggard handout`: a lesson on paper, as a page or as a quiz.
 
 use std::{
     fs, io,
@@ -9,9 +9,10 @@ use std::{
 use laggard_preset::problem::quoted;
 
 use super::{
-    args::{HandoutArgs, HandoutFormatArg, PageArgs},
+    args::{HandoutArgs, HandoutFormatArg},
+    edition,
     error::CliResult,
-    given::{EmptyLessonList, expand_lesson_lists, find_lesson, load_with_seed},
+    given::{EmptyLessonList, expand_lesson_lists, find_lesson, is_list, load_with_seed},
     long_run::with_progress_message,
     output::write_output,
 };
@@ -29,58 +30,83 @@ const BUILD_HELP: &str = "help: `cargo xtask package web` builds laggard.html";
 enum PageError {
     #[error("{} cannot be read: {source}\n{BUILD_HELP}", quoted(&.path.to_string_lossy()))]
     Unreadable { path: PathBuf, source: io::Error },
-    #[error("{} is not the web page in one file\n{BUILD_HELP}", quoted(&.0.to_string_lossy()))]
+    #[error("{} is not the single-file version of the web page\n{BUILD_HELP}", quoted(&.0.to_string_lossy()))]
     NotThePage(PathBuf),
 }
 
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "a playable page opens one lesson, and {} has several\n\
-     help: name one of its lessons, or leave out `--playable`",
+    "a playable page opens one lesson, but {} has several\n\
+     help: specify one of its lessons, or leave out `--playable`",
     quoted(.0)
 )]
 struct SeveralAsPage(String);
 
+#[derive(Debug, thiserror::Error)]
+enum QuizOptionError {
+    #[error("a Moodle quiz always includes its answers\nhelp: leave out `--answers`")]
+    Answers,
+    #[error(
+        "`--cases` applies only to a Moodle quiz\nhelp: add `-o quiz.xml`, or leave out `--cases`"
+    )]
+    CasesWithoutQuiz,
+}
+
 pub(super) fn handout(args: &HandoutArgs) -> CliResult {
     let names = expand_lesson_lists(slice::from_ref(&args.lesson));
-    if names.len() > 1 && args.playable.is_some() {
-        return Err(SeveralAsPage(args.lesson.clone()).into());
+    let first = names.first().ok_or(EmptyLessonList)?;
+    let format = choose_format(args.format, args.output.as_deref());
+    if args.cases.is_some() && format != HandoutFormatArg::Moodle {
+        return Err(QuizOptionError::CasesWithoutQuiz.into());
     }
-    let mut lessons = Vec::new();
-    for name in &names {
-        lessons.push(load_content(&find_lesson(name)?, args.seed, &args.page)?);
-    }
-
-    let first = lessons.first().ok_or(EmptyLessonList)?;
-    let is_list = names[0] != args.lesson;
-    let part = Part::named(&args.lesson);
-    let title = match &part {
-        Some(part) => part.heading(),
-        None if is_list => lesson_name(&args.lesson).to_owned(),
-        None => first.scenario().title.clone(),
-    };
-    let markup = choose_markup(args.format, args.output.as_deref());
-    let text = if let Some(page) = &args.playable {
-        playable(page, &first.reference.link)?
-    } else if args.answers {
-        let ends_course = part.as_ref().is_some_and(Part::is_final);
-        handout::answers(&title, &lessons, ends_course, markup)
-    } else if markup == Markup::Html && !is_list {
-        handout::page(first)
-    } else {
-        handout::handout(&title, &lessons, markup)
+    let text = match (&args.playable, format) {
+        (Some(_), _) if names.len() > 1 => return Err(SeveralAsPage(args.lesson.clone()).into()),
+        (Some(page), _) => playable(page, &load_content(first, args)?.reference.link)?,
+        (None, HandoutFormatArg::Markdown) => sheets(args, &names, Markup::Markdown)?,
+        (None, HandoutFormatArg::Html) => sheets(args, &names, Markup::Html)?,
+        (None, HandoutFormatArg::Moodle) if args.answers => {
+            return Err(QuizOptionError::Answers.into());
+        }
+        (None, HandoutFormatArg::Moodle) => edition::quiz(args, &names)?,
     };
     write_output(&text, args.output.as_deref())
 }
 
-/// Returns the format that `--format` names, or else the one that the name of the file implies.
-fn choose_markup(format: Option<HandoutFormatArg>, output: Option<&Path>) -> Markup {
-    let ending = output.and_then(Path::extension).unwrap_or_default();
-    let is_html = ending.eq_ignore_ascii_case("html") || ending.eq_ignore_ascii_case("htm");
-    match (format, is_html) {
-        (Some(HandoutFormatArg::Html), _) | (None, true) => Markup::Html,
-        (Some(HandoutFormatArg::Markdown), _) | (None, false) => Markup::Markdown,
+/// Returns the handout for the lessons in `names`, of which there is at least one.
+fn sheets(args: &HandoutArgs, names: &[String], markup: Markup) -> CliResult<String> {
+    let mut lessons = Vec::new();
+    for name in names {
+        lessons.push(load_content(name, args)?);
     }
+    let title = list_title(&args.lesson);
+    let is_single = title.is_none();
+    let title = title.unwrap_or_else(|| lessons[0].scenario().title.clone());
+    Ok(if args.answers {
+        let ends_course = Part::named(&args.lesson).is_some_and(|part| part.is_final());
+        handout::answers(&title, &lessons, ends_course, markup)
+    } else if markup == Markup::Html && is_single {
+        handout::page(&lessons[0])
+    } else {
+        handout::handout(&title, &lessons, markup)
+    })
+}
+
+/// Returns the title of a part or of a list of lessons, or `None` if `argument` is a single lesson.
+pub(super) fn list_title(argument: &str) -> Option<String> {
+    match Part::named(argument) {
+        Some(part) => Some(part.heading()),
+        None => is_list(argument).then(|| lesson_name(argument).to_owned()),
+    }
+}
+
+/// Returns the format that `--format` names, or else the one that the name of the file implies.
+fn choose_format(format: Option<HandoutFormatArg>, output: Option<&Path>) -> HandoutFormatArg {
+    let ending = output.and_then(Path::extension).unwrap_or_default();
+    format.unwrap_or(match ending.to_ascii_lowercase().to_str() {
+        Some("html" | "htm") => HandoutFormatArg::Html,
+        Some("xml") => HandoutFormatArg::Moodle,
+        _ => HandoutFormatArg::Markdown,
+    })
 }
 
 /// Returns a copy of the web page that opens `link` by default. A link in the page's URL takes
@@ -101,22 +127,19 @@ fn playable(page: &Path, link: &RunLink) -> Result<String, PageError> {
     Err(PageError::NotThePage(page.to_owned()))
 }
 
-/// Plays a preset and collects the content of its handout.
-pub(super) fn load_content(
-    preset: &str,
-    seed: Option<u64>,
-    page: &PageArgs,
-) -> CliResult<HandoutContent> {
-    let (scenario, seed) = load_with_seed(preset, seed)?;
+/// Plays a lesson and collects the content of its handout.
+fn load_content(lesson: &str, args: &HandoutArgs) -> CliResult<HandoutContent> {
+    let preset = find_lesson(lesson)?;
+    let (scenario, seed) = load_with_seed(&preset, args.seed)?;
     let reference = PresetReference {
-        preset: Some(preset.to_owned()).filter(|preset| preset != "-"),
+        preset: Some(preset.clone()).filter(|preset| preset != "-"),
         lesson: lesson_names()
             .position(|lesson| lesson == preset)
             .map(|place| place + 1),
-        page: page.known_address(),
+        page: args.page.known_address(),
         link: RunLink::to_preset(&scenario, seed),
     };
-    Ok(with_progress_message(preset, &scenario, || {
+    Ok(with_progress_message(&preset, &scenario, || {
         HandoutContent::of(&scenario, seed, reference)
     }))
 }
@@ -127,16 +150,18 @@ mod tests {
 
     #[test]
     fn the_format_follows_the_name_of_the_file_unless_it_is_given() {
-        for (format, file, markup) in [
-            (None, "p.html", Markup::Html),
-            (None, "P.HTM", Markup::Html),
-            (None, "html.md", Markup::Markdown),
-            (Some(HandoutFormatArg::Markdown), "p.html", Markup::Markdown),
-            (Some(HandoutFormatArg::Html), "p.md", Markup::Html),
+        use HandoutFormatArg::{Html, Markdown, Moodle};
+        for (given, file, format) in [
+            (None, "p.html", Html),
+            (None, "P.HTM", Html),
+            (None, "html.md", Markdown),
+            (None, "quiz.xml", Moodle),
+            (Some(Markdown), "p.html", Markdown),
+            (Some(Html), "p.md", Html),
         ] {
             assert_eq!(
-                choose_markup(format, Some(Path::new(file))),
-                markup,
+                choose_format(given, Some(Path::new(file))),
+                format,
                 "{file}"
             );
         }

@@ -26,6 +26,7 @@ pub(super) use super::{
     grade::grade,
     measured::{expand_changes, find_preset},
     notes::notes,
+    quiz::quiz,
     serve::{Server, serve},
     staleness::staleness,
     sweep::{merge, sweep},

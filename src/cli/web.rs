@@ -20,8 +20,8 @@ use laggard_sim::{Seed, protocol::program::Program, scenario::Scenario};
 
 use super::{
     args::{
-        AppearanceArgs, Args, CuresArgs, FindArgs, GradeArgs, MergeArgs, RunArgs, ServeArgs,
-        StalenessArgs, SweepArgs, WithArgs,
+        AppearanceArgs, Args, CuresArgs, FindArgs, GradeArgs, HandoutArgs, MergeArgs, RunArgs,
+        ServeArgs, StalenessArgs, SweepArgs, WithArgs,
     },
     error::CliResult,
 };
@@ -39,6 +39,8 @@ enum Unavailable {
     Find,
     #[error("the web page cannot grade")]
     Grade,
+    #[error("only the installed program can write a Moodle quiz")]
+    Quiz,
     #[error("`laggard staleness` needs the installed program")]
     Staleness,
     #[error("a web page cannot start real servers; the installed program can")]
@@ -85,6 +87,10 @@ pub(super) fn find(_: &FindArgs) -> CliResult {
 
 pub(super) fn grade(_: &GradeArgs) -> CliResult {
     Err(Unavailable::Grade.into())
+}
+
+pub(super) fn quiz(_: &HandoutArgs, _: &[String]) -> CliResult<String> {
+    Err(Unavailable::Quiz.into())
 }
 
 pub(super) fn staleness(_: &StalenessArgs) -> CliResult {

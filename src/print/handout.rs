@@ -1,4 +1,4 @@
-//! Turns a lesson into a handout, on paper or as a web page.
+//! Turns a lesson into a handout, on paper or as a web page, and its problems into a quiz.
 //!
 //! The preset's script is played to its end. The handout then repeats each sentence and question,
 //! with a picture of that moment. All pictures, events and answers come from the run.
@@ -9,15 +9,25 @@
 //! sheet      the handout for paper, and a separate sheet with the answers
 //! markup     the elements of a sheet, in Markdown and in HTML
 //! page       one HTML file with a slider through the run
+//! quiz       distinct cases of a practice problem, with their pictures and feedback
+//! moodle     those cases as Moodle XML
 //! ```
 
 mod content;
 mod frames;
 mod markup;
+#[cfg(feature = "native")]
+mod moodle;
 mod page;
+#[cfg(feature = "native")]
+mod quiz;
 mod sheet;
 
 pub use content::{HandoutContent, PresetReference};
 pub use markup::Markup;
+#[cfg(feature = "native")]
+pub(crate) use moodle::moodle_xml;
 pub use page::page;
+#[cfg(feature = "native")]
+pub(crate) use quiz::{QuizCategory, distinct_cases};
 pub use sheet::{answers, handout};

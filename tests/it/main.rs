@@ -17,6 +17,7 @@ mod mutants;
 mod play;
 mod presets;
 mod programs;
+mod quiz;
 mod recording;
 mod rewind;
 mod staleness;

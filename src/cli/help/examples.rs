@@ -58,6 +58,7 @@ const SUBCOMMANDS: &[Example] = &[
         "handout part1 --answers -o answers.html",
         "the answers to that part",
     ),
+    ("handout part1 -o quiz.xml", "a quiz for Moodle"),
     ("new photo", "create photo.yaml"),
     ("new replica.py", "create a replica in Python"),
     ("check photo.yaml", "check a file of your own"),
