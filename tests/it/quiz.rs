@@ -102,9 +102,12 @@ fn a_quiz_has_a_category_and_cases_with_feedback_and_a_picture_of_the_question()
 fn a_problem_with_few_cases_repeats_none_and_keeps_its_answers_balanced() {
     let output = handout("spare.yaml --format moodle");
     let xml = String::from_utf8_lossy(&output.stdout);
-    let texts = captured(r#"<questiontext format="html">\s*<text>([^<]+)"#, &xml);
+    let texts = captured(r#"<questiontext format="html">\s*<text>(.+)</text>"#, &xml);
     assert_eq!(texts.iter().collect::<BTreeSet<_>>().len(), texts.len());
-    let answers = captured(r#"fraction="100" format="html">\s*<text>([^<]+)"#, &xml);
+    let answers = captured(
+        r#"fraction="100" format="html">\s*<text><!\[CDATA\[([^\]]+)"#,
+        &xml,
+    );
     let successes = answers.iter().filter(|answer| *answer == "an OK").count();
     assert_eq!((successes, answers.len()), (3, 9));
     let note = String::from_utf8_lossy(&output.stderr);

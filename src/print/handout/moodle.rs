@@ -9,15 +9,12 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use laggard_support::text::{escape_xml, join};
 use quick_xml::{
     Writer,
-    events::{BytesDecl, BytesText, Event},
+    events::{BytesCData, BytesDecl, BytesText, Event},
 };
 
 use super::quiz::{QuizCase, QuizCategory, QuizChoice};
 
 type Xml = Writer<Vec<u8>>;
-
-/// Each question has its own files in Moodle, so all pictures can have the same name.
-const PICTURE_FILE: &str = "picture.svg";
 
 /// Returns the file for Moodle's question bank. All categories are below one that is named after
 /// `title`.
@@ -31,7 +28,7 @@ fn write_quiz(xml: &mut Xml, title: &str, categories: &[QuizCategory]) -> io::Re
     xml.write_event(Event::Decl(BytesDecl::new("1.0", Some("UTF-8"), None)))?;
     let parent = format!("laggard: {title}");
     xml.create_element("quiz").write_inner_content(|xml| {
-        for category in categories {
+        for (problem, category) in (1..).zip(categories) {
             xml.create_element("question")
                 .with_attribute(("type", "category"))
                 .write_inner_content(|xml| {
@@ -40,9 +37,11 @@ fn write_quiz(xml: &mut Xml, title: &str, categories: &[QuizCategory]) -> io::Re
             let digits = category.cases.len().to_string().len();
             for (number, case) in (1..).zip(&category.cases) {
                 let name = format!("{} (case {number:0digits$})", category.name);
+                // Programs that convert the quiz may extract all pictures into one folder.
+                let file = format!("picture-{problem}-{number}.svg");
                 xml.create_element("question")
                     .with_attribute(("type", "multichoice"))
-                    .write_inner_content(|xml| write_case(xml, &name, case))?;
+                    .write_inner_content(|xml| write_case(xml, &name, &file, case))?;
             }
         }
         Ok(())
@@ -59,11 +58,11 @@ fn category_path(parent: &str, name: &str) -> String {
     format!("{parent}{before}/{after}{name}")
 }
 
-fn write_case(xml: &mut Xml, name: &str, case: &QuizCase) -> io::Result<()> {
+fn write_case(xml: &mut Xml, name: &str, file: &str, case: &QuizCase) -> io::Result<()> {
     write_name(xml, "name", name)?;
     xml.create_element("questiontext")
         .with_attribute(("format", "html"))
-        .write_inner_content(|xml| write_question_text(xml, case))?;
+        .write_inner_content(|xml| write_question_text(xml, file, case))?;
     write_value(xml, "defaultgrade", "1")?;
     write_value(xml, "single", "true")?;
     // The order of the choices can have a meaning, such as from the cheapest to the most expensive.
@@ -80,32 +79,27 @@ fn write_case(xml: &mut Xml, name: &str, case: &QuizCase) -> io::Result<()> {
 
 /// The picture is an attached file, because a site that cleans all HTML would remove inline SVG,
 /// and Moodle's text filters could change the words in it.
-fn write_question_text(xml: &mut Xml, case: &QuizCase) -> io::Result<()> {
+fn write_question_text(xml: &mut Xml, file: &str, case: &QuizCase) -> io::Result<()> {
     let text = html_blocks(&case.text);
     let Some(picture) = &case.picture else {
-        return write_value(xml, "text", &text);
+        return write_html(xml, &text);
     };
     let description = escape_xml(&picture.description);
-    let image = format!(
-        "<img src=\"@@PLUGINFILE@@/{PICTURE_FILE}\" alt=\"{description}\" class=\"img-fluid\">"
-    );
-    write_value(xml, "text", &format!("{text}<p>{image}</p>"))?;
+    let image =
+        format!("<img src=\"@@PLUGINFILE@@/{file}\" alt=\"{description}\" class=\"img-fluid\" />");
+    write_html(xml, &format!("{text}<p>{image}</p>"))?;
     xml.create_element("file")
-        .with_attributes([
-            ("name", PICTURE_FILE),
-            ("path", "/"),
-            ("encoding", "base64"),
-        ])
+        .with_attributes([("name", file), ("path", "/"), ("encoding", "base64")])
         .write_text_content(BytesText::new(&STANDARD.encode(&picture.svg)))?;
     Ok(())
 }
 
 fn write_choice(xml: &mut Xml, choice: &QuizChoice) -> io::Result<()> {
-    write_value(xml, "text", &escape_xml(&choice.text))?;
+    write_html(xml, &escape_xml(&choice.text))?;
     let feedback = join(choice.feedback.iter().map(|text| html_blocks(text)), "");
     xml.create_element("feedback")
         .with_attribute(("format", "html"))
-        .write_inner_content(|xml| write_value(xml, "text", &feedback))?;
+        .write_inner_content(|xml| write_html(xml, &feedback))?;
     Ok(())
 }
 
@@ -114,6 +108,14 @@ fn write_name(xml: &mut Xml, tag: &str, name: &str) -> io::Result<()> {
     let name = name.replace(char::is_control, " ");
     xml.create_element(tag)
         .write_inner_content(|xml| write_value(xml, "text", &name))?;
+    Ok(())
+}
+
+/// Writes HTML as character data, as Moodle's own export does. It cannot contain `]]>`, because
+/// every `>` outside its tags is escaped.
+fn write_html(xml: &mut Xml, html: &str) -> io::Result<()> {
+    xml.create_element("text")
+        .write_cdata_content(BytesCData::new(html))?;
     Ok(())
 }
 
