@@ -267,7 +267,7 @@ fn the_words_for_the_picture_of_a_question_cover_what_the_picture_covers() {
         .split_once("What does Cleo read")
         .expect("a question");
     let (before_answer, after) = second.split_once("<details").expect("an answer");
-    assert!(before_answer.contains("rome: covered"), "{before_answer}");
+    assert!(before_answer.contains("rome: hidden"), "{before_answer}");
     for spoiler in ["holds green", "DIVERGED"] {
         assert!(!before_answer.contains(spoiler), "{before_answer}");
         assert!(after.contains(spoiler));
