@@ -1,4 +1,4 @@
-//! The four forms of a problem. Each plays runs, and turns their results into choices.
+//! The five forms of a problem. Each simulates runs, and turns their results into choices.
 //!
 //! "Always", "never" and "enough" are said only after every run of the search has been played.
 
@@ -7,10 +7,10 @@ use std::cmp::Ordering;
 use serde_yaml::Value;
 
 use crate::{
-    error::Mistake,
+    error::{Mistake, Within, setting_path},
     experiment::Experiment,
-    problem::{Chance, Form, Least, Possible, Problem, Test},
-    template::{Scope, flatten, words, wrong_kind},
+    problem::{Chance, Form, Least, Possible, Problem, Test, Which},
+    template::{Item, Scope, entry, words, wrong_kind},
     variables::{combinations, count, values},
 };
 
@@ -48,47 +48,32 @@ pub(crate) fn decide(problem: &Problem, scope: &Scope) -> Result<Option<Decision
         Form::Outcome(choices) => outcome(problem, choices, scope),
         Form::Possible(form, test) => Search { problem, test }.possible(form, scope),
         Form::Least(form, test) => Search { problem, test }.least(form, scope),
+        Form::Which(form, test) => Search { problem, test }.which(form, scope),
         Form::Chance(form, test) => Search { problem, test }.chance(form, scope),
     }
 }
 
 fn outcome(problem: &Problem, choices: &Value, scope: &Scope) -> Result<Option<Decision>, Mistake> {
-    let mut candidates = Vec::new();
-    let mut distractors = Vec::new();
-    for choice in flatten(scope.fill(choices)?) {
-        if !choice.is_mapping() {
-            distractors.push(choice);
-        } else if ["choice", "when", "say"]
-            .iter()
-            .all(|key| choice.get(key).is_some())
-        {
-            candidates.push(choice);
-        } else {
-            return Err(wrong_kind(
-                "an outcome with `choice`, `when` and `say`",
-                &choice,
-            ));
-        }
+    let choices = scope.fill_list(choices, "outcome")?;
+    let (candidates, distractors): (Vec<_>, Vec<_>) =
+        choices.iter().partition(|item| item.value.is_mapping());
+    let mut conditions = Vec::new();
+    for candidate in &candidates {
+        conditions.push(condition_of(candidate)?);
     }
-    let conditions: Vec<Value> = candidates
-        .iter()
-        .map(|candidate| candidate["when"].clone())
-        .collect();
     let Some(answer) = Experiment::new(problem, scope)?.first_that_holds(&conditions)? else {
         return Ok(None);
     };
 
+    let words_of = |item: &Item, value| words(value).map_err(|wrong| wrong.at(item.origin.clone()));
     let evidence = Evidence {
         scope: scope.clone(),
-        sentence: words(&candidates[answer]["say"])?,
+        sentence: words_of(candidates[answer], &candidates[answer].value["say"])?,
     };
     let mut offers = Vec::new();
-    for text in candidates
-        .iter()
-        .map(|candidate| &candidate["choice"])
-        .chain(&distractors)
-    {
-        offers.push(evidence.offer(words(text)?));
+    for item in candidates.iter().chain(&distractors) {
+        let text = item.value.get("choice").unwrap_or(&item.value);
+        offers.push(evidence.offer(words_of(item, text)?));
     }
     Ok(Some(Decision {
         offers,
@@ -97,6 +82,26 @@ fn outcome(problem: &Problem, choices: &Value, scope: &Scope) -> Result<Option<D
         opening: scope.clone(),
         probability: None,
     }))
+}
+
+/// Returns the condition under which a choice of an `outcome` is right. `{equal: [A, B]}` compares
+/// two measured values, and becomes a condition of a preset that is always true or always false.
+fn condition_of(candidate: &Item) -> Result<Item, Mistake> {
+    let Item { value, origin } = candidate;
+    if ["choice", "say"].iter().any(|key| value.get(key).is_none()) {
+        let expected = "an outcome with `choice`, `when` and `say`";
+        return Err(wrong_kind(expected, value).at(origin.clone()));
+    }
+    let always = entry("elapsed", 0.into());
+    let when = &value["when"];
+    let value = match when["equal"].as_sequence().map(Vec::as_slice) {
+        Some([left, right]) if left == right => always,
+        Some([_, _]) => entry("not", always),
+        _ if when.is_null() => always,
+        _ => when.clone(),
+    };
+    let origin = origin.key("when");
+    Ok(Item { value, origin })
 }
 
 impl Evidence {
@@ -127,6 +132,18 @@ struct Findings {
     probability: f64,
 }
 
+/// The result of the search with one setting.
+struct Trial {
+    name: String,
+    is_enough: bool,
+    evidence: Evidence,
+}
+
+fn settings(range: &Value, scope: &Scope) -> Result<Vec<Value>, Mistake> {
+    let values = values(range, scope)?.into_iter();
+    Ok(values.map(|setting| setting.value).collect())
+}
+
 impl Search<'_> {
     /// Adds to the sentence about one run that all `runs` of the search end in the same way.
     fn of_all(&self, mut evidence: Evidence, runs: usize) -> Evidence {
@@ -143,7 +160,7 @@ impl Search<'_> {
         scope: &Scope,
         is_decided: fn(&Findings) -> bool,
     ) -> Result<Option<Findings>, Mistake> {
-        let runs = combinations(&self.problem.search, scope)?;
+        let runs = combinations(&self.problem.search, scope).within("search")?;
         let Some(first) = runs.first() else {
             return Ok(None);
         };
@@ -156,16 +173,25 @@ impl Search<'_> {
         };
         for run in runs {
             let scope = run.value;
-            let condition = scope.fill(&self.test.that)?;
+            let condition = Item {
+                value: scope.fill(&self.test.that).within("test.that")?,
+                origin: setting_path("test.that"),
+            };
             let experiment = Experiment::new(self.problem, &scope)?;
             let (slot, sentence) = if experiment.first_that_holds(&[condition])?.is_some() {
                 findings.probability += run.probability;
-                (&mut findings.example, &self.test.holds)
+                (
+                    &mut findings.example,
+                    scope.text(&self.test.holds).within("test.holds"),
+                )
             } else {
-                (&mut findings.counterexample, &self.test.fails)
+                (
+                    &mut findings.counterexample,
+                    scope.text(&self.test.fails).within("test.fails"),
+                )
             };
             if slot.is_none() {
-                let sentence = scope.text(sentence)?;
+                let sentence = sentence?;
                 *slot = Some(Evidence { scope, sentence });
             }
             if is_decided(&findings) {
@@ -206,7 +232,7 @@ impl Search<'_> {
             if choice == right {
                 answer = offers.len();
             }
-            offers.push(evidence.offer(scope.text(choice)?));
+            offers.push(evidence.offer(scope.text(choice).within("possible")?));
         }
         Ok(Some(Decision {
             candidates: offers.len(),
@@ -222,10 +248,11 @@ impl Search<'_> {
     fn least(&self, form: &Least, scope: &Scope) -> Result<Option<Decision>, Mistake> {
         let mut offers: Vec<Offer> = Vec::new();
         let mut answer: Option<usize> = None;
-        let mut opening = None;
-        for setting in values(&form.setting, scope)? {
-            let scope = scope.with("setting", setting.value);
-            let text = scope.text(&form.choice)?;
+        let settings = settings(&form.setting, scope).within("least.setting")?;
+        let opening = self.opening(&settings, form.shown.as_ref(), scope, "least")?;
+        for setting in settings {
+            let scope = scope.with("setting", setting);
+            let text = scope.text(&form.choice).within("least.choice")?;
             if let Some(answer) = answer {
                 offers.push(offers[answer].evidence.offer(text));
                 continue;
@@ -233,7 +260,6 @@ impl Search<'_> {
             let Some(found) = self.play(&scope, |found| found.counterexample.is_some())? else {
                 return Ok(None);
             };
-            opening.get_or_insert(found.first);
             if let Some(counterexample) = found.counterexample {
                 offers.push(counterexample.offer(text));
             } else if let Some(example) = found.example {
@@ -244,13 +270,17 @@ impl Search<'_> {
         let settings = offers.len();
         if let (Some(none), Some(highest)) = (&form.none, offers.last()) {
             answer.get_or_insert(offers.len());
-            offers.push(highest.evidence.offer(scope.text(none)?));
+            offers.push(
+                highest
+                    .evidence
+                    .offer(scope.text(none).within("least.none")?),
+            );
         }
         for (index, Offer { evidence, .. }) in offers[..settings].iter_mut().enumerate() {
             let verdict = match Some(index).cmp(&answer) {
                 Ordering::Less => "Not enough",
                 Ordering::Equal => continue,
-                Ordering::Greater => "Less is enough",
+                Ordering::Greater => "That is more than is needed",
             };
             evidence.sentence = format!("{verdict}. {}", evidence.sentence);
         }
@@ -263,6 +293,98 @@ impl Search<'_> {
         }))
     }
 
+    /// A wrong choice is refuted by a run with the first setting about which it is wrong.
+    fn which(&self, form: &Which, scope: &Scope) -> Result<Option<Decision>, Mistake> {
+        let settings = settings(&form.setting, scope).within("which.setting")?;
+        let opening = self.opening(&settings, form.shown.as_ref(), scope, "which")?;
+        let mut trials = Vec::new();
+        for setting in settings {
+            let scope = scope.with("setting", setting);
+            let Some(trial) = self.trial(&form.choice, &scope)? else {
+                return Ok(None);
+            };
+            trials.push(trial);
+        }
+        let [first, second] = &trials[..] else {
+            return Err(wrong_kind("two settings", &form.setting).within("which.setting"));
+        };
+
+        let mut offers = Vec::new();
+        let mut answer = 0;
+        for (text, claims) in [
+            ("both".to_owned(), [true, true]),
+            (format!("only {}", first.name), [true, false]),
+            (format!("only {}", second.name), [false, true]),
+            ("neither".to_owned(), [false, false]),
+        ] {
+            let mut judged = trials.iter().zip(claims);
+            let refuted = judged.find(|(trial, claim)| trial.is_enough != *claim);
+            if refuted.is_none() {
+                answer = offers.len();
+            }
+            let shown = refuted.map_or(first, |(trial, _)| trial);
+            offers.push(shown.evidence.offer(text));
+        }
+        Ok(opening.map(|opening| Decision {
+            candidates: offers.len(),
+            offers,
+            answer,
+            opening,
+            probability: None,
+        }))
+    }
+
+    /// Finds out whether the setting of `scope` is enough.
+    fn trial(&self, name: &str, scope: &Scope) -> Result<Option<Trial>, Mistake> {
+        let name = scope.text(name).within("which.choice")?;
+        let Some(found) = self.play(scope, |found| found.counterexample.is_some())? else {
+            return Ok(None);
+        };
+        let is_enough = found.counterexample.is_none();
+        let example = found.example.map(|run| self.of_all(run, found.runs));
+        Ok(found.counterexample.or(example).map(|evidence| Trial {
+            name,
+            is_enough,
+            evidence,
+        }))
+    }
+
+    /// Returns the variables of the picture at a question that asks for one of the `settings`.
+    /// That picture must not depend on the setting, unless it has a setting that is not a choice.
+    fn opening(
+        &self,
+        settings: &[Value],
+        shown: Option<&Value>,
+        scope: &Scope,
+        form: &str,
+    ) -> Result<Option<Scope>, Mistake> {
+        let first_run = |setting: &Value| -> Result<Option<Scope>, Mistake> {
+            let scope = scope.with("setting", setting.clone());
+            let runs = combinations(&self.problem.search, &scope).within("search")?;
+            Ok(runs.into_iter().next().map(|run| run.value))
+        };
+        if let Some(shown) = shown {
+            let shown = scope.fill(shown).within("shown").within(form)?;
+            if settings.contains(&shown) {
+                return Err(Mistake::DrawnChoice.within("shown").within(form));
+            }
+            return first_run(&shown);
+        }
+
+        let mut runs = Vec::new();
+        let mut pictures = Vec::new();
+        for setting in settings {
+            if let Some(run) = first_run(setting)? {
+                pictures.push(Experiment::opening(self.problem, &run)?);
+                runs.push(run);
+            }
+        }
+        if pictures.iter().any(|other| !other.opens_like(&pictures[0])) {
+            return Err(Mistake::DrawnChoice.within(form));
+        }
+        Ok(runs.into_iter().next())
+    }
+
     /// Returns only the right choice, because the wrong ones are the answers of other cases.
     fn chance(&self, form: &Chance, scope: &Scope) -> Result<Option<Decision>, Mistake> {
         let Some(found) = self.play(scope, |_| false)? else {
@@ -271,7 +393,8 @@ impl Search<'_> {
         let (Some(example), Some(_)) = (found.example, found.counterexample) else {
             return Ok(None);
         };
-        let tries = count(&scope.fill(&form.tries)?)?;
+        let tries = scope.fill(&form.tries).and_then(|tries| count(&tries));
+        let tries = tries.within("chance.tries")?;
         let all_fail: f64 = (0..tries).map(|_| 1.0 - found.probability).product();
         Ok(percent_text(1.0 - all_fail).map(|text| Decision {
             offers: vec![example.offer(text)],

@@ -8,6 +8,7 @@
 //! problem     the YAML of a problem          experiment   plays one filled-in preset
 //! variables   the values of a variable       forms        turns runs into choices
 //! template    fills in `$name`               question     picks a case for a seed
+//! measure     reads clocks and positions from a run
 //! homework    a student's questions, the file of answers, and its grade
 //! ```
 //!
@@ -19,6 +20,7 @@ mod error;
 mod experiment;
 mod forms;
 mod homework;
+mod measure;
 mod problem;
 mod question;
 mod template;

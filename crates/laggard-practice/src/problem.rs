@@ -1,13 +1,19 @@
 //! A problem as it is written under `lesson.problems`.
 
+use std::sync::Arc;
+
 use laggard_preset::{
     DocumentError,
-    document::{DocumentPath, DocumentTree},
+    document::{DocumentPath, DocumentTree, PathSegment},
 };
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer};
+use serde_path_to_error::Segment;
 use serde_yaml::{Mapping, Value};
 
-use crate::error::{Mistake, ProblemError};
+use crate::{
+    error::{Mistake, ProblemError},
+    measure::Measure,
+};
 
 /// The template of a question. [`Problem::question`] makes a case of it.
 #[derive(Debug, Deserialize)]
@@ -25,19 +31,59 @@ pub struct Problem {
     pub(crate) ask: String,
     /// The steps after the question.
     #[serde(default)]
-    pub(crate) then: Vec<Value>,
+    pub(crate) then: Value,
+    #[serde(default)]
+    pub(crate) measure: Measure,
     /// The last sentence, which says how to find the answer without a run.
     pub(crate) rule: Option<String>,
     test: Option<Test>,
     outcome: Option<Value>,
     possible: Option<Possible>,
     least: Option<Least>,
+    which: Option<Which>,
     chance: Option<Chance>,
     /// True if the lesson takes this problem from the library.
     #[serde(skip)]
     pub is_built_in: bool,
     #[serde(skip)]
-    line: usize,
+    origin: Option<Origin>,
+}
+
+/// The place at which a problem is written.
+#[derive(Debug)]
+struct Origin {
+    document: Arc<DocumentTree>,
+    path: DocumentPath,
+}
+
+impl Origin {
+    /// Returns `mistake` with the line of the setting in which it was made.
+    fn error(&self, mistake: Mistake) -> ProblemError {
+        let mistake = mistake.at(self.path.clone());
+        let path = match &mistake {
+            Mistake::Within { path, .. } => path,
+            _ => &self.path,
+        };
+        let line = self.document.key_range(path).line;
+        ProblemError { line, mistake }
+    }
+}
+
+/// A problem, or the reason why it cannot be read, with the setting at which reading stopped.
+struct ReadResult(Result<Problem, Mistake>);
+
+impl<'de> Deserialize<'de> for ReadResult {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let problem = serde_path_to_error::deserialize(deserializer);
+        Ok(Self(problem.map_err(|error| {
+            let path = error.path().iter().map_while(|segment| match segment {
+                Segment::Seq { index } => Some(PathSegment::Index(*index)),
+                Segment::Map { key } => Some(PathSegment::Key(key.clone())),
+                Segment::Enum { .. } | Segment::Unknown => None,
+            });
+            Mistake::Unreadable(error.inner().to_string()).at(DocumentPath(path.collect()))
+        })))
+    }
 }
 
 /// The condition that is judged at the end of each run of a search.
@@ -71,6 +117,20 @@ pub(crate) struct Least {
     pub(crate) choice: String,
     /// The choice that says that no value is enough.
     pub(crate) none: Option<String>,
+    /// The value of `setting` in the picture at the question, if that picture depends on it.
+    pub(crate) shown: Option<Value>,
+}
+
+/// Asks which of two settings are enough: both, only one of them, or neither.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a map under `which`")]
+pub(crate) struct Which {
+    /// The two values of the variable `setting`.
+    pub(crate) setting: Value,
+    /// The name of each value, for the choice "only …".
+    pub(crate) choice: String,
+    /// The value of `setting` in the picture at the question, if that picture depends on it.
+    pub(crate) shown: Option<Value>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -85,28 +145,38 @@ pub(crate) enum Form<'a> {
     Outcome(&'a Value),
     Possible(&'a Possible, &'a Test),
     Least(&'a Least, &'a Test),
+    Which(&'a Which, &'a Test),
     Chance(&'a Chance, &'a Test),
 }
 
 impl Problem {
     pub(crate) fn form(&self) -> Result<Form<'_>, Mistake> {
-        let test = self.test.as_ref().ok_or(Mistake::MissingTest);
-        match (&self.outcome, &self.possible, &self.least, &self.chance) {
-            (Some(_), None, None, None) if test.is_ok() || !self.search.is_empty() => {
-                Err(Mistake::OutcomeWithSearch)
+        let test = || self.test.as_ref().ok_or(Mistake::MissingTest);
+        let searches = (&self.possible, &self.least, &self.which, &self.chance);
+        let form = match (&self.outcome, searches) {
+            (Some(_), (None, None, None, None)) if self.test.is_some() => {
+                return Err(Mistake::OutcomeWithSearch.within("test"));
             }
-            (Some(choices), None, None, None) => Ok(Form::Outcome(choices)),
-            (None, Some(possible), None, None) => Ok(Form::Possible(possible, test?)),
-            (None, None, Some(least), None) => Ok(Form::Least(least, test?)),
-            (None, None, None, Some(chance)) => Ok(Form::Chance(chance, test?)),
-            _ => Err(Mistake::NoSingleForm),
+            (Some(_), (None, None, None, None)) if !self.search.is_empty() => {
+                return Err(Mistake::OutcomeWithSearch.within("search"));
+            }
+            (Some(choices), (None, None, None, None)) => return Ok(Form::Outcome(choices)),
+            (None, (Some(possible), None, None, None)) => Form::Possible(possible, test()?),
+            (None, (None, Some(least), None, None)) => Form::Least(least, test()?),
+            (None, (None, None, Some(which), None)) => Form::Which(which, test()?),
+            (None, (None, None, None, Some(chance))) => Form::Chance(chance, test()?),
+            _ => return Err(Mistake::NoSingleForm),
+        };
+        if !self.measure.is_empty() {
+            return Err(Mistake::MeasureWithSearch.within("measure"));
         }
+        Ok(form)
     }
 
     pub(crate) fn error(&self, mistake: Mistake) -> ProblemError {
-        ProblemError {
-            line: self.line,
-            mistake,
+        match &self.origin {
+            Some(origin) => origin.error(mistake),
+            None => ProblemError { line: 1, mistake },
         }
     }
 }
@@ -135,12 +205,15 @@ fn read_list(
             line: 1,
             mistake: Mistake::InvalidPreset(errors),
         })?;
+    let document = Arc::new(document);
     let mut problems = Vec::new();
     for index in 0.. {
-        let path = list.index(index);
-        let line = document.line(&path);
-        let located = |mistake| ProblemError { line, mistake };
-        if let Some(name) = document.scalar_text(&path) {
+        let origin = Origin {
+            document: Arc::clone(&document),
+            path: list.index(index),
+        };
+        let located = |mistake| origin.error(mistake);
+        if let Some(name) = document.scalar_text(&origin.path) {
             let text = find_list(name, library).map_err(located)?;
             for problem in read_list(text, &DocumentPath::root(), &[])? {
                 problems.push(Problem {
@@ -150,14 +223,16 @@ fn read_list(
             }
             continue;
         }
-        let problem: Option<Problem> = document
-            .read_at(&path)
+        let read = document
+            .read_at(&origin.path)
             .map_err(|error| located(Mistake::Unreadable(error.to_string())))?;
-        let Some(problem) = problem else {
+        let Some(ReadResult(problem)) = read else {
             break;
         };
+        let problem = problem.map_err(located)?;
         problem.form().map_err(located)?;
-        problems.push(Problem { line, ..problem });
+        let origin = Some(origin);
+        problems.push(Problem { origin, ..problem });
     }
     Ok(problems)
 }
@@ -168,6 +243,6 @@ fn find_list<'a>(name: String, library: &[(&str, &'a str)]) -> Result<&'a str, M
     }
     let names = library.iter().map(|(known, _)| *known);
     let help = DocumentError::general("").did_you_mean(&name, names).help;
-    let help = help.unwrap_or_else(|| "`laggard lesson --help` names the lessons".into());
+    let help = help.unwrap_or_else(|| "`laggard lesson --help` lists the lessons".into());
     Err(Mistake::UnknownLesson { name, help })
 }

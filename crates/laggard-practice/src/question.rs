@@ -7,13 +7,15 @@
 use std::collections::BTreeMap;
 
 use laggard_sim::{RandomPurpose, RandomStream, Seed, scenario::Scenario};
+use serde_yaml::{Mapping, Value};
 
 use crate::{
-    error::{Mistake, ProblemError},
+    error::{Mistake, ProblemError, Within},
     experiment::Experiment,
     forms::{Decision, decide},
+    measure::with_measurements,
     problem::{Form, Problem},
-    template::{Scope, inline},
+    template::{Scope, entry},
     variables::draw,
 };
 
@@ -39,7 +41,7 @@ pub fn letter(choice: usize) -> char {
 /// One case of a problem.
 #[derive(Debug, Clone)]
 pub struct Question {
-    /// The words of the question.
+    /// The words of the question. The events of a list stand on lines of their own.
     pub text: String,
     /// The run up to the question, which is its last step. It does not contain the answer.
     pub scenario: Scenario,
@@ -118,9 +120,10 @@ impl Problem {
     }
 
     fn draw_case(&self, random: &mut RandomStream) -> Result<Option<Case>, Mistake> {
-        let Some(scope) = draw(&self.vary, random)? else {
+        let Some(scope) = draw(&self.vary, random).within("vary")? else {
             return Ok(None);
         };
+        let scope = with_measurements(self, &scope)?;
         Ok(decide(self, &scope)?.map(|decision| Case { scope, decision }))
     }
 
@@ -170,31 +173,29 @@ impl Problem {
     }
 
     fn present(&self, Case { scope, decision }: Case) -> Result<Question, Mistake> {
-        let quoted = |text: &str| inline(&text.into());
-        let say = |text: &str| format!("say: {}", quoted(text));
-        let text = scope.text(&self.ask)?;
+        let text = scope.text(&self.ask).within("ask")?;
+        let text = text.lines().map(str::trim).collect::<Vec<_>>().join("\n");
 
         let mut choices = Vec::new();
-        let mut lettered = Vec::new();
+        let mut lettered = Mapping::new();
         for (offer, letter) in decision.offers.into_iter().zip(LETTERS) {
             let mut experiment = Experiment::new(self, &offer.evidence.scope)?;
-            experiment.after.push(say(&offer.evidence.sentence));
+            experiment.push(entry("say", offer.evidence.sentence.into()), "test");
             if let Some(rule) = &self.rule {
-                experiment.after.push(say(&scope.text(rule)?));
+                let rule = scope.text(rule).within("rule")?;
+                experiment.push(entry("say", rule.into()), "rule");
             }
-            lettered.push(format!("{letter}: {}", quoted(&offer.text)));
+            lettered.insert(letter.to_string().into(), offer.text.clone().into());
             choices.push(Choice {
                 text: offer.text,
                 evidence: experiment.scenario(&self.title, &[])?,
             });
         }
 
-        let mut opening = Experiment::new(self, &decision.opening)?;
-        let lettered = lettered.join(", ");
-        opening.after = vec![format!(
-            "{{predict: {}, choices: {{{lettered}}}}}",
-            quoted(&text)
-        )];
+        let mut step = entry("predict", text.clone().into());
+        step["choices"] = Value::Mapping(lettered);
+        let mut opening = Experiment::opening(self, &decision.opening)?;
+        opening.push(step, "ask");
         Ok(Question {
             text,
             scenario: opening.scenario(&self.title, &[])?,

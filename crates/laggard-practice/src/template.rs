@@ -10,9 +10,10 @@
 //! | `$(2 * n - 1)` | a whole number |
 //! | `{for: x, in: LIST, do: ITEM}` in a list | one item for each value of `x` |
 
+use laggard_preset::document::DocumentPath;
 use serde_yaml::{Mapping, Value};
 
-use crate::error::Mistake;
+use crate::error::{Mistake, Within, setting_path};
 
 /// The largest size of a filled-in template, in values and characters.
 const MAX_SIZE: usize = 50_000;
@@ -27,6 +28,31 @@ pub(crate) struct Scope {
 struct Variable {
     name: String,
     value: Value,
+}
+
+/// An item of a filled-in list.
+#[derive(Debug, Clone)]
+pub(crate) struct Item {
+    pub(crate) value: Value,
+    /// The place in the problem at which the item's template is written.
+    pub(crate) origin: DocumentPath,
+}
+
+/// `{for: name, in: list, do: body}`
+struct Loop<'a> {
+    name: &'a str,
+    list: &'a Value,
+    body: &'a Value,
+}
+
+impl<'a> Loop<'a> {
+    fn of(item: &'a Value) -> Option<Self> {
+        Some(Self {
+            name: item["for"].as_str()?,
+            list: item.get("in")?,
+            body: item.get("do")?,
+        })
+    }
 }
 
 impl Scope {
@@ -46,14 +72,51 @@ impl Scope {
         words(&self.fill_text(template.trim(), &mut Budget(MAX_SIZE))?)
     }
 
+    /// Fills in the list that is written under `setting`. Lists within it are replaced by their items.
+    pub(crate) fn fill_list(&self, template: &Value, setting: &str) -> Result<Vec<Item>, Mistake> {
+        let mut items = Vec::new();
+        let path = setting_path(setting);
+        self.append_items(template, &path, &mut items, &mut Budget(MAX_SIZE))?;
+        Ok(items)
+    }
+
+    fn append_items(
+        &self,
+        template: &Value,
+        path: &DocumentPath,
+        items: &mut Vec<Item>,
+        budget: &mut Budget,
+    ) -> Result<(), Mistake> {
+        let located = |mistake: Mistake| mistake.at(path.clone());
+        budget.spend(1).map_err(located)?;
+        if let Value::Sequence(templates) = template {
+            for (index, template) in templates.iter().enumerate() {
+                self.append_items(template, &path.index(index), items, budget)?;
+            }
+        } else if let Some(Loop { name, list, body }) = Loop::of(template) {
+            let list = self.fill_value(list, budget).within("in");
+            for value in flatten(list.map_err(located)?) {
+                let scope = self.with(name, value);
+                scope.append_items(body, &path.key("do"), items, budget)?;
+            }
+        } else {
+            for value in flatten(self.fill_value(template, budget).map_err(located)?) {
+                let origin = path.clone();
+                items.push(Item { value, origin });
+            }
+        }
+        Ok(())
+    }
+
     fn fill_value(&self, template: &Value, budget: &mut Budget) -> Result<Value, Mistake> {
         budget.spend(1)?;
         Ok(match template {
             Value::String(text) => self.fill_text(text, budget)?,
             Value::Sequence(items) => {
                 let mut filled = Vec::new();
-                for item in items {
-                    self.fill_item(item, &mut filled, budget)?;
+                for (index, item) in items.iter().enumerate() {
+                    self.fill_item(item, &mut filled, budget)
+                        .map_err(|mistake| mistake.at(DocumentPath::root().index(index)))?;
                 }
                 Value::Sequence(filled)
             }
@@ -61,7 +124,8 @@ impl Scope {
                 let mut filled = Mapping::new();
                 for (key, value) in entries {
                     let key = words(&self.fill_value(key, budget)?)?;
-                    filled.insert(key.into(), self.fill_value(value, budget)?);
+                    let value = self.fill_value(value, budget).within(&key)?;
+                    filled.insert(key.into(), value);
                 }
                 Value::Mapping(filled)
             }
@@ -76,14 +140,13 @@ impl Scope {
         filled: &mut Vec<Value>,
         budget: &mut Budget,
     ) -> Result<(), Mistake> {
-        let (Some(name), Some(list), Some(body)) =
-            (item["for"].as_str(), item.get("in"), item.get("do"))
-        else {
+        let Some(Loop { name, list, body }) = Loop::of(item) else {
             filled.push(self.fill_value(item, budget)?);
             return Ok(());
         };
-        for value in flatten(self.fill_value(list, budget)?) {
-            self.with(name, value).fill_item(body, filled, budget)?;
+        for value in flatten(self.fill_value(list, budget).within("in")?) {
+            let scope = self.with(name, value);
+            scope.fill_item(body, filled, budget).within("do")?;
         }
         Ok(())
     }
@@ -244,6 +307,11 @@ pub(crate) fn words(value: &Value) -> Result<String, Mistake> {
         }
         other => Err(wrong_kind("text, a number or a list", other)),
     }
+}
+
+/// Returns a map with one entry.
+pub(crate) fn entry(key: &str, value: Value) -> Value {
+    Value::Mapping(Mapping::from_iter([(key.into(), value)]))
 }
 
 pub(crate) fn number(value: &Value) -> Result<i64, Mistake> {

@@ -77,37 +77,65 @@ fn a_mistake_in_a_problem_is_named_with_its_line() {
     let loops = (0..6).fold("pause".to_owned(), |body, _| {
         format!("{{for: i, in: {ten}, do: {body}}}")
     });
-    for (old, new, message) in [
-        ("ask:", "asks:", "unknown field `asks`"),
-        ("$lag ms", "$log ms", "`$log` has no value"),
-        ("$lag ms", "$asked", "`$asked` has no value"),
-        ("$(lag)", "$(lag / 0)", "cannot be computed"),
-        ("$(lag)", "$(lag+1)", "cannot be computed"),
-        ("from: 100", "form: 100", "is not a range"),
-        ("step: 200", "step: 0", "a step of 1 or more"),
-        ("to: 900", "to: 9000000000", "more than 1024"),
-        ("[a, b]", &format!("{{order: {ten}}}"), "more than 1024"),
-        ("pause: 400ms", &loops, "more than 50000"),
-        ("to: 900", "to: 1", "none of 40 cases"),
-        ("from: 100", "from: 500", "students can guess it"),
-        ("latency", "latncy", "did you mean `latency`"),
+    let least = "least: {setting: [1, 2], choice: $setting}\n      preset: {data: {x: $setting}}";
+    let possible = &LESSON[LESSON.find("possible").unwrap()..LESSON.find("\n      then").unwrap()];
+    for (old, new, line, message) in [
+        ("ask:", "asks:", 5, "unknown field `asks`"),
+        ("fails:", "fail:", 10, "unknown field `fail`"),
+        ("$lag ms", "$log ms", 5, "`$log` has no value"),
+        ("$lag ms", "$asked", 5, "`$asked` has no value"),
+        ("$Asked has", "$Ask has", 10, "`$Ask` has no value"),
+        ("only 2", "only $two", 6, "`$two` has no value"),
+        ("$(lag)", "$(lag / 0)", 8, "cannot be computed"),
+        ("$(lag)", "$(lag+1)", 8, "cannot be computed"),
+        ("from: 100", "form: 100", 4, "is not a range"),
+        ("step: 200", "step: 0", 4, "a step of 1 or more"),
+        ("to: 900", "to: 9000000000", 4, "more than 1024"),
+        ("[a, b]", &format!("{{order: {ten}}}"), 7, "more than 1024"),
+        ("pause: 400ms", &loops, 9, "more than 50000"),
+        ("to: 900", "to: 1", 3, "none of 40 cases"),
+        ("from: 100", "from: 500", 3, "students can guess it"),
+        ("latency", "latncy", 8, "did you mean `latency`"),
         (
             "pause: 400ms",
-            "{pause: 1ms, claim: converged}",
+            "\n        paus: 400ms",
+            10,
+            "did you mean `pause`",
+        ),
+        ("returns", "return", 10, "did you mean `returns`"),
+        (
+            "pause: 400ms",
+            "\n        {pause: 1ms, claim: converged}",
+            10,
             "its claim is false",
         ),
-        (", read: {at: $asked, key: x}", "", "nothing has been read"),
-        ("possible:", "#", "exactly one form"),
-        ("test:", "#", "needs a `test`"),
-        ("- title", "- quorm\n    - title", "did you mean `quorum`"),
+        (
+            ", read: {at: $asked, key: x}",
+            "",
+            10,
+            "nothing has been read",
+        ),
+        ("possible:", "#", 3, "exactly one form"),
+        ("test:", "#", 3, "needs a `test`"),
+        (
+            "test:",
+            "measure: {after: {n: hashes}}\n      test:",
+            10,
+            "remove `measure`",
+        ),
+        (possible, least, 6, "would show one of the choices"),
+        (
+            "- title",
+            "- quorm\n    - title",
+            3,
+            "did you mean `quorum`",
+        ),
     ] {
         let problems = read_problems(&LESSON.replace(old, new), &[("quorum", "[]")]);
         let result = problems.and_then(|problems| problems[0].check(Seed(0)));
         let error = result.expect_err(new).to_string();
-        assert!(
-            error.contains("line 3") && error.contains(message),
-            "{error}"
-        );
+        assert!(error.contains(message), "{error}");
+        assert!(error.starts_with(&format!("line {line}:")), "{error}");
     }
     problems()[0].check(Seed(0)).expect("valid");
 }

@@ -6,7 +6,7 @@ use laggard_sim::RandomStream;
 use serde_yaml::{Mapping, Value};
 
 use crate::{
-    error::Mistake,
+    error::{Mistake, Within},
     template::{Scope, flatten, inline, number, words, wrong_kind},
 };
 
@@ -29,7 +29,8 @@ pub(crate) fn draw(
     check_size(variables.len(), MAX_VARIABLES, "variables")?;
     let mut scope = Scope::default();
     for (name, range) in variables {
-        let mut values = values(range, &scope)?;
+        let name = words(name)?;
+        let mut values = values(range, &scope).within(&name)?;
         let Some(last) = values.pop() else {
             return Ok(None);
         };
@@ -38,7 +39,7 @@ pub(crate) fn draw(
             left -= value.probability;
             left < 0.0
         });
-        scope = scope.with(&words(name)?, picked.unwrap_or(last).value);
+        scope = scope.with(&name, picked.unwrap_or(last).value);
     }
     Ok(Some(scope))
 }
@@ -57,7 +58,7 @@ pub(crate) fn combinations(
         let name = words(name)?;
         let mut longer = Vec::new();
         for earlier in all {
-            for next in values(range, &earlier.value)? {
+            for next in values(range, &earlier.value).within(&name)? {
                 longer.push(Weighted {
                     value: earlier.value.with(&name, next.value),
                     probability: earlier.probability * next.probability,

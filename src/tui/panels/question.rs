@@ -141,7 +141,7 @@ impl<'a> QuestionWidget<'a> {
     pub(crate) fn lines(&self, width: u16, rows: u16) -> QuestionLines {
         let mut lines = match &self.explanation {
             Some(explanation) => explanation.lines(width),
-            None => flow(&[self.styles.span(&*self.text, ColourRole::Title)], width),
+            None => self.text_lines(width),
         };
         let mut all = self.choice_lines(width);
         let votes = self.vote_lines(&all, width);
@@ -164,6 +164,12 @@ impl<'a> QuestionWidget<'a> {
             lines,
             choices: all.choices,
         }
+    }
+
+    /// Returns the question. It keeps its line breaks, so that it can list events.
+    fn text_lines(&self, width: u16) -> Vec<Line<'static>> {
+        let wrapped = |line: &str| flow(&[self.styles.span(line, ColourRole::Title)], width);
+        self.text.lines().flat_map(wrapped).collect()
     }
 
     /// Returns the correct choice, after the student's own wrong one if both fit a row.

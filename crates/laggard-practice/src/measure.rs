@@ -1,0 +1,149 @@
+//! Variables whose values are read from a run, such as a logical clock or a position on the ring.
+//!
+//! They come from the same functions as the drawings of the screen, so a question and its picture
+//! cannot disagree.
+
+use std::sync::Arc;
+
+use laggard_lab::{
+    ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
+    drawings::{ClockedEvent, Exchange, clocked_events},
+};
+use laggard_sim::data::CausalOrder;
+use serde::Deserialize;
+use serde_yaml::{Mapping, Value};
+
+use crate::{
+    error::{Mistake, Within},
+    experiment::{Experiment, MAX_STEPS},
+    problem::Problem,
+    template::{Scope, words, wrong_kind},
+};
+
+/// The positions of the ring are fractions of 2^32.
+const RING_SIZE: u64 = 1 << 32;
+const DEGREES: u64 = 360;
+const MEASUREMENTS: &str = "`{lamport_clock: REPLICA}`, `{vector_clock: REPLICA}`, \
+    `{order: [REPLICA, REPLICA]}`, `{position: NAME}` or `hashes`";
+
+/// The measured variables of a problem, by name.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields, expecting = "a map under `measure`")]
+pub(crate) struct Measure {
+    /// The variables that are measured at the question.
+    before: Mapping,
+    /// The variables that are measured at the end of the run.
+    after: Mapping,
+}
+
+impl Measure {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.before.is_empty() && self.after.is_empty()
+    }
+}
+
+/// Returns `scope` with the variables that the problem measures.
+pub(crate) fn with_measurements(problem: &Problem, scope: &Scope) -> Result<Scope, Mistake> {
+    let Measure { before, after } = &problem.measure;
+    let mut measured = scope.clone();
+    if !before.is_empty() {
+        let snapshot = end_of(&Experiment::opening(problem, scope)?)?;
+        measured = measure_all(before, measured, &snapshot).within("measure.before")?;
+    }
+    if !after.is_empty() {
+        let snapshot = end_of(&Experiment::new(problem, scope)?)?;
+        measured = measure_all(after, measured, &snapshot).within("measure.after")?;
+    }
+    Ok(measured)
+}
+
+/// Returns what the screen shows after the last step.
+fn end_of(experiment: &Experiment) -> Result<Snapshot, Mistake> {
+    let scenario = experiment.scenario("An experiment", &[])?;
+    let options = LaboratoryOptions {
+        seed: scenario.seed,
+        first_stale_read: StaleReadAction::Ignore,
+        clock: ClockState::Stopped,
+    };
+    let mut laboratory = Laboratory::new(Arc::new(scenario), options);
+    let steps = usize::try_from(MAX_STEPS).unwrap_or(usize::MAX);
+    // A step that fails is reported when the choices are judged, with its line.
+    let _ = laboratory.handle(LaboratoryRequest::SkipScriptTo(usize::MAX));
+    let _ = laboratory.run_to_completion(steps, steps, |_| ());
+    Ok(laboratory.snapshot())
+}
+
+fn measure_all(wanted: &Mapping, mut scope: Scope, snapshot: &Snapshot) -> Result<Scope, Mistake> {
+    for (name, template) in wanted {
+        let name = words(name)?;
+        let value = scope
+            .fill(template)
+            .and_then(|what| measure(&what, snapshot));
+        scope = scope.with(&name, value.within(&name)?);
+    }
+    Ok(scope)
+}
+
+fn measure(what: &Value, snapshot: &Snapshot) -> Result<Value, Mistake> {
+    if let Some(replica) = what.get("lamport_clock") {
+        Ok(latest_event(replica, snapshot)?.lamport.into())
+    } else if let Some(replica) = what.get("vector_clock") {
+        Ok(vector(&latest_event(replica, snapshot)?, snapshot))
+    } else if let Some([first, second]) = what["order"].as_sequence().map(Vec::as_slice) {
+        let order = latest_event(first, snapshot)?.relation(&latest_event(second, snapshot)?);
+        Ok(order_name(order).into())
+    } else if let Some(name) = what.get("position") {
+        Ok(degrees(&words(name)?, snapshot)?.into())
+    } else if what == "hashes" {
+        let missing = || Mistake::NothingToMeasure("exchange of anti-entropy".into());
+        Ok(Exchange::next(snapshot).ok_or_else(missing)?.hashes.into())
+    } else {
+        Err(wrong_kind(MEASUREMENTS, what))
+    }
+}
+
+fn latest_event(replica: &Value, snapshot: &Snapshot) -> Result<ClockedEvent, Mistake> {
+    let replica = words(replica)?;
+    let events = clocked_events(&snapshot.chart()).unwrap_or_default();
+    events
+        .into_iter()
+        .rfind(|event| snapshot.replica_name(event.node) == replica)
+        .ok_or_else(|| Mistake::NothingToMeasure(format!("event at `{replica}`")))
+}
+
+/// Returns a map with an entry for each replica, and with `text`, which reads `[1 2 0]`.
+fn vector(event: &ClockedEvent, snapshot: &Snapshot) -> Value {
+    let mut entries = Mapping::new();
+    let mut counts = Vec::new();
+    for node in snapshot.run.simulation().node_ids() {
+        let count = event.vector.get(node);
+        entries.insert(snapshot.replica_name(node).into(), count.into());
+        counts.push(count.to_string());
+    }
+    entries.insert("text".into(), format!("[{}]", counts.join(" ")).into());
+    Value::Mapping(entries)
+}
+
+const fn order_name(order: CausalOrder) -> &'static str {
+    match order {
+        CausalOrder::Same => "same",
+        CausalOrder::Before => "before",
+        CausalOrder::After => "after",
+        CausalOrder::Concurrent => "concurrent",
+    }
+}
+
+/// Returns the position of a replica or a key on the first ring. It is rounded up, so that a key
+/// stays in the range that ends at its first owner.
+fn degrees(name: &str, snapshot: &Snapshot) -> Result<u64, Mistake> {
+    let missing = || Mistake::NothingToMeasure(format!("position of `{name}` on a ring"));
+    let ring = snapshot.view.rings.first().ok_or_else(missing)?;
+    let mut tokens = ring.tokens.iter();
+    let token = tokens.find(|(_, node)| snapshot.replica_name(*node) == name);
+    let key = snapshot.view.keys.iter().position(|key| **key == *name);
+    let position = match token {
+        Some((position, _)) => position,
+        None => key.and_then(|key| ring.keys.get(key)).ok_or_else(missing)?,
+    };
+    Ok((u64::from(*position) * DEGREES).div_ceil(RING_SIZE))
+}
