@@ -11,6 +11,7 @@ lesson:
   terms: [anti-entropy, Merkle tree, hash]
   rule: The number of gossip rounds grows only logarithmically with the number of replicas. A Merkle tree lets two replicas find a difference without sending all their keys.
   beyond: Comparing trees takes one message for each layer. If most keys differ, the tree saves nothing.
+  problems: [gossip]
   goal:
     say: Make the store lose an acknowledged write.
     actions: 2

@@ -29,14 +29,14 @@
       say: Consistency. Every request succeeds, but Ben reads A1 after Ann's OK for B7.
     - choice: only availability
       when: {all: [{stale_reads: 0}, {timed_out: {at_least: 1}}]}
-      say: Availability. Ben's read needs $r replicas, and his side has $right.count. He gets no old data, but a timeout.
+      say: Availability. Ben's read needs $r replicas, and his side has $right.count. He gets a timeout instead of old data.
     - choice: both
       when: {all: [{stale_reads: 1}, {timed_out: 1}]}
       say: Both. Ben reads A1 after Ann's OK for B7. His write fails too, because it needs $w replicas, and his side has $right.count.
     - nothing
-  rule: CAP's availability asks every replica that is up to serve every request. It is not enough that the larger side works.
+  rule: Availability in CAP requires every replica that is up to serve every request. It is not enough that the larger side works.
 
-- title: The price without a partition
+- title: The cost without a partition
   vary:
     near: {from: 20, to: 60, step: 10}
     middle: {from: 70, to: 120, step: 10}
@@ -46,8 +46,8 @@
     r: {from: 1, to: 3}
     w: $(5 - r)
   ask: >
-    N = 4 and R = $r, and nothing fails. From Oslo, a message takes $ms.1 ms to Lima, $ms.2 ms to Pune and $ms.3 ms to Perth, and as long
-    back. W is just high enough that no read can miss an acknowledged write. How long does a write in Oslo take?
+    N = 4 and R = $r, and nothing fails. From Oslo, a message takes $ms.1 ms to Lima, $ms.2 ms to Pune and $ms.3 ms to Perth, and the same
+    to return. W is just high enough that no read can miss an acknowledged write. How long does a write in Oslo take?
   preset:
     cluster: {replicas: [oslo, lima, pune, perth], replication: {leaderless: {n: 4, read: $r}}}
     network:

@@ -7,7 +7,7 @@
     level: [{name: ONE, value: one}, {name: QUORUM, value: quorum}]
     item: [tea, jam, rice]
   ask: >
-    Cassandra has N = 3, read repair, and hints for the first $window s of an outage. Rome has been down for $outage s
+    Cassandra has N = 3 and read repair, and keeps hints for the first $window s of an outage. Rome has been down for $outage s
     when Ann changes "none" to $item at QUORUM. Rome restarts. Ben reads there at $level.name before any hint can
     arrive, and again at ONE when no hint is pending. What does he get?
   preset:
@@ -31,7 +31,7 @@
       say: None both times. The write came too late for a hint, and a read at ONE repairs nothing. Rome answers although it is behind.
     - choice: none, then $item
       when: {all: [{stale_reads: 1}, {read: last, returns: $item}]}
-      say: First none, because Rome answers before it has caught up. Then the hint brings it the $item.
+      say: First none, because Rome answers before it has caught up. Then the hint delivers the $item.
     - choice: $item both times
       when: {stale_reads: 0}
       say: $Item both times. The read at QUORUM asks a second replica, and its read repair brings Rome up to date.

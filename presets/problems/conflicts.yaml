@@ -1,6 +1,6 @@
 # The problems after `laggard lesson conflicts`. docs/problems.md describes their form.
 
-- title: Whose write is the last?
+- title: Whose write wins?
   vary:
     values: {order: [red, blue, green]}
     second: {from: 2, to: 4, step: 2}
@@ -13,9 +13,9 @@
     direction: [{words: fast, sign: "+", factor: 1}, {words: slow, sign: "-", factor: -1}]
     skew: $(direction.factor * error)
   ask: >
-    The last write wins, by the clock of the replica that takes it. The clock in $Wrong.name is $error s $direction.words,
-    and the others are right. Ann writes $values.1 in Oslo at 10 s, Ben $values.2 in Lima at $(10 + second) s, and Cleo
-    $values.3 in Rome at $(10 + third) s. These are the true times. Which value remains?
+    The last write wins, by the clock of the replica that accepts it. The clock in $Wrong.name is $error s $direction.words,
+    and the others are correct. In real time, Ann writes $values.1 in Oslo at 10 s, Ben $values.2 in Lima at $(10 + second) s, and Cleo
+    $values.3 in Rome at $(10 + third) s. Which value remains?
   preset:
     cluster: {replicas: [oslo, lima, rome]}
     network: {latency: 400ms}
@@ -43,10 +43,10 @@
     writers: {order: [{name: ann, item: $items.1}, {name: ben, item: $items.2}]}
     store:
       - {value: last_write_wins, words: The last write wins}
-      - {value: siblings, words: "The store keeps all concurrent values, and the app unites them"}
+      - {value: siblings, words: "The store keeps all concurrent values, and the app merges them"}
   ask: >
     A list holds bread. $store.words. On two sides of a partition, $Writers.1.name saves "bread+$writers.1.item", and then $Writers.2.name
-    saves "bread+$writers.2.item". Both get an OK, and all clocks are right. What happens after the partition and a repair?
+    saves "bread+$writers.2.item". Both get an OK, and all clocks are correct. What happens after the partition and a repair?
   preset:
     cluster: {replicas: [home, shop], conflicts: $store.value}
     network: {latency: 200ms}
@@ -63,8 +63,8 @@
       do:
         choice: only bread and $item stay
         when: {replica: home, key: list, holds: bread+$item}
-        say: The later list, with $item, replaces the whole earlier one. $Writers.1.name's OK stands, and no error follows it.
+        say: The later list, with $item, replaces the whole earlier one. $Writers.1.name got an OK and is never told about the loss.
     - choice: all three items stay
       when: {replica: home, key: list, siblings: 2}
-      say: Each replica keeps both lists. The app that reads them can unite them into bread, $items.
+      say: Each replica keeps both lists. The app that reads them can merge them into bread, $items.
     - one writer gets an error

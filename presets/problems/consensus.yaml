@@ -65,10 +65,10 @@
   outcome:
     - choice: an error
       when: {read: last, outcome: error}
-      say: An error. Oslo's side has $size of the $n replicas, which is no majority. So Oslo cannot know whether its copy is current.
+      say: An error. Oslo's side has $size of the $n replicas, which is not a majority. So Oslo cannot know whether its copy is current.
     - choice: free, which is stale
       when: {read: last, stale: true}
       say: Free, which is stale. The other $right.count replicas are a majority, so they have elected a leader and committed Ben's booking.
     - choice: free, which is current
       when: {read: last, returns: free}
-      say: Free, which is current. Ben's side has $right.count of the $n replicas, which is no majority, so it cannot commit his booking.
+      say: Free, which is current. Ben's side has $right.count of the $n replicas, which is not a majority, so it cannot commit his booking.

@@ -32,20 +32,20 @@
     - {choice: neither, when: {timed_out: 2}, say: Neither gets an OK. $counts}
     - {choice: only Ann, when: {write: last, by: ann, outcome: ok}, say: Only Ann gets an OK. $counts}
     - {choice: only Ben, when: {write: last, by: ben, outcome: ok}, say: Only Ben gets an OK. $counts}
-  rule: These replicas notice a crash, but not a partition. So a side that is too small stores the write, waits in vain, and reports an error.
+  rule: These replicas notice a crash, but not a partition. So a side that is too small stores the write, times out, and reports an error.
 
 - title: Copies for a quorum
   vary:
     failing: {from: 1, to: 3}
     lowest: {from: $failing, to: $(2 * failing)}
   ask: >
-    A store writes at level QUORUM, and keeps each copy on its own machine. It must go on working after the failure of
-    any $failing of these machines. What is the least number of copies that is enough?
-  least: {setting: {from: $(lowest + 1), to: $(lowest + 4)}, choice: N = $setting}
+    A store has one copy today, and it writes at level QUORUM. It will keep each copy on a separate machine, and it must survive the failure of
+    any $failing of these machines. What is the smallest number of copies that is enough?
+  least: {setting: {from: $(lowest + 1), to: $(lowest + 4)}, choice: N = $setting, shown: 1}
   # All replicas are alike, so it does not matter which of them fail.
   search:
     all: {first: $setting, of: [oslo, lima, rome, bern, cork, pune, kyiv]}
-    down: {first: $failing, of: $all, except: oslo}
+    down: {first: $failing, of: [lima, rome, bern]}
   preset:
     cluster: {replicas: $all, replication: {leaderless: {n: $setting, write: quorum}}}
     network: {latency: 200ms}
@@ -75,7 +75,7 @@
         sum: QUORUM works if all are up, or if just one of the three is down. The chance is ($uptime %)^3 + 3 × ($uptime %)^2 × $downtime %
     all: {first: $level.n, of: [oslo, lima, rome, bern]}
   ask: >
-    N = $level.n. Each machine is up $uptime % of the time, whatever the others do. Ann can turn to any machine
+    N = $level.n. Each machine is up $uptime % of the time, independently of the others. Ann can use any machine
     that is up. What is the chance that her write at level $level.name succeeds?
   chance: {tries: 1}
   search:
@@ -93,7 +93,7 @@
     - pause: 500ms
   test:
     that: {write: last, outcome: ok}
-    holds: With $up.count of $level.n machines up, the write succeeds. That is the least that $level.name needs.
+    holds: With $up.count of $level.n machines up, the write succeeds. That is the minimum for $level.name.
     fails: With $up.count of $level.n machines up, the write fails.
   rule: $level.sum.
 
@@ -122,6 +122,6 @@
     - read: {by: ben, at: $asked, key: price}
   test:
     that: {read: last, stale: true}
-    holds: Ben happens to ask $Asked, and gets the old 10. The write is missing at $lack.count of the $n replicas.
-    fails: Ben happens to ask $Asked, and gets the new 12.
-  rule: The chance is (N - W) / N, here $lack.count/$n. With the same W, each further copy makes such a stale read more likely.
+    holds: Ben happens to read from $Asked and gets the old 10. The write is missing at $lack.count of the $n replicas.
+    fails: Ben happens to read from $Asked and gets the new 12.
+  rule: The chance is (N - W) / N, here $lack.count/$n. With the same W, each additional copy makes such a stale read more likely.

@@ -1,6 +1,6 @@
 # The problems after `laggard lesson dynamo`. docs/problems.md describes their form.
 
-- title: The least R, with or without stand-ins
+- title: The smallest R, with or without stand-ins
   vary:
     w: {from: 2, to: 3}
     outage:
@@ -11,7 +11,7 @@
     owners: {all: [oslo, rome, lima]}
   ask: >
     A key lives in Oslo, Rome and Lima. Ann writes $item in Oslo with W = $w, $outage.words. After her OK all three are
-    up, and no hint has arrived. Any message may be slow. What is the least R with which a read from these three is sure
+    up, and no hint has arrived. Any message may be slow. What is the smallest R with which a read from these three is sure
     to find the $item?
   least: {setting: {from: 1, to: 3}, choice: R = $setting}
   search:
@@ -39,7 +39,7 @@
     - read: {by: ben, at: $asked.1, key: order}
   test:
     that: {read: last, returns: $item}
-    holds: With R = $setting, Ben hears from $Asked, and finds the $item.
-    fails: With R = $setting, Ben hears only from $Asked, and misses the $item. Other machines acknowledged it.
+    holds: With R = $setting, Ben reads from $Asked and finds the $item.
+    fails: With R = $setting, Ben reads only from $Asked and misses the $item, which other machines had acknowledged.
     cases: choices of replicas
-  rule: R must exceed the number of the three that may lack the write. Without stand-ins, that is R + W > N. Each stand-in may add one.
+  rule: R must exceed the number of these three replicas that may lack the write. That number is N - W, and each stand-in can add one.

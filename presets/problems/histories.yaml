@@ -10,7 +10,7 @@
     second: *replica
     third: *replica
   ask: >
-    At first x is 0. Ann writes $value, and the others read as the bars show. Which is the strongest of these models
+    At first x is 0. Ann writes $value, and the others read as the bars show. What is the strongest of these models
     that the history satisfies?
   preset:
     cluster: &cluster {replicas: [oslo, lima, rome], replication: {leaderless: {write: $level, timeout: 5s}}}
@@ -29,7 +29,7 @@
       say: Linearizable. There is a moment within Ann's bar before which every read returns 0, and after which every read returns $value.
     - choice: causal
       when: {history: causal}
-      say: Causal. A read returns 0 after Ann's OK or after a read of $value, which one copy cannot do. But no reader goes back from $value to 0.
+      say: Causal. A read returns 0 after Ann's OK or after a read of $value, which is impossible with one copy. But no reader goes back from $value to 0.
     - choice: neither
       when: {not: {history: causal}}
       say: Neither. The same client reads $value and then 0. Even in a causal history, a client keeps what it has seen.
@@ -43,7 +43,7 @@
     asked: *replica
     cleo: {order: [read: {by: cleo, key: "y"}, read: {by: cleo, at: $asked, key: x}]}
   ask: >
-    At first x and y are 0. Ann writes x = $value, Ben writes y = $reply, and the bars show all reads. Which is the
+    At first x and y are 0. Ann writes x = $value, Ben writes y = $reply, and the bars show all reads. What is the
     strongest of these models that the history satisfies?
   preset:
     cluster: *cluster
@@ -60,7 +60,7 @@
       say: Linearizable. If each write takes effect at the start of its bar, every read returns the latest value of its key.
     - choice: causal
       when: {history: causal}
-      say: Causal. Cleo reads x = 0 after Ben has read $value, which one copy cannot do. But she has seen nothing yet that depends on x = $value.
+      say: Causal. Cleo reads x = 0 after Ben has read $value, which is impossible with one copy. But nothing that she has seen depends on x = $value.
     - choice: neither
       when: {not: {history: causal}}
       say: Neither. Ben read x = $value before he wrote y. Cleo has seen his y, so she must see x = $value too, but she reads 0.

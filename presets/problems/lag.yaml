@@ -26,7 +26,7 @@
       do:
         choice: $link.ms ms
         when: {elapsed: {at_least: $(link.ms)ms, at_most: $(link.ms)ms}}
-        say: They agree after $link.ms ms, when the write reaches $Link.to. All copies travel at the same time, so the slowest decides.
+        say: They agree after $link.ms ms, when the write reaches $Link.to. All copies travel at the same time, so the slowest one sets the time.
     - $(sum / 3) ms
     - $sum ms
 
@@ -40,7 +40,7 @@
       - {words: A partition may cut Perth off, worst: a partition stops the write, steps: [isolate: perth]}
   ask: >
     A message from Rome to Perth usually takes $usual ms, and at most $longest ms if it arrives. $network.words.
-    Ann writes in Rome with W = 1. Which is the shortest of these waits after which Dora is sure to read it in Perth, with R = 1?
+    Ann writes in Rome with W = 1. What is the shortest wait after which Dora is sure to read it in Perth with R = 1?
   # A faster message can only help, so the worst case decides.
   least: {setting: {from: 1, to: 3}, choice: $setting s, none: no wait is enough}
   preset:
@@ -58,7 +58,7 @@
     that: {read: last, returns: 12}
     holds: In the worst case, $network.worst. Even then, Dora reads the new 12 after $setting s.
     fails: In the worst case, $network.worst. After $setting s, Dora still reads the old 10.
-  rule: The usual lag promises nothing. Waiting is safe only if the lag has a limit, and a partition can last for any time.
+  rule: The usual lag guarantees nothing. Waiting is safe only if the lag has a limit, and a partition can last indefinitely.
 
 - title: The chance of a stale read
   vary:
@@ -83,8 +83,8 @@
   then: [read: {by: ben, at: $asked, key: price}]
   test:
     that: {read: last, returns: 10}
-    holds: Ben happens to ask $Asked, and gets the old 10. Each reader has a chance of $behind_count in $n for that.
-    fails: Ben happens to ask $Asked, and gets the new 12.
+    holds: Ben happens to read from $Asked and gets the old 10. For each reader, the chance of that is $behind_count in $n.
+    fails: Ben happens to read from $Asked and gets the new 12.
   rule: >
     One reader gets the new price with a chance of $(n - behind_count)/$n. So the chance that not all $readers do
     is 1 - ($(n - behind_count)/$n)^$readers.

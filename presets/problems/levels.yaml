@@ -1,5 +1,69 @@
 # The problems after `laggard lesson levels`. docs/problems.md describes their form.
 
+- title: Which level suits the data?
+  vary:
+    size: [{replicas: [oslo, lima, rome], last: rome}, {replicas: [oslo, lima, rome, bern, cork], last: cork}]
+    all: {all: $size.replicas}
+    n: $all.count
+    thing: [a balance, a stock count, a credit limit]
+    levels: {all: [{name: ONE, needs: 1}, {name: QUORUM, needs: $(n / 2 + 1)}, {name: ALL, needs: $n}]}
+    need:
+      - words: Likes are a counter that merges. A read may be stale, but no like may be lost once the replicas have converged. Reads and writes use the same level
+        data: {counter: 100}
+        reads_at_one: 0
+        steps: [increment: {by: ann, key: x}, increment: {by: zoe, key: x}, until: converged]
+        test: {replica: oslo, key: x, holds: 102}
+        holds: Ann and Zoe add a like at the same time, and the counter merges both
+        fails: a like is lost
+      - words: A read of $thing must never miss an acknowledged write. Reads and writes use the same level
+        data: 100
+        reads_at_one: 0
+        steps: &write_and_read [write: {by: ann, key: x, value: 80}, until: {write: last, outcome: ok}, read: {by: zoe, key: x}]
+        test: &is_fresh {read: last, returns: 80}
+        holds: Ann writes 80, and Zoe's read reaches at least one replica that has it
+        fails: Ann writes 80 and gets her OK, but Zoe still reads the old 100
+      - words: A read of $thing must never miss an acknowledged write. Reads must be fast, so they always use ONE
+        data: 100
+        reads_at_one: 1
+        steps: *write_and_read
+        test: *is_fresh
+        holds: Ann writes 80 and waits for every replica, so Zoe can read it at any of them
+        fails: Ann writes 80 and gets her OK, but Zoe still reads the old 100
+      - words: Clients change $thing by reading it and writing the new value. No change may be lost. Reads and writes use the same level
+        data: 100
+        reads_at_one: 0
+        steps:
+          - read: {by: ann, key: x}
+          - read: {by: zoe, key: x}
+          - write: {by: ann, key: x, value: 80}
+          - until: {write: last, outcome: ok}
+          - write: {by: zoe, key: x, value: 70}
+          - until: converged
+        test: {replica: oslo, key: x, holds: 50}
+        holds: both changes are kept
+        fails: Ann and Zoe both read 100. Ann subtracts 20 and Zoe subtracts 30, so Zoe's 70 overwrites Ann's change
+  ask: N = $n, and any message may be slow. $need.words. What is the lowest write level that is enough?
+  least: {setting: $levels, choice: $setting.name, none: no level is enough}
+  # In the worst case, the write is slow to reach the replicas that it does not wait for.
+  search:
+    have: {first: $setting.needs, of: $all}
+    lack: {all: $all, except: $have}
+    r: $(setting.needs - need.reads_at_one * setting.needs + need.reads_at_one)
+  preset:
+    cluster: {replicas: $all, replication: {leaderless: {n: $n, timeout: 5s}}}
+    network: {latency: 200ms}
+    clients: [{name: ann, at: oslo}, {name: zoe, at: $size.last}]
+    data: {x: $need.data}
+  then:
+    - set: {write: $setting.needs, read: $r}
+    - {for: replica, in: $lack, do: {set: {link: {from: oslo, to: $replica}, latency: 1500ms}}}
+    - $need.steps
+  test:
+    that: $need.test
+    holds: At $setting.name, $need.holds.
+    fails: At $setting.name, $need.fails.
+  rule: Data that merges needs only ONE. Fresh reads need R + W > N. To read, change and write safely, use a conditional write.
+
 - title: The lowest level for writes
   vary:
     n: {from: 3, to: 5}
@@ -8,7 +72,7 @@
     r: {from: 1, to: $n}
   ask: >
     N = $n, and each read of a balance waits for $r of the replicas. No read may miss an acknowledged write, however slow
-    a message is. Which is the lowest level for writes that is enough?
+    a message is. What is the lowest write level that is enough?
   least: {setting: $levels, choice: $setting.name}
   search:
     have: {first: $setting.needs, of: $all}
@@ -16,11 +80,12 @@
     asked: {pick: $r, of: $all}
     silent: {all: $all, except: $asked}
   preset:
-    cluster: {replicas: $all, replication: {leaderless: {n: $n, write: $setting.needs, read: $r}}}
+    cluster: {replicas: $all, replication: {leaderless: {n: $n, read: $r}}}
     network: {latency: 200ms, reorder: true}
     clients: [{name: ann}, {name: zoe}]
     data: {balance: 100}
   then:
+    - set: {write: $setting.needs}
     - {for: replica, in: $lack, do: {set: {link: {from: oslo, to: $replica}, latency: 2s}}}
     - write: {by: ann, key: balance, value: 80}
     - until: {write: last, outcome: ok}
@@ -29,7 +94,38 @@
     - read: {by: zoe, at: $asked.1, key: balance}
   test:
     that: {read: last, returns: 80}
-    holds: At $setting.name, the write is at $have.count of the $n. Zoe hears from $Asked, and gets 80.
-    fails: At $setting.name, the write is only at $Have. Zoe hears from $Asked, and gets the old 100.
+    holds: At $setting.name, $have.count of the $n replicas have the write. Zoe reads from $Asked and gets 80.
+    fails: At $setting.name, the write has reached only $Have. Zoe reads from $Asked and gets the old 100.
     cases: choices of replicas
   rule: R + W > N needs a W of at least $(n - r + 1). With $n replicas, ONE is 1, QUORUM is $(n / 2 + 1), and ALL is $n.
+
+- title: The cost of a level
+  vary:
+    nearest: {from: 10, to: 30, step: 10}
+    near: {from: 40, to: 70, step: 10}
+    far: {from: 80, to: 120, step: 10}
+    farthest: {from: 130, to: 190, step: 10}
+    ms: {order: [$nearest, $near, $far, $farthest]}
+    links: {all: [{to: lima, ms: $ms.1}, {to: rome, ms: $ms.2}, {to: bern, ms: $ms.3}, {to: cork, ms: $ms.4}]}
+    level:
+      - {name: QUORUM, value: quorum, needs: 3}
+      - {name: ALL, value: all, needs: 5}
+  ask: >
+    N = 5. A round trip from Oslo takes $(2 * ms.1) ms to Lima, $(2 * ms.2) ms to Rome, $(2 * ms.3) ms to Bern and $(2 * ms.4) ms to Cork.
+    Ann writes in Oslo at $level.name. How long does she wait for her OK?
+  preset:
+    cluster: {replicas: [oslo, lima, rome, bern, cork], replication: {leaderless: {n: 5, write: $level.value}}}
+    network:
+      latency: $(far)ms
+      links: [{for: link, in: $links, do: {between: [oslo, $link.to], latency: $(link.ms)ms}}]
+    clients: [{name: ann}]
+    data: {balance: 100}
+  then: [write: {key: balance, value: 80}, until: {write: last, outcome: ok}]
+  outcome:
+    - for: link
+      in: $links
+      do:
+        choice: $(2 * link.ms) ms
+        when: {write: last, took: {at_least: $(2 * link.ms)ms, at_most: $(2 * link.ms)ms}}
+        say: $level.name needs $level.needs of the 5 replicas, and Oslo is one of them. The last acknowledgement that it needs comes from $Link.to.
+  rule: All copies are sent at the same time. A write waits for the slowest of the replicas that it needs, and not for the others.

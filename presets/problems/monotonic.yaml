@@ -2,7 +2,7 @@
 
 - title: Which guarantee is broken?
   vary:
-    start: {from: 0, to: 6}
+    start: {from: 10, to: 70, step: 10}
     writers: {order: [ben, ann]}
     # Each replica is left with another value.
     first: &replicas [{at: oslo, value: $(start + 2)}, {at: lima, value: $(start + 1)}, {at: rome, value: $start}]
@@ -35,7 +35,7 @@
       say: Only monotonic reads. Ben reads an older score after a newer one, but he misses no write of his own.
     - choice: neither
       when: {all: [{upholds: read_your_writes}, {upholds: monotonic_reads}]}
-      say: Neither. Ben misses no write of his own, and his reads never go back. These guarantees ask for nothing more.
+      say: Neither. Ben misses no write of his own, and his reads never go back. These guarantees require nothing more.
 
 - title: What does the guarantee allow?
   vary:
@@ -43,12 +43,12 @@
       - {name: read-your-writes, value: read_your_writes, limit: has written}
       - {name: monotonic reads, value: monotonic_reads, limit: has read}
     writers: {order: [ben, ann]}
-    seen: [{at: oslo, value: 3}, {at: lima, value: 2}]
-    holder: {one: [{at: bern, value: 0}, {at: rome, value: 1}, {at: lima, value: 2}], except: $seen}
+    seen: [{at: oslo, value: 30}, {at: lima, value: 20}]
+    holder: {one: [{at: bern, value: 0}, {at: rome, value: 10}, {at: lima, value: 20}], except: $seen}
     value: $holder.value
     others: {all: [bern, rome, lima, oslo], except: $holder.at}
   ask: >
-    A score is 0. $Writers.1 writes 1, $Writers.2 writes 2, and Ann writes 3. Then Ben reads $seen.value. His session guarantees
+    A score is 0. $Writers.1 writes 10, $Writers.2 writes 20, and Ann writes 30. Then Ben reads $seen.value. His session guarantees
     only $guarantee.name, and his next read may go to any replica. Can it return $value?
   possible: {sometimes: "yes", never: "no"}
   # The replica that holds the value comes first, so that a "no" shows how it refuses.
@@ -60,7 +60,7 @@
     data: {score: 0}
     script:
       - for: write
-        in: [{by: $writers.1, value: 1, misses: bern}, {by: $writers.2, value: 2, misses: rome}, {by: ann, value: 3, misses: lima}]
+        in: [{by: $writers.1, value: 10, misses: bern}, {by: $writers.2, value: 20, misses: rome}, {by: ann, value: 30, misses: lima}]
         do:
           - set: {link: {from: oslo, to: $write.misses}, latency: 5s}
           - write: {by: $write.by, key: score, value: $write.value}
@@ -69,7 +69,7 @@
   then: [pause: 400ms, read: {by: ben, at: $asked, key: score}]
   test:
     that: {all: [{read: last, outcome: ok}, {read: last, returns: $value}]}
-    holds: Ben asks $Asked, and gets $value. That is stale, but it is not older than what he $guarantee.limit.
-    fails: Ben asks $Asked, and does not get $value.
+    holds: Ben reads from $Asked and gets $value. That is stale, but it is not older than what he $guarantee.limit.
+    fails: Ben reads from $Asked and does not get $value.
     cases: choices of a replica
-  rule: With $guarantee.name, a replica must not answer with anything older than what this session $guarantee.limit. All else is allowed.
+  rule: With $guarantee.name, a replica must not answer with anything older than what this session $guarantee.limit. Everything else is allowed.

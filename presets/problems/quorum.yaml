@@ -12,8 +12,8 @@
     have: &have {first: $w, of: $all}
     lack: &lack {all: $all, except: $have}
   ask: >
-    N = $n, W = $w and R = $r. Ann changes a price from $old to $new, and gets her OK. Then Ben reads at some
-    replica. Any message may be slow. What can he get?
+    N = $n, W = $w and R = $r. Ann changes a price from $old to $new, and gets her OK. Then Ben reads at any
+    replica. Any message may be slow. What can his read return?
   possible: {always: only $new, sometimes: $old or $new}
   search:
     asked: {pick: $r, of: $all}
@@ -32,12 +32,12 @@
     - read: {by: ben, at: $asked.1, key: price}
   test: &is_fresh
     that: {read: last, returns: $new}
-    holds: The write is at $Have. With R = $r, Ben hears from $Asked, and gets $new.
-    fails: The write is only at $Have. With R = $r, Ben hears from $Asked, and gets the old $old.
+    holds: The write has reached $Have. Ben reads from $Asked and gets $new.
+    fails: The write has reached only $Have. With R = $r, Ben reads from $Asked and gets the old $old.
     cases: choices
-  rule: A read is sure to meet an acknowledged write only if R + W > N. Here R + W is $(r + w), and N is $n.
+  rule: A read is sure to see an acknowledged write only if R + W > N. Here R + W is $(r + w), and N is $n.
 
-- title: The least R that is safe
+- title: The smallest safe R
   vary:
     n: {from: 3, to: 5}
     w: {from: 1, to: $n}
@@ -49,7 +49,7 @@
     lack: *lack
   ask: >
     N = $n. Ann writes $new with W = $w, and gets her OK. Then the store is set to W = $later for future writes, and
-    Ben reads. Any message may be slow. What is the least R with which he is sure to get $new?
+    Ben reads. Any message may be slow. What is the smallest R with which he is sure to get $new?
   least: {setting: {from: 1, to: $n}, choice: R = $setting}
   search:
     r: $setting
@@ -68,7 +68,7 @@
     - *others_are_slow
     - read: {by: ben, at: $asked.1, key: price}
   test: *is_fresh
-  rule: R + W > N must hold for the W with which the value was written. It is sure to be at $w of the $n replicas, so R must be at least $(lack.count + 1).
+  rule: R + W > N must hold for the W with which the value was written. The value is sure to be on $w of the $n replicas, so R must be at least $(lack.count + 1).
 
 - title: Read, add, write
   vary:
@@ -94,8 +94,8 @@
           - write: {by: $two, key: savings, value: $(start + a + b)}
           - pause: 400ms
   ask: >
-    The savings are $start, and each write replaces the value. $One adds $a and $Two adds $b. Each reads the savings and then
-    writes the sum, at level $level.name. One after the other, $One reads, $order.words. What does Cleo read afterwards?
+    The savings are $start, and each write replaces the value. $One adds $a and $Two adds $b. Each of them reads the savings and then
+    writes the sum, at level $level.name. First $One reads. Then $order.words. What does Cleo read afterwards?
   preset:
     cluster:
       replicas: [oslo, lima, rome]
@@ -111,10 +111,10 @@
   outcome:
     - choice: $(start + a)
       when: {read: last, returns: $(start + a)}
-      say: Both read $start, and $One writes last. So $Two's $b are lost, because even $level.name is no lock.
+      say: Both read $start, and $One writes last. So $Two's $b is overwritten. This is a lost update, and even $level.name does not prevent it.
     - choice: $(start + b)
       when: {read: last, returns: $(start + b)}
-      say: Both read $start, and $Two writes last. So $One's $a are lost, because even $level.name is no lock.
+      say: Both read $start, and $Two writes last. So $One's $a is overwritten. This is a lost update, and even $level.name does not prevent it.
     - choice: $(start + a + b)
       when: {read: last, returns: $(start + a + b)}
       say: $Two reads after $One's OK, and so gets $(start + a). In this order, both additions are kept.

@@ -6,7 +6,7 @@
     db3: {from: 200, to: 800, step: 100}
     delay: {from: 50, to: 550, step: 100}
     commit:
-      - {words: at once, mode: local, standbys: "", wait: 0}
+      - {words: immediately, mode: local, standbys: "", wait: 0}
       - {words: when both standbys have it on disk, mode: "on", standbys: "ANY 2 (db2, db3)", wait: 0}
       - {words: when db2 has applied it, mode: remote_apply, standbys: db2, wait: $db2}
       - {words: when db3 has applied it, mode: remote_apply, standbys: db3, wait: $db3}
@@ -44,7 +44,7 @@
     delay: {from: 50, to: $slow, step: 100}
   ask: >
     Three standbys always apply a write after $fast, $middle and $slow ms. Ann reads at any of them, $delay ms after her OK.
-    At least how many must have applied her write before the OK, so that she is sure to see it?
+    What is the smallest number of standbys that must apply her write before the OK, so that she is sure to see it?
   least: {setting: {from: 1, to: 3}, choice: $setting}
   search: {asked: [db4, db3, db2]}
   preset:
@@ -65,7 +65,7 @@
     - read: {at: $asked, key: photo}
   test:
     that: {read: last, returns: dog}
-    holds: The primary waits for $setting of the 3. Ann reads $delay ms later at $asked, and sees her dog.
-    fails: The primary waits for $setting of the 3. Ann reads $delay ms later at $asked, and still sees the cat.
+    holds: The primary waits for $setting of the 3. Ann reads $delay ms later at $asked and sees her dog.
+    fails: The primary waits for $setting of the 3. Ann reads $delay ms later at $asked and still sees the cat.
     cases: choices of a standby
-  rule: The slowest standby decides, so the OK must not come before $slow - $delay = $(slow - delay) ms. If the lag has no limit, wait for all.
+  rule: Ann may read at the slowest standby, so the OK must not come before $slow - $delay = $(slow - delay) ms. If the lag has no limit, wait for all.

@@ -8,9 +8,12 @@
         - {for: item, in: $items, do: {words: Ann writes $item, step: {write: {by: ann, key: order, value: $item}}}}
         - {for: replica, in: [redis2, redis3], do: {words: the link to $replica fails, step: {partition: {between: [redis1, $replica]}}}}
   ask: >
-    A primary holds "none". It says OK at once, and replicates in 50 ms. At intervals of 400 ms, $events.1.words,
-    $events.2.words, $events.3.words, and $events.4.words. Then the primary crashes, and the most current replica takes
-    over. What does it hold?
+    The primary holds "none", and replicates in 50 ms. At intervals of 400 ms:
+      1. $Events.1.words.
+      2. $Events.2.words.
+      3. $Events.3.words.
+      4. $Events.4.words.
+    Then the primary crashes, and the most up-to-date replica takes over. Which value does the new primary hold?
   preset:
     system: redis
     cluster: {replicas: [redis1, redis2, redis3], replication: {primary: {failover: {after: 3s}}}}
@@ -30,7 +33,7 @@
         when:
           any: [{for: replica, in: [redis2, redis3], do: {all: [{primary: $replica}, {replica: $replica, key: order, holds: $value}]}}]
         say: The new primary holds "$value", which is what redis1 held when its last link failed.
-  rule: By default, Redis says OK before any replica has the write. A write that has not reached the new primary is gone.
+  rule: By default, Redis says OK before any replica has the write. A write that has not reached the new primary is lost.
 
 - title: How many replicas must have it?
   vary:
@@ -40,8 +43,8 @@
     failing: {from: 1, to: $count}
   ask: >
     A Redis primary has $count replicas. With WAIT, Ann waits until some of them have her write. Right after that, any
-    $failing of the $all.count machines may be destroyed. At least how many replicas must she wait for, so that a copy is left?
-  least: {setting: {from: 1, to: $count}, choice: $setting}
+    $failing of the $all.count machines may be destroyed. What is the smallest number of replicas that she must wait for, so that a copy survives?
+  least: {setting: {from: 1, to: $count}, choice: $setting, shown: 0}
   search:
     have: {first: $setting, of: $replicas}
     lack: {all: $replicas, except: $have}
@@ -60,7 +63,7 @@
     - {for: machine, in: $lost, do: [pause: 300ms, destroy: $machine]}
   test:
     that: {any: [{for: machine, in: $left, do: {replica: $machine, key: order, holds: tea}}]}
-    holds: Ann waits for the primary and $setting more. With $failing destroyed, a copy is left.
-    fails: Ann waits for the primary and $setting more, and the others are cut off. All that have the tea are among the $failing destroyed.
+    holds: Ann waits for $setting of the replicas. With $failing of the machines destroyed, a copy survives.
+    fails: Ann waits for $setting of the replicas. Every machine that has her write is then destroyed.
     cases: sets of failures
-  rule: One more machine must have the write than may be lost, and the primary counts. A failover must still pick a replica that has it.
+  rule: More machines must have the write than may be lost, and the primary is one of them. The failover must also pick one that has it.

@@ -14,8 +14,11 @@
         - {words: the partition ends, step: {heal: all}}
         - {words: a repair compares the connected replicas, step: {repair: all}}
   ask: >
-    N = $n and W = $w. A partition has cut off $Cut. First $events.1.words, then $events.2.words, and then
-    $events.3.words. No lost message is sent again, and no other repair runs. How many replicas hold green in the end?
+    N = $n and W = $w. A partition has cut off $Cut. Lost messages are not sent again.
+      1. $Events.1.words.
+      2. $Events.2.words.
+      3. $Events.3.words.
+    Nothing else happens. How many replicas hold green in the end?
   preset:
     cluster: {replicas: $all, replication: {leaderless: {n: $n, write: $w}}}
     network: {latency: 100ms}
@@ -27,12 +30,12 @@
   outcome:
     - choice: $n
       when: converged
-      say: All $n hold green. It was sent to $Cut when the partition was over, and so nothing stopped it.
+      say: All $n hold green. It was sent to $Cut after the partition had ended, so nothing stopped it.
     - choice: $rest.count
       when: {all: [{for: replica, in: $rest, do: {replica: $replica, key: color, holds: green}}]}
-      say: Only $rest.count hold green. The partition kept it from $Cut, and nothing has brought it there since.
+      say: Only $rest.count hold green. The partition kept it from $Cut, and nothing has sent it there since.
     - $w
-  rule: W says only how many replicas the writer waits for. A write is sent to all, and a replica that has missed it needs a repair.
+  rule: W says only how many replicas the writer waits for. A write is sent to all replicas, and one that has missed it needs a repair.
 
 - title: Two readers
   vary:

@@ -7,12 +7,12 @@
     id: [{is_sent: true, words: with}, {is_sent: false, words: without}]
     target: [oslo, lima, rome]
     between:
-      - {words: "The partition ends, but Oslo passes nothing on yet", steps: [heal: all]}
-      - {words: "The partition ends, and a repair spreads all that Oslo has", steps: [heal: all, repair: oslo, until: converged]}
+      - {words: "The partition ends, but no repair has run yet", steps: [heal: all]}
+      - {words: "The partition ends, and a repair spreads Oslo's data", steps: [heal: all, repair: oslo, until: converged]}
   ask: >
     A counter is $start. Ann adds $amount, $id.words an idempotency key. Oslo counts it but is cut off, so she gets a
-    timeout. $between.words. Then her retry goes to $Target, and only that replica checks for a duplicate. What is the
-    counter when all agree?
+    timeout. $between.words. Her retry goes to $Target, and only that replica checks for a duplicate. What is the
+    counter once all replicas agree?
   preset:
     cluster: {replicas: [oslo, lima, rome], replication: {leaderless: {write: quorum, timeout: 1s}}}
     network: {latency: 100ms}
@@ -28,7 +28,76 @@
   outcome:
     - choice: $(start + amount)
       when: {replica: oslo, key: likes, holds: $(start + amount)}
-      say: It counts once. $Target had the idempotency key of the first attempt, and so it recognized the retry.
+      say: It counts once. $Target had the idempotency key of the first attempt, so it recognized the retry.
     - choice: $(start + 2 * amount)
       when: {replica: oslo, key: likes, holds: $(start + 2 * amount)}
-      say: It counts twice. $Target had no idempotency key of the first attempt, and so it took the retry for a new addition.
+      say: It counts twice. $Target had no idempotency key from the first attempt, so it treated the retry as a new increment.
+
+- title: Three attempts
+  vary:
+    start: {from: 10, to: 90, step: 10}
+    amount: {from: 2, to: 5}
+    id: [{is_sent: true, words: with}, {is_sent: false, words: without}]
+    first: &fault
+      - {words: the request is lost, step: {drop_request: ann}}
+      - {words: the answer is lost, step: {drop_answer: ann}}
+    second: *fault
+  ask: >
+    A counter is $start. Ann adds $amount, $id.words an idempotency key. Her app sends every attempt to Oslo.
+      Attempt 1: $first.words.
+      Attempt 2: $second.words.
+      Attempt 3: she gets an OK.
+    What is the counter now?
+  preset:
+    cluster: &cluster {replicas: [oslo, lima, rome], replication: {leaderless: {write: quorum, timeout: 1s}}}
+    network: {latency: 100ms}
+    clients: [{name: ann, at: oslo, on_timeout: {retry_after: 1s, idempotency_key: $id.is_sent}}]
+    data: {likes: {counter: $start}}
+  then:
+    - $first.step
+    - increment: {key: likes, amount: $amount}
+    - pause: 1500ms
+    - $second.step
+    - until: {write: last, outcome: ok}
+    - until: converged
+  outcome:
+    - choice: $(start + amount)
+      when: {replica: oslo, key: likes, holds: $(start + amount)}
+      say: The increment counts once, so the counter is $start + $amount.
+    - choice: $(start + 2 * amount)
+      when: {replica: oslo, key: likes, holds: $(start + 2 * amount)}
+      say: Two attempts reached Oslo, and it counted both. The counter is $start + 2 × $amount.
+    - choice: $(start + 3 * amount)
+      when: {replica: oslo, key: likes, holds: $(start + 3 * amount)}
+      say: All three attempts reached Oslo, and it counted each of them. The counter is $start + 3 × $amount.
+  rule: A lost request is never applied, but a request whose answer is lost has been. With an idempotency key, Oslo applies only one attempt.
+
+- title: A late retry
+  vary:
+    prices: {order: [12, 15, 18]}
+    id: [{is_sent: true, words: with}, {is_sent: false, words: without}]
+    fault: *fault
+    ben: [{ms: 1500, words: before}, {ms: 3000, words: after}]
+  ask: >
+    The price is 10, and the last write wins. Ann writes $prices.1 in Oslo, $id.words an idempotency key, but $fault.words.
+    Her app retries in Oslo and gets an OK. Ben writes $prices.2 there just $ben.words her retry. What is the price in the end?
+  preset:
+    cluster: *cluster
+    network: {latency: 100ms}
+    clients:
+      - {name: ann, at: oslo, on_timeout: {retry_after: 1s, idempotency_key: $id.is_sent}}
+      - {name: ben, at: oslo}
+    data: {price: 10}
+  then:
+    - $fault.step
+    - {write: {by: ann, key: price, value: $prices.1}, show: operations}
+    - {at: $(ben.ms)ms, write: {by: ben, key: price, value: $prices.2}}
+    - {at: 3500ms, claim: {write: last, by: ann, outcome: ok}, read: {by: ben, key: price}}
+  outcome:
+    - choice: $prices.1
+      when: {read: last, returns: $prices.1}
+      say: The price is $prices.1. Oslo applied Ann's retry as a new write, and so it overwrote Ben's $prices.2.
+    - choice: $prices.2
+      when: {read: last, returns: $prices.2}
+      say: The price is $prices.2, because Ben's write is the last one that Oslo applied.
+  rule: A retry can overwrite someone else's write. An idempotency key prevents that only if the first attempt reached the replica.

@@ -1,31 +1,32 @@
 # The problems after `laggard lesson sessions`. docs/problems.md describes their form.
 
-- title: The cheapest remedy
+- title: Which remedies are enough?
   vary:
     n: {from: 2, to: 4}
     all: {first: $n, of: [web1, web2, web3, web4]}
     reader:
-      - {name: phone, words: the phone's session}
-      - {name: phone, words: the session that wrote it}
-      - {name: laptop, words: her laptop with a session of its own}
+      - {name: phone, words: her phone}
+      - {name: phone, words: the session that saved it}
+      - {name: laptop, words: "her laptop, which has its own session,"}
       - {name: ben, words: Ben}
     fault:
       - {words: No server fails, cases: [{words: stays up, steps: []}]}
-      - words: Her server may crash, which moves her to another
+      - words: Her server may crash, and she then moves to another one
         cases: [{words: crashes, steps: [crash: web1]}, {words: stays up, steps: []}]
+    remedies:
+      pick: 2
+      of:
+        - {name: sticky sessions, w: 1, route: sticky, guarantees: []}
+        - {name: session tokens, w: 1, route: round_robin, guarantees: [read_your_writes]}
+        - {name: W = $n, w: $n, route: round_robin, guarantees: []}
   ask: >
     N = $n and R = 1. Ann saves a photo on her phone. $fault.words. After the OK, $reader.words must never
-    read the old photo. Which is the first of these remedies that is enough?
-  least:
-    setting:
-      - {name: sticky sessions, w: 1, route: sticky, guarantees: []}
-      - {name: session tokens, w: 1, route: round_robin, guarantees: [read_your_writes]}
-      - {name: W = $n, w: $n, route: round_robin, guarantees: []}
-    choice: $setting.name
+    read the old photo. Consider $remedies.1.name and $remedies.2.name. Which of these remedies is enough by itself?
+  which: {setting: $remedies, choice: $setting.name, shown: {w: 1, route: fixed, guarantees: []}}
   # The read follows the OK at once, which is the worst case.
   search: {server: $fault.cases}
   preset:
-    cluster: {replicas: $all, replication: {leaderless: {n: $n, write: $setting.w}}}
+    cluster: {replicas: $all, replication: {leaderless: {n: $n}}}
     network: {latency: 400ms}
     clients:
       - for: client
@@ -33,6 +34,7 @@
         do: {name: $client.name, at: $client.at, route: $setting.route, guarantees: $setting.guarantees, when_unable: wait}
     data: {photo: cat}
   then:
+    - set: {write: $setting.w}
     - write: {by: phone, key: photo, value: dog}
     - until: {write: last, outcome: ok}
     - $server.steps
@@ -40,8 +42,8 @@
   test:
     that: {stale_reads: 0}
     holds: With $setting.name, web1 acknowledges the dog and $server.words. The read does not return the old cat.
-    fails: With $setting.name, web1 acknowledges the dog and $server.words. The read goes to another server, and returns the old cat.
-  rule: A sticky session helps while its server lives, and a token at any server. Both protect only the session that wrote.
+    fails: With $setting.name, web1 acknowledges the dog and $server.words. The read goes to another server and returns the old cat.
+  rule: A sticky session helps only while its server is up, but a token works at any server. Both protect only the session that wrote.
 
 - title: What does the token do?
   vary:
@@ -50,8 +52,8 @@
     server: [web1, web2, web3]
     reader: [{name: phone, words: the phone}, {name: laptop, words: her laptop}, {name: ben, words: Ben}]
   ask: >
-    Each device has its own session, whose token gives it read-your-writes. A server waits for the token's write. On
-    her phone, Ann changes a cat to a dog at web1. The other servers get it $lag ms later. What does $reader.words read
+    Each device has its own session token, and a server waits until it has the writes in that token. On
+    her phone, Ann changes a photo from a cat to a dog at web1. The other servers get it $lag ms later. What does $reader.words read
     at $server, $delay ms after the write?
   preset:
     cluster: {replicas: [web1, web2, web3]}
@@ -67,10 +69,10 @@
   outcome:
     - choice: the cat
       when: {read: last, returns: cat}
-      say: The cat. Only the phone's token names the write, so $server answers $reader.words at once. The dog is late, but not lost.
-    - choice: the dog, at once
+      say: The cat. Only the phone's token refers to the write, so $server answers $reader.words immediately. The dog is late, but not lost.
+    - choice: the dog, immediately
       when: {read: last, took: {at_most: 1ms}}
-      say: The dog, at once. web1 took the write itself, so no reader has to wait there.
+      say: The dog, immediately. web1 accepted the write itself, so no reader has to wait there.
     - choice: the dog, after $(lag - delay) ms
       when: {read: last, took: {at_least: $(lag - delay)ms, at_most: $(lag - delay)ms}}
-      say: The phone's token names the write, so $server waits for it. It arrives after $lag - $delay = $(lag - delay) ms.
+      say: The phone's token refers to the write, so $server waits for it. It arrives after $lag - $delay = $(lag - delay) ms.

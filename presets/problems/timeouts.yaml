@@ -14,10 +14,10 @@
       - words: The partition ends, and a repair compares all replicas. Ben reads at any replica
         steps: [heal: all, repair: oslo, until: converged]
         pool: $all
-      - {words: The partition goes on. Ben reads on its other side, steps: [], pool: $lack}
+      - {words: The partition continues. Ben reads on the other side, steps: [], pool: $lack}
   ask: >
-    N = $n, W = $w and R = $r. In a partition, Ann's change from 10 to 12 has reached only $Have, and has timed
-    out. $next.words. What can he get?
+    N = $n, W = $w and R = $r. In a partition, Ann's change from 10 to 12 has reached only $Have, and it has timed
+    out. $next.words. What can his read return?
   possible: {always: only 12, sometimes: 10 or 12, never: only 10}
   search:
     asked: {pick: $r, of: $next.pool}
@@ -37,10 +37,10 @@
     - {read: {by: ben, at: $asked.1, key: price}, claim: {read: last, outcome: ok}}
   test:
     that: {read: last, returns: 12}
-    holds: Ben hears from $Asked, and gets 12, although Ann's write has timed out.
-    fails: Ben hears from $Asked, and gets 10.
+    holds: Ben reads from $Asked and gets 12, although Ann's write has timed out.
+    fails: Ben reads from $Asked and gets 10.
     cases: choices of replicas
-  rule: A timeout undoes nothing. A read returns such a write if one of its R answers has it, and a repair spreads it to all.
+  rule: A timeout undoes nothing. A read returns such a write if one of its R answers has it, and a repair spreads it to all replicas.
 
 - title: Can a read go back?
   vary:
@@ -54,8 +54,8 @@
       - {value: "off", words: A read changes no replica, holders: 1}
       - {value: blocking, words: "Before a read returns, it copies its result to the R replicas that answered it", holders: $r}
   ask: >
-    N = $n, W = $w and R = $r. $repair.words. Ann's change from 10 to 12 is slow, and is only in Oslo when
-    Cleo reads 12. After that, Ben reads at any replica. What can he get?
+    N = $n, W = $w and R = $r. $repair.words. Ann's change from 10 to 12 has reached only Oslo when
+    Cleo reads 12. After that, Ben reads at any replica. What can his read return?
   possible: {always: only 12, sometimes: 10 or 12}
   search:
     asked: {pick: $r, of: $all}
@@ -78,7 +78,7 @@
     - {after: 200ms, read: {by: ben, at: $asked.1, key: price}}
   test:
     that: {read: last, returns: 12}
-    holds: Ben reads after Cleo, and gets 12 too, although Ann still waits for her OK.
+    holds: Ben reads after Cleo, and gets 12 too, although Ann is still waiting for her OK.
     fails: Ben reads after Cleo, and gets the older 10. None of the $r replicas that answered him has the write yet.
     cases: choices of replicas
   rule: >

@@ -2,16 +2,16 @@
 
 - title: Enough replicas
   vary:
-    serviced:
-      - {machines: 0, words: never switches a machine off}
-      - {machines: 1, words: switches off 1 machine at a time}
-      - {machines: 2, words: switches off 2 machines at a time}
     failing: {from: 1, to: 2}
+    serviced:
+      - {machines: 0, words: "It expects at most $failing of its machines to be broken at once", sum: $failing}
+      - {machines: 1, words: "It will switch off 1 machine at a time for maintenance, and expects at most $failing of the others to be broken", sum: 1 + $failing}
+      - {machines: 2, words: "It will switch off 2 machines at a time for maintenance, and expects at most $failing of the others to be broken", sum: 2 + $failing}
     price: {from: 11, to: 49}
   ask: >
-    A shop $serviced.words for maintenance. Of the machines that are switched on, at most $failing may be
-    broken at once. What is the least number of replicas with which Ann can always read the price at one of them?
-  least: {setting: {from: 2, to: 5}, choice: $setting}
+    A shop that has one machine today wants Ann to be able to read the price at any time. $serviced.words.
+    What is the smallest number of replicas that the shop needs?
+  least: {setting: {from: 2, to: 5}, choice: $setting, shown: 1}
   search:
     all: {first: $setting, of: [oslo, lima, rome, bern, cork]}
     down: {at_most: $(serviced.machines + failing), of: $all}
@@ -27,7 +27,7 @@
     - read: {at: $tried.1, key: price}
   test:
     that: {read: last, outcome: ok}
-    holds: With $down.count of $setting down, one replica is left, and Ann reads $price.
-    fails: With $down.count of $setting down, no replica is left, and Ann gets an error.
+    holds: With $down.count of the $setting replicas down, one is left, and Ann reads $price.
+    fails: With all $setting replicas down, Ann gets an error.
     cases: sets of failures
-  rule: A store needs one more replica than the number of machines that may be down at the same time. Here that is $serviced.machines + $failing + 1 = $(serviced.machines + failing + 1).
+  rule: A store needs one more replica than the number of machines that can be down at once. Here that is $serviced.sum + 1 = $(serviced.machines + failing + 1).

@@ -14,7 +14,7 @@ macro_rules! problems {
 problems! {
     "why" "replicas" "lag" "copies" "quorum" "sessions" "conflicts"
     "read-replicas" "monotonic" "timeouts" "cap" "histories" "redis" "cassandra" "dynamo" "consensus"
-    "clocks" "merging" "levels" "retries" "caches" "ring"
+    "clocks" "merging" "levels" "retries" "gossip" "caches" "ring"
 }
 
 /// Returns the problems of a lesson, both its own and the built-in ones that it names.

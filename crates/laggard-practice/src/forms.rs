@@ -280,7 +280,7 @@ impl Search<'_> {
             let verdict = match Some(index).cmp(&answer) {
                 Ordering::Less => "Not enough",
                 Ordering::Equal => continue,
-                Ordering::Greater => "That is more than is needed",
+                Ordering::Greater => "More than enough",
             };
             evidence.sentence = format!("{verdict}. {}", evidence.sentence);
         }

@@ -3,10 +3,10 @@
 use crate::words::{Words, majority, percent, which};
 
 pub(crate) fn enough_replicas(words: Words) -> String {
-    let switched_off = if words.has("never switches") {
-        0
-    } else {
+    let switched_off = if words.has("maintenance") {
         words.number(r"off (\d+)")
+    } else {
+        0
     };
     let failed = words.number(r"at most (\d+)");
     (switched_off + failed + 1).to_string()

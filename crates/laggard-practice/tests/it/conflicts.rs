@@ -26,7 +26,7 @@ pub(crate) fn last_write(words: Words) -> String {
 
 pub(crate) fn two_lists(words: Words) -> String {
     let [_, last] = words.all(r"bread\+(\w+)");
-    if words.either("last write wins", "unites them") {
+    if words.either("last write wins", "merges them") {
         format!("only bread and {last} stay")
     } else {
         "all three items stay".into()
@@ -62,7 +62,7 @@ pub(crate) fn read_add_write(words: Words) -> String {
 }
 
 pub(crate) fn counter(words: Words) -> String {
-    let mut in_lima = words.number(r"is (\d+)") + words.number(r"(\d+) in Lima");
+    let mut in_lima = words.number(r"starts at (\d+)") + words.number(r"(\d+) in Lima");
     if words.one("in Oslo(.+)").contains("merge") {
         in_lima += words.number(r"(\d+) in Oslo");
     }
@@ -82,7 +82,7 @@ pub(crate) fn add_and_remove(words: Words) -> String {
 pub(crate) fn retried_increment(words: Words) -> String {
     let [start, amount] = words.numbers();
     let has_key = words.either("with an idempotency", "without an idempotency");
-    let meets_first_try = words.either("a repair", "passes nothing") || words.has("goes to Oslo");
+    let meets_first_try = words.either("a repair", "no repair") || words.has("goes to Oslo");
     let times = if has_key && meets_first_try { 1 } else { 2 };
     (start + times * amount).to_string()
 }

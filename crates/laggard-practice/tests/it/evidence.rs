@@ -21,10 +21,11 @@ pub(crate) fn check(title: &str, question: &Question) {
     let is_refuted = match title {
         "What can the read return?" | "After a timeout" | "Can a read go back?" => possible_values,
         "What does the guarantee allow?" => yes_or_no,
-        "The least R that is safe" | "The least R, with or without stand-ins" => least_r,
+        "The smallest safe R" | "The smallest R, with or without stand-ins" => least_r,
         "The lowest level for writes" => lowest_level,
         "Copies for a quorum" => least_copies,
-        "The cheapest remedy" | "How many standbys to wait for" => stale_if_too_low,
+        "How many standbys to wait for" => stale_if_too_low,
+        "Which remedies are enough?" => remedies,
         "The chance of a stale read" | "More copies, fresher reads?" => shows_stale_read,
         "How often does it work?" => shows_successful_write,
         _ => return,
@@ -78,6 +79,17 @@ fn yes_or_no(wrong: &WrongChoice) -> bool {
 
 fn stale_if_too_low(wrong: &WrongChoice) -> bool {
     wrong.run.is_stale() == wrong.is_too_low
+}
+
+/// The run must show a remedy about which the choice is wrong.
+fn remedies(wrong: &WrongChoice) -> bool {
+    let first = wrong.question.one(r"Consider (.+?) and");
+    let second = wrong.question.one(r"Consider .+? and (.+?)\.");
+    let is_enough = |choice: &str, remedy| choice == "both" || choice == format!("only {remedy}");
+    let mut remedies = [first, second].into_iter();
+    let misjudged =
+        remedies.find(|name| is_enough(wrong.picked, *name) != is_enough(wrong.right, *name));
+    wrong.run.is_stale() == is_enough(wrong.picked, misjudged.unwrap())
 }
 
 fn least_r(wrong: &WrongChoice) -> bool {

@@ -27,7 +27,7 @@ macro_rules! lessons {
 }
 
 lessons! {
-    caches, cap, cassandra, clocks, conflicts, consensus, copies, dynamo, histories, lag, levels,
+    caches, cap, cassandra, clocks, conflicts, consensus, copies, dynamo, gossip, histories, lag, levels,
     merging, monotonic, quorum, read_replicas, redis, replicas, retries, ring, sessions, timeouts, why
 }
 

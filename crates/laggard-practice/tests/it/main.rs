@@ -11,6 +11,7 @@ mod conflicts;
 mod evidence;
 mod histories;
 mod lessons;
+mod mechanisms;
 mod played;
 mod quorums;
 mod sessions;

@@ -41,9 +41,9 @@ pub(crate) fn sloppy_quorum(words: Words) -> String {
 
 pub(crate) fn read_after_timeout(words: Words) -> String {
     let [n, w, r, old, new] = words.numbers();
-    let reached = words.count_names("reached only (.+?), and has");
+    let reached = words.count_names("reached only (.+?), and it has");
     assert!(reached < w, "the write would succeed: {}", words.0);
-    if words.either("partition goes on", "partition ends") {
+    if words.either("partition continues", "partition ends") {
         assert!(r <= n - reached, "the read would fail: {}", words.0);
         return format!("only {old}");
     }
@@ -76,7 +76,7 @@ pub(crate) fn chance_of_any_stale_read(words: Words) -> String {
 pub(crate) fn copies_in_the_end(words: Words) -> String {
     let [n, _] = words.numbers();
     if words.is_before("partition ends", "Ann writes")
-        || words.is_before("partition ends", "a repair")
+        || words.is_before("partition ends", "A repair")
     {
         return n.to_string();
     }

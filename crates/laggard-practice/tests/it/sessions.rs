@@ -2,22 +2,23 @@
 
 use crate::words::{Words, is_earlier, which};
 
-pub(crate) fn cheapest_remedy(words: Words) -> String {
-    let [n, _] = words.numbers();
-    if words.has("Ben") || words.has("laptop") {
-        format!("W = {n}")
-    } else if words.either("may crash", "No server fails") {
-        "session tokens".into()
-    } else {
-        "sticky sessions".into()
-    }
+pub(crate) fn sufficient_remedies(words: Words) -> String {
+    let is_writer = !words.has("Ben") && !words.has("laptop");
+    let is_enough = |remedy| match remedy {
+        "sticky sessions" => is_writer && words.either("No server fails", "may crash"),
+        "session tokens" => is_writer,
+        _ => Words(remedy).numbers() == [words.number(r"N = (\d+)")],
+    };
+    let first = words.one(r"Consider (.+?) and");
+    let second = words.one(r"Consider .+? and (.+?)\.");
+    which((first, is_enough(first)), (second, is_enough(second)))
 }
 
 pub(crate) fn token(words: Words) -> String {
     let [lag, read] = words.numbers();
     let [written_at, read_at] = words.all(r"at (web\d)");
     if written_at == read_at || is_earlier(lag, read) {
-        "the dog, at once".into()
+        "the dog, immediately".into()
     } else if words.has("the phone read") {
         format!("the dog, after {} ms", lag - read)
     } else {

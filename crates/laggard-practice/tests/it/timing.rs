@@ -33,7 +33,7 @@ pub(crate) fn write_latency(words: Words) -> String {
 pub(crate) fn received_or_applied(words: Words) -> String {
     let [on_disk, db2, db3, pause] = words.numbers();
     let acknowledged = match words.one(r"acknowledges Ann's write (.+?)\.") {
-        "at once" => 0,
+        "immediately" => 0,
         "when both standbys have it on disk" => on_disk,
         "when db2 has applied it" => db2,
         "when db3 has applied it" => db3,
