@@ -78,8 +78,11 @@ pub struct LogView {
     pub length: u64,
     /// The last entries without a gap, oldest first, at most [`MAX_SHOWN_ENTRIES`].
     pub entries: Vec<LogEntryView>,
-    /// The number of writes that its readers see.
+    /// The number of writes that the replica has applied to its data.
     pub applied: u64,
+    /// The number of writes that the replica knows to be committed by a majority. It is `None` if
+    /// the protocol has no commit point, or if the replica has forgotten it in a crash.
+    pub committed: Option<u64>,
     /// When the replica will apply its next write. It is `None` if there is no such write, or if a
     /// pause or an error blocks it.
     pub applies_next_at: Option<SimTime>,

@@ -60,7 +60,7 @@ impl Census {
         let hidden = snapshot.hidden_replica();
         let mut members: BTreeMap<Content, Vec<NodeId>> = BTreeMap::new();
         for &node in &scene.replicas {
-            let held = simulation.held(node, snapshot.focus);
+            let held = view.shown(node);
             let content = if hidden == Some(node) {
                 Content::Hidden
             } else if !held.is_empty() {
@@ -93,7 +93,7 @@ impl Census {
                 Content::Empty => Class::grey("nothing", "○", count),
                 Content::Hidden => Class::grey("?", "?", count),
                 Content::NoCopy => Class::grey("no copy", "·", count),
-                Content::Versions { .. } => Class::holding(view.held(nodes[0]), count, view),
+                Content::Versions { .. } => Class::holding(&view.shown(nodes[0]), count, view),
             });
         }
         census

@@ -714,7 +714,7 @@ pub(super) fn is_outdated(view: &KeyView, operation: &RunOperation, node: NodeId
         let entry = snapshot.cache_entry(view.key());
         return entry.is_none_or(|entry| entry.value != *found);
     }
-    let held = view.held(node);
+    let held = view.shown(node);
     let conflicts = snapshot.view.settings.conflict_resolution(view.key());
 
     match (&operation.answer, &operation.accepted) {

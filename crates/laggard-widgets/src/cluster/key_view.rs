@@ -1,5 +1,7 @@
 //! Builds the cards for one key of a snapshot.
 
+use std::borrow::Cow;
+
 use laggard_explain::sentences::short_duration;
 use laggard_lab::{ReplicaFreshness, Snapshot, TraceSide};
 use laggard_sim::{
@@ -68,6 +70,30 @@ impl KeyView {
         self.snapshot.run.simulation().held(node, self.key())
     }
 
+    /// Returns the state that a replica's card shows. This is what the replica holds, without the
+    /// uncommitted writes that it hides from its readers.
+    pub(super) fn shown(&self, node: NodeId) -> Cow<'_, KeyState> {
+        let committed = self.committed_state(node);
+        committed.map_or(Cow::Borrowed(self.held(node)), Cow::Owned)
+    }
+
+    /// Returns the committed state of a replica that hides a newer write, and otherwise `None`.
+    fn committed_state(&self, node: NodeId) -> Option<KeyState> {
+        let simulation = self.snapshot.run.simulation();
+        simulation.committed_state(node, self.key())
+    }
+
+    /// Returns true if a replica's version comes after the commit point of its log.
+    fn is_uncommitted(&self, node: NodeId) -> bool {
+        let Some(log) = self.snapshot.run.simulation().log_view(node) else {
+            return false;
+        };
+        log.entries.iter().any(|entry| {
+            log.committed.is_some_and(|last| entry.number > last)
+                && self.held(node).contains_id(entry.version.id)
+        })
+    }
+
     pub(super) fn is_owner(&self, node: NodeId) -> bool {
         self.snapshot.replica(node).owns[self.key().index()]
     }
@@ -91,7 +117,7 @@ impl KeyView {
             Card {
                 note: self.note(node),
                 standing: waits_for_copy(&self.snapshot, node).then_some(Standing::Copying),
-                ..self.card_of_state(self.held(node))
+                ..self.card_of_state(&self.shown(node))
             }
         } else if self.takes_writes(node) {
             Card {
@@ -125,7 +151,8 @@ impl KeyView {
     /// Adds the time that the replica's version has left by the replica's clock. Once that is over,
     /// the card shows what a reader gets, and a badge shows the value that is still stored.
     fn show_expiry(&self, node: NodeId, card: &mut Card, styles: Styles<'_>) {
-        let [version] = self.held(node).versions() else {
+        let shown = self.shown(node);
+        let [version] = shown.versions() else {
             return;
         };
         let Some(left) = self.snapshot.run.simulation().time_left(node, version) else {
@@ -286,6 +313,9 @@ impl KeyView {
             .iter()
             .any(|version| unconfirmed.contains(&version.id));
         let unconfirmed_note = vec!["unacknowledged".to_owned(), "no OK".to_owned()];
+        if let Some(note) = self.commit_note(node) {
+            return note;
+        }
         if !snapshot.rival_primaries().is_empty() && !is_unconfirmed {
             return term_note.unwrap_or_default();
         }
@@ -316,6 +346,33 @@ impl KeyView {
         }
     }
 
+    /// Returns the forms of a note that says on which side of the commit point the shown version
+    /// is. Returns `None` if the replica's own version is committed.
+    fn commit_note(&self, node: NodeId) -> Option<Vec<String>> {
+        let forms: &[&str] = if self.committed_state(node).is_some() {
+            &["last committed", "committed"]
+        } else if self.is_uncommitted(node) {
+            &["not committed", "uncommitted", "pending"]
+        } else {
+            return None;
+        };
+        Some(forms.iter().map(|form| (*form).to_owned()).collect())
+    }
+
+    /// Returns the forms of a badge for the uncommitted write that a replica hides from its readers.
+    fn uncommitted_badge(&self, node: NodeId, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
+        self.committed_state(node)?;
+        let version = self.held(node).versions().last()?;
+        let value = self.labels.short(&version.value, NOTE_VALUE_WIDTH);
+        let forms = [
+            format!("not committed: {value}"),
+            format!("pending: {value}"),
+            format!("v{} pending", version.number),
+        ];
+        let line = |form| Line::from(styles.span(form, ColourRole::Text));
+        Some(forms.map(line).into())
+    }
+
     fn has_one_log(&self) -> bool {
         let regions = self.snapshot.view.settings.regions();
         regions.is_none_or(|regions| regions.names.len() == 1)
@@ -340,13 +397,14 @@ impl KeyView {
         (was_held && holds_winner && record.version.id != winner).then_some(&record.version.value)
     }
 
-    /// Returns the badges of a card: hints, held-back writes and a false suspicion.
-    /// Each has several forms, the longest first.
+    /// Returns the badges of a card: an uncommitted write, hints, held-back writes and a false
+    /// suspicion. Each has several forms, the longest first.
     fn badges(&self, node: NodeId, styles: Styles<'_>) -> Vec<Vec<Line<'static>>> {
         let snapshot = &self.snapshot;
         let replica = snapshot.replica(node);
         let text = |text: String| styles.span(text, ColourRole::Text);
         let mut badges = Vec::new();
+        badges.extend(self.uncommitted_badge(node, styles));
         for hint in &replica.hints {
             let target = snapshot.replica_name(hint.target);
             let leads = [format!("hint for {target} "), format!("hint→{target} ")];

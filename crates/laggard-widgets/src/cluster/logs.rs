@@ -1,10 +1,11 @@
 //! Draws the replication log under each card. Applied entries are filled, entries that are only
-//! received are in brackets, and discarded entries branch off. Notes below say what the replica
-//! waits for, and what its monitor believes.
+//! received are in brackets, and discarded entries branch off. If a majority commits the entries, a
+//! dot marks the commit point that the replica knows, and the entries after it are in brackets.
+//! Notes below say what the replica waits for, and what its monitor believes.
 //!
 //! ```text
-//! log  #1   #2 bob           log  #1  [#2 bob]
-//!       ╰─  #2 alice  × LOST applies #2 in 350 ms
+//! log  #1   #2 bob           log  #1  [#2 bob]      log  #1  ● [#2 bob]
+//!       ╰─  #2 alice  × LOST applies #2 in 350 ms   #2 is not committed
 //! ```
 
 mod entries;
@@ -208,6 +209,7 @@ impl<'a> ReplicaLogs<'a> {
         below.push(notes.inbox());
         below.push(notes.obstacle());
         below.push(notes.divergence());
+        below.push(notes.uncommitted());
         below.push(notes.expiring_lock());
         below.push(notes.reported_lag());
         rows.extend(

@@ -220,6 +220,7 @@ impl RealPair<'_> {
             entries: self.stream.commits.iter().map(entry).collect(),
             length: self.primary.applied,
             applied,
+            committed: None,
             styles: self.styles,
         }
     }

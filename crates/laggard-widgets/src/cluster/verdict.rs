@@ -138,7 +138,7 @@ fn subject(view: &KeyView, operation: &RunOperation, contact: NodeId) -> Vec<Str
     match &operation.answer {
         None => vec!["will retry after".to_owned()],
         Some(OperationOutcome::Found(found))
-            if operation.cached.is_none() && found != view.held(contact) =>
+            if operation.cached.is_none() && *found != *view.shown(contact) =>
         {
             let text = match found.versions() {
                 [version] if !version.value.is_tombstone() => {

@@ -310,6 +310,15 @@ impl PrimaryPolicy {
         majority(voters).min(voters - self.arbiters().len())
     }
 
+    /// Returns true if a write is final once a majority has it, and all members learn which writes
+    /// those are. With one write region, reads compare logs and do not use a commit point.
+    pub(super) fn has_commit_point(&self) -> bool {
+        match &self.regions {
+            Some(regions) => regions.one_log.is_none(),
+            None => matches!(self.failover, FailoverMode::Members { .. }),
+        }
+    }
+
     /// Returns true for Redis without Sentinel. Such a server compares no terms, and keeps its role
     /// until an administrator sends it `REPLICAOF`.
     pub fn needs_replicaof(&self) -> bool {

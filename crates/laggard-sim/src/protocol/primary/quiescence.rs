@@ -337,10 +337,26 @@ impl Simulation {
             length,
             entries,
             applied: length,
+            committed: self.commit_offset(member).map(|end| end / ENTRY_BYTES),
             applies_next_at: None,
             diverged_from,
             discarded: member.discarded.clone(),
         })
+    }
+
+    /// Returns the offset up to which a member knows that its log is committed, or `None` if it
+    /// does not know, or if the cluster has no commit point.
+    pub(super) fn commit_offset(&self, member: &ReplicaSetMember) -> Option<u64> {
+        let policy = self.settings().primary()?;
+        if !policy.has_commit_point() {
+            return None;
+        }
+        let end = member.log.end();
+        // A primary that is a majority by itself advances its commit point only when it is read.
+        if member.is_primary() && policy.write_majority(&member.group) == 1 {
+            return Some(end);
+        }
+        member.commit_point.map(|offset| offset.min(end))
     }
 
     /// Returns an entry of a member's log. A full resync brings the data without its log entries,

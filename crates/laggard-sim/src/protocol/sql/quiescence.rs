@@ -346,6 +346,7 @@ impl Simulation {
             length,
             entries,
             applied,
+            committed: None,
             applies_next_at,
             diverged_from,
             discarded: server.discarded.clone(),

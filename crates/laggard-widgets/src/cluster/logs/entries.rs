@@ -62,6 +62,7 @@ impl EntryChips<'_> {
             entries: entries.collect(),
             length: log.length,
             applied: log.applied,
+            committed: log.committed,
             styles: self.styles,
         };
         strip.row(width)

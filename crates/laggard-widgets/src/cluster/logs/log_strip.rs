@@ -11,6 +11,10 @@ pub(super) const MAX_VALUE_WIDTH: usize = 12;
 const LABELLED_WIDTH: usize = 16;
 /// Grey entries name their keys only if this many entries still fit.
 const NAMED_ENTRIES: usize = 3;
+/// Stands after the last committed entry.
+const COMMIT_POINT: &str = "●";
+/// From this width on, a row has room for the commit point beside an entry.
+const COMMIT_POINT_WIDTH: usize = 8;
 
 /// Whether the grey entries, whose keys have no cards, show the names of their keys.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -62,7 +66,7 @@ impl Entry {
         }
     }
 
-    /// Returns an entry that is not applied yet, in brackets.
+    /// Returns an entry that is not yet applied or not yet committed, in brackets.
     fn received_chip(&self, label: &str, styles: Styles<'_>) -> Span<'static> {
         let role = match self.content {
             EntryContent::Value { .. } => ColourRole::Text,
@@ -102,6 +106,9 @@ pub(crate) struct LogStrip<'a> {
     pub(crate) length: u64,
     /// The entries after this number are in brackets.
     pub(crate) applied: u64,
+    /// The number of the last committed entry, if the log has a commit point. Later entries are in
+    /// brackets too.
+    pub(crate) committed: Option<u64>,
     pub(crate) styles: Styles<'a>,
 }
 
@@ -121,7 +128,10 @@ impl LogStrip<'_> {
             line.push_span(self.styles.span(text, ColourRole::Dim));
             return EntryRow { line, anchors };
         }
-        let mut free = (width + 1).saturating_sub(line.width());
+        let commit_point = self.committed.filter(|_| width >= COMMIT_POINT_WIDTH);
+        let reserved = commit_point.map_or(0, |_| COMMIT_POINT.width() + 1);
+        let mut free = (width + 1).saturating_sub(line.width() + reserved);
+        let settled = self.applied.min(self.committed.unwrap_or(self.applied));
         let named_width = |entry: &Entry| entry.label(MAX_VALUE_WIDTH, KeyNames::Shown).width() + 3;
         let last_entries = self.entries.iter().rev().take(NAMED_ENTRIES);
         let key_names = if last_entries.map(named_width).sum::<usize>() <= free {
@@ -135,7 +145,7 @@ impl LogStrip<'_> {
         for entry in self.entries.iter().rev() {
             let chip = |value_width| {
                 let label = entry.label(value_width, key_names);
-                if entry.number <= self.applied {
+                if entry.number <= settled {
                     entry.applied_chip(label, self.styles)
                 } else {
                     entry.received_chip(&label, self.styles)
@@ -158,12 +168,18 @@ impl LogStrip<'_> {
             chips.push((entry.number, chip));
         }
 
+        let mark = self.styles.span(COMMIT_POINT, ColourRole::Title);
         for (number, chip) in chips.into_iter().rev() {
             if !anchors.is_empty() {
                 line.push_span(" ");
+            } else if commit_point.is_some_and(|committed| committed + 1 == number) {
+                line.extend([mark.clone(), Span::raw(" ")]);
             }
             anchors.push((number, line.width() + 1 + number.to_string().len()));
             line.push_span(chip);
+            if commit_point == Some(number) {
+                line.extend([Span::raw(" "), mark.clone()]);
+            }
         }
         EntryRow { line, anchors }
     }

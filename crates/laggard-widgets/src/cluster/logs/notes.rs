@@ -99,6 +99,20 @@ impl<'a> Notes<'a> {
         forms.into_iter().map(line).collect()
     }
 
+    /// Says which entries come after the commit point.
+    pub(super) fn uncommitted(self) -> Note {
+        let last = self.log.length;
+        let forms = match self.log.committed.map(|committed| last - committed) {
+            None | Some(0) => return Note::new(),
+            Some(1) => [format!("#{last} is not committed"), "uncommitted".into()],
+            Some(count) => [
+                format!("{count} are not committed"),
+                format!("{count} uncommitted"),
+            ],
+        };
+        self.plain(forms, ColourRole::Text)
+    }
+
     /// Says why the first entry in brackets is not applied yet.
     pub(super) fn backlog(self) -> Note {
         let Some(sql) = SqlStatus::of(self.node, self.snapshot) else {

@@ -1,9 +1,32 @@
 //! The data that a member shows to a read in its region. DynamoDB returns only committed writes,
 //! which no later leader can undo (`docs/rules.md#dynamodb`).
 
-use crate::{action::majority, base::KeyId, data::KeyState};
+use crate::{
+    action::majority,
+    base::{KeyId, NodeId},
+    data::{KeyState, Version},
+    protocol::replica_of,
+    sim::Simulation,
+};
 
 use super::super::{ReplicaSetMember, link::ConnectionState, member_context::MemberContext};
+
+impl Simulation {
+    /// Returns the committed state of `key` at a replica that hides newer, uncommitted writes from
+    /// all readers. Returns `None` if the replica hides nothing.
+    pub fn committed_state(&self, node: NodeId, key: KeyId) -> Option<KeyState> {
+        let policy = self.settings().primary()?;
+        policy.regions.as_ref()?;
+        let member = self.member(node)?;
+        let is_local = |version: &Version| {
+            let accepted_by = replica_of(version.dot.node, self.placement().nodes).node;
+            policy.group_index(accepted_by) == member.regional.home
+        };
+        let held = self.held(node, key);
+        let state = member.state_at(self.commit_offset(member)?, key, held, is_local)?;
+        (state != *held).then_some(state)
+    }
+}
 
 impl ReplicaSetMember {
     /// Returns the state of `key` that this member may show, or `None` if it cannot tell which of
@@ -15,13 +38,26 @@ impl ReplicaSetMember {
         }
         // A leader without followers gets no acknowledgements.
         self.advance_commit_point(ctx);
-        let later = self.log.entries_after(self.commit_point?)?;
+        let is_local = |version: &Version| ctx.ships(version, self.regional.home);
+        self.state_at(self.commit_point?, key, held, is_local)
+    }
+
+    /// Returns `held` without the writes that this region accepted after `offset`, or `None` if the
+    /// log has dropped some of them.
+    fn state_at(
+        &self,
+        offset: u64,
+        key: KeyId,
+        held: &KeyState,
+        is_local: impl Fn(&Version) -> bool,
+    ) -> Option<KeyState> {
+        let later = self.log.entries_after(offset)?;
         let later: Vec<_> = later.filter(|entry| entry.version.key == key).collect();
 
         let mut state = held.clone();
         for entry in later.into_iter().rev() {
             // A write of another region was committed there before it was sent.
-            if !ctx.ships(&entry.version, self.regional.home) {
+            if !is_local(&entry.version) {
                 break;
             }
             state = entry
