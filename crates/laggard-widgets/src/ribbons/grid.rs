@@ -11,7 +11,7 @@ use ratatui::{
 };
 
 use super::rows::Rows;
-use crate::junction::{LEFT, RIGHT, symbol_of};
+use crate::junction::{DOWN, LEFT, RIGHT, UP, symbol_of};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Content {
@@ -96,12 +96,17 @@ impl<'a> Grid<'a> {
 
     /// Adds a piece of a wire to the lines of a cell.
     pub(super) fn join(&mut self, x: u16, y: u16, sides: u8, style: Style) {
-        let sides = match self.content(x, y) {
+        let joined = match self.content(x, y) {
             Content::Lines(before) => before | sides,
             _ => sides,
         };
-        let symbol = symbol_of(sides);
-        self.put(Position::new(x, y), symbol, style, Content::Lines(sides));
+        let at = Position::new(x, y);
+        if joined != UP | DOWN | LEFT | RIGHT {
+            self.put(at, symbol_of(joined), style, Content::Lines(joined));
+        } else if sides & (LEFT | RIGHT) != 0 {
+            // A cross would look like a junction, so the vertical wire passes behind the other.
+            self.put(at, symbol_of(LEFT | RIGHT), style, Content::Lines(joined));
+        }
     }
 
     pub(super) fn wall(&mut self, columns: RangeInclusive<u16>, y: u16, style: Style) {

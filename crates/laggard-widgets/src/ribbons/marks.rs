@@ -57,8 +57,8 @@ pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
         return;
     }
     marks.shared_sort_by_key(|mark| (mark.trouble.is_none(), Reverse(mark.position.step)));
-    for mark in &marks {
-        place(scene, mark, grid);
+    for (index, mark) in marks.iter().enumerate() {
+        place(scene, mark, &marks[index + 1..], grid);
     }
 }
 
@@ -203,8 +203,8 @@ fn texts(scene: Scene<'_>, mark: &Mark) -> [Vec<Span<'static>>; 3] {
 }
 
 /// Draws a mark above or below its ribbon. Each further attempt uses a shorter text, or may cover
-/// more of the wires.
-fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
+/// more of the wires. A text leaves room for the arrows of the marks that are still `waiting`.
+fn place(scene: Scene<'_>, mark: &Mark, waiting: &[Mark], grid: &mut Grid<'_>) {
     let rows = &scene.layout.rows;
     let Some(lane) = rows.lane_of(mark.node) else {
         return;
@@ -223,21 +223,33 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
         None => ColourRole::Text,
     };
 
-    // Each attempt is a text, and a test for the cells that it may cover.
+    // If the ribbon has a second side, the waiting marks can go there.
+    let reserved: Vec<u16> = waiting
+        .iter()
+        .filter(|other| sides.len() == 1 && rows.lane_of(other.node) == Some(lane))
+        .map(|other| scene.layout.x(other.position.time))
+        .filter(|column| *column != x)
+        .collect();
+
+    // Each attempt is a text, a test for the cells that it may cover, and the columns to avoid.
     let is_free: fn(Content) -> bool = |content| content == Content::Free;
     let is_crossable: fn(Content) -> bool = Content::is_crossable;
     let is_not_solid: fn(Content) -> bool = |content| content != Content::Solid;
     let mut attempts = vec![
-        (&full, is_free),
-        (&full, is_crossable),
-        (&short, is_crossable),
+        (&full, is_free, &reserved[..]),
+        (&full, is_crossable, &reserved[..]),
+        (&short, is_crossable, &reserved[..]),
     ];
     match mark.trouble {
-        Some(_) => attempts.extend([(&short, is_not_solid), (&none, is_not_solid)]),
-        None => attempts.push((&none, is_crossable)),
+        Some(_) => attempts.extend([
+            (&short, is_not_solid, &reserved[..]),
+            (&short, is_not_solid, &[]),
+        ]),
+        None => attempts.push((&none, is_crossable, &[])),
     }
+    attempts.push((&none, is_not_solid, &[]));
 
-    for (text, has_room) in attempts {
+    for (text, has_room, avoided) in attempts {
         // The tip of a wire or another mark may occupy the arrow's column. Before dropping the
         // text, try to place the text without an arrow.
         if text.is_empty() && mark.trouble.is_some() {
@@ -252,7 +264,9 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
                 _ => scene.styles.span(arrow, role),
             };
             for (start, line) in arrangements(x, arrow, text) {
-                if grid.all(start..start + cells(line.width()), y, has_room) {
+                let columns = start..start + cells(line.width());
+                let covers_mark = avoided.iter().any(|column| columns.contains(column));
+                if !covers_mark && grid.all(columns, y, has_room) {
                     return grid.text(start, y, &line);
                 }
             }
