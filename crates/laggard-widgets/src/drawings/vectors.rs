@@ -1,4 +1,4 @@
-//! Compares the version vectors of a key's latest writes with that of the newest.
+//! Compares the version vector of each of a key's latest writes with that of a later write.
 //!
 //! ```text
 //! writes at   oslo   lima   tokyo
@@ -29,14 +29,18 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
     let names = snapshot.node_ids().map(|node| snapshot.replica_name(node));
     heading.extend(names.map(dim));
     let mut rows = vec![heading];
-    for version in &versions[versions.len().saturating_sub(MAX_WRITES)..] {
+    let shown = &versions[versions.len().saturating_sub(MAX_WRITES)..];
+    for version in shown {
+        // A write that is before another one is compared with that one, and not with a rival of both.
+        let is_successor = |later: &&Version| version.relation(later) == CausalOrder::Before;
+        let other = shown.iter().copied().rfind(is_successor).unwrap_or(newest);
         // During a question, the class makes the comparison.
         let is_compared = version.id != newest.id && !snapshot.has_question();
         let mut row = vec![Line::from(version_chip(version, styles))];
         for node in snapshot.node_ids() {
             let count = version.history().get(node);
             let mut cell = Line::from(styles.span(count.to_string(), ColourRole::Title));
-            match count.cmp(&newest.history().get(node)) {
+            match count.cmp(&other.history().get(node)) {
                 Ordering::Less if is_compared => cell.extend(dim(" lower")),
                 Ordering::Greater if is_compared => cell.push_span(" higher"),
                 _ => {}
@@ -46,7 +50,7 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
         if is_compared {
             row.push(
                 styles
-                    .span(relation(version, newest), ColourRole::Title)
+                    .span(relation(version, other), ColourRole::Title)
                     .into(),
             );
         }
@@ -55,12 +59,12 @@ pub(super) fn lines(snapshot: &Snapshot, styles: Styles<'_>) -> Option<Vec<Line<
     Some(table(rows))
 }
 
-/// Says how `version` is related to the newer version `newest`.
-fn relation(version: &Version, newest: &Version) -> String {
-    let number = newest.number;
-    if version.relation(newest) == CausalOrder::Before {
+/// Says how `version` is related to the newer version `later`.
+fn relation(version: &Version, later: &Version) -> String {
+    let number = later.number;
+    if version.relation(later) == CausalOrder::Before {
         format!("before v{number}")
-    } else if newest.history().includes(&version.history()) {
+    } else if later.history().includes(&version.history()) {
         // A dotted version does not claim to have seen its coordinator's earlier writes.
         format!("not read by v{number}")
     } else {
