@@ -239,11 +239,11 @@ fn figures(snapshot: &Snapshot) -> [Figure; 6] {
     ]
 }
 
-/// Returns the longest time that a successful operation of this kind took, or "still waits" if a
-/// pending operation has already waited longer.
+/// Returns the longest time that an operation of this kind took, and says so if that operation
+/// failed. Returns "still waits" if a pending operation has already waited longer.
 fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
     let now = snapshot.view.position.time;
-    let mut answered = None;
+    let mut ended = None;
     let mut open = None;
     for operation in snapshot.operations.operations.iter() {
         if (operation.act.verb() == "read") != (kind == OperationKind::Read) {
@@ -255,16 +255,16 @@ fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
             .as_ref()
             .is_some_and(OperationOutcome::is_ok);
         match operation.returned {
-            Some(returned) if succeeded => {
-                answered = answered.max(Some(returned.time().since(began)));
+            Some(returned) => {
+                ended = ended.max(Some((returned.time().since(began), succeeded)));
             }
-            Some(_) => {}
             None => open = open.max(Some(now.since(began))),
         }
     }
-    match answered {
-        _ if open.is_some() && open >= answered => "still waits".into(),
-        Some(duration) => short_duration(duration),
+    match ended {
+        _ if open.is_some() && open >= ended.map(|(duration, _)| duration) => "still waits".into(),
+        Some((duration, true)) => short_duration(duration),
+        Some((duration, false)) => format!("failed after {}", short_duration(duration)),
         None => "none yet".into(),
     }
 }
