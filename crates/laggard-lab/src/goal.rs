@@ -246,7 +246,7 @@ fn check_cost(condition: &Condition, timeline: &Timeline) -> u64 {
         }
         Condition::Not(part) => 1 + check_cost(part, timeline),
         Condition::Settled | Condition::TimeToConsistency { .. } => 100,
-        Condition::History(_) => 100 + 10 * timeline.history().operations.len() as u64,
+        Condition::History { .. } => 100 + 10 * timeline.history().operations.len() as u64,
         _ => 1,
     }
 }

@@ -184,7 +184,7 @@ fn check_answer_was_hidden(stage: &Stage, asked: &Snapshot, text: &str) -> Asked
             assert!(!text.contains("concurrent"), "{text}");
         }
         StepAction::Judge { choices, .. } => {
-            assert!(matches!(choices[0].1, Condition::History(_)), "{text}");
+            assert!(matches!(choices[0].1, Condition::History { .. }), "{text}");
         }
         _ => {}
     }

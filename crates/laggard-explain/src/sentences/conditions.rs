@@ -14,6 +14,7 @@ use laggard_sim::{
     data::Value,
     scenario::{ScriptStep, StepAction, StepTiming},
 };
+use laggard_support::text::join;
 
 use super::text::{guarantee_text, join_or_nothing};
 
@@ -117,7 +118,12 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
             };
             format!("a {operation} {expected}{}", of(client))
         }
-        History(model) => format!("the history is {}", model.name()),
+        History { model, keys } => {
+            let scope = keys.as_ref().map_or_else(String::new, |keys| {
+                format!(" of {}", join(keys.iter().map(|key| names.key(*key)), ", "))
+            });
+            format!("the history{scope} is {}", model.name())
+        }
         InFlight(count) => format!("{} in flight", counted(*count, "message")),
         StaleReads(count) => counted(*count, "stale read"),
         LostWrites(count) => counted(*count, "lost write"),

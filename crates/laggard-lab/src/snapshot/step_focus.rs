@@ -147,7 +147,7 @@ fn is_about_history(script: &[ScriptStep], step: usize) -> bool {
         _ => step,
     };
     judges(script.get(judge))
-        .is_some_and(|mut all| all.any(|condition| matches!(condition, Condition::History(_))))
+        .is_some_and(|mut all| all.any(|condition| matches!(condition, Condition::History { .. })))
 }
 
 /// The key of a step's operation, its client, and the replica that it contacts.

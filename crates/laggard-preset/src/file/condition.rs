@@ -85,6 +85,8 @@ pub struct ConditionFields {
 
     /// The history of all clients so far satisfies this consistency model.
     pub history: Option<HistoryModel>,
+    /// The keys whose operations form the history. Used together with `history`. Default: all keys.
+    pub keys: Option<Vec<String>>,
 
     /// How many messages are in flight.
     pub in_flight: Option<ExactOrBounds<u64>>,

@@ -49,7 +49,9 @@ impl PresetResolver<'_> {
         } else if test.read.is_some() {
             self.last_read(test, at)
         } else if let Some(model) = test.history {
-            Condition::History(model)
+            let names = test.keys.as_deref();
+            let keys = names.map(|names| self.history_keys(names, &at.key("keys")));
+            Condition::History { model, keys }
         } else if let Some(guarantee) = test.upholds {
             let client = self.session_client(test, at);
             Condition::Upholds { guarantee, client }
@@ -79,6 +81,21 @@ impl PresetResolver<'_> {
             .iter()
             .enumerate()
             .map(|(index, part)| self.condition(part, &at.index(index)))
+            .collect()
+    }
+
+    fn history_keys(&mut self, names: &[String], at: PathRef) -> Vec<KeyId> {
+        if names.is_empty() {
+            self.add_error(
+                at,
+                "this list of keys is empty",
+                "give at least one key, or leave out `keys` to judge all of them",
+            );
+        }
+        names
+            .iter()
+            .enumerate()
+            .map(|(index, name)| self.key(name, &at.index(index)))
             .collect()
     }
 

@@ -241,6 +241,10 @@ static CONDITION_RULES: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
             of: &["read"],
         },
         OnlyWith {
+            keys: &["keys"],
+            of: &["history"],
+        },
+        OnlyWith {
             keys: &["by"],
             of: &["upholds", "violated", "outcome", "took"],
         },

@@ -105,7 +105,7 @@ impl<'a> ConditionJudge<'a> {
                 client,
                 expected,
             } => self.judge_operation(*kind, *client, *expected),
-            Condition::History(model) => self.judge_history(*model),
+            Condition::History { model, keys } => self.judge_history(*model, keys.as_deref()),
             Condition::InFlight(wanted) => count(
                 "messages in flight",
                 wanted,
@@ -367,15 +367,27 @@ impl<'a> ConditionJudge<'a> {
         self.verdict((!holds).then_some(&mismatch), returned.position)
     }
 
-    fn judge_history(&self, model: HistoryModel) -> Verdict {
+    fn judge_history(&self, model: HistoryModel, keys: Option<&[KeyId]>) -> Verdict {
         let subject = match model {
             HistoryModel::Linearizable => VerdictSubject::Linearizable,
             HistoryModel::Sequential => VerdictSubject::Model(ConsistencyModel::Sequential),
             HistoryModel::Causal => VerdictSubject::Model(ConsistencyModel::Causal),
             HistoryModel::Pram => VerdictSubject::Model(ConsistencyModel::Pram),
         };
+        if keys.is_some() && self.history.operations.forgotten() > 0 {
+            return Verdict::Unknown("the oldest operations are no longer recorded".into());
+        }
+        let of_keys = keys.map(|keys| {
+            let all = self.history.operations.iter();
+            let chosen = all.filter(|operation| keys.contains(&operation.key));
+            RunHistory {
+                operations: chosen.cloned().collect(),
+                ..self.history.clone()
+            }
+        });
+        let history = of_keys.as_ref().unwrap_or(self.history);
         let verdicts =
-            ConsistencyChecker::default().verdicts(self.history, 0, self.ledger, self.simulation);
+            ConsistencyChecker::default().verdicts(history, 0, self.ledger, self.simulation);
         let judged = verdicts
             .into_iter()
             .find(|judged| judged.subject == subject);

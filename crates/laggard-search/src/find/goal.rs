@@ -128,7 +128,7 @@ impl SearchGoal {
     pub(super) fn is_promise(&self) -> bool {
         matches!(
             self.condition(),
-            Some(Condition::History(_) | Condition::Upholds { .. })
+            Some(Condition::History { .. } | Condition::Upholds { .. })
         )
     }
 
@@ -162,7 +162,9 @@ impl SearchGoal {
             (_, Some(Condition::Refused(_) | Condition::TimedOut(_))) => {
                 (AnomalyKind::Unavailable, None)
             }
-            (_, Some(Condition::Not(promise))) if matches!(**promise, Condition::History(_)) => {
+            (_, Some(Condition::Not(promise)))
+                if matches!(**promise, Condition::History { .. }) =>
+            {
                 let verdict = reached.judge(promise);
                 let (_, evidence) = verdict.name_and_evidence();
                 let lines: Vec<&str> = evidence.iter().map(|line| &*line.text).collect();

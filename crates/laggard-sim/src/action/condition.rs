@@ -53,7 +53,12 @@ pub enum Condition {
         expected: OperationCondition,
     },
     /// The history of all clients so far satisfies this consistency model.
-    History(HistoryModel),
+    History {
+        /// The model to check.
+        model: HistoryModel,
+        /// The keys whose operations form the history, or `None` for all keys.
+        keys: Option<Vec<KeyId>>,
+    },
     /// The number of messages in flight.
     InFlight(CountRange),
     /// The number of reads that missed an acknowledged write.

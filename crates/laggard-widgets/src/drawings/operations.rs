@@ -50,7 +50,7 @@ const USUAL_ROWS: usize = 15;
 
 /// Returns the operations that may get a bar, in the order of their answers. Open ones come last.
 pub fn latest_operations(snapshot: &Snapshot) -> Vec<&RunOperation> {
-    let newest_first = snapshot.operations.operations.iter().rev();
+    let newest_first = current_history(snapshot).rev();
     let mut latest: Vec<_> = newest_first.take(SEARCHED_OPERATIONS).collect();
     latest.shared_sort_by_key(|operation| {
         (
@@ -66,10 +66,37 @@ pub fn latest_operations(snapshot: &Snapshot) -> Vec<&RunOperation> {
     latest.split_off(first)
 }
 
+/// Returns the operations of the history that is being made or judged, oldest first. If the script
+/// judges the latest operation's key in a history of certain keys, other keys are left out.
+fn current_history(snapshot: &Snapshot) -> impl DoubleEndedIterator<Item = &RunOperation> {
+    let operations = &snapshot.operations.operations;
+    let script = &snapshot.scenario.script;
+    let keys = operations
+        .last()
+        .and_then(|latest| keys_judged_with(script, latest.key));
+    operations
+        .iter()
+        .filter(move |operation| keys.is_none_or(|keys| keys.contains(&operation.key)))
+}
+
+/// Returns the keys of the first history that a script limits to certain keys, including `key`.
+fn keys_judged_with(script: &[ScriptStep], key: KeyId) -> Option<&[KeyId]> {
+    let choices = script.iter().filter_map(|step| match &step.action {
+        StepAction::Judge { choices, .. } => Some(choices.iter()),
+        _ => None,
+    });
+    choices
+        .flatten()
+        .find_map(|(_, condition)| match condition {
+            Condition::History { keys, .. } => keys.as_deref().filter(|keys| keys.contains(&key)),
+            _ => None,
+        })
+}
+
 /// Returns true if all keys matter together, because the script judges a consistency model or draws
 /// bars from its first operation on.
 fn is_one_history(script: &[ScriptStep]) -> bool {
-    let is_model = |(_, condition): &(_, Condition)| matches!(condition, Condition::History(_));
+    let is_model = |(_, condition): &(_, Condition)| matches!(condition, Condition::History { .. });
     let judges_model = script.iter().any(|step| match &step.action {
         StepAction::Judge { choices, .. } => choices.iter().any(is_model),
         _ => false,
@@ -107,7 +134,7 @@ pub fn operation_sentences(snapshot: &Snapshot) -> Vec<String> {
     let mut operations = latest_operations(snapshot);
     operations.shared_sort_by_key(|operation| operation.invoked);
     let sentence = |operation| bar::sentence(snapshot, operation);
-    let is_whole = operations.len() == snapshot.operations.operations.len();
+    let is_whole = operations.len() == current_history(snapshot).count();
     let initial = initial_values(snapshot, &operations).filter(|_| is_whole);
     initial
         .into_iter()
@@ -204,8 +231,8 @@ impl<'a> Chart<'a> {
 
     /// Returns the number of the run's operations that have no bar.
     fn left_out(&self) -> u64 {
-        let all = &self.snapshot.operations.operations;
-        all.forgotten() + (all.len() - self.bars.len()) as u64
+        let forgotten = self.snapshot.operations.operations.forgotten();
+        forgotten + (current_history(self.snapshot).count() - self.bars.len()) as u64
     }
 
     fn lines(&self) -> Vec<Line<'static>> {

@@ -38,7 +38,10 @@ fn a_run_and_its_exported_history_are_equally_linearizable() {
         let Ok(is_violated) = is_violated_by_values(run.history(), run.simulation()) else {
             return;
         };
-        match run.judge(&Condition::History(HistoryModel::Linearizable)) {
+        match run.judge(&Condition::History {
+            model: HistoryModel::Linearizable,
+            keys: None,
+        }) {
             Verdict::Holds => assert!(!is_violated, "{text}"),
             Verdict::Violated(evidence) => assert!(is_violated, "{evidence:?}\n{text}"),
             Verdict::Unknown(_) => {}
