@@ -4,13 +4,13 @@
 # (Lamport 1978; Fidge 1988; Mattern 1989; Parker et al. 1983.)
 
 title: Logical clocks
-about: Three people change one color. Which write came before which, if no clock can be trusted?
+about: Three people change the same color. How can a store tell which write came first without trusting the time of day?
 lesson:
   minutes: 6
-  predict: from two vectors whether one write replaces the other, or both stay as siblings
+  predict: whether one write replaces another or both stay as siblings, by computing and comparing their vectors
   terms: [Lamport clock, vector clock, version vector, siblings]
-  rule: Of two different vectors, one that is nowhere higher came before the other. If each is higher somewhere, they are concurrent.
-  beyond: Vectors only find a conflict. The application must read the siblings and write one value.
+  rule: One vector is before another if none of its counts is higher and at least one is lower. If each vector has a higher count than the other, they are concurrent.
+  beyond: Vectors only detect a conflict. To resolve it, the application must read the siblings and write a single value.
   problems: [clocks]
 
 cluster:
@@ -34,49 +34,54 @@ script:
   - read: {by: ben, key: color}
   - write: {by: ben, key: color, value: lilac}
   - pause: 900ms
-  - say: A Lamport clock counts events. A replica adds 1 when it writes. When it receives a write, it takes the higher of both numbers and adds 1.
-    claim: {replica: oslo, key: color, holds: green}
-  - say: Oslo writes green (1). Lima receives it and counts on from there (2), and then writes lilac (3). Tokyo writes red (1).
+  - say: A Lamport clock is a counter. A replica adds 1 when it writes. When it receives a write, it takes the higher of the two numbers and adds 1.
+    note: All clocks start at 0. Oslo writes green (1) and sends that number along. Lima receives it and moves to (2), and then writes lilac (3).
     claim: {replica: lima, key: color, holds: lilac}
-  - predict: An event is "before" another if bars and arrows lead from it to the other. Red has (1) and lilac has (3). Is red before lilac?
+  - predict: One event is "before" another if you can get from the first to the second along bars and arrows. Red has (1) and lilac has (3). Is red before lilac?
     choices: {a: "yes", b: "no"}
-    note: Many say a, since 1 is less than 3 and red is further left. Ask how Lima could have known of red.
+    note: Many students choose a, because 1 is less than 3 and red is further to the left. Ask how Lima could have known about red.
   - judge: {a: {not: {replica: lima, key: color, lacks: red}}, b: {replica: lima, key: color, lacks: red}}
     answer: b
-  - say: No. Red has not reached Lima, so red and lilac are concurrent. Green and red both have (1), but only green is before lilac.
+  - say: No. Red has not reached Lima, so the two are concurrent. If one event is before another, its number is lower, but the reverse does not hold.
     claim: {all: [{replica: lima, key: color, lacks: red}, {replica: tokyo, key: color, holds: red}]}
   - pause: 10ms
     show: vector_clocks
-  - say: "A vector clock counts the events at each replica. When Lima receives [1 0 0], it adopts each higher count, and adds 1 to its own: [1 1 0]."
+  - say: A vector clock has a count per replica. A receiver takes the higher count in each position. At every event, a replica adds 1 to its count.
+    note: Lima starts at [0 0 0]. It receives [1 0 0] and moves to [1 1 0], and then it writes lilac and moves to [1 2 0].
     claim: {replica: lima, key: color, holds: lilac}
-  - say: Green's [1 0 0] is nowhere higher than lilac's [1 2 0], so it is before. Red and lilac are each higher somewhere, so they are concurrent.
+  - say: Green is before lilac, because no count in [1 0 0] is higher than in [1 2 0]. If each vector is higher somewhere, the events are concurrent.
+    note: Red is higher for Tokyo and lilac is higher for Oslo and Lima, so red and lilac are concurrent.
     claim: {replica: tokyo, key: color, holds: red}
   - pause: 10ms
     show: version_vectors
-  - say: A value has a version vector, which counts only writes, and no receipts. So lilac's is 1 1 0, for green at Oslo and for itself at Lima.
-    note: The event that wrote lilac had [1 2 0], because receiving green was an event at Lima. The value has [1 1 0].
+  - say: A version vector counts only writes. A write takes the highest counts that its client has read, and adds 1 for the replica that accepts it.
+    note: Ben had read green, 1 0 0, and wrote at Lima, so lilac has 1 1 0. The vector clock of that event was [1 2 0], because it also counts the arrival of green.
     claim: {replica: lima, key: color, holds: lilac}
   - pause: 10ms
-  - predict: This store drops a value only for one that comes after it. All messages will arrive. What does Ann read then?
+  - predict: This store drops a value only if it is before another value. What does Ann read once all the messages have arrived?
     choices: {a: lilac, b: [red, lilac], c: [green, red, lilac]}
-    note: Some say a, as the last write. Let them compare each row with the last one, place by place.
+    note: Some students choose a, because lilac was written last. Have them compare each row with the last row, column by column.
   - until: converged
   - read: {by: ann, key: color}
     answer: b
-  - say: Red and lilac. Green is before lilac, so it is dropped. Red and lilac are concurrent, so both stay. Such values are siblings.
+  - say: Red and lilac. Green is before lilac, so it is dropped. Red and lilac are concurrent, so both are kept. Such values are called siblings.
     claim: {replica: oslo, key: color, siblings: [red, lilac]}
+  - compare: {set: [cluster.conflicts=last_write_wins], words: timestamps}
+  - say: The simpler design on the right keeps only the latest timestamp. It cannot tell that Ben never saw red, so Cleo's write is lost.
+    claim: {replica: lima, key: color, siblings: [red, lilac]}
+    note: Timestamps put any two writes in an order, and so do Lamport clocks. Only vectors show that neither writer knew of the other.
   - write: {by: ann, key: color, value: plum}
   - write: {by: cleo, key: color, value: ice}
-  - predict: A write replaces what its writer has read. Ann's plum replaces both siblings, and Cleo's ice only red. Is ice or plum before the other?
+  - predict: Ann has read both siblings and writes plum. Cleo has read only red and writes ice. Which of these two writes is before the other?
     choices: {a: ice, b: plum, c: neither}
-    note: Many say a, because the sum of its counts is smaller. Ask about the last column.
+    note: Many students choose a, because the sum of ice's counts is smaller. Ask them to look at the last column.
   - until: converged
   - judge:
       a: {replica: oslo, key: color, holds: plum}
       b: {replica: oslo, key: color, holds: ice}
       c: {replica: oslo, key: color, siblings: [plum, ice]}
     answer: c
-  - say: Neither. Plum is higher at Oslo and Lima, but lower at Tokyo. Each is higher somewhere, so they are concurrent and both stay.
+  - say: Neither. Plum has the higher counts for Oslo and Lima, but ice has the higher count for Tokyo. The writes are concurrent, so both are kept.
     claim: {replica: tokyo, key: color, siblings: [plum, ice]}
 
 expect: [converged, {lost_writes: 0}]

@@ -4,13 +4,13 @@
 # (Herlihy and Wing 1990; Ahamad et al. 1995.)
 
 title: Judge a history
-about: Four times you see what clients wrote and read. Is it linearizable, only causal, or neither?
+about: You will see four records of what clients wrote and read. Is each one linearizable, only causal, or neither?
 lesson:
   minutes: 7
   predict: the strongest consistency model that a history of reads and writes satisfies
   terms: [history, model, linearizable, causal]
-  rule: A linearizable history respects real time, and a causal one only what each client had seen. Every linearizable history is also causal.
-  beyond: One good history proves nothing about a store. One bad history is enough to refute its promise.
+  rule: A linearizable history respects the order of operations in real time. A causal history only respects what each client had seen. Every linearizable history is also causal.
+  beyond: One correct history proves nothing about a store, but one incorrect history is enough to disprove its guarantee.
   problems: [histories]
 
 cluster: {replicas: [oslo, lima, rome]}
@@ -18,7 +18,7 @@ network:
   latency: 400ms
   links: [{from: oslo, to: rome, latency: 1s}]
 clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: rome}]
-data: {x: 0, "y": 0, z: 0, post: none, reply: none}
+data: {x: 0, "y": 0, p: 0, q: 0, post: none, reply: none}
 
 script:
   - set: {write: all}
@@ -32,47 +32,56 @@ script:
   - pause: 200ms
   - read: {by: cleo, key: x}
     claim: {read: last, returns: 1}
-  - say: A history lists all requests and their answers. A consistency model says which histories are allowed. A stronger model allows fewer.
+  - say: A history lists the clients' requests and answers. A consistency model says which histories are allowed, and a stronger model allows fewer.
     claim: {replica: rome, key: x, holds: 1}
-  - say: Linearizable means that one copy could have given these answers, if each operation took effect between its request and its answer.
+  - say: A history is linearizable if a single copy could have given these answers, with each operation taking effect at some moment within its bar.
     claim: {replica: oslo, key: x, holds: 1}
-  - say: Causal is weaker, and ignores time. A client keeps what it has seen. With a write, it also sees all that its writer wrote or read before.
+  - say: The causal model is weaker. Once a client has made or seen a write, it must keep seeing it, and all that the writer had written or read.
     claim: {replica: lima, key: x, holds: 1}
   - predict: Ann writes x = 1 at 0 s and gets her OK at 1.4 s. Ben reads 0 at 0.2 s. Cleo reads 1 at 1.6 s. Which is the strongest model that fits?
     choices: {a: linearizable, b: causal, c: neither}
-    note: Many say b, because Ben read after Ann began. Ask at which moment her write took effect.
-  - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
+    note: Many students choose b, because Ben read after Ann had started. Ask at which moment her write took effect.
+  - judge:
+      a: {history: linearizable, keys: [x]}
+      b: {history: causal, keys: [x]}
+      c: {not: {history: causal, keys: [x]}}
     answer: a
-  - say: Linearizable. A write takes effect at some moment between its request and its OK. Any moment in Ann's bar after Ben's read fits.
-    claim: {history: linearizable}
+  - say: Linearizable. Ann's bar continues after Ben's read has ended, so her write could have taken effect after his read and before Cleo's.
+    claim: {history: linearizable, keys: [x]}
   - set: {write: one}
   - pause: 400ms
-  - write: {by: ann, key: x, value: 2}
-  - pause: 200ms
-  - read: {by: ben, key: x}
-    claim: {read: last, returns: 1}
-  - predict: Next, Ann writes 2 and gets an OK. After that, Ben reads 1. Which is the strongest model now?
-    choices: {a: linearizable, b: causal, c: neither}
-    note: Some say c, because the read is stale. Ask what Ben had seen of the 2.
-  - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
-    answer: b
-  - say: Causal. One copy would have answered 2. But Ben has seen nothing that depends on the 2, so he may miss it.
-    claim: {all: [{history: causal}, {not: {history: linearizable}}]}
-  - until: converged
   - write: {by: ann, key: "y", value: 1}
-  - write: {by: ben, key: z, value: 1}
   - pause: 200ms
-  - read: {by: ann, key: z}
-    claim: {read: last, returns: 0}
   - read: {by: ben, key: "y"}
     claim: {read: last, returns: 0}
-  - predict: Ann writes y = 1, and then reads z = 0. Meanwhile Ben writes z = 1, and then reads y = 0. Which model now?
+  - predict: Here is a new history. Ann writes y = 1 and gets an OK. After that, Ben reads y = 0. Which is the strongest model that fits?
     choices: {a: linearizable, b: causal, c: neither}
-    note: Many say c, because no single order explains both. Causal does not ask for a single order.
-  - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
+    note: Some students choose c, because the read is stale. Ask whether Ben had seen anything that depends on the write.
+  - judge:
+      a: {history: linearizable, keys: ["y"]}
+      b: {history: causal, keys: ["y"]}
+      c: {not: {history: causal, keys: ["y"]}}
     answer: b
-  - say: Still causal. The two writes are concurrent, so each client may see them in an order of its own.
-    claim: {all: [{history: causal}, {not: {history: sequential}}]}
+  - say: Causal. A single copy would have returned 1. But Ben has seen nothing that depends on Ann's write, so he is allowed to miss it.
+    claim: {all: [{history: causal, keys: ["y"]}, {not: {history: linearizable, keys: ["y"]}}]}
+  - until: converged
+  - write: {by: ann, key: p, value: 1}
+  - write: {by: ben, key: q, value: 1}
+  - pause: 200ms
+  - read: {by: ann, key: q}
+    claim: {read: last, returns: 0}
+  - read: {by: ben, key: p}
+    claim: {read: last, returns: 0}
+  - predict: In a third history, Ann writes p = 1 and then reads q = 0. Meanwhile, Ben writes q = 1 and then reads p = 0. Which is the strongest model that fits?
+    choices: {a: linearizable, b: causal, c: neither}
+    note: Many students choose c, because no single order explains both reads. The causal model does not require a single order.
+  - judge:
+      a: {history: linearizable, keys: [p, q]}
+      b: {history: causal, keys: [p, q]}
+      c: {not: {history: causal, keys: [p, q]}}
+    answer: b
+  - say: Causal. No single order of the writes explains both reads, but the writes are concurrent, so each client may see them in a different order.
+    claim: {all: [{history: causal, keys: [p, q]}, {not: {history: sequential, keys: [p, q]}}]}
   - until: converged
   - write: {by: ann, key: post, value: lost my cat}
   - pause: 450ms
@@ -84,12 +93,15 @@ script:
     claim: {read: last, returns: how sad}
   - read: {by: cleo, key: post}
     claim: {read: last, returns: none}
-  - predict: Ann posts "lost my cat". Ben reads it and replies. Cleo reads his reply, and then finds no post. Which model now?
+  - predict: In the last history, Ann posts "lost my cat". Ben reads the post and replies. Cleo reads his reply, but then finds no post. Which model fits?
     choices: {a: linearizable, b: causal, c: neither}
-    note: Many say b, because it is only one more stale read. Ask what Cleo had seen before it.
-  - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}
+    note: Many students choose b, because this looks like just another stale read. Ask what Cleo had seen before that read.
+  - judge:
+      a: {history: linearizable, keys: [post, reply]}
+      b: {history: causal, keys: [post, reply]}
+      c: {not: {history: causal, keys: [post, reply]}}
     answer: c
-  - say: Neither. Cleo saw Ben's reply without the post that Ben had read before it, so the history is not even causal.
-    claim: {not: {history: causal}}
+  - say: Neither. Cleo saw Ben's reply, but not the post that Ben had read before he replied, so the history is not even causal.
+    claim: {not: {history: causal, keys: [post, reply]}}
 
 expect: [converged]

@@ -4,12 +4,12 @@
 # availability with Redis Sentinel": what the isolated primary accepted is lost for ever.)
 
 title: "Real systems: Redis"
-about: The primary says OK and fails, and a replica takes over. Where is the write?
+about: The primary acknowledges a write and then fails, and a replica takes over. What happens to the write?
 lesson:
   minutes: 3
-  predict: where a write is that a Redis primary has acknowledged, when that primary fails
+  predict: what happens to a write that a Redis primary has acknowledged if that primary fails
   terms: [monitor, failover, term]
-  rule: By default, an OK from Redis means only that the primary has the write. What the new primary has not received is gone after a failover.
+  rule: By default, an OK from Redis means only that the primary has the write. After a failover, any write that the new primary had not received is lost.
   problems: [redis]
 
 system: redis
@@ -21,25 +21,26 @@ clients: [{name: ann, at: redis1}, {name: ben, at: redis2}]
 data: {order: none}
 
 script:
-  - say: Redis has one primary, which takes all writes and sends them on. Monitors (Redis Sentinel) watch it and replace it if it fails.
+  - say: Redis has one primary, which accepts all writes and sends them to the replicas. Monitors (Redis Sentinel) replace the primary if it fails.
     claim: {all: [{primary: redis1}, {replica: redis1, key: order, holds: none}]}
-  - say: Such a replacement is a failover. Each failover begins a new term, so the cards will show term 2 after the first one.
+  - say: Replacing the primary is called a failover. Each failover begins a new term, so the cards will show term 2 after the first failover.
     claim: {primary: redis1}
   - isolate: redis1
   - write: {by: ann, key: order, value: tea}
-  - say: The primary, redis1, loses contact with its replicas. Ann orders tea there, and gets an OK.
+  - say: The primary, redis1, loses contact with its replicas. Ann orders tea at redis1 and gets an OK.
     claim: {all: [{write: last, outcome: ok}, {replica: redis1, key: order, holds: tea}, {replica: redis2, key: order, holds: none}]}
-  - predict: Now redis1 will crash, and a replica will take over. Then Ben reads Ann's order at the new primary. What does he get?
+  - predict: Next, redis1 will crash and a replica will take over. Ben will then read Ann's order from the new primary. What does he get?
     choices: {a: tea, b: none}
-    note: "Most say a: that is what the replica is for. Ask whom the primary asks before it says OK."
+    note: Most students choose a, because that is what a replica is for. Ask whether the primary waits for any replica before it returns OK.
   - crash: redis1
   - until: {primary: redis2}
   - read: {by: ben, key: order}
     answer: b
-  - say: Nothing. Only redis1 had Ann's tea, in memory, and lost it in the crash. By default, OK means only that the primary has the write.
+  - say: Ben finds no order. Only redis1 had it, in memory, so the crash erased it. By default, an OK means only that the primary has the write.
     claim: {all: [{read: last, returns: none}, {replica: redis1, key: order, lacks: tea}]}
   - pause: 2s
-  - say: redis1 was silent for 3 s (the default is 30 s), so the monitors made redis2 the primary for term 2. Now redis3 follows it too.
+  - say: The monitors saw that redis1 was down and made redis2 the primary for term 2. At first redis3 still followed redis1, but it has switched.
+    note: In this lesson, a monitor reports the primary as down after 3 s of silence. The default is 30 s.
     claim: {all: [{primary: redis2}, {replica: redis2, key: order, holds: none}]}
 
 expect: [{lost_writes: 1}]

@@ -2,6 +2,7 @@
 
 use laggard_lab::drawings::{Exchange, Merge, clocked_events};
 use laggard_sim::data::CausalOrder;
+use laggard_term::theme::{ASCII, ColourDepth, ThemeKind};
 
 use super::{course::go_on, stage::Stage};
 
@@ -38,10 +39,13 @@ fn the_lesson_on_clocks_draws_every_number_that_it_names() {
     assert_drawn(
         "lesson-clocks",
         &[
-            ("receives it", lamport),
+            ("A Lamport clock", lamport),
             ("lilac has (3)", lamport),
-            ("both have (1)", lamport),
-            ("[1 1 0]", &["[oslo lima tokyo]", "[1 0 0]", "[1 1 0]"]),
+            ("the reverse does not hold", lamport),
+            (
+                "a count per replica",
+                &["[oslo lima tokyo]", "[1 0 0]", "[1 1 0]"],
+            ),
             (
                 "[1 2 0]",
                 &["[1 0 0] write, before", "[0 0 1] write, concurrent"],
@@ -55,8 +59,12 @@ fn the_lesson_on_clocks_draws_every_number_that_it_names() {
                     "2 siblings",
                 ],
             ),
-            ("Is ice or plum", &["plum v5 2 1 1 ice v6 0 0 2"]),
-            ("Neither", &["2 higher 1 higher 1 lower concurrent"]),
+            ("simpler design", &["with timestamps", "LOST"]),
+            ("these two writes", &["plum v5 2 1 1 ice v6 0 0 2"]),
+            (
+                "Neither",
+                &["before v5", "2 higher 1 higher 1 lower concurrent"],
+            ),
         ],
     );
 }
@@ -87,10 +95,45 @@ fn the_lesson_on_consensus_draws_a_stale_read_at_a_leader_that_was_replaced() {
     assert_drawn(
         "lesson-consensus",
         &[
-            ("sold twice", &["with eventual consistency"]),
+            ("sold twice", &["with no consensus", "failed after 1.5 s"]),
             ("must not answer", &["oslo LEADER", "lima LEADER", "STALE"]),
         ],
     );
+}
+
+#[test]
+fn the_commit_point_is_drawn_in_logs_and_on_cards_with_and_without_colours() {
+    let mut pictures = Vec::new();
+    for words in ["cannot commit", "reaches both logs"] {
+        let mut stage = Stage::built_in("lesson-consensus");
+        picture_at(&mut stage, words);
+        pictures.push(stage.text(80, 24));
+        stage.theme(ThemeKind::Dark, ColourDepth::None);
+        stage.glyphs(&ASCII);
+        pictures.push(stage.text(80, 24));
+    }
+    insta::assert_snapshot!(pictures.join("\n\n"));
+}
+
+#[test]
+fn each_question_of_the_lesson_on_histories_draws_only_its_own_history() {
+    assert_drawn(
+        "lesson-histories",
+        &[
+            ("Ben reads 0", &["At first, x = 0."]),
+            ("a new history", &["At first, y = 0."]),
+            ("a third history", &["At first, p = 0, q = 0."]),
+            (
+                "the last history",
+                &["At first, post = none, reply = none."],
+            ),
+        ],
+    );
+}
+
+#[test]
+fn the_lesson_on_replicas_marks_the_message_that_it_calls_dropped() {
+    assert_drawn("lesson-replicas", &[("is dropped", &["×"])]);
 }
 
 #[test]
