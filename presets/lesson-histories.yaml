@@ -93,7 +93,7 @@ script:
     claim: {read: last, returns: how sad}
   - read: {by: cleo, key: post}
     claim: {read: last, returns: none}
-  - predict: In the last history, Ann posts "lost my cat". Ben reads the post and replies. Cleo reads his reply, but then finds no post. Which model fits?
+  - predict: In the last history, Ann posts "lost my cat". Ben reads it and replies. Cleo reads his reply but finds no post. Which is the strongest model that fits?
     choices: {a: linearizable, b: causal, c: neither}
     note: Many students choose b, because this looks like just another stale read. Ask what Cleo had seen before that read.
   - judge:
