@@ -13,7 +13,7 @@
     lima_writes: {first: $in_lima, of: $numbers}
     lowest: {from: 2, to: 5}
   ask: >
-    Lima's Lamport clock is $own. A message from Oslo is in flight, and it carries the clock $sent.
+    Lima's Lamport clock is $own. Oslo has sent Lima a message that carries the clock $sent.
     $later.words. What is Lima's clock afterwards?
   preset:
     cluster: {replicas: [oslo, lima]}

@@ -62,7 +62,7 @@
     that: $need.test
     holds: At $setting.name, $need.holds.
     fails: At $setting.name, $need.fails.
-  rule: Data that merges needs only ONE. Fresh reads need R + W > N. To read, change and write safely, use a conditional write.
+  rule: Data that merges needs only ONE. Reads that must be current need R + W > N. To read, change and write safely, use a conditional write.
 
 - title: The lowest level for writes
   vary:

@@ -14,7 +14,7 @@ const LIST_ALL: &str = "`laggard list` shows every preset";
 /// The first preset and the heading of each group, apart from the parts of the course.
 const GROUPS: [(&str, &str); 9] = [
     ("favorite-color", "A first example"),
-    ("lab-1", "The course's lab: write a replica (--program)"),
+    ("lab-1", "The lab: write a replica (--program)"),
     ("cart", "Partitions, quorums and conflicts"),
     (
         "riak-siblings",
@@ -145,8 +145,8 @@ mod tests {
             names("one Far"),
             [
                 "cosmos-levels",
-                "lesson-why",
                 "lesson-lag",
+                "lesson-read-replicas",
                 "sibling-explosion"
             ]
         );

@@ -21,7 +21,7 @@ impl TimelineMark {
         let at = self.position.time;
         let here = snapshot.view.position.time;
         let relative = match at.cmp(&here) {
-            _ if at > snapshot.end.time => "this branch has not got that far".into(),
+            _ if at > snapshot.end.time => "this branch has not reached that time".into(),
             Ordering::Less => format!("{} ago", here.since(at)),
             Ordering::Equal => "now".into(),
             Ordering::Greater => format!("{} ahead", at.since(here)),

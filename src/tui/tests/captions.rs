@@ -95,7 +95,7 @@ fn the_caption_tells_the_first_minute() {
 fn the_answer_to_a_key_gives_way_to_a_newer_event() {
     let mut stage = favorite_color();
     stage.keys("w+");
-    let response = "for messages sent from now on";
+    let response = "messages sent from now on";
     stage.assert_shows(&[response]);
     stage.keys("|||||·");
     assert!(!stage.text(80, 24).contains(response));

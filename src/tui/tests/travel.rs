@@ -22,7 +22,7 @@ fn a_mark_on_another_branch_is_found_by_its_time_but_never_beyond_the_end() {
     stage.keys("p");
     stage.keys(":branches⏎a mark⏎");
     assert_eq!(stage.snapshot().view.position.time, marks[0]);
-    stage.keys(":branches⏎not come⏎");
+    stage.keys(":branches⏎not reached⏎");
     assert!(
         matches!(
             stage.refusal(),

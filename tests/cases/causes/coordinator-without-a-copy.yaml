@@ -1,4 +1,4 @@
-# says: Your read waited for e,
+# says: Your read waited for e and
 # says: The write is in flight and will reach e.
 # says: e is STALE
 title: A coordinator without a copy is not taken for the replica that lags

@@ -115,7 +115,7 @@ fn a_homework_is_saved_with_each_answer_and_goes_on_the_next_day() {
     let home = Home::new();
     let command = ["lesson", "conflicts", "--student", "Ann Lee", "--seed", "7"];
     let mut pty = home.start(&command);
-    pty.wait_text("Which value remains?");
+    pty.wait_text("Whose write wins?");
     pty.send("c\r");
     pty.wait_text("question 2 of 4");
     quit(&mut pty);
@@ -137,9 +137,9 @@ fn a_second_window_erases_no_answer_of_a_homework() {
     let home = Home::new();
     let command = ["lesson", "conflicts", "--student", "ann", "--seed", "7"];
     let mut forgotten = home.start(&command);
-    forgotten.wait_text("Which value remains?");
+    forgotten.wait_text("Whose write wins?");
     let mut pty = home.start(&command);
-    pty.wait_text("Which value remains?");
+    pty.wait_text("Whose write wins?");
     pty.send("c\rc\rc\rc\r");
     pty.wait_text("answered 4 of 4");
     quit(&mut pty);
