@@ -39,7 +39,7 @@ script:
     show: merge
   - read: {by: ben, key: likes}
     answer: c
-  - say: Five. For each replica, Lima keeps the larger count, and the value is their sum. Last write wins would have kept only the 3 or the 2.
+  - say: Five. Lima keeps the larger count for each replica, and adds up the counts. Last write wins would have kept only the 3 or the 2.
     claim: {all: [{replica: lima, key: likes, holds: 5}, {replica: oslo, key: likes, holds: 3}]}
   - repair: oslo
   - predict: Lima's +2 has not reached Oslo yet. Oslo will now send its count of 3 a second time. What will Ben read after it arrives?
@@ -78,7 +78,7 @@ script:
   - until: converged
   - delete: {by: ann, key: photo}
   - until: {replica: lima, key: photo, lacks: cat}
-  - say: Ann deletes her photo, a plain value. Oslo replaces it with a marker called a tombstone, whose later timestamp beats Lima's cat.
+  - say: Ann deletes her photo, a plain value. Oslo replaces it with a marker called a tombstone, whose later timestamp replaces the old value in Lima.
     claim: {replica: lima, key: photo, lacks: cat}
   - isolate: lima
     show: replicas

@@ -193,9 +193,9 @@ pub(super) const SCENES: &[Scene] = &[
                 Main,
                 "promote",
                 ":promote",
-                &["How does it become the primary?"],
+                &["How should it become the primary?"],
             ),
-            close("⎋", &["How does it become the primary?"]),
+            close("⎋", &["How should it become the primary?"]),
         ],
     },
 ];
