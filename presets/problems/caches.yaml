@@ -38,7 +38,8 @@
 
 - title: Two writers and a cache
   vary:
-    prices: {order: [12, 15, 18]}
+    chosen: {pick: 2, of: [12, 14, 15, 17, 18, 20]}
+    prices: {order: $chosen}
     policy: [{value: set, words: puts its new price into the cache}, {value: delete, words: deletes the cache entry}]
     arrival: {order: [ann, ben]}
   ask: >

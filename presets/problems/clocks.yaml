@@ -5,9 +5,9 @@
     in_oslo: {from: 1, to: 5}
     in_lima: {from: 1, to: 5, except: $in_oslo}
     later:
-      - {words: Lima receives this message, values: []}
-      - {words: Lima receives this message and then accepts one write, values: [1]}
-      - {words: Lima receives this message and then accepts two writes, values: [1, 2]}
+      - {words: Lima receives this message, values: [], end: Nothing else happens in Lima}
+      - {words: Lima receives this message and then accepts one write, values: [1], end: Its write then adds 1 more}
+      - {words: Lima receives this message and then accepts two writes, values: [1, 2], end: Its two writes then add 2 more}
     numbers: {all: [1, 2, 3, 4, 5]}
     oslo_writes: {first: $(in_oslo - 1), of: $numbers}
     lima_writes: {first: $in_lima, of: $numbers}
@@ -40,7 +40,7 @@
       do:
         choice: $number
         when: {equal: [$number, $clock]}
-        say: Lima's clock ends at $clock. When the message arrives, Lima takes the larger of $own and $sent and adds 1, which gives $(clock - later.values.count).
+        say: It is $clock. Lima takes the larger of $own and $sent and adds 1, which gives $(clock - later.values.count). $later.end.
   rule: A write adds 1 to the replica's clock. Receiving a message sets the clock to the larger of the two numbers plus 1.
 
 - title: The next vector clock
@@ -61,6 +61,8 @@
       - for: write
         in: [{at: $first, value: 10}, {at: $second, value: 20}, {at: $third, value: 30}, {at: rome, value: 40}]
         do: [write: {at: $write.at, key: x, value: $write.value}, pause: 800ms]
+      # The picture compares all events with the latest one, which must be Lima's.
+      - set: {link: {from: oslo, to: rome}, latency: 30s}
       - write: {at: oslo, key: x, value: 50}
       - pause: 200ms
   then: [pause: 400ms]
@@ -97,8 +99,12 @@
     script:
       - {pause: 200ms, show: vector_clocks}
       - for: write
-        in: [{at: $first, value: 10}, {at: $writers.1, value: 20}, {at: $writers.2, value: 30}]
+        in: [{at: $first, value: 10}, {at: $writers.1, value: 20}]
         do: [write: {at: $write.at, key: x, value: $write.value}, pause: 800ms]
+      # The picture compares all events with the latest one, which must be A or B.
+      - set: {link: {from: $writers.2, to: $places.3}, latency: 30s}
+      - write: {at: $writers.2, key: x, value: 30}
+      - pause: 800ms
   measure:
     before: {a: {vector_clock: $one}, b: {vector_clock: $two}, order: {order: [$one, $two]}}
   outcome:

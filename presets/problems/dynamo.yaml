@@ -41,5 +41,5 @@
     that: {read: last, returns: $item}
     holds: With R = $setting, Ben reads from $Asked and finds the $item.
     fails: With R = $setting, Ben reads only from $Asked and misses the $item, which other machines had acknowledged.
-    cases: choices of replicas
+    cases: possible reads
   rule: R must exceed the number of these three replicas that may lack the write. That number is N - W, and each stand-in can add one.

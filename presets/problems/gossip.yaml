@@ -38,9 +38,9 @@
       do:
         choice: only $Replica
         when: {replica: $replica, key: news, holds: rain}
-        say: Only $Replica has it. The other one had its exchange before its partner had received the write.
+        say: Only $Replica has it. Of $Asked, only $Replica met a replica that already had the write.
     - choice: neither
-      say: Neither has it. Each of them had its exchange before its partner had received the write.
+      say: Neither has it. $Asked met only replicas that had not received the write yet.
   rule: A replica can pass on a write only after it has received it. Gossip works because the exchanges are repeated.
 
 - title: Compare two Merkle trees

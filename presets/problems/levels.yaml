@@ -96,7 +96,7 @@
     that: {read: last, returns: 80}
     holds: At $setting.name, $have.count of the $n replicas have the write. Zoe reads from $Asked and gets 80.
     fails: At $setting.name, the write has reached only $Have. Zoe reads from $Asked and gets the old 100.
-    cases: choices of replicas
+    cases: possible reads
   rule: R + W > N needs a W of at least $(n - r + 1). With $n replicas, ONE is 1, QUORUM is $(n / 2 + 1), and ALL is $n.
 
 - title: The cost of a level
@@ -112,7 +112,7 @@
       - {name: ALL, value: all, needs: 5}
   ask: >
     N = 5. A round trip from Oslo takes $(2 * ms.1) ms to Lima, $(2 * ms.2) ms to Rome, $(2 * ms.3) ms to Bern and $(2 * ms.4) ms to Cork.
-    Ann writes in Oslo at $level.name. How long does she wait for her OK?
+    Ann writes in Oslo at $level.name, and Oslo's own copy counts as one acknowledgement. How long does she wait for her OK?
   preset:
     cluster: {replicas: [oslo, lima, rome, bern, cork], replication: {leaderless: {n: 5, write: $level.value}}}
     network:

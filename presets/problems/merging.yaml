@@ -61,7 +61,7 @@
       - [$adds.1, $merge, $again, $adds.2]
       - [$merge, $adds.1, $again, $adds.2]
   ask: >
-    A counter (a CRDT) starts at $start. Oslo and Lima exchange data only when they merge.
+    A counter (a CRDT) starts at $start. Oslo and Lima are partitioned, except for the moments when they merge.
       1. $Events.1.words.
       2. $Events.2.words.
       3. $Events.3.words.
@@ -94,7 +94,7 @@
         - {words: Ben adds the $item again in Lima, steps: [add: {by: ben, key: cart, value: $item}]}
         - {words: the replicas merge, steps: [heal: all, repair: all, until: settled, isolate: lima]}
   ask: >
-    A cart is a set that holds a book and a $item. An add wins over a concurrent remove. Oslo and Lima exchange data only when they merge.
+    A cart is a set with a book and a $item. An add wins over a concurrent remove. Oslo and Lima are partitioned, except when they merge.
       1. $Events.1.words.
       2. $Events.2.words.
       3. $Events.3.words.

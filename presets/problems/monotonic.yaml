@@ -71,5 +71,5 @@
     that: {all: [{read: last, outcome: ok}, {read: last, returns: $value}]}
     holds: Ben reads from $Asked and gets $value. That is stale, but it is not older than what he $guarantee.limit.
     fails: Ben reads from $Asked and does not get $value.
-    cases: choices of a replica
+    cases: possible reads
   rule: With $guarantee.name, a replica must not answer with anything older than what this session $guarantee.limit. Everything else is allowed.

@@ -34,7 +34,7 @@
     that: {read: last, returns: $new}
     holds: The write has reached $Have. Ben reads from $Asked and gets $new.
     fails: The write has reached only $Have. With R = $r, Ben reads from $Asked and gets the old $old.
-    cases: choices
+    cases: possible reads
   rule: A read is sure to see an acknowledged write only if R + W > N. Here R + W is $(r + w), and N is $n.
 
 - title: The smallest safe R

@@ -67,5 +67,5 @@
     that: {read: last, returns: dog}
     holds: The primary waits for $setting of the 3. Ann reads $delay ms later at $asked and sees her dog.
     fails: The primary waits for $setting of the 3. Ann reads $delay ms later at $asked and still sees the cat.
-    cases: choices of a standby
+    cases: possible reads
   rule: Ann may read at the slowest standby, so the OK must not come before $slow - $delay = $(slow - delay) ms. If the lag has no limit, wait for all.

@@ -70,17 +70,17 @@
     - choice: $(start + 3 * amount)
       when: {replica: oslo, key: likes, holds: $(start + 3 * amount)}
       say: All three attempts reached Oslo, and it counted each of them. The counter is $start + 3 × $amount.
-  rule: A lost request is never applied, but a request whose answer is lost has been. With an idempotency key, Oslo applies only one attempt.
+  rule: Oslo never sees a lost request. If only the answer is lost, Oslo has applied the request. An idempotency key stops it from doing so again.
 
 - title: A late retry
   vary:
-    prices: {order: [12, 15, 18]}
+    chosen: {pick: 2, of: [12, 14, 15, 17, 18, 20]}
+    prices: {order: $chosen}
     id: [{is_sent: true, words: with}, {is_sent: false, words: without}]
     fault: *fault
-    ben: [{ms: 1500, words: before}, {ms: 3000, words: after}]
   ask: >
     The price is 10, and the last write wins. Ann writes $prices.1 in Oslo, $id.words an idempotency key, but $fault.words.
-    Her app retries in Oslo and gets an OK. Ben writes $prices.2 there just $ben.words her retry. What is the price in the end?
+    Then Ben writes $prices.2 in Oslo. After that, Ann's app retries there and gets an OK. What is the price in the end?
   preset:
     cluster: *cluster
     network: {latency: 100ms}
@@ -91,7 +91,7 @@
   then:
     - $fault.step
     - {write: {by: ann, key: price, value: $prices.1}, show: operations}
-    - {at: $(ben.ms)ms, write: {by: ben, key: price, value: $prices.2}}
+    - {at: 1500ms, write: {by: ben, key: price, value: $prices.2}}
     - {at: 3500ms, claim: {write: last, by: ann, outcome: ok}, read: {by: ben, key: price}}
   outcome:
     - choice: $prices.1

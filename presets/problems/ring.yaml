@@ -4,13 +4,9 @@
   vary:
     order: {order: [ams, ber, par, rom, lis]}
     n: {from: 2, to: 3}
-    data:
-      - {cart: tea, name: ann}
-      - {cart: tea, name: ann, city: oslo}
-      - {cart: tea, name: ann, city: oslo, age: 30}
-      - {cart: tea, name: ann, city: oslo, age: 30, plan: free}
-      - {cart: tea, name: ann, city: oslo, age: 30, plan: free, lang: en}
-      - {cart: tea, name: ann, city: oslo, age: 30, plan: free, lang: en, font: big}
+    # A key's position depends on how many keys were created before it.
+    count: {from: 0, to: 6}
+    earlier: {first: $count, of: [name, city, age, plan, lang, font]}
     key: [price, stock, title]
     from_1: {first: $n, of: [$order.1, $order.2, $order.3]}
     from_2: {first: $n, of: [$order.2, $order.3, $order.4]}
@@ -24,8 +20,11 @@
     cluster: {replicas: $order, replication: {leaderless: {n: $n}}}
     network: {latency: 100ms}
     clients: [{name: ann}]
-    data: $data
-  then: [new_key: $key, write: {key: $key, value: 12}, pause: 600ms]
+    data: {cart: tea}
+  then:
+    - {for: name, in: [$earlier, $key], do: {new_key: $name}}
+    - write: {key: $key, value: 12}
+    - pause: 600ms
   measure:
     after:
       position: {position: $key}
@@ -76,9 +75,9 @@
       do:
         choice: only "$key"
         when: {replica: rom, key: $key, holds: 1}
-        say: rom gets only "$key". The other key reaches all of its owners on the ring before it reaches rom.
+        say: rom gets only "$key". It is not among the first N replicas after the other key.
     - choice: neither
-      say: rom gets neither key, because each of them reaches all of its owners on the ring before it reaches rom.
+      say: rom gets neither key, because it is not among the first N replicas after either of them.
   rule: A new replica gets a key only if it is among the first N replicas after that key. All other keys stay where they are.
 
 - title: Local quorums
@@ -87,10 +86,10 @@
     in_america: {from: 2, to: 3}
     europe: {first: $in_europe, of: [ams, ber, par]}
     america: {first: $in_america, of: [nyc, sfo, chi]}
-    write: &level [{value: local_quorum, words: a local quorum}, {value: quorum, words: a quorum of all copies}]
+    write: &level [{value: local_quorum, words: a local quorum}, {value: quorum, words: a majority of all copies}]
     read: *level
     n: $(in_europe + in_america)
-    counts: A quorum of all $n copies is $(n / 2 + 1). Europe has $in_europe of them, and America has $in_america.
+    counts: A majority of all $n copies is $(n / 2 + 1). Europe has $in_europe of them, and America has $in_america.
   ask: >
     A key has $in_europe copies in Europe and $in_america in America, and a partition separates the two data centres. Ann writes in
     Europe and waits for $write.words. Then Ben reads in America and waits for $read.words. Whose request succeeds?
@@ -112,7 +111,7 @@
   outcome:
     - choice: both
       when: {timed_out: 0}
-      say: Both succeed, and Ben reads the old 10. The two quorums have no replica in common.
+      say: Both succeed, because each of them finds enough copies on their own side. Ben reads the old 10, since Ann's write cannot reach America.
     - {choice: neither, when: {timed_out: 2}, say: Neither. $counts}
     - {choice: only Ann's, when: {write: last, outcome: ok}, say: Only Ann's. $counts}
     - {choice: only Ben's, when: {read: last, outcome: ok}, say: Only Ben's. $counts}

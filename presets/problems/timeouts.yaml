@@ -39,7 +39,7 @@
     that: {read: last, returns: 12}
     holds: Ben reads from $Asked and gets 12, although Ann's write has timed out.
     fails: Ben reads from $Asked and gets 10.
-    cases: choices of replicas
+    cases: possible reads
   rule: A timeout undoes nothing. A read returns such a write if one of its R answers has it, and a repair spreads it to all replicas.
 
 - title: Can a read go back?
@@ -80,7 +80,7 @@
     that: {read: last, returns: 12}
     holds: Ben reads after Cleo, and gets 12 too, although Ann is still waiting for her OK.
     fails: Ben reads after Cleo, and gets the older 10. None of the $r replicas that answered him has the write yet.
-    cases: choices of replicas
+    cases: possible reads
   rule: >
     R + W > N protects only acknowledged writes. After Cleo's read, 12 is at $repair.holders of the $n replicas, so Ben is
     safe only if R > $(n - repair.holders).

@@ -20,7 +20,7 @@ pub(crate) enum Mistake {
     #[error("{mistake}")]
     Within {
         path: DocumentPath,
-        mistake: Box<Mistake>,
+        mistake: Box<Self>,
     },
     #[error("{0}\nhelp: docs/problems.md lists the settings of a problem")]
     Unreadable(String),

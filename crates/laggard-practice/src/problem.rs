@@ -95,7 +95,7 @@ pub(crate) struct Test {
     pub(crate) holds: String,
     /// The sentence about any other run.
     pub(crate) fails: String,
-    /// What the search varies, in the plural, such as `choices of replicas`.
+    /// What the search varies, in the plural, such as `possible reads`.
     pub(crate) cases: Option<String>,
 }
 

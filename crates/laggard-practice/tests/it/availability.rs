@@ -52,7 +52,7 @@ pub(crate) fn given_up(words: Words) -> String {
 
 pub(crate) fn local_quorums(words: Words) -> String {
     let [europe, america] = words.numbers();
-    let [write, read] = words.all("waits for a (local quorum|quorum of all)");
+    let [write, read] = words.all("waits for a (local quorum|majority of all)");
     let succeeds = |level, copies| level == "local quorum" || copies >= majority(europe + america);
     which(
         ("Ann's", succeeds(write, europe)),

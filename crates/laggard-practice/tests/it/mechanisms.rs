@@ -10,9 +10,14 @@ pub(crate) fn lamport_clock(words: Words) -> String {
     (own.max(sent) + 1 + writes).to_string()
 }
 
+fn maximum_of_two_vectors(words: Words) -> [i32; 3] {
+    let numbers = words.numbers::<6>();
+    [0, 1, 2].map(|entry| numbers[entry].max(numbers[entry + 3]))
+}
+
 pub(crate) fn vector_clock(words: Words) -> String {
-    let [a, b, c, x, y, z] = words.numbers();
-    format!("[{} {} {}]", a.max(x), b.max(y) + 1, c.max(z))
+    let [oslo, lima, rome] = maximum_of_two_vectors(words);
+    format!("[{oslo} {} {rome}]", lima + 1)
 }
 
 pub(crate) fn causal_order(words: Words) -> String {
@@ -29,8 +34,8 @@ pub(crate) fn causal_order(words: Words) -> String {
 }
 
 pub(crate) fn merged_counter(words: Words) -> String {
-    let [a, b, c, x, y, z] = words.numbers();
-    (a.max(x) + b.max(y) + c.max(z)).to_string()
+    let counts = maximum_of_two_vectors(words);
+    counts.iter().sum::<i32>().to_string()
 }
 
 pub(crate) fn tombstone(words: Words) -> String {
@@ -89,8 +94,7 @@ pub(crate) fn three_attempts(words: Words) -> String {
 pub(crate) fn late_retry(words: Words) -> String {
     let [_, ann, ben] = words.numbers();
     let is_duplicate = has_idempotency_key(words) && words.has("answer is lost");
-    let is_retry_last = words.either("just before", "just after") && !is_duplicate;
-    if is_retry_last { ann } else { ben }.to_string()
+    if is_duplicate { ben } else { ann }.to_string()
 }
 
 pub(crate) fn exchanges(words: Words) -> String {
