@@ -69,7 +69,7 @@ pub(crate) fn distinct_cases(
 ) -> Result<Vec<QuizCase>, ProblemError> {
     let mut random = seed.stream(RandomPurpose::Prediction, [0, 0]);
     let mut cases: Vec<QuizCase> = Vec::new();
-    let mut seen = BTreeSet::new();
+    let mut identities = BTreeSet::new();
     for _ in 0..wanted * DRAWS_PER_CASE {
         if cases.len() == wanted {
             break;
@@ -78,7 +78,7 @@ pub(crate) fn distinct_cases(
         let same_answer = cases
             .iter()
             .filter(|other| other.right_text() == case.right_text());
-        if same_answer.count() < max_with_one_answer(wanted) && seen.insert(case.identity()) {
+        if same_answer.count() < max_with_one_answer(wanted) && identities.insert(case.identity()) {
             cases.push(case);
         }
     }

@@ -204,12 +204,12 @@ fn describe_convergence(snapshot: &Snapshot) -> String {
     }
     let values = count_values(convergence.groups.iter().map(|(held, _)| held));
     format!(
-        "At {}{past}: {} on {}: {} over {} replicas, {} in flight.",
+        "At {}{past}: {} on {}: {} over {}, {} in flight.",
         snapshot.view.position.time,
         convergence.word(),
         snapshot.key_name(snapshot.focus),
         pluralize(values, "value"),
-        convergence.copies,
+        pluralize(convergence.copies as u64, "replica"),
         snapshot.view.messages.len() + snapshot.cache_messages().len(),
     )
 }
