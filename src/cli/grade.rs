@@ -89,12 +89,27 @@ pub(super) fn grade(args: &GradeArgs) -> CliResult {
         return Ok(if has_failed { EXIT_FAILED } else { 0 });
     };
     report.print(args.format, print_error);
+    if let Some(output) = &args.output
+        && report.count(GradeResult::Refused) == report.marks.len()
+    {
+        print_error(&format!("\n{}", nothing_written(output)));
+        return Ok(EXIT_FAILED);
+    }
     let heading = format!("laggard {}", lesson_name(&args.homework));
     let notes = class.enter(&heading, &report.marks, report.maximum);
     print_error(&format!("\n{}", join(notes, "\n")));
     write_output(&class.to_csv(), args.output.as_deref())?;
     has_failed |= report.marks.iter().any(|mark| mark.rows.len() != 1);
     Ok(if has_failed { EXIT_FAILED } else { 0 })
+}
+
+/// Returns the warning that `path` is left as it was. If every submission is refused, the mistake is
+/// probably in the command, which must not destroy the results of an earlier run.
+fn nothing_written(path: &Path) -> String {
+    format!(
+        "warning: nothing was written to `{}`, because every submission was refused for the reasons above",
+        printable(&path.to_string_lossy())
+    )
 }
 
 fn list_files(args: &GradeArgs, kind: SubmissionKind) -> Result<SubmissionFiles, GradeError> {

@@ -299,6 +299,23 @@ fn the_lab_fills_in_a_class_list() {
 }
 
 #[test]
+#[ignore = "needs Python"]
+fn identical_programs_are_both_marked_with_a_warning() {
+    let list = "\
+Identifier,Full name,Status,Grade,Maximum Grade
+Participant 4712,Ann Lee,Submitted,,10.00
+Participant 4713,Eve Copy,Submitted,,10.00
+Participant 4714,Dan Idle,No submission,,10.00
+";
+    let files = [
+        "Ann Lee_4712_assignsubmission_file/replica.py",
+        "Eve Copy_4713_assignsubmission_file/replica.py",
+    ];
+    let files = files.map(|name| (name, include_str!("../programs/stages/1.py").to_owned()));
+    insta::assert_snapshot!(with_class_list("lab-1", list, &files));
+}
+
+#[test]
 fn canvas_gradebook_gets_a_column() {
     let list = "\u{feff}\
 Student;ID;SIS User ID;SIS Login ID;Section;Essay (7);Current Score\r
@@ -336,6 +353,44 @@ fn a_sheet_explains_each_mistake() {
     run_grade("conflicts ann-lee.yaml --sheets sheets", folder.path());
     let sheet = fs::read_to_string(folder.path().join("sheets/ann-lee.conflicts.txt"));
     insta::assert_snapshot!(sheet.expect("a sheet"));
+}
+
+#[test]
+fn grading_again_replaces_the_results_unless_every_file_is_refused() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let write =
+        |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("written");
+    let read = |name: &str| fs::read_to_string(folder.path().join(name)).expect("a file");
+    let [ann, bo] = [4712, 4713].map(|id| format!("Participant_{id}_assignsubmission_file_"));
+    let grade = |homework: &str| {
+        let options = "--class-list class.csv -o marks.csv --sheets sheets";
+        let arguments = format!("{homework} {ann}a.yaml {bo}a.yaml {options}");
+        String::from_utf8(run_grade(&arguments, folder.path()).stderr).expect("UTF-8")
+    };
+    let sheet = format!("sheets/{bo}conflicts.txt");
+    write("class.csv", WORKSHEET);
+    write(&format!("{ann}a.yaml"), &answers("Ann", 0));
+    write(&format!("{bo}a.yaml"), &answers("Bo", 0));
+    grade("conflicts");
+    assert!(read(&sheet).contains("4 of 4"));
+
+    write(&format!("{bo}a.yaml"), "");
+    grade("conflicts");
+    assert!(read(&sheet).contains("could not be marked"));
+    let marks = read("marks.csv");
+    assert!(marks.contains("4712,Submitted,10.00,"), "{marks}");
+    assert!(marks.contains("4713,Submitted,,"), "{marks}");
+
+    let report = grade("retries");
+    assert!(
+        report.contains("nothing was written to `marks.csv`"),
+        "{report}"
+    );
+    assert!(
+        report.contains("nothing was written to `sheets`"),
+        "{report}"
+    );
+    assert_eq!(read("marks.csv"), marks);
 }
 
 #[test]

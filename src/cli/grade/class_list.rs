@@ -166,13 +166,17 @@ impl ClassList {
         }
     }
 
-    /// Returns the first cells of a row, by which the teacher can find it.
+    /// Returns the student's name, or else the first cell of the row, followed by the row's number.
     fn label(&self, row: usize) -> String {
-        let count = match self.layout {
-            Layout::Worksheet { .. } => 1,
-            Layout::Canvas { .. } | Layout::Plain => 2,
+        let cells = &self.rows[row];
+        let full_name = self.rows[0].iter().position(|cell| cell == "Full name");
+        let columns = match (self.layout, full_name) {
+            (_, Some(column)) if !cells[column].is_empty() => column..column + 1,
+            (Layout::Canvas { id, .. }, _) => 0..id,
+            (Layout::Plain, _) if cells.get(1).is_some_and(|cell| !is_number(cell)) => 0..2,
+            (Layout::Plain | Layout::Worksheet { .. }, _) => 0..1,
         };
-        let cells = join(self.rows[row].iter().take(count), " ");
+        let cells = join(&cells[columns], " ");
         format!("{} (row {})", printable(cells.trim()), row + 1)
     }
 

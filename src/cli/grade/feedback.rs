@@ -23,7 +23,7 @@ pub(super) struct Feedback {
     pub(super) score: Score,
     /// For each problem that was asked, whether any of its questions lacks the right answer.
     missed: BTreeMap<ProblemIndex, bool>,
-    sheet: String,
+    pub(super) sheet: String,
 }
 
 impl Feedback {
@@ -101,15 +101,24 @@ fn review(question: &Question, answer: Option<usize>) -> Vec<String> {
     lines
 }
 
-/// Writes the file `STUDENT.HOMEWORK.txt` into `folder` for each student.
-pub(super) fn write_sheets(folder: &Path, homework: &str, class: &[&Feedback]) -> CliResult<()> {
+/// Returns the sheet for a student whose `file` was refused.
+pub(super) fn refusal_sheet(file: &str, homework: &str, reason: &str) -> String {
+    let text = format!(
+        "File: {}\nHomework: {homework}\nResult: Your file could not be marked.\nReason: {}",
+        printable(file),
+        printable(reason)
+    );
+    textwrap::fill(&text, SHEET_WIDTH) + "\n"
+}
+
+/// Writes the `sheets`, which map the names of files to their texts, into `folder`.
+pub(super) fn write_sheets(folder: &Path, sheets: &BTreeMap<String, String>) -> CliResult<()> {
     fs::create_dir_all(folder).map_err(|source| FileError::Write {
         path: folder.to_owned(),
         source,
     })?;
-    for feedback in class {
-        let file = folder.join(format!("{}.{homework}.txt", feedback.student.slug()));
-        write_output(&feedback.sheet, Some(&file))?;
+    for (name, text) in sheets {
+        write_output(text, Some(&folder.join(name)))?;
     }
     Ok(())
 }

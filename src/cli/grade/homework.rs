@@ -9,9 +9,9 @@ use laggard_support::{text::join, threads};
 use super::{
     GradeResult, Report,
     class_list::{ClassList, Mark},
-    feedback::{Feedback, most_missed, write_sheets},
+    feedback::{Feedback, most_missed, refusal_sheet, write_sheets},
     files::{SubmissionError, SubmissionKind, read_submission},
-    list_files,
+    list_files, nothing_written,
     sender::{Sender, spelling, spellings},
 };
 use crate::{
@@ -20,6 +20,9 @@ use crate::{
 };
 
 const COLUMNS: [&str; 6] = ["file", "student", "result", "right", "questions", "reason"];
+
+/// The report adds this to a [`Refusal::Disputed`], because the file that remains gets the mark.
+const DISPUTE_ADVICE: &str = "find out who the author is before you remove a file (if marking is anonymous, reveal the identities first)";
 
 /// The reason why a file has no score.
 #[derive(Debug, thiserror::Error)]
@@ -32,7 +35,7 @@ enum Refusal {
     Misnamed(StudentName),
     #[error("the file contains the homework of {0}, but another student handed it in")]
     Copied(StudentName),
-    #[error("several students handed in the homework of {0}; remove the copies and grade again")]
+    #[error("several students handed in the homework of {0}")]
     Disputed(StudentName),
     #[error("the teacher's lesson has a mistake in {0}")]
     InvalidProblem(#[from] ProblemError),
@@ -64,8 +67,11 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
 
     let name = lesson_name(&args.homework);
     let best = best_of_each_student(&files);
-    if let Some(folder) = &args.sheets {
-        write_sheets(folder, name, &best)?;
+    let mut notes: Vec<String> = most_missed(&syllabus, &best).into_iter().collect();
+    match &args.sheets {
+        Some(folder) if best.is_empty() => notes.push(nothing_written(folder)),
+        Some(folder) => write_sheets(folder, &sheets(&files, name))?,
+        None => {}
     }
     let mut rows = vec![COLUMNS.map(str::to_owned).to_vec()];
     rows.extend(files.iter().map(|file| file.row(name, &files)));
@@ -73,7 +79,7 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
         rows,
         marks: files.iter().map(GradedFile::mark).collect(),
         maximum: syllabus.question_count(),
-        notes: most_missed(&syllabus, &best).into_iter().collect(),
+        notes,
     })
 }
 
@@ -168,6 +174,17 @@ impl<'a> GradedFile<'a> {
         }
     }
 
+    /// Returns the name of the feedback sheet. An account decides it if there is one, so that the
+    /// name does not depend on whether the file is refused.
+    fn sheet_name(&self, homework: &str) -> String {
+        if let Some(account) = &self.sender.account {
+            return account.feedback_file(&format!("{homework}.txt"));
+        }
+        let student = self.student(homework).parse::<StudentName>();
+        let slug = student.as_ref().map_or("unknown", StudentName::slug);
+        format!("{slug}.{homework}.txt")
+    }
+
     /// Returns the cells of the [`COLUMNS`].
     fn row(&self, homework: &str, all: &[Self]) -> Vec<String> {
         let mut reasons = Vec::new();
@@ -187,6 +204,9 @@ impl<'a> GradedFile<'a> {
                     }
                 }
                 counts = [score.right, score.total()].map(|count| count.to_string());
+            }
+            Err(refusal @ Refusal::Disputed(_)) => {
+                reasons.push(format!("{refusal}; {DISPUTE_ADVICE}"));
             }
             Err(refusal) => reasons.push(refusal.to_string()),
         }
@@ -240,6 +260,24 @@ fn refuse_copies(files: &mut [GradedFile<'_>]) {
             file.disown(refusal);
         }
     }
+}
+
+/// Returns the text of each feedback sheet by its name. A student with several files gets the sheet
+/// for the one with the highest score.
+fn sheets(files: &[GradedFile<'_>], homework: &str) -> BTreeMap<String, String> {
+    let mut best: BTreeMap<String, &GradedFile<'_>> = BTreeMap::new();
+    for file in files {
+        let kept = best.entry(file.sheet_name(homework)).or_insert(file);
+        if file.mark().points > kept.mark().points {
+            *kept = file;
+        }
+    }
+    let text = |file: &GradedFile<'_>| match &file.feedback {
+        Ok(feedback) => feedback.sheet.clone(),
+        Err(refusal) => refusal_sheet(&file.sender.file, homework, &refusal.to_string()),
+    };
+    let sheets = best.into_iter().map(|(name, file)| (name, text(file)));
+    sheets.collect()
 }
 
 /// Returns the feedback on the file with the highest score of each student.

@@ -47,14 +47,29 @@ impl Account {
     /// Returns the text that identifies the account in a report.
     pub(super) fn label(&self) -> String {
         match self {
-            Self::Moodle {
-                name,
-                participant: id,
+            Self::Moodle { name, participant } if name.contains(' ') => {
+                format!("{name} (participant {participant})")
             }
-            | Self::Canvas { name, user: id } => {
-                format!("{name} {id}")
-            }
+            // A single word is usually "Participant", which already explains the number.
+            Self::Moodle { name, participant } => format!("{name} {participant}"),
+            Self::Canvas { name, user } => format!("{name} (Canvas ID {user})"),
             Self::AnonymousCanvas { id } => format!("anon_{id}"),
+        }
+    }
+
+    /// Returns the name under which `file` is returned to this account. Moodle finds the recipient
+    /// of an uploaded file by the prefix that it gave the submission.
+    ///
+    /// Source: `is_valid_filename_for_import` in Moodle's
+    /// `mod/assign/feedback/file/importziplib.php`.
+    pub(super) fn feedback_file(&self, file: &str) -> String {
+        match self {
+            Self::Moodle { name, participant } => {
+                let name = name.replace('_', " ");
+                format!("{name}_{participant}_assignsubmission_file_{file}")
+            }
+            Self::Canvas { name, user } => format!("{name}_{user}.{file}"),
+            Self::AnonymousCanvas { id } => format!("anon_{id}.{file}"),
         }
     }
 }

@@ -1,23 +1,31 @@
 //! Writes the rows of `laggard grade` as a table or as CSV. Students choose file names and texts, so no cell is trusted.
 
 use laggard_support::text::{clip, csv_row, without_formulas};
-use unicode_width::UnicodeWidthChar as _;
+use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use crate::cli::{args::GradeFormat, figure_tables::align_left};
 
-/// A cell that is wider than this does not widen its column, but shifts the rest of its row.
+/// A cell that is wider than this does not widen its column, but shifts the rest of its row. The
+/// first column has no such limit, because the paths from a course platform are usually longer.
 const MAX_COLUMN_WIDTH: usize = 48;
 /// Cells are cut to this width, because a reason may quote a long part of a submission.
 const MAX_CELL_WIDTH: usize = 400;
 
 /// Formats the rows, of which the first is the heading.
 pub(super) fn format_rows(rows: &[Vec<String>], format: GradeFormat) -> String {
-    let rows: Vec<Vec<String>> = rows
+    let mut rows: Vec<Vec<String>> = rows
         .iter()
         .map(|row| row.iter().map(|cell| printable(cell)).collect())
         .collect();
     match format {
-        GradeFormat::Table => align_left(&rows, MAX_COLUMN_WIDTH),
+        GradeFormat::Table => {
+            let width = rows.iter().map(|row| row[0].width()).max().unwrap_or(0);
+            for row in &mut rows {
+                let padding = " ".repeat(width.saturating_sub(row[0].width()));
+                row[0].push_str(&padding);
+            }
+            align_left(&rows, MAX_COLUMN_WIDTH)
+        }
         GradeFormat::Csv => rows
             .iter()
             .map(|row| csv_row(row.iter().map(|cell| without_formulas(cell))))
