@@ -94,7 +94,7 @@
     - read: {by: zoe, at: $asked.1, key: balance}
   test:
     that: {read: last, returns: 80}
-    holds: At $setting.name, $have.count of the $n replicas have the write. Zoe reads from $Asked and gets 80.
+    holds: At $setting.name, $have.count of the $n replicas have the write. Zoe hears from $r of the $n and gets 80.
     fails: At $setting.name, the write has reached only $Have. Zoe reads from $Asked and gets the old 100.
     cases: possible reads
   rule: R + W > N needs a W of at least $(n - r + 1). With $n replicas, ONE is 1, QUORUM is $(n / 2 + 1), and ALL is $n.

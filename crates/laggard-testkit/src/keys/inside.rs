@@ -51,7 +51,12 @@ pub(super) const SCENES: &[Scene] = &[
             PAUSE,
             lead("w", &["green v2 ►"]),
             lead("d", &["► oslo→lima", "color:v2"]),
-            shows(Choice, "accept", "Enter", &["What should happen to the message?"]),
+            shows(
+                Choice,
+                "accept",
+                "Enter",
+                &["What should happen to the message?"],
+            ),
             lead("drop", &["► drop"]),
             shows(Choice, "accept", "Enter", &["A message was dropped"]),
         ],
