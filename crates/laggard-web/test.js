@@ -143,7 +143,7 @@ for (const [name, device] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
     for (const key of [" ", "w", "2", "r"]) await press(key);
     await shows(/then read blue/);
     await press("e");
-    await shows(/Why did Ann read blue/);
+    await shows(/Why did Ann read color = "blue"/);
     await picture(`${name}-why`);
     await press("Escape");
     await press(".");

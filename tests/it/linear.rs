@@ -37,7 +37,7 @@ fn the_same_lines_have_the_same_bytes_whatever_the_environment() {
     for words in [
         "Favorite color.",
         "STALE: 1 version behind",
-        "To recover:",
+        "To recover,",
         "the wait is over: all replicas agree",
     ] {
         assert!(text.contains(words), "no {words} in {text}");

@@ -116,7 +116,7 @@ fn a_version_is_asked_for_by_the_name_that_people_see() {
     for name in ["v2", "x:v2", "w1"] {
         let (printed, _) = why(one_key, name);
         assert!(
-            printed.starts_with("you wrote 7 (v2) to x"),
+            printed.starts_with("You wrote 7 (v2) to x"),
             "{name}: {printed}"
         );
     }
@@ -126,7 +126,7 @@ fn a_version_is_asked_for_by_the_name_that_people_see() {
     let writes = "{write: {key: y, value: 8}}, {pause: 1s}, ".repeat(60);
     let two_keys = format!("title: T\ndata: {{x: 0}}\nscript: [{writes}]");
     let (printed, _) = why(&two_keys, "y:v1");
-    assert!(printed.starts_with("you wrote 8 (v1) to y"), "{printed}");
+    assert!(printed.starts_with("You wrote 8 (v1) to y"), "{printed}");
     assert!(printed.contains("8 (y:v2) replaced it"), "{printed}");
     let refusal = laggard(&two_keys, &["--why", "v1"]).stderr;
     assert!(String::from_utf8_lossy(&refusal).contains("as in x:v1"));
@@ -145,7 +145,7 @@ fn a_time_after_the_end_of_the_run_is_refused() {
 fn a_write_that_is_not_lost_is_explained_itself_and_no_replica_in_its_place() {
     let (printed, _) = why(include_str!("../cases/primary/cancelled-wait.yaml"), "w0");
     assert!(
-        printed.starts_with("ann wrote sold (v1)") && !printed.contains("fresh"),
+        printed.starts_with("Ann wrote \"sold\" (v1)") && !printed.contains("fresh"),
         "{printed}"
     );
     let (_, sets) = why(include_str!("../cases/outages/dynamodb-2025.yaml"), "w3");

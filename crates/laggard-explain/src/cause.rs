@@ -80,7 +80,7 @@ const MAX_REWIND_STEPS: usize = 10_000;
 /// The answer to "why?".
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Cause {
-    /// The question, such as "Why did Ann read blue?".
+    /// The question, such as `Why did Ann read color = "blue"?`.
     pub question: String,
     /// The short answer, as a clause without a full stop. It begins with a small letter or a name.
     pub summary: String,

@@ -79,7 +79,7 @@ impl DiagnosisResult {
                 names.node(holder)
             ),
             (RepairPlan::Nothing, Some(holder)) => format!(
-                "None of the repairs that were tried helps, although {} is running and still has \
+                "None of the repairs that were tried helped, although {} is running and still has \
                  the write.",
                 names.node(holder)
             ),

@@ -308,7 +308,7 @@ impl Narrator<'_> {
             let is_stranded = stranded.iter().any(|write| write.id == trace.write);
             if is_stranded && let Some(newest) = newest {
                 lines.push(format!(
-                    "{} is stranded: {}.",
+                    "The write {} is stranded: {}.",
                     names.version(trace.name),
                     stranded_text(newest, &names)
                 ));

@@ -61,14 +61,15 @@ pub(crate) use partitions::client_list;
 pub use partitions::{client_cut_clause, partition_name, partition_text};
 pub use sql::{fault_text, stranded_text};
 pub(crate) use sql::{monitoring_text, standby_lines};
-pub(crate) use text::duration_beside;
 pub use text::{
     Detail, guarantee_text, list_text, short_duration, short_duration_range, split_version_name,
     values_text,
 };
+pub(crate) use text::{duration_beside, literal, spaced_duration};
 pub(crate) use write_order::{rollback_source_text, write_order_text};
 pub use write_words::{
     ConflictRule, CopyState, WriteKind, WriteWords, client_name, is_second_person, mid_sentence,
     name_list, possessive, times_label,
 };
+pub(crate) use write_words::{in_prose, introduced_replicas, replicas_in_prose, replicas_subject};
 pub use writes::{WriteEnding, WriteFinding};

@@ -109,7 +109,7 @@ impl<'a> WhyPanel<'a> {
     fn span(&self, part: &StepPart, role: ColourRole) -> Span<'static> {
         match part {
             StepPart::Text(text) => self.styles.span(text, role),
-            StepPart::Chip { value, label } => self.styles.chip(value, label),
+            StepPart::Chip { value, label, .. } => self.styles.chip(value, label),
         }
     }
 }

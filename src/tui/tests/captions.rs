@@ -72,7 +72,7 @@ fn the_caption_tells_the_first_minute() {
         ),
         (
             "w",
-            "Ann saved red at lima. A partition blocks the copy for oslo.",
+            "Ann saved red at lima. A partition blocks the message to oslo.",
         ),
         ("|3w", "Ann wrote red at lima, and Ben wrote "),
         ("P", "The partition has healed."),

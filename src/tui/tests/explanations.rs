@@ -144,20 +144,20 @@ fn favorite_color(keys: &str) -> Stage {
 fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
     let mut stage = favorite_color("w|2re");
     stage.assert_shows(&[
-        "Why did Ann read blue?",
-        "oslo acknowledged  green v2  without waiting for other replicas.",
+        "Why did Ann read color = \"blue\"?",
+        "Replica oslo acknowledged  green v2  without waiting for other",
         "Ann read only from lima, which still had  blue v1",
-        "2 s  ○  The write is in flight and will reach lima.",
+        "2 s  ○  The write, which is still in flight, will reach lima",
         "Reads and writes at QUORUM",
         "operations wait 4 s",
         "A session token",
         "a read waits 1 s",
-        "Does not prevent: Concurrent writes",
+        "Does not prevent: Write conflicts",
     ]);
     let narrow = stage.text(40, 28);
     for text in [
-        "Why did Ann read blue?",
-        "The write is in flight",
+        "Why did Ann read color = \"blue\"?",
+        "The write, which is still",
         "Enter compare",
         "Cost: Operations fail",
     ] {

@@ -80,7 +80,10 @@ fn a_held_message_never_arrives_and_the_screen_says_why() {
     );
     stage.keys("2 e");
     let text = stage.text(80, 24);
-    assert!(text.contains("You are holding the copy for lon"), "{text}");
+    assert!(
+        text.contains("You are holding the message to lon"),
+        "{text}"
+    );
     assert!(text.contains("deliver the message"), "{text}");
     let text = held().text(80, 24);
     assert!(text.contains("green v2 ► ┃"), "it stands: {text}");
@@ -92,7 +95,10 @@ fn no_arrival_is_promised_for_a_held_message() {
     for keys in ["", "||||||"] {
         stage.keys(keys);
         let text = stage.text(80, 24);
-        assert!(text.contains("You are holding the copy for lon"), "{text}");
+        assert!(
+            text.contains("You are holding the message to lon"),
+            "{text}"
+        );
         assert!(!text.contains("reaches lon"), "{text}");
     }
     stage.keys("g");

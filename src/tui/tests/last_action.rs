@@ -174,7 +174,7 @@ fn a_wait_for_a_failover_names_each_step_and_counts_down() {
     });
     insta::assert_snapshot!(captions.join("\n\n"), @r"
     Alice saved alice at redis1.
-    A partition blocks the copy for redis2. redis2 takes over in 4 s.
+    A partition blocks the message to redis2. redis2 takes over in 4 s.
 
     Split brain: redis1 and redis2 both act as the primary.
     If both take writes, their logs diverge. Press P to heal the partition.

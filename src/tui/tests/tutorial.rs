@@ -75,7 +75,10 @@ fn the_five_keys_of_the_readme_do_what_its_table_says() {
         stage.keys_slowly("2r", pace);
         stage.assert_shows(&["► 2 lima", "STALE", "Ann saved green and then read blue."]);
         stage.keys_slowly("e", pace);
-        stage.assert_shows(&["Why did Ann read blue?", "Reads and writes at QUORUM"]);
+        stage.assert_shows(&[
+            "Why did Ann read color = \"blue\"?",
+            "Reads and writes at QUORUM",
+        ]);
 
         stage.keys_slowly("p", pace);
         stage.wait(3_000);
@@ -158,8 +161,8 @@ fn the_tutorial_loses_a_write_in_a_partition_and_keeps_it_with_siblings() {
 
         stage.keys_slowly("e", pace);
         stage.assert_shows(&[
-            "Why was Cleo's write of green lost?",
-            "Readers must merge the values",
+            "Why was Cleo's write of color = \"green\" lost?",
+            "Readers must merge the conflicting values",
         ]);
         stage.keys_slowly("⏎", pace);
         stage.assert_shows(&["with siblings", "PAUSED"]);

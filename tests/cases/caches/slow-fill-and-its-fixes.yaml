@@ -1,7 +1,7 @@
 # says: Slow fill: Ben's old value reached the cache after the invalidation.
-# says: Ben read from the cache and got 10 v1
+# says: Ben read from the cache and got price = 10 (v1).
 # says: A reader began its load before the write was committed
-# says: To recover: evict price from the cache.
+# says: To recover, evict price from the cache.
 # says: --set cache.fill=lease
 # says: --set cache.fill=if_newer
 title: A slow fill is named, and a lease or a version prevents it

@@ -1,4 +1,4 @@
-# says: To recover: wait 4.97s
+# says: To recover, wait 4.97
 title: An outdated entry with a TTL is fixed by waiting
 system: postgres
 cluster: {replicas: [db1, db2], replication: {postgres: {apply: 1ms}}}

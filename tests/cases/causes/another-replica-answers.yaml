@@ -1,6 +1,6 @@
 # one seed: With this seed, b passes the read on to c.
-# says: contacted b, but c answered
-# says: will reach c.
+# says: contacted replica b, but replica c served
+# says: will reach replica c
 # says: c is STALE
 # never says: b is STALE
 title: The replica that answered is explained, and not the one that was asked

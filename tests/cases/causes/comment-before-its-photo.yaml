@@ -1,5 +1,5 @@
 # says: Why was "writes follow reads" violated?
-# says: The earlier write is in flight and will reach c.
+# says: The earlier write, which is still in flight, will reach replica c
 # says: c is STALE
 title: Writes follow reads is broken because the write that was read is still in flight
 network: {latency: 5ms, links: [{from: a, to: c, latency: 700ms}]}

@@ -1,5 +1,5 @@
-# says: Your read waited for e and
-# says: The write is in flight and will reach e.
+# says: Your read waited for replica e and
+# says: The write, which is still in flight, will reach replica e
 # says: e is STALE
 title: A coordinator without a copy is not taken for the replica that lags
 cluster: {replicas: 5, replication: {leaderless: {n: 3}}}

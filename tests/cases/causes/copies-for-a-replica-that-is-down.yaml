@@ -3,7 +3,7 @@
 # says: c is down and lacks version 3.
 # never says: arrives in
 # never says: reaches c in
-# never says: will reach c
+# never says: will reach replica c
 title: Two writes for a replica that is down
 network: {latency: 3s}
 data: {x: 0}

@@ -1,5 +1,5 @@
-# says: b lost its disk. 32 s You read only from b
-# says: the oldest missing write is 32s old
+# says: b lost its disk. 32 s You read only from replica b,
+# says: the oldest missing write is 32 s old.
 # never says: behind for
 title: A replica that has just lost its disk has not been behind since the write
 script:

@@ -1,6 +1,6 @@
-# says: became a replica when the replication factor changed
-# says: To recover: repair a, then
-# says: To recover: repair c, then
+# says: became an owner of the key when the replication factor changed
+# says: To recover, repair replica a, and then
+# says: To recover, repair replica c, and then
 title: A read is stale because a larger N has made its node a replica, which needs a repair
 cluster: {replication: {leaderless: {n: 1}}}
 script:

@@ -1,4 +1,4 @@
-# says: did not know that a majority has it
+# says: did not know that a majority had it.
 # never says: did not have the write yet
 # why: last-read
 title: The primary is called a lagging replica

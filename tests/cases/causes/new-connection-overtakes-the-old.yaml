@@ -1,5 +1,5 @@
-# says: 101 s The write is in flight
-# says: wait 771ms
+# says: 101 s The write, which is still in flight,
+# says: wait 771 ms.
 # never says: 7.4 s
 title: An arrival that is announced for the wrong time
 system: redis

@@ -1,4 +1,4 @@
-# says: did not know that a majority has it
+# says: did not know that a majority had it.
 title: A majority read is stale because the write is not known to be committed
 cluster: {replication: {primary: {read_concern: majority}}}
 script:

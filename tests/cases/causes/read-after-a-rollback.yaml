@@ -1,4 +1,4 @@
-# says: Why did Ben read old?
+# says: Why did Ben read x = "old"?
 # never says: missed no write
 # why: last-read
 title: A read after a rollback

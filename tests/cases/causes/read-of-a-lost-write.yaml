@@ -1,4 +1,4 @@
-# says: stopped waiting for a replica after 10 s
+# says: waiting for another replica after 10 s
 # says: rpl_semi_sync_master_timeout
 title: Semi-synchronous commits stop waiting, and the primary dies
 system: mariadb

@@ -1,4 +1,4 @@
-# says: Another message delivers the write first
+# says: Another message will deliver the write sooner
 # says: Writes at ALL
 title: A read repair arrives before the copy that is in flight
 system: riak

@@ -1,4 +1,4 @@
-# says: c was down when its copy arrived. 1 s You read only from c
+# says: c was down when the write arrived. 1 s You read only from replica c,
 title: A read is stale because its replica was down during the write
 script:
   - crash: c

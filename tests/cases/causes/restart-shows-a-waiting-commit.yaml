@@ -1,7 +1,7 @@
 # The commit waits for pg2, which is down. After its restart pg1 shows its whole log, so a client sees a row that no
 # standby has. The cause of the later read must name that read and the restart.
 # why: last-read
-# says: Reader read paid v2 at pg1.
+# says: "paid" (v2) at pg1. The commit
 # says: restart made it visible
 title: A commit that no standby has is read and then lost
 system: postgres

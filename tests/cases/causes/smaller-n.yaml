@@ -1,4 +1,4 @@
-# says: b remained a replica when the replication factor changed
+# says: b remained an owner when the replication factor changed
 title: A read is stale because a smaller N has dropped the replicas that have the write
 data: {x: 0}
 script:

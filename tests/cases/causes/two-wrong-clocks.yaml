@@ -1,5 +1,5 @@
-# says: the clock of a was 5 s ahead
-# never says: the clock of b was
+# says: the clock of replica a was 5 s ahead
+# never says: the clock of replica b was
 title: Two wrong clocks
 cluster: {replicas: [{name: a, clock: {skew: +5s}}, b, c]}
 clients: [{name: ann, at: a}, {name: bob, at: b}]

@@ -1,5 +1,5 @@
 # why: v1
-# says: The write is stored at a, where nobody can read it
+# says: The write is stored at replica a, where nobody can read it
 # never says: The write is now visible
 title: A write is not called visible at a server that is down
 system: redis

@@ -1,5 +1,5 @@
 # why:
-# says: A partition dropped the request to a.
+# says: A partition dropped the request to replica a.
 # says: The write timed out, and no replica had accepted it
 title: A setting that sends all writes to one replica moves no client
 cluster: {replicas: [a, b], send_writes_to: a, send_reads_to: b}

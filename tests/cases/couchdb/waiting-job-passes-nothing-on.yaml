@@ -11,4 +11,4 @@ script:
   - write: {by: ann, key: list, value: jam}
   - pause: 15s
   - {read: {by: ben, key: list}, claim: {all: [{read: last, returns: milk}, {not: settled}]}}
-# says: Replication to shop broke off
+# says: Replication to shop was interrupted

@@ -1,6 +1,6 @@
-# says: a kept fig (v2), dropped jam (v3): it came later, but the clock of a was 5 s behind
-# says: b kept fig (v2), dropped jam (v3): it came later, but the clock of a was 5 s behind
-# says: c kept fig (v2), dropped jam (v3): it came later, but the clock of a was 5 s behind
+# says: a kept fig (v2), dropped jam (v3): it came later, but the clock of replica a was 5 s behind
+# says: b kept fig (v2), dropped jam (v3): it came later, but the clock of replica a was 5 s behind
+# says: c kept fig (v2), dropped jam (v3): it came later, but the clock of replica a was 5 s behind
 title: Each replica blames a slow clock if a write loses to the one that it followed
 data: {x: tea}
 script:

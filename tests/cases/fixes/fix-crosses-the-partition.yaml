@@ -1,6 +1,6 @@
 # The clerk is at the branch, so a read that a fix sends to the primary does not get there.
-# says: In this run, 1 more operation fails.
-# never says: must reach
+# says: When the run is repeated with this fix, 1 extra operation fails.
+# never says: would have to reach
 title: An office is cut off with its standby
 system: postgres
 cluster: {replicas: [{name: hq, zone: east}, {name: branch, zone: west}]}

@@ -1,6 +1,6 @@
 # The step puts Ann beside b. A fix that routes her read to the primary leaves her there.
-# says: In this run, 1 more operation fails.
-# never says: must reach
+# says: When the run is repeated with this fix, 1 extra operation fails.
+# never says: would have to reach
 title: A client that a step has moved stays behind the partition
 system: redis
 cluster: {replicas: [a, b]}

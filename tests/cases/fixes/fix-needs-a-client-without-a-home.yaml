@@ -1,5 +1,5 @@
 # A client without a home reaches every side, so a fix that depends on this says so.
-# says: Clerk must reach hq across the partition.
+# says: Clerk would have to reach hq across the partition.
 title: A clerk without a home reads at a standby that is cut off
 system: postgres
 cluster: {replicas: [hq, branch]}

@@ -1,5 +1,5 @@
 # With slower writes, the order to drop an answer comes before the answer to the first write.
-# says: Untested: with this fix, the same answer is not lost.
+# says: The fix was not tested against the same fault
 title: A fix under which another answer is lost is untested
 network: {latency: 100ms}
 clients: [{name: ann, at: a, timeout: 1s}, {name: ben, at: b}]

@@ -1,5 +1,5 @@
 # why: c
-# says: To recover: promote b, then
+# says: To recover, promote replica b, and then
 title: Without a primary, the replica with the longest log is to be promoted
 cluster: {replication: {primary: {}}}
 network: {latency: 10ms}

@@ -1,7 +1,7 @@
 # A replica has a write once it has received it, even if it applies it much later.
 # The later read follows the role of the primary, and the other replica is repointed.
 # says: promote_instead_of.r2=r1
-# says: To recover: promote r1
+# says: To recover, promote r1,
 # never says: write the key again
 title: The replica that has applied more has received less
 system: mysql

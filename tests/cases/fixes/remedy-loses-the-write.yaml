@@ -1,5 +1,5 @@
 # says: write the key again
-# never says: restart c
+# never says: restart replica c
 title: A remedy that loses the write
 system: cassandra
 cluster: {replicas: [{name: a, clock: {skew: -100s}}, b, c]}

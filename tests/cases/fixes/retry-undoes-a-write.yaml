@@ -1,4 +1,4 @@
-# says: Ann's retry has the later timestamp
+# says: Ann's retry had the later timestamp
 # says: 1. No second attempt
 # never says: siblings
 # all cures: 2

@@ -1,4 +1,4 @@
-# says: must reach hq across the partition.
+# says: would have to reach hq across the partition.
 # one seed: the workload must read at the branch
 title: The reads of a workload reach the primary only because their client has no home
 system: postgres

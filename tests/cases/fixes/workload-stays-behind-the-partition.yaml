@@ -1,5 +1,5 @@
-# says: Distant writers depend on that one replica. In this run, 3 more operations fail.
-# never says: must reach
+# says: distant, depend on one replica. When the run is repeated with this fix, 3 extra operations fail.
+# never says: would have to reach
 # one seed: the workload must write on both sides
 title: A fix that sends the writes of a workload to one replica moves none of its clients
 cluster: {replicas: [a, b]}

@@ -7,10 +7,10 @@ script:
   - until: converged
   - write: {by: q, key: x, value: 2}
   - pause: 1s
-# says: so 2 v3 was lost
+# says: so x = 2 (v3) was lost.
 # says: --set clocks=right
 # says: --set cluster.clocks=hlc
 # never says: --set levels=
 # never says: --set 'levels=
 expect: [{lost_writes: 1}]
-# says: lost 2 (v3): it was written after 1, but the clock of a was 5 s ahead
+# says: lost 2 (v3): it was written after 1, but the clock of replica a was 5 s ahead

@@ -1,4 +1,4 @@
-# says: a row that it lacks (1032)
+# says: a row that it lacks (error 1032)
 title: A row deleted at a MySQL replica stops it
 system: mysql
 cluster: {replicas: [a, b]}

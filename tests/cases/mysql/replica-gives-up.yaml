@@ -1,5 +1,5 @@
-# says: b gave up connecting to its primary (2003)
-# says: tell b to connect again
+# says: b gave up connecting to its primary (error 2003)
+# says: tell replica b to connect again
 # says: --set mysql.source_retry_count=0
 # never says: Master
 title: A MySQL replica does not return after a long outage

@@ -1,5 +1,5 @@
 # why:
-# says: but the answer was lost
+# says: but the response was lost.
 title: After a lost answer, a retried increment counts twice
 system: redis
 cluster: {replicas: 1}

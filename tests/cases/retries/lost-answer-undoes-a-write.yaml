@@ -1,4 +1,4 @@
-# says: An answer was lost
+# says: A response was lost
 title: After a lost answer, a retry undoes the write of another client
 system: postgres
 cluster: {replicas: [a]}

@@ -1,6 +1,6 @@
 # why:
-# says: The answer from a was lost.
-# says: although a had accepted the
+# says: The response from replica a was lost.
+# says: although replica a had accepted the
 # says: every_client.on_timeout=retry_with_key
 # never says: Too few reachable replicas
 title: A write whose answer is lost times out, although it has happened

@@ -96,7 +96,7 @@ fn check_preset(text: &str) -> Result<usize, String> {
     if !is_harmless && printed_changes(&named) != changes {
         return Err(format!("`cures` names other fixes than\n{why}"));
     }
-    if why.contains("None of the fixes that were tried helps") {
+    if why.contains("None of the fixes that were tried helped") {
         let all = cures(CuresScope::All);
         let helpful = [
             "safest first",

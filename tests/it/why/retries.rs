@@ -20,7 +20,7 @@ fn a_double_count_is_explained_for_a_read_that_includes_it_and_for_each_attempt(
         assert!(printed.contains("includes both attempts"), "{printed}");
         assert!(fixes.contains(&"retries=with_key".into()), "{fixes:?}");
     }
-    assert!(why(RETRY, "v2").0.contains("created versions v2, v3"));
+    assert!(why(RETRY, "v2").0.contains("created versions v2 and v3"));
 
     let early = laggard(RETRY, &["--why", "last-read", "--at", "500ms"]);
     let printed = String::from_utf8_lossy(&early.stdout);

@@ -93,8 +93,8 @@ pub(super) fn add_copy(
         && at < now.now().time + left
     {
         let text = format!(
-            "Another message delivers the write first, and {} catches up.",
-            now.replica(replica)
+            "Another message will deliver the write sooner, so {} will catch up.",
+            now.mention(replica)
         );
         draft.add_step(
             Role::Detail,
@@ -183,12 +183,12 @@ fn missing_hint(missing: MissingWrite<'_>) -> Option<Draft> {
     let (at, text) = match expired {
         Some(expired) => (
             expired.position.time,
-            format!("The hint for {replica} expired."),
+            format!("The hint for replica {replica} expired."),
         ),
         None if episodes.iter().any(outlasts_window) => {
             let window = short_duration(window);
             let text = format!(
-                "{replica} was unreachable for longer than the hint window of {window}, so no \
+                "Replica {replica} was unreachable for longer than the hint window of {window}, so no \
                  hint was stored for it."
             );
             (write.accepted.time, text)
@@ -224,7 +224,7 @@ fn delayed(missing: MissingWrite<'_>) -> Draft {
         }
         None if is_dropped => Draft::new(
             CauseKind::MissedWrite,
-            format!("the copy for {replica} was lost"),
+            format!("the message to {replica} was lost"),
         ),
         None if state == CopyState::NotApplied => Draft::new(
             CauseKind::Lag,
@@ -283,12 +283,14 @@ fn add_stand_ins(missing: MissingWrite<'_>, draft: &mut Draft) {
         if stand_ins.is_empty() {
             continue;
         }
-        let clause = format!(
-            "{} stood in for an owner of the key in the {noun}'s quorum",
-            run.replicas(&stand_ins)
-        );
+        let predicate = format!("stood in for an owner of the key in the {noun}'s quorum");
+        let clause = format!("{} {predicate}", run.replicas(&stand_ins));
         let at = operation.returned.unwrap_or(operation.invoked).position;
-        draft.add(Role::Decisive, at, format!("{clause}."));
+        draft.add(
+            Role::Decisive,
+            at,
+            format!("{} {predicate}.", run.subject(&stand_ins)),
+        );
         draft.summary = clause;
         draft.lead_with(CauseKind::SloppyQuorum);
         let mut outages = episodes(run.timeline);

@@ -73,11 +73,11 @@ pub(super) fn of_entry(run: RunWords<'_>) -> Option<Draft> {
         .explain(outdated.race),
         None => untold(run, &outdated.cached),
     };
-    let stored = run.held_text(run.key, &outdated.stored);
+    let stored = run.quoted_values(run.key, &outdated.stored);
     let sentence = Sentence::new(format!("The replicas have {stored}, but the cache has"))
         .parts(run.chips(run.key, &outdated.cached));
     draft.add(Role::Trouble, run.now(), sentence);
-    let cached = run.held_text(run.key, &outdated.cached);
+    let cached = run.quoted_values(run.key, &outdated.cached);
     draft.question = format!("Why does the cache still have {cached}?");
     Some(draft)
 }
@@ -302,7 +302,7 @@ fn race_clause(race: CacheRace, client: &str) -> String {
             format!("{owner} old value reached the cache after the invalidation")
         }
         CacheRace::DeleteBeforeCommit => {
-            format!("{client} cached a value loaded before the commit")
+            format!("{client} cached a value that was loaded before the commit")
         }
         CacheRace::TwoWriters => format!("{owner} older value reached the cache last"),
         CacheRace::LaggingReplica => format!("{client} cached an old value from the store"),
@@ -316,7 +316,7 @@ fn race_clause(race: CacheRace, client: &str) -> String {
         CacheRace::LateInvalidation => format!("{owner} message to the cache was still in flight"),
         CacheRace::NoInvalidation => format!("{client} did not update the cache"),
         CacheRace::UnknownOutcome => {
-            format!("{client} got no acknowledgement, and so sent no invalidation")
+            format!("{client} got no acknowledgement, and therefore sent no invalidation")
         }
         CacheRace::LostInStore => UNTOLD.to_owned(),
     }

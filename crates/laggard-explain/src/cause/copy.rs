@@ -10,7 +10,7 @@ use laggard_sim::{
 };
 
 use super::{CauseStep, RunWords, StepKind};
-use crate::sentences::{CopyState, WriteWords, missing_write_text};
+use crate::sentences::{CopyState, WriteWords, in_prose, missing_write_text};
 
 /// Returns where the copy of `version` for the replica `node` is at the playhead.
 pub fn copy_state(timeline: &Timeline, version: &Version, node: NodeId) -> CopyState {
@@ -101,7 +101,10 @@ pub(super) fn copy_step(
 ) -> CauseStep {
     match state {
         CopyState::InFlight(left) | CopyState::Gossiped(left) => {
-            let sentence = format!("{subject} is in flight and will reach {replica}.");
+            let sentence = format!(
+                "{subject}, which is still in flight, will reach {} at this time.",
+                in_prose(replica)
+            );
             CauseStep::plain(
                 Some(timeline.position().time + left),
                 StepKind::Future,
@@ -109,7 +112,7 @@ pub(super) fn copy_step(
             )
         }
         CopyState::CaughtUp(at) => {
-            CauseStep::plain(at, StepKind::Past, format!("{replica} caught up."))
+            CauseStep::plain(at, StepKind::Past, format!("Replica {replica} caught up."))
         }
         _ => {
             let at = state.since();
@@ -118,7 +121,7 @@ pub(super) fn copy_step(
             } else {
                 StepKind::Future
             };
-            CauseStep::plain(at, kind, state.text(write, replica))
+            CauseStep::plain(at, kind, state.full_text(write, replica))
         }
     }
 }

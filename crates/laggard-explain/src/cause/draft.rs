@@ -213,7 +213,7 @@ impl Draft {
             let text = episodes_text(&self.redundant_episodes, timeline.simulation());
             let remark = match timeline.simulation().settings().program() {
                 Some(_) => "The same problem occurs without that.",
-                None => "Lag alone would have had the same effect.",
+                None => "However, replication lag alone would have had the same effect.",
             };
             self.add(Role::Faults, first.began, format!("{text} {remark}"));
         }

@@ -13,6 +13,7 @@ use super::{
     step::Sentence,
     words::{Write, found_by},
 };
+use crate::sentences::in_prose;
 
 const WENT_BACK: AnomalyKind = AnomalyKind::Broken(SessionGuarantee::MonotonicReads);
 
@@ -69,8 +70,8 @@ impl<'a> EarlierRead<'a> {
         let source = read.source.filter(|_| run.quorum_of(read).is_empty());
         let place = match source {
             _ if read.cached.is_some() => "from the cache".to_owned(),
-            Some(source) => format!("at {}", run.replica(source)),
-            None => format!("at {}", run.contact(read)),
+            Some(source) => format!("at {}", run.mention(source)),
+            None => format!("at {}", in_prose(&run.contact(read))),
         };
         let found = found_by(read)?;
         let exposure = source
@@ -78,7 +79,7 @@ impl<'a> EarlierRead<'a> {
             .and_then(|source| self.exposure(source));
         let reason = match exposure {
             Some(Exposure::StandbyAhead(primary)) => format!(
-                ". A standby shows a commit even while {} is still waiting and hides it.",
+                ". A commit is visible on a standby even while the primary, {}, is still waiting for confirmation.",
                 run.replica(primary)
             ),
             Some(Exposure::AfterCommit) => {

@@ -112,7 +112,7 @@ pub(super) fn of_rollback(loss: Loss<'_>) -> Draft {
     let reason = if followers.is_empty() {
         format!("The {role}'s log takes precedence")
     } else {
-        format!("{} adopted the {role}'s log", run.replicas(&followers))
+        format!("{} adopted the {role}'s log", run.subject(&followers))
     };
     draft.add(Role::Trouble, loss.position, loss.conclusion(&reason));
     draft
@@ -126,7 +126,7 @@ fn add_undone_promotion(loss: Loss<'_>, draft: &mut Draft) -> Option<()> {
         == Some(promotion);
     let command = promotion.command(run.timeline).filter(|_| is_latest)?;
     let text = format!(
-        "{} was promoted by hand, but the old {} kept its role.",
+        "Replica {} was promoted by hand, but the old {} kept its role.",
         run.replica(promotion.node),
         run.leader_role()
     );
@@ -202,7 +202,7 @@ pub(super) fn of_split_brain(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dra
     );
     add_second_primary(run, [&first, &second], &mut draft);
     let accepted = |write: &Write<'_>, node: NodeId, ending: String| {
-        Sentence::new(format!("{} accepted", run.replica(node)))
+        Sentence::new(format!("Replica {} accepted", run.replica(node)))
             .write(&write.words)
             .text(ending)
     };
@@ -256,11 +256,15 @@ fn stopped_waiting(run: RunWords<'_>, write: &Write<'_>) -> Option<(RunPosition,
             format!("{owner} wait ended when {replicas} of {wanted} replicas had confirmed")
         }
         OperationOutcome::Written(_) if end_of_waiting(run, write, answered)? < write.accepted => {
-            format!("{primary} was no longer waiting for replicas when it acknowledged")
+            format!(
+                "Replica {primary} was no longer waiting for other replicas when it acknowledged"
+            )
         }
         OperationOutcome::Written(_) => {
             let waited = short_duration(answered.time.since(write.accepted.time));
-            format!("{primary} stopped waiting for a replica after {waited} and acknowledged")
+            format!(
+                "Replica {primary} gave up waiting for another replica after {waited} and acknowledged"
+            )
         }
         _ => return None,
     };
@@ -377,7 +381,9 @@ fn restarted_primary(loss: Loss<'_>, primary: NodeId, promotion: Option<Promotio
         .iter()
         .rfind(|outage| outage.stops(primary) && outage.began <= loss.position);
     if let Some(restarted) = outage.and_then(|outage| outage.ended) {
-        let sentence = Sentence::new(format!("{name} came back as the {role} without"));
+        let sentence = Sentence::new(format!(
+            "Replica {name} restarted as the {role}, but no longer had"
+        ));
         draft.add(Role::Decisive, restarted, sentence.write(&write.words));
     }
     draft
@@ -429,7 +435,7 @@ fn add_promotion(run: RunWords<'_>, promotion: Promotion, lacked: &Write<'_>, dr
 fn promotion_sentence(run: RunWords<'_>, promotion: Promotion, lacked: &Write<'_>) -> Sentence {
     let name = run.replica(promotion.node);
     Sentence::new(format!(
-        "{name} became the {} without having received",
+        "Replica {name} became the {} without having received",
         run.leader_role()
     ))
     .write(&lacked.words)
@@ -440,13 +446,13 @@ fn add_rival(run: RunWords<'_>, promotion: Promotion, old: NodeId, draft: &mut D
     let state = if run.simulation().settings().needs_replicaof() {
         "keeps that role until it receives REPLICAOF"
     } else {
-        "also kept that role"
+        "continued to act in that role too"
     };
     let text = format!(
-        "{} became the {}, but {} {state}.",
+        "Replica {} became the {}, but {} {state}.",
         run.replica(promotion.node),
         run.leader_role(),
-        run.replica(old)
+        run.mention(old)
     );
     let command = promotion.command(run.timeline);
     draft

@@ -93,9 +93,13 @@ impl Obstacle {
     fn wrong_server(run: RunWords<'_>, operation: &RunOperation) -> Self {
         let primaries: Vec<NodeId> = run.simulation().primaries().collect();
         let detail = match primaries[..] {
-            [only] if !operation.act.is_read() && !operation.contacts.contains(&only) => Some(
-                format!("{} was the {}.", run.replica(only), run.leader_role()),
-            ),
+            [only] if !operation.act.is_read() && !operation.contacts.contains(&only) => {
+                Some(format!(
+                    "Replica {} was the {}.",
+                    run.replica(only),
+                    run.leader_role()
+                ))
+            }
             _ => None,
         };
         Self {
@@ -141,7 +145,7 @@ impl Obstacle {
         }
         Self {
             detail: Some(format!(
-                "{} could reach {}, which synchronous_standby_names does not list.",
+                "The primary {} could reach {}, which synchronous_standby_names does not list.",
                 run.replica(server),
                 run.replicas(&unnamed)
             )),
@@ -202,7 +206,7 @@ fn no_primary_text(run: RunWords<'_>) -> String {
     if let Some(voters) = Voters::of(simulation).filter(|voters| voters.running < voters.needed) {
         let needed = pluralize(voters.needed as u64, voters.noun);
         return format!(
-            "{opening}. A failover needs {needed}, but had only {} of {}.",
+            "{opening}. A failover needs {needed}, but only {} of {} could take part.",
             voters.running, voters.total
         );
     }

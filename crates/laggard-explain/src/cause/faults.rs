@@ -11,7 +11,10 @@ use laggard_sim::{
 use laggard_support::text::capitalize;
 
 use super::{RunWords, short_name};
-use crate::sentences::{client_cut_clause, client_list, count_word, name_list, short_duration};
+use crate::sentences::{
+    client_cut_clause, client_list, count_word, in_prose, introduced_replicas, name_list,
+    replicas_in_prose, short_duration,
+};
 
 /// A partition or an outage, from its beginning to its end.
 #[derive(Debug, Clone)]
@@ -217,7 +220,7 @@ pub(super) fn first_return(
             };
             format!(
                 "{} {verb}",
-                run.replicas(&laggard_support::distinct(replicas))
+                run.subject(&laggard_support::distinct(replicas))
             )
         }
         _ => "A partition was healed".to_owned(),
@@ -232,14 +235,7 @@ pub(super) fn first_return(
 pub(super) fn episodes_text(episodes: &[Episode], simulation: &Simulation) -> String {
     let together = episodes.partition_point(|episode| episode.began.time == episodes[0].began.time);
     let (first, later) = episodes.split_at(together);
-    let mut text = episodes_clause(first, simulation);
-    // The clause about an outage begins with the name of a replica.
-    if first
-        .iter()
-        .any(|episode| matches!(episode.kind, EpisodeKind::Partition(..)))
-    {
-        text = capitalize(&text);
-    }
+    let text = capitalize(&episodes_clause(first, simulation));
     if later.is_empty() {
         return format!("{text}.");
     }
@@ -303,14 +299,14 @@ fn sides_clause(
     let side_text = |nodes: &[NodeId], clients: &[ClientId]| {
         let replicas = regions_text(nodes, simulation).unwrap_or_else(|| {
             let all = nodes.iter().map(|node| short_name(names.node(*node)));
-            name_list(&all.collect::<Vec<_>>())
+            replicas_in_prose(&all.collect::<Vec<_>>())
         });
         match (nodes, clients) {
             ([], []) => None,
             (_, []) => Some(replicas),
             ([], _) => Some(client_list(&names, clients)),
             _ => Some(format!(
-                "{replicas} (with {})",
+                "{replicas} (together with {})",
                 client_list(&names, clients)
             )),
         }
@@ -338,12 +334,21 @@ fn partitions_clause(shapes: &[&PartitionShape], simulation: &Simulation) -> Str
     let names = simulation.names();
     let name = |node: &NodeId| short_name(names.node(*node));
     match shapes {
-        [PartitionShape::Isolate(node)] => format!("a partition isolated {}", name(node)),
+        [PartitionShape::Isolate(node)] => {
+            format!("a partition isolated {}", in_prose(&name(node)))
+        }
         [PartitionShape::Link(one, other)] => {
-            format!("the link between {} and {} was cut", name(one), name(other))
+            format!(
+                "the link between {} was cut",
+                replicas_in_prose(&[name(one), name(other)])
+            )
         }
         [PartitionShape::OneWay { from, to }] => {
-            format!("the link from {} to {} was cut", name(from), name(to))
+            format!(
+                "the link from {} to {} was cut",
+                in_prose(&name(from)),
+                in_prose(&name(to))
+            )
         }
         [PartitionShape::Clients(cut)] => client_cut_clause(&names, cut),
         [PartitionShape::Groups(groups)] => sides_clause(groups, &[], simulation),
@@ -389,7 +394,7 @@ fn outages_clause(outages: &[(NodeId, NodeFault)], duration: &str, names: &Displ
         }
     }
     let all_are = |fault: NodeFault| outages.iter().all(|(_, other)| *other == fault);
-    let replicas = name_list(&replicas);
+    let replicas = introduced_replicas(&replicas);
     if all_are(NodeFault::Freeze) {
         format!("{replicas} froze{duration}")
     } else if !all_are(NodeFault::Crash) {

@@ -130,22 +130,28 @@ impl Loss<'_> {
             }
         }
 
-        let names = |nodes: &[NodeId]| self.run.replicas(nodes);
-        let disks = match destroyed[..] {
-            [_] => format!("{} lost its disk", names(&destroyed)),
-            _ => format!("{} lost their disks", names(&destroyed)),
+        let names = |nodes: &[NodeId]| self.run.mentions(nodes);
+        let lost_disks = if destroyed.len() == 1 {
+            "lost its disk"
+        } else {
+            "lost their disks"
         };
+        let opening = format!("{} {lost_disks}", self.run.subject(&destroyed));
+        let disks = format!("{} {lost_disks}", names(&destroyed));
         let crash = format!("{} crashed", names(&crashed));
         let (clause, sentence) = match (&crashed[..], &destroyed[..]) {
-            ([], _) => (disks.clone(), format!("{disks}.")),
+            ([], _) => (disks, format!("{opening}.")),
             (_, []) => {
                 let they = if crashed.len() == 1 { "it" } else { "they" };
-                let sentence = format!("{crash} and lost the data that {they} had only in memory.");
+                let sentence = format!(
+                    "{} crashed and lost the data that {they} had only in memory.",
+                    self.run.subject(&crashed)
+                );
                 (crash, sentence)
             }
             _ => (
                 format!("{crash} and {disks}"),
-                format!("{disks}, and {crash} with the write only in memory."),
+                format!("{opening}, and {crash} with the write only in memory."),
             ),
         };
         Some(Removal {

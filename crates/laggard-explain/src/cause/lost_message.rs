@@ -16,6 +16,7 @@ use super::{
     faults::{EpisodeKind, episodes},
     rewound,
 };
+use crate::sentences::in_prose;
 use crate::{
     client_network::{DroppedMessage, dropped_messages, home_at, partitions_at},
     sentences::mid_sentence,
@@ -47,8 +48,8 @@ fn of_timeout(
     let partition = dropped.and_then(|dropped| dropped.partition);
     let replica = dropped.map_or_else(|| run.contact(operation), |lost| run.replica(lost.node));
     let noun = match message {
-        ClientMessage::Request => format!("the request to {replica}"),
-        ClientMessage::Answer => format!("the answer from {replica}"),
+        ClientMessage::Request => format!("the request to {}", in_prose(&replica)),
+        ClientMessage::Answer => format!("the response from {}", in_prose(&replica)),
     };
     let clause = drop_clause(&noun, partition);
     let kind = match partition {
@@ -70,7 +71,7 @@ fn of_timeout(
         Some(accepted) => {
             let write = run.write(operation.key, accepted.version.id);
             let coordinator = write.and_then(|write| write.coordinator);
-            let replica = coordinator.map_or_else(|| "a replica".into(), |node| run.replica(node));
+            let replica = coordinator.map_or_else(|| "a replica".into(), |node| run.mention(node));
             if dropped.is_some_and(|dropped| accepted.position < dropped.attempt_began) {
                 format!(
                     "The request timed out, although {replica} had accepted an earlier attempt."

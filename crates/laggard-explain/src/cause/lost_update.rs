@@ -9,7 +9,7 @@ use super::{
     step::Sentence,
     words::found_by,
 };
-use crate::sentences::{mid_sentence, possessive};
+use crate::sentences::{in_prose, mid_sentence, possessive};
 
 pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let history = run.timeline.history();
@@ -47,9 +47,8 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let sentence = Sentence::new(opening).parts(run.chips(anomaly.key, found));
     draft.add(Role::Decisive, read.returned?.position, sentence);
 
-    let sentence = Sentence::new(format!("{} wrote", overwritten.words.client))
-        .write(&overwritten.words)
-        .text(format!("at {}.", overwritten.words.replica));
+    let sentence = Sentence::written(&overwritten.words)
+        .text(format!("at {}.", in_prose(&overwritten.words.replica)));
     draft.add(Role::Decisive, overwritten.accepted, sentence);
 
     let is_retry = update.record.is_some_and(|record| record.is_repetition)
@@ -69,9 +68,10 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
             draft.also(kind);
         }
     }
-    let sentence = Sentence::new(format!("{client} overwrote it with"))
-        .write(&update.words)
-        .text(format!("without having read {noun}."));
+    let sentence = Sentence::written(&update.words).text(format!(
+        "without having read {}, and so overwrote it.",
+        overwritten.words.in_full()
+    ));
     draft.add(Role::Trouble, update.accepted, sentence);
 
     let owner = possessive(&overwritten.words.client);

@@ -57,18 +57,18 @@ pub(super) fn of(run: RunWords<'_>, write: WriteId, position: RunPosition) -> Op
             }
         }
     };
-    draft.question = question(run, write);
+    draft.question = question(write);
     draft.write = Some(write.version.id);
     Some(draft)
 }
 
-fn question(run: RunWords<'_>, write: &Write<'_>) -> String {
-    let words = &run.introduced(write);
+fn question(write: &Write<'_>) -> String {
+    let words = &write.words;
     if write.coordinator.is_none() {
-        return format!("Why was the initial value {} lost?", words.text);
+        return format!("Why was the initial value {} lost?", words.in_full());
     }
     let noun = match words.kind {
-        WriteKind::Value => &format!("write of {}", words.text),
+        WriteKind::Value => &format!("write of {}", words.in_full()),
         WriteKind::Deletion => "deletion",
         WriteKind::Update => "update",
     };
@@ -127,7 +127,7 @@ fn never_stored(loss: Loss<'_>) -> Draft {
         draft.lead_with(CauseKind::HintExpired);
         draft.summary = "its hints expired before any replica had stored it".into();
         let text = format!(
-            "The last hint, which was for {}, expired.",
+            "The last remaining hint, which was meant for replica {}, expired.",
             run.replica(expired.node)
         );
         draft.add(Role::Decisive, expired.position, text);

@@ -60,7 +60,7 @@ pub(super) fn add_former_owner(
         return None;
     }
     let text = format!(
-        "{} stopped being an owner of {}, but no cleanup removed its copy.",
+        "Replica {} stopped being an owner of {}, but no cleanup removed its copy.",
         run.replica(node),
         run.key_name(key)
     );
@@ -91,7 +91,7 @@ fn departure(missing: MissingWrite<'_>) -> Option<Draft> {
     };
     let command = last_command(run.timeline, run.now(), changes_members)?;
     let clause = absence_clause(absence, &run.replica(missing.replica));
-    let sentence = format!("{clause}.");
+    let sentence = format!("Replica {clause}.");
     let mut draft = Draft::new(kind, clause);
     draft
         .add(Role::Decisive, command, sentence)
@@ -129,7 +129,7 @@ fn gap(missing: MissingWrite<'_>) -> Option<Draft> {
         AbsenceCause::Gap(gap.kind, gap.position.time),
         &run.replica(missing.replica),
     );
-    let sentence = format!("{clause}.");
+    let sentence = format!("Replica {clause}.");
     let mut draft = Draft::new(CauseKind::EmptyReplica, clause);
     draft
         .add(Role::Decisive, gap.position, sentence)
@@ -154,7 +154,7 @@ pub(super) fn departure_with(loss: Loss<'_>) -> Option<Removal> {
     let is_change = |command: &Command| matches!(command, Command::Members(_));
     Some(Removal {
         position: last.position,
-        sentence: format!("{clause}."),
+        sentence: format!("Replica {clause}."),
         clause,
         commands: Vec::from_iter(last_command(loss.run.timeline, last.position, is_change)),
     })

@@ -8,20 +8,18 @@ use super::{
     step::Sentence,
     words::{RunWords, Write},
 };
-use crate::sentences::short_duration;
+use crate::sentences::{in_prose, short_duration};
 
 /// Adds the step that says where `write` came from, and who confirmed it.
 pub(super) fn add_origin(run: RunWords<'_>, write: &Write<'_>, draft: &mut Draft) {
     let words = &run.introduced(write);
     if write.coordinator.is_none() {
-        let sentence = Sentence::default()
-            .write(words)
-            .text("is the initial value.");
+        let sentence = Sentence::new("The initial value was").write(words);
         draft.add(Role::Context, write.accepted, sentence);
         return;
     }
-    let opening = Sentence::new(format!("{} wrote", words.client)).write(words);
-    let replica = &words.replica;
+    let opening = Sentence::written(words);
+    let replica = in_prose(&words.replica);
     let is_acknowledged = |operation: &&RunOperation| {
         operation
             .answer
@@ -32,7 +30,7 @@ pub(super) fn add_origin(run: RunWords<'_>, write: &Write<'_>, draft: &mut Draft
     let sentence = match acknowledged.map(|operation| (operation, run.quorum_of(operation))) {
         None => opening.text(format!("at {replica}.")),
         Some((operation, [only])) if operation.contacts.last() == Some(only) => {
-            Sentence::new(format!("{replica} acknowledged"))
+            Sentence::new(format!("Replica {} acknowledged", words.replica))
                 .write(words)
                 .text("without waiting for other replicas.")
         }
@@ -42,11 +40,12 @@ pub(super) fn add_origin(run: RunWords<'_>, write: &Write<'_>, draft: &mut Draft
                 SimDuration::ZERO => "immediately".to_owned(),
                 took => format!("after {}", short_duration(took)),
             };
-            opening.text(format!("at {replica}. It was acknowledged {when}."))
+            opening.text(format!("at {replica}. The write was acknowledged {when}."))
         }
-        Some((_, several)) => {
-            opening.text(format!("with confirmation from {}.", run.replicas(several)))
-        }
+        Some((_, several)) => opening.text(format!(
+            "and got an acknowledgement once {} had the write.",
+            run.mentions(several)
+        )),
     };
     draft.add(Role::Context, write.accepted, sentence);
 }

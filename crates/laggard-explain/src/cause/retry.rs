@@ -15,7 +15,7 @@ use super::{
     step::Sentence,
     words::Write,
 };
-use crate::sentences::{mid_sentence, possessive, short_duration};
+use crate::sentences::{in_prose, mid_sentence, possessive, short_duration};
 
 /// Adds the step in which `client` repeated a write that it `began` earlier, and the faults that
 /// kept the answer from it.
@@ -36,7 +36,7 @@ pub(super) fn add_retry(
     let opening = match lost {
         Some(lost) => format!(
             "{}, so {} retried {waited} later with",
-            capitalize(&drop_clause("an answer", lost.partition)),
+            capitalize(&drop_clause("a response", lost.partition)),
             mid_sentence(&name)
         ),
         None => {
@@ -76,16 +76,16 @@ pub(super) fn of_refusal(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> 
     let began = operation.invoked.position;
     let sentence = Sentence::new(format!("{client} sent"))
         .write(&attempt.words)
-        .text("and sent it again when no acknowledgement came.");
+        .text("and sent it again when no acknowledgement arrived.");
     draft.add(Role::Decisive, began, sentence);
     let replica = &attempt.words.replica;
     let lost = lost_answer(run, operation, attempt.accepted);
     let text = match lost {
         Some(lost) => format!(
-            "An attempt took effect at {replica}, but {}.",
-            drop_clause("the answer", lost.partition)
+            "An attempt took effect at replica {replica}, but {}.",
+            drop_clause("the response", lost.partition)
         ),
-        None => format!("An earlier attempt took effect at {replica}."),
+        None => format!("An earlier attempt took effect at replica {replica}."),
     };
     let entry = draft.add(Role::Decisive, attempt.accepted, text);
     entry.blame(lost.and_then(|lost| order_of(run, lost)));
@@ -137,27 +137,29 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
     if episodes(run.timeline).iter().any(is_thaw) {
         let sentence = Sentence::new(format!("{client} sent"))
             .write(&first.words)
-            .text("and sent it again when no answer came.");
+            .text("and sent it again when no response arrived.");
         draft.add(Role::Decisive, operation.invoked.position, sentence);
         let text = format!(
-            "{replica} thawed and executed the requests that were waiting in its connections."
+            "Replica {replica} thawed and executed the requests that were waiting in its connections."
         );
         draft.add(Role::Decisive, second.accepted, text);
     } else {
         let lost = lost_answer(run, operation, first.accepted);
         let ending = match lost {
-            Some(lost) => format!("but {}", drop_clause("the answer", lost.partition)),
+            Some(lost) => format!("but {}", drop_clause("the response", lost.partition)),
             None => "who got no acknowledgement".to_owned(),
         };
-        let sentence = Sentence::new(format!("{} counted", first.words.replica))
+        let sentence = Sentence::new(format!("Replica {} counted", first.words.replica))
             .write(&first.words)
             .text(format!("for {}, {ending}.", mid_sentence(&client)));
         let entry = draft.add(Role::Decisive, first.accepted, sentence);
         entry.blame(lost.and_then(|lost| order_of(run, lost)));
         let text = if has_key {
-            format!("{client} retried at {replica}, which had not seen the idempotency key.")
+            format!(
+                "{client} retried at replica {replica}, which had not seen the idempotency key."
+            )
         } else {
-            format!("{client} retried at {replica} without an idempotency key.")
+            format!("{client} retried at replica {replica} without an idempotency key.")
         };
         draft.add(Role::Decisive, second.accepted, text);
     }
@@ -184,7 +186,10 @@ pub(super) fn of_double_count(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Dr
     } else {
         format!("all {included} attempts")
     };
-    let text = format!("At {node}, {key} includes {included}.");
+    let text = format!(
+        "The value of {key} at {} includes {included}.",
+        in_prose(&node)
+    );
     draft.add(Role::Trouble, anomaly.position, text);
     let owner = possessive(&client);
     draft.question = format!(

@@ -16,6 +16,7 @@ use super::{
     tiebreak,
     words::found_by,
 };
+use crate::sentences::in_prose;
 use crate::{
     conflicts::find_conflicts,
     lagging_replica,
@@ -89,9 +90,10 @@ pub(super) fn of_replica(run: RunWords<'_>, node: NodeId) -> Option<Draft> {
         "still has"
     };
     absence::add_copy(missing, run, "The write", &mut draft);
-    let sentence = Sentence::new(format!("{replica} {has}")).parts(run.chips(run.key, held));
+    let sentence =
+        Sentence::new(format!("Replica {replica} {has}")).parts(run.chips(run.key, held));
     draft.add(Role::Trouble, run.now(), sentence);
-    draft.question = format!("Why is {replica} behind?");
+    draft.question = format!("Why is {} behind?", in_prose(&replica));
     Some(draft)
 }
 
@@ -100,9 +102,9 @@ pub(crate) fn question(timeline: &Timeline, read: OperationId) -> Option<String>
     let read = timeline.history().operation(read)?;
     let run = RunWords::new(timeline, read.key);
     let found = found_by(read)?;
-    let value = run.held_text(read.key, found);
+    let value = run.quoted_values(read.key, found);
     let value = match run.simulation().keys().len() {
-        _ if !found.shows_nothing() => run.introduced_value(&value),
+        _ if !found.shows_nothing() => value,
         1 => value,
         _ => format!("{value} for {}", run.key_name(read.key)),
     };
@@ -125,22 +127,22 @@ fn missed_write(run: RunWords<'_>, read: &RunOperation) -> Option<WriteId> {
 /// has only failed to receive the write, and false if it may have lost or regained data.
 fn read_text(run: RunWords<'_>, read: &RunOperation, source: NodeId, is_unchanged: bool) -> String {
     let client = run.client(read.client);
-    let contact = run.contact(read);
+    let contact = in_prose(&run.contact(read));
     let still = if is_unchanged { "still " } else { "" };
     match run.quorum_of(read) {
         [] if read.contacts.last() != Some(&source) => {
-            let source = run.replica(source);
-            format!("{client} contacted {contact}, but {source} answered with")
+            let source = run.mention(source);
+            format!("{client} contacted {contact}, but {source} served the read and returned")
         }
         [] => format!("{} read at {contact} {still}returned", possessive(&client)),
         [only] if read.asked.len() == 1 => {
             format!(
                 "{client} read only from {}, which {still}had",
-                run.replica(*only)
+                run.mention(*only)
             )
         }
         several => {
-            let replicas = run.replicas(several);
+            let replicas = run.mentions(several);
             format!(
                 "{} read waited for {replicas} and returned",
                 possessive(&client)

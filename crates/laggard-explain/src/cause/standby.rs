@@ -48,15 +48,17 @@ pub(super) fn of_missing_write(missing: MissingWrite<'_>) -> Option<Draft> {
     let (task, text) = match (view.apply, view.receiver) {
         (ApplyState::BlockedByQuery, _) => (
             AdminTask::LongQuery,
-            format!("A long query began on {name} and later kept it from applying its log."),
+            format!(
+                "A long query began on replica {name} and later prevented that replica from applying its log."
+            ),
         ),
         (ApplyState::Paused, _) => (
             AdminTask::PauseApply,
-            format!("An administrator told {name} to stop applying its log."),
+            format!("An administrator told replica {name} to stop applying its log."),
         ),
         (_, ReceiverState::Paused) => (
             AdminTask::PauseReceive,
-            format!("An administrator told {name} to stop receiving the log."),
+            format!("An administrator told replica {name} to stop receiving the log."),
         ),
         _ => return follows_another(missing, view.follows?),
     };
@@ -100,14 +102,15 @@ fn without_etcd(missing: MissingWrite<'_>) -> Option<Draft> {
     let text = if was_primary {
         format!("The primary {name} was cut off from etcd and was later demoted.")
     } else {
-        format!("{name} was cut off from etcd.")
+        format!("Replica {name} was cut off from etcd.")
     };
     let summary = format!("{name} could not learn from etcd which server to follow");
     let mut draft = Draft::new(CauseKind::NotFollowing, summary);
     draft.also(CauseKind::Lag);
     draft.add(Role::Decisive, cut, text).blame([cut]);
     let new = run.replica(promotion.node);
-    let text = format!("{new} became the primary. Only etcd could tell {name} to follow it.");
+    let text =
+        format!("Replica {new} became the primary. Only etcd could tell {name} to follow it.");
     draft.add(Role::Decisive, promotion.position, text);
     Some(draft)
 }
@@ -149,7 +152,7 @@ fn too_stale(missing: MissingWrite<'_>) -> Option<Draft> {
 
 /// Returns the draft for replication that stopped at `at`, after the standby had been out of reach.
 fn stopped(missing: MissingWrite<'_>, kind: CauseKind, clause: String, at: RunPosition) -> Draft {
-    let sentence = format!("{clause}.");
+    let sentence = format!("Replica {clause}.");
     let mut draft = Draft::new(kind, clause);
     draft.add(Role::Decisive, at, sentence);
     let from = missing.write.coordinator.unwrap_or(missing.replica);
@@ -175,7 +178,9 @@ fn follows_another(missing: MissingWrite<'_>, follows: NodeId) -> Option<Draft> 
         format!("{name} still followed {old}"),
     );
     let new = run.replica(promotion.node);
-    let text = format!("{new} became the primary, but {name} still followed {old}.");
+    let text = format!(
+        "Replica {new} became the primary, but replica {name} still followed the old primary, {old}."
+    );
     let command = promotion.command(run.timeline);
     draft
         .add(Role::Decisive, promotion.position, text)

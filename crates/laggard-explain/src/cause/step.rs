@@ -37,6 +37,8 @@ pub enum StepPart {
         value: String,
         /// The text to show.
         label: String,
+        /// The words that replace the label where there are no colours: `color = "green" (v2)`.
+        plain: String,
     },
 }
 
@@ -51,7 +53,7 @@ impl CauseStep {
     pub fn text(&self) -> String {
         let words = self.parts.iter().map(|part| match part {
             StepPart::Text(text) => text.as_str(),
-            StepPart::Chip { label, .. } => label.as_str(),
+            StepPart::Chip { plain, .. } => plain.as_str(),
         });
         words.collect::<Vec<_>>().join(" ")
     }
@@ -76,13 +78,17 @@ impl CauseStep {
 }
 
 impl StepPart {
-    /// Returns the chip `green v2`.
-    pub(super) fn version(value: String, label: &str, number: Option<u32>) -> Self {
-        let label = match number {
-            Some(number) => format!("{label} v{number}"),
-            None => label.to_owned(),
+    /// Returns the chip `green v2`, which is `plain` followed by `(v2)` where there are no colours.
+    pub(super) fn version(value: String, label: &str, plain: String, number: Option<u32>) -> Self {
+        let (label, plain) = match number {
+            Some(number) => (format!("{label} v{number}"), format!("{plain} (v{number})")),
+            None => (label.to_owned(), plain),
         };
-        Self::Chip { value, label }
+        Self::Chip {
+            value,
+            label,
+            plain,
+        }
     }
 }
 
@@ -95,6 +101,18 @@ impl Sentence {
         Self::default().text(words)
     }
 
+    /// Begins a sentence with the client and its write: `Ann wrote green`, or `Ann deleted color`.
+    pub(super) fn written(write: &WriteWords) -> Self {
+        let client = &write.client;
+        match (write.kind, write.number) {
+            (WriteKind::Deletion, Some(number)) => {
+                Self::new(format!("{client} deleted {} (v{number})", write.key))
+            }
+            (WriteKind::Update, _) => Self::new(format!("{client} sent")).write(write),
+            _ => Self::new(format!("{client} wrote")).write(write),
+        }
+    }
+
     pub(super) fn text(mut self, words: impl Into<String>) -> Self {
         self.0.push(StepPart::Text(words.into()));
         self
@@ -102,11 +120,11 @@ impl Sentence {
 
     /// Appends the chip of a write.
     pub(super) fn write(mut self, write: &WriteWords) -> Self {
-        let value = write.value.clone();
+        let (value, plain) = (write.value.clone(), write.in_full());
         self.0.push(match write.kind {
-            WriteKind::Value => StepPart::version(value, &write.text, write.number),
-            WriteKind::Deletion => StepPart::version(value, "(deleted)", write.number),
-            WriteKind::Update => StepPart::version(value, &write.text, None),
+            WriteKind::Value => StepPart::version(value, &write.text, plain, write.number),
+            WriteKind::Deletion => StepPart::version(value, "(deleted)", plain, write.number),
+            WriteKind::Update => StepPart::version(value, &write.text, plain, None),
         });
         self
     }

@@ -20,7 +20,8 @@ use super::{
     words::Write,
 };
 use crate::sentences::{
-    ConflictRule, Detail, WriteKind, mid_sentence, possessive, short_duration, write_order_text,
+    ConflictRule, Detail, WriteKind, in_prose, mid_sentence, possessive, short_duration,
+    write_order_text,
 };
 
 /// A timestamp that is at most this far ahead of the true time needs no wrong clock. A replica adds
@@ -161,7 +162,7 @@ pub(super) fn of_half_decided_conflict(run: RunWords<'_>, node: NodeId) -> Optio
     }
     let mut draft = of_preference(run, &winner, &loser);
     let verb = if holders.len() == 1 { "has" } else { "have" };
-    let sentence = Sentence::new(format!("{} still {verb}", run.replicas(&holders)));
+    let sentence = Sentence::new(format!("{} still {verb}", run.subject(&holders)));
     draft.add(Role::Trouble, run.now(), sentence.write(&loser.words));
     draft.question = DISAGREEMENT.into();
     Some(draft)
@@ -317,7 +318,7 @@ impl<'a> Rivals<'a> {
             Tiebreak::SameClient => "the same client wrote again".into(),
             Tiebreak::Retry(client) => {
                 let owner = possessive(&run.client(client));
-                format!("{} retry has the later timestamp", mid_sentence(&owner))
+                format!("{} retry had the later timestamp", mid_sentence(&owner))
             }
             Tiebreak::EqualStamps if winner.words.kind == WriteKind::Deletion => {
                 "a deletion wins when timestamps are equal".into()
@@ -325,23 +326,26 @@ impl<'a> Rivals<'a> {
             Tiebreak::EqualStamps => {
                 format!(
                     "the timestamps were equal and {} won the tie",
-                    winner.words.noun()
+                    winner.words.in_full()
                 )
             }
             Tiebreak::LaterStamp { .. } => "last-write-wins keeps the later timestamp".into(),
             Tiebreak::ClientStamp(side) => {
                 let words = &self.side(side).words;
                 let client = mid_sentence(&words.client);
-                format!("{client} chose the timestamp of {}", words.noun())
+                format!("{client} chose the timestamp of {}", words.in_full())
             }
             Tiebreak::WrongClock { node, skew, .. } => {
                 let error = short_duration(SimDuration(skew.unsigned_abs()));
                 let direction = if skew > 0 { "ahead" } else { "behind" };
-                format!("the clock of {} was {error} {direction}", run.replica(node))
+                format!("the clock of {} was {error} {direction}", run.mention(node))
             }
             Tiebreak::InheritedStamp(error) => {
                 let error = short_duration(error);
-                format!("the timestamp of {} was {error} ahead", winner.words.noun())
+                format!(
+                    "the timestamp of {} was {error} ahead",
+                    winner.words.in_full()
+                )
             }
             Tiebreak::Revision(rule) => rule.into(),
         }
@@ -526,27 +530,22 @@ fn write_step(
 ) -> Sentence {
     let words = &run.introduced(write);
     if write.coordinator.is_none() {
-        return Sentence::default()
-            .write(words)
-            .text("is the initial value.");
+        return Sentence::new("The initial value was").write(words);
     }
     let stamp = stamp.map_or_else(String::new, |stamp| format!(" with timestamp {stamp}"));
-    let mut clauses = vec![format!("at {}{stamp}", words.replica)];
+    let mut clauses = vec![format!("at {}{stamp}", in_prose(&words.replica))];
     clauses.extend(unseen.map(|unseen| {
         // A client knows its own write, although the replica does not.
         if unseen.words.client == words.client {
             format!(
-                "before {} had received {}",
-                words.replica,
-                unseen.words.noun()
+                "before that replica had received {}",
+                unseen.words.in_full()
             )
         } else {
-            format!("without seeing {}", unseen.words.noun())
+            format!("without having seen {}", unseen.words.in_full())
         }
     }));
-    Sentence::new(format!("{} wrote", words.client))
-        .write(words)
-        .text(format!("{}.", clauses.join(", ")))
+    Sentence::written(words).text(format!("{}.", clauses.join(", ")))
 }
 
 /// Formats two timestamps in seconds, with enough decimals to differ. If the times are equal, adds

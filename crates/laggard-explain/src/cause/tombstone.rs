@@ -21,7 +21,7 @@ pub(super) fn of_loss(loss: Loss<'_>) -> Draft {
     let mut draft = purged(loss, keeper);
     add_origin(run, write, &mut draft);
     let reason = match keeper {
-        Some(keeper) => format!("The old value came back from {}", run.replica(keeper)),
+        Some(keeper) => format!("The old value came back from {}", run.mention(keeper)),
         None => "The old value came back".to_owned(),
     };
     draft.add(Role::Trouble, loss.position, loss.conclusion(&reason));
@@ -71,7 +71,7 @@ fn withheld(missing: MissingWrite<'_>) -> Option<Draft> {
     draft.also(CauseKind::MissedWrite);
     let text = format!(
         "{} omitted the tombstone, because tombstones expire after {}.",
-        run.replicas(&holders),
+        run.subject(&holders),
         short_duration(grace)
     );
     draft.add(Role::Decisive, read.invoked.position, text);
@@ -106,7 +106,7 @@ fn purged(loss: Loss<'_>, keeper: Option<NodeId>) -> Draft {
     let mut nodes: Vec<NodeId> = purges.iter().map(|purge| purge.node).collect();
     nodes.sort();
     nodes.dedup();
-    let replicas = run.replicas(&nodes);
+    let replicas = run.subject(&nodes);
     let Some(keeper) = keeper else {
         draft.add(
             Role::Decisive,
@@ -117,7 +117,10 @@ fn purged(loss: Loss<'_>, keeper: Option<NodeId>) -> Draft {
     };
 
     let name = run.replica(keeper);
-    let text = format!("{replicas} purged the tombstone, which {name} had never received.");
+    let text = format!(
+        "{replicas} purged the tombstone, which {} had never received.",
+        run.mention(keeper)
+    );
     draft.add(Role::Decisive, purged_at, text);
     if add_former_owner(run, keeper, write.version.key, write.accepted, &mut draft).is_some() {
         // No repair reaches a former owner, so no grace period is long enough.

@@ -13,7 +13,7 @@ use super::{
     faults::{episodes, first_return, last_command},
     lost_message, members, retry,
 };
-use crate::sentences::{mid_sentence, outcome_text, possessive};
+use crate::sentences::{in_prose, mid_sentence, outcome_text, possessive};
 
 /// Returns true if the cluster did not serve an operation. A failed condition and a redirect to the
 /// primary count as served, unless a retry has met itself.
@@ -63,7 +63,10 @@ pub(super) fn of(run: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
         OperationOutcome::Mongo(MongoError::NoPrimaryFound) => {
             format!("{client} tried to {verb} {key}.")
         }
-        _ => format!("{client} asked {} to {verb} {key}.", run.contact(operation)),
+        _ => format!(
+            "{client} asked {} to {verb} {key}.",
+            in_prose(&run.contact(operation))
+        ),
     };
     draft.add(Role::Context, operation.invoked.position, request);
     let owner = possessive(&client);
@@ -78,7 +81,7 @@ fn of_cluster(
     operation: &RunOperation,
     outcome: &OperationOutcome,
 ) -> Draft {
-    let replica = run.contact(operation);
+    let replica = in_prose(&run.contact(operation));
     let names = run.simulation().names();
     let reason = outcome_text(outcome, &replica, operation.act.kind(), &names).reason;
 
@@ -93,7 +96,7 @@ fn of_cluster(
     } else if outcome.last_answer().is_refusal() {
         "An earlier attempt may have taken effect, but the last one failed"
     } else {
-        "The operation may have taken effect"
+        "The operation returned an error, but may still have taken effect"
     };
     draft.add(
         Role::Trouble,
@@ -120,7 +123,7 @@ fn of_cluster(
             if let Some(command) =
                 last_command(run.timeline, anomaly.position, members::changes_members)
             {
-                let text = format!("{replica} {verb} the cluster.");
+                let text = format!("Replica {replica} {verb} the cluster.");
                 draft.add(Role::Decisive, command, text).blame([command]);
             }
         }

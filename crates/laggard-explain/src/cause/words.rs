@@ -12,7 +12,10 @@ use laggard_sim::{
 use laggard_support::text::clip;
 
 use super::StepPart;
-use crate::sentences::{ConflictRule, WriteKind, WriteWords, client_name, name_list, values_text};
+use crate::sentences::{
+    ConflictRule, WriteKind, WriteWords, client_name, in_prose, literal, name_list,
+    replicas_in_prose, replicas_subject, values_text,
+};
 
 /// The maximum width of a value in a sentence, in columns.
 const VALUE_WIDTH: usize = 16;
@@ -138,8 +141,41 @@ impl<'a> RunWords<'a> {
 
     /// Returns `a, b and c`, or the number of the replicas if there are more.
     pub(super) fn replicas(self, nodes: &[NodeId]) -> String {
-        let names: Vec<String> = nodes.iter().map(|node| self.replica(*node)).collect();
-        name_list(&names)
+        name_list(&self.replica_names(nodes))
+    }
+
+    /// Returns the name of a replica for the middle of a sentence. See [`in_prose`].
+    pub(super) fn mention(self, node: NodeId) -> String {
+        in_prose(&self.replica(node))
+    }
+
+    /// Works like [`Self::mention`] for several replicas.
+    pub(super) fn mentions(self, nodes: &[NodeId]) -> String {
+        replicas_in_prose(&self.replica_names(nodes))
+    }
+
+    /// Returns `Replica a` or `Replicas a and b`, for the start of a sentence.
+    pub(super) fn subject(self, nodes: &[NodeId]) -> String {
+        replicas_subject(&self.replica_names(nodes))
+    }
+
+    fn replica_names(self, nodes: &[NodeId]) -> Vec<String> {
+        nodes.iter().map(|node| self.replica(*node)).collect()
+    }
+
+    /// Works like [`Self::held_text`], but quotes the values that are text.
+    pub(super) fn quoted_values(self, key: KeyId, held: &KeyState) -> String {
+        if held.shows_nothing() {
+            return "nothing".to_owned();
+        }
+        let versions = held.versions().iter().take(MAX_CHIPS);
+        let mut values: Vec<String> = versions
+            .map(|version| literal(&version.value, &short_value(&version.value_text())))
+            .collect();
+        if held.versions().len() > MAX_CHIPS {
+            values.push("more".to_owned());
+        }
+        format!("{} = {}", self.key_name(key), values.join(" and "))
     }
 
     pub(super) fn client(self, client: ClientId) -> String {
@@ -226,7 +262,7 @@ impl<'a> RunWords<'a> {
 
     /// Returns `seat = alice` for a value that needs its key to be understood: a number, the name
     /// of a client or a replica, or any value in a run with several keys.
-    pub(super) fn introduced_value(self, value: &str) -> String {
+    fn introduced_value(self, value: &str) -> String {
         let simulation = self.simulation();
         let is_value = |name: &str| name.eq_ignore_ascii_case(value);
         let needs_key = simulation.keys().len() > 1
@@ -265,7 +301,26 @@ impl<'a> RunWords<'a> {
         for version in held.versions().iter().take(MAX_CHIPS) {
             let number = (!is_crdt).then_some(version.number);
             let label = short_value(&version.value_text());
-            chips.push(StepPart::version(version.value.to_string(), &label, number));
+            let plain = if version.is_expired() {
+                "an expired value".to_owned()
+            } else if version.value.is_tombstone() {
+                literal(&version.value, &label)
+            } else {
+                format!(
+                    "{} = {}",
+                    self.key_name(key),
+                    literal(&version.value, &label)
+                )
+            };
+            if !chips.is_empty() {
+                chips.push(StepPart::Text("and".into()));
+            }
+            chips.push(StepPart::version(
+                version.value.to_string(),
+                &label,
+                plain,
+                number,
+            ));
         }
         if held.versions().len() > MAX_CHIPS {
             chips.push(StepPart::Text(format!("and more{stop}")));
@@ -286,7 +341,15 @@ impl<'a> RunWords<'a> {
             _ if version.value.is_tombstone() => (WriteKind::Deletion, self.key_name(key)),
             _ => (WriteKind::Value, self.keyed_value(key, &value)),
         };
+        let literal = match operation.map(|operation| &*operation.act) {
+            Some(KeyOperation::Update(update)) => {
+                format!("\"{}\"", short_value(&update.to_string()))
+            }
+            _ => literal(&version.value, &short_value(&value)),
+        };
         WriteWords {
+            key: self.key_name(key),
+            literal,
             client: String::new(),
             replica: String::new(),
             kind,

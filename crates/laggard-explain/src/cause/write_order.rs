@@ -50,8 +50,8 @@ pub(super) fn of(now: RunWords<'_>, anomaly: &Anomaly) -> Option<Draft> {
     let sentence = Sentence::new(format!("{} {had}", shown.words.client))
         .write(&write.words)
         .text(format!(
-            "first, but {} showed only",
-            run.replica(anomaly.node)
+            "first, but {} had only the later write,",
+            run.mention(anomaly.node)
         ))
         .write(&shown.words);
     draft.add(Role::Trouble, anomaly.position, sentence);
@@ -70,7 +70,7 @@ fn reversed(run: RunWords<'_>, anomaly: &Anomaly, earlier: &Write<'_>) -> Option
     let mut draft = tiebreak::of_preference(run, earlier, &later);
     let replica = run.replica(anomaly.node);
     let sentence =
-        Sentence::new(format!("{replica} showed the earlier write,")).write(&earlier.words);
+        Sentence::new(format!("Replica {replica} kept the earlier write,")).write(&earlier.words);
     draft.add(Role::Trouble, anomaly.position, sentence);
     Some(draft)
 }

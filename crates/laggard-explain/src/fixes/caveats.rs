@@ -6,7 +6,7 @@ use laggard_sim::{NodeId, RunPosition, action::Command, net::ClientRoute};
 use super::{faulted::FaultedMessage, judge::has_succeeded, playback::PlayedRun};
 use crate::{
     client_network::{home_at, is_blocked},
-    sentences::{cache_message_text, client_name},
+    sentences::{cache_message_text, client_name, in_prose, mid_sentence},
 };
 
 /// What the runs with a fix have not shown.
@@ -49,7 +49,7 @@ impl Caveats {
                 cache_message_text(kind)
             ),
             FaultedMessage::Client { message, .. } => format!(
-                "Untested: with this fix, the same {} is not lost.",
+                "The fix was not tested against the same fault, because the {} is no longer lost.",
                 message.name()
             ),
         })
@@ -59,7 +59,9 @@ impl Caveats {
     pub(super) fn crossing_text(&self) -> Option<String> {
         let Crossing { client, replica } = self.crossing.as_ref()?;
         Some(format!(
-            "{client} must reach {replica} across the partition."
+            "With this fix, {} would have to reach {} across the partition.",
+            mid_sentence(client),
+            in_prose(replica)
         ))
     }
 }

@@ -87,7 +87,7 @@ impl Price {
             parts.push(format!("{writes} {verb} lost"));
         }
         if self.failures > 0 {
-            let operations = pluralize(self.failures, "more operation");
+            let operations = pluralize(self.failures, "extra operation");
             let verb = if self.failures == 1 { "fails" } else { "fail" };
             parts.push(format!("{operations} {verb}"));
         } else if self.would_fail && self.is_probed {

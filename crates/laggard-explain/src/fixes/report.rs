@@ -132,6 +132,10 @@ impl Fix {
         let wording = practice.wording(platform)?;
         let written = practice.change.written_for(run)?;
         let time = written.time.map(|time| write_duration(time.as_nanos()));
+        let spaced_time = time
+            .as_ref()
+            .map(crate::sentences::spaced_duration)
+            .unwrap_or_default();
         let filled = |text: &str| {
             text.replace("{time}", time.as_deref().unwrap_or_default())
                 .replace("{replica}", written.replica.as_deref().unwrap_or_default())
@@ -150,7 +154,7 @@ impl Fix {
             practice,
             change,
             words: filled(&wording.words),
-            leaves_open: filled(practice.left_open(causes)),
+            leaves_open: filled(&practice.left_open(causes).replace("{time}", &spaced_time)),
             addresses_cause: causes.iter().any(|cause| practice.causes.contains(cause)),
             rank,
             timer: written.time,
@@ -178,7 +182,7 @@ impl TestedFix {
         let measured = self
             .price
             .text()
-            .map(|text| format!("In this run, {text}."));
+            .map(|text| format!("When the run is repeated with this fix, {text}."));
         FixRemark::new(
             &self.fix.practice.price,
             [measured, self.caveats.crossing_text()],
@@ -196,7 +200,7 @@ impl TestedFix {
     /// Returns what the fix does not prevent in any run, and what remains in this run.
     pub fn leaves_open_remark(&self) -> FixRemark<'_> {
         let remaining = self.price.remaining_text();
-        let remaining = remaining.map(|text| format!("This run still has {text}."));
+        let remaining = remaining.map(|text| format!("With this fix, the run still has {text}."));
         FixRemark::new(
             &self.fix.leaves_open,
             [remaining, self.caveats.untested_text()],
@@ -354,7 +358,7 @@ impl FixReport {
                  some changes may make it rarer."
                     .to_owned()
             }
-            (SearchState::Done, None) => "None of the fixes that were tried helps.".to_owned(),
+            (SearchState::Done, None) => "None of the fixes that were tried helped.".to_owned(),
             (SearchState::Done, Some(tested)) => format!(
                 "None of the usual fixes works here. This script avoids the problem with {}, which \
                  does not address its cause.",

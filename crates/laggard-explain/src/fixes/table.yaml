@@ -32,7 +32,7 @@ practices:
     causes: [retry]
     name: reading back after a refused retry
     price: Every write must have a unique value.
-    leaves_open: Doubt if another write replaces the value before the retry.
+    leaves_open: An unknown outcome if the value changes before the retry.
     systems:
       any: ["look for one's own token in the value", common practice]
 
@@ -86,7 +86,7 @@ practices:
     causes: [wrong_clock]
     name: correct clocks
     price: The clocks must be monitored.
-    leaves_open: Misordering of writes that are closer than the clock error.
+    leaves_open: Misordered writes if the clock error exceeds their gap.
     systems:
       cassandra: ["NTP on all nodes and clients", "Cassandra manual, Dynamo, Data Versioning"]
       riak: &ntp [NTP, "Kingsbury, The trouble with timestamps, 2013"]
@@ -340,7 +340,7 @@ practices:
   - change: promote_most_advanced
     causes: [failover, restarted_primary]
     name: promoting {replica}, which has the write
-    price: The replicas must be compared first.
+    price: The replicas must be compared before one is promoted.
     leaves_open: The loss of writes that no replica had received.
     systems:
       postgres: ["the highest LSN", *failover]
@@ -363,7 +363,7 @@ practices:
   - change: siblings
     causes: [concurrent_writes, wrong_clock, client_timestamp, read_modify_write]
     name: siblings
-    price: Readers must merge the values.
+    price: Readers must merge the conflicting values.
     leaves_open: Violations of a rule such as "only one buyer".
     systems:
       riak: ["allow_mult = true, with the causal context", "Riak manual, Conflict Resolution"]
@@ -382,7 +382,7 @@ practices:
     causes: [concurrent_writes, wrong_clock]
     family: one_write_location
     name: all writes at {replica}
-    price: Distant writers depend on that one replica.
+    price: All writers, however distant, depend on one replica.
     leaves_open: Overwrites of a value that the writer has not read.
     systems:
       dynamodb-global: ["write to one Region", &write_modes "DynamoDB Developer Guide, Write modes with DynamoDB global tables"]
@@ -407,7 +407,7 @@ practices:
     causes: [tombstone_purged]
     name: tombstones that are kept for {time}
     price: Tombstones take up space and slow down reads.
-    leaves_open: The same problem if a replica goes unrepaired for longer.
+    leaves_open: The same problem if no repair runs within the grace period.
     systems:
       cassandra: ["a larger gc_grace_seconds", &repair "Cassandra manual, Repair"]
       riak: [delete_mode, "Riak manual, Object Deletion Reference"]
@@ -454,7 +454,7 @@ practices:
     causes: [cached_not_found]
     name: a cache that does not keep "not found"
     price: Every read of a missing key goes to the store.
-    leaves_open: A stale miss in the store itself.
+    leaves_open: A "not found" from a replica of the store that is lagging.
     systems:
       any: ["no negative caching", "Amazon Builders' Library, Caching challenges and strategies"]
 
@@ -470,7 +470,7 @@ practices:
     causes: [slow_fill]
     family: fills
     name: a lease for each fill
-    price: The cache must hand out tokens.
+    price: The cache must issue and check lease tokens.
     leaves_open: A refill from a lagging replica, or a lost delete.
     systems:
       any: ["a token that a delete invalidates", "Nishtala et al., Scaling Memcache at Facebook, 2013, section 3.2.1"]
@@ -496,7 +496,7 @@ practices:
   - change: watcher
     causes: [missing_invalidation, stale_refill]
     name: deletes from the log of {replica}
-    price: The watcher is one more service to run.
+    price: The watcher is an extra service to operate.
     leaves_open: Stale reads before the watcher's delete arrives.
     systems:
       any: ["a watcher, with leases", "Nishtala et al., Scaling Memcache at Facebook, 2013, section 4.1"]
@@ -522,7 +522,7 @@ practices:
     causes: [slow_fill, stale_refill, delete_before_commit, missing_invalidation]
     name: a second delete after {time}
     price: Each write causes a second cache miss.
-    leaves_open: Stale reads until then, a later fill, or two lost deletes.
+    leaves_open: Stale reads before the second delete, or if a fill follows it.
     systems:
       any: ["a delayed double delete", common practice]
 
@@ -550,7 +550,7 @@ practices:
     causes: [lag, missed_write, hint_expired, empty_replica]
     name: writes at EACH_QUORUM
     price: Writes fail if a data centre is cut off.
-    leaves_open: Concurrent writes, or failed writes that still take effect.
+    leaves_open: Write conflicts, or failed writes that still take effect.
     systems:
       cassandra: &each_quorum ["with reads at LOCAL_QUORUM", *levels]
       leaderless: *each_quorum
@@ -560,7 +560,7 @@ practices:
     family: levels
     name: strict quorums
     price: Operations fail without a majority of the key's owners.
-    leaves_open: Concurrent writes, or failed writes that still take effect.
+    leaves_open: Write conflicts, or failed writes that still take effect.
     systems:
       riak: ["pr=quorum and pw=quorum", "Riak manual, Replication Properties"]
       leaderless: ["no stand-ins", "Riak manual, Replication Properties"]
@@ -570,7 +570,7 @@ practices:
     family: levels
     name: reads and writes at QUORUM
     price: Operations fail without a majority.
-    leaves_open: Concurrent writes, or failed writes that still take effect.
+    leaves_open: Write conflicts, or failed writes that still take effect.
     systems:
       cassandra: ["R + W > RF", *levels]
       riak: ["r=quorum and w=quorum", "Riak manual, Replication Properties"]
@@ -595,7 +595,7 @@ practices:
     causes: [lag, missed_write, storage_lost, divided_writes, unreachable, unanswered]
     name: writes at ALL, reads at ONE
     price: Every replica must confirm each write.
-    leaves_open: Concurrent writes, or failed writes that still take effect.
+    leaves_open: Write conflicts, or failed writes that still take effect.
     systems:
       cassandra: ["", *levels]
       riak: ["w=all", "Riak manual, Replication Properties"]
@@ -663,7 +663,7 @@ practices:
   - change: strong_regions
     causes: [lag, missed_write, not_committed, concurrent_writes, failover]
     name: strong consistency
-    price: Writes must wait for any other regions.
+    price: Writes must wait for other regions, if there are any.
     leaves_open: Overwrites of a value that the writer has not read.
     systems:
       cosmos: ["the account's level Strong", "Cosmos DB documentation, Consistency levels"]
@@ -738,7 +738,7 @@ practices:
     causes: [missed_write, empty_replica]
     name: no reads at a replica that is cut off
     price: Reads fail while their replica is cut off.
-    leaves_open: Stale reads due to lag, or before the cut is noticed.
+    leaves_open: Stale reads due to lag, or before a partition is detected.
     systems:
       redis: ["replica-serve-stale-data no", "Redis, redis.conf"]
       primary: ["cut_off: refuse", "Redis, redis.conf"]
@@ -767,7 +767,7 @@ practices:
     causes: [lag]
     name: a second read {time} after a miss
     price: Reading a key that really is missing takes longer.
-    leaves_open: Stale reads of existing keys, or misses under a longer lag.
+    leaves_open: Stale reads of existing keys, or misses if the lag is longer.
     systems:
       any: ["a retry in the application", common practice]
 
@@ -775,7 +775,7 @@ practices:
     causes: [lag, missed_write, reordering]
     name: sticky sessions
     price: The load is spread less evenly.
-    leaves_open: Stale reads of others' writes, or after changing replicas.
+    leaves_open: Stale reads of keys that other clients write.
     systems:
       any: ["one replica for each client", "Vogels, Eventually Consistent, 2008"]
 
@@ -1004,7 +1004,7 @@ practices:
     may_lose_writes: true
     name: a failover to a standby that lags
     price: Any writes that the standby lacks are lost.
-    leaves_open: Errors when the standby is even further behind.
+    leaves_open: Errors when the standby lags by more than the new limit.
     systems:
       patroni: ["a higher maximum_lag_on_failover", *modes]
 

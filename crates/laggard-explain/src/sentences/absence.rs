@@ -12,7 +12,7 @@ pub(crate) fn absence_clause(cause: AbsenceCause, replica: &str) -> String {
         }
         AbsenceCause::Gap(GapKind::RolledBack, _) => "discarded data to follow another log",
         AbsenceCause::Gap(GapKind::BecameReplica, _) => {
-            "became a replica when the replication factor changed"
+            "became an owner of the key when the replication factor changed"
         }
         AbsenceCause::Gap(GapKind::Joined, _) => "was added later and has not received the write",
         AbsenceCause::Gap(GapKind::JoinedEmpty, _) => {
@@ -26,12 +26,12 @@ pub(crate) fn absence_clause(cause: AbsenceCause, replica: &str) -> String {
         }
         AbsenceCause::Gap(GapKind::CleanedUp, _) => "deleted the key in a cleanup",
         AbsenceCause::MembersChanged(_) => {
-            "remained a replica when the membership changed, but the nodes that had the write \
-             did not"
+            "remained an owner when the membership changed, but the nodes that had the write \
+             stopped being owners"
         }
         AbsenceCause::HoldersRemoved(_) => {
-            "remained a replica when the replication factor changed, but the nodes that had the \
-             write did not"
+            "remained an owner when the replication factor changed, but the nodes that had the \
+             write stopped being owners"
         }
         AbsenceCause::HasLeft => "has left the cluster and receives no more writes",
         AbsenceCause::HoldersLeft => {
@@ -46,7 +46,7 @@ pub(crate) fn absence_clause(cause: AbsenceCause, replica: &str) -> String {
         AbsenceCause::AwaitsRegion => "is in a region that the write has not reached yet",
         AbsenceCause::FollowsNoHolder => "does not follow any server that has the write",
         AbsenceCause::AwaitsLog => "is waiting for that part of the log, which is not in flight",
-        AbsenceCause::NeverSent => "was not sent a copy by the write's coordinator",
+        AbsenceCause::NeverSent => "was never sent the write by the coordinator",
     };
     format!("{replica} {predicate}")
 }

@@ -14,7 +14,8 @@ use laggard_support::text::{join, pluralize};
 use super::{
     cache_events::cache_message_text,
     sql::order_text,
-    write_words::{CopyState, WriteWords},
+    text::{literal, prose_list, spaced_duration},
+    write_words::{CopyState, WriteKind, WriteWords, in_prose},
 };
 use crate::conflicts::VersionConflict;
 
@@ -76,37 +77,40 @@ impl ReplicaFinding<'_> {
     pub fn text(&self, node: NodeId, key: KeyId, names: &DisplayNames) -> String {
         let node = names.node(node);
         let key = names.key(key);
+        let quoted = |version: &Version| literal(&version.value, &version.value.to_string());
         match self {
             Self::NoCopy { owners } => {
                 format!(
-                    "{node} does not store {key}, whose replicas are {}.",
-                    names.nodes(owners).join(", ")
+                    "Replica {node} does not store {key}, whose replicas are {}.",
+                    prose_list(names.nodes(owners).into_iter(), usize::MAX)
                 )
             }
             Self::UnreadCopy { owners } => format!(
-                "{node} has a copy of {key} but does not own it. The owners are {}.",
-                names.nodes(owners).join(", ")
+                "Replica {node} has a copy of {key} but does not own it. The owners are {}.",
+                prose_list(names.nodes(owners).into_iter(), usize::MAX)
             ),
             Self::HasLeft => {
-                format!("{node} has left the cluster and no longer exchanges writes with it.")
+                format!(
+                    "Replica {node} has left the cluster and no longer exchanges writes with it."
+                )
             }
             Self::Conflict { here, other, there } => format!(
-                "{node} is IN CONFLICT: it holds {} ({}), {} holds {} ({}), and neither is known to be based on the other.",
-                here.value,
+                "Replica {node} is IN CONFLICT: it holds {} ({}), {} holds {} ({}), and neither is known to be based on the other.",
+                quoted(here),
                 names.version(here.name()),
-                names.node(*other),
-                there.value,
+                in_prose(names.node(*other)),
+                quoted(there),
                 names.version(there.name())
             ),
             Self::Undecided(VersionConflict { here, with, there }) => format!(
-                "{node} holds {}, but {} holds {}. These writes are concurrent, and the program has not chosen the same one at both replicas.",
-                here.value,
+                "Replica {node} holds {}, but {} holds {}. These writes are concurrent, and the program has not chosen the same one at both replicas.",
+                quoted(here),
                 names.node(*with),
-                there.value
+                quoted(there)
             ),
             Self::LostDisk(status) => {
                 format!(
-                    "{node} has no data for {key}: it lost its disk and is {}.",
+                    "Replica {node} has no data for {key}, because it lost its disk. It is currently {}.",
                     status.name()
                 )
             }
@@ -118,29 +122,33 @@ impl ReplicaFinding<'_> {
                 versions,
                 age: SimDuration::ZERO,
             } => format!(
-                "{node} is STALE: it has just fallen behind and is missing {}.",
+                "Replica {node} is STALE: it has just fallen behind and is missing {}.",
                 pluralize(*versions, "version")
             ),
             Self::StaleSinceGap { versions, age } => format!(
-                "{node} is STALE: it is missing {}, and the oldest missing write is {age} old.",
-                pluralize(*versions, "version")
+                "Replica {node} is STALE: it is missing {}, and the oldest missing write is {} old.",
+                pluralize(*versions, "version"),
+                spaced_duration(age)
             ),
             Self::Stale { versions, time } => {
                 format!(
-                    "{node} is STALE: it has been behind for {time} and is missing {}.",
+                    "Replica {node} is STALE: it has been behind for {} and is missing {}.",
+                    spaced_duration(time),
                     pluralize(*versions, "version")
                 )
             }
             Self::Fresh => {
-                format!("{node} is fresh: it has every acknowledged write that has not been lost.")
+                format!(
+                    "Replica {node} is fresh: it has every acknowledged write that has not been lost."
+                )
             }
-            Self::Leader { role, later: None } => format!("{node} is the {role}."),
+            Self::Leader { role, later: None } => format!("Replica {node} is the {role}."),
             Self::Leader {
                 role,
                 later: Some(later),
             } => {
                 format!(
-                    "{node} believes it is the {role}, but {} was promoted after it.",
+                    "Replica {node} believes it is the {role}, but {} was promoted after it.",
                     names.node(*later)
                 )
             }
@@ -157,16 +165,26 @@ pub(crate) fn missing_write_text(
     names: &DisplayNames,
 ) -> String {
     let origin = match trace.coordinator {
-        Some(coordinator) => format!("which was acknowledged at {}", names.node(coordinator)),
+        Some(coordinator) => format!(
+            "which was acknowledged by {}",
+            in_prose(names.node(coordinator))
+        ),
         None => "which is the initial value".to_owned(),
     };
     let version = names.version(trace.name);
-    let lacks = format!("It is missing {} ({version}), {origin}.", trace.value);
-    let whereabouts = copy.text(write, names.node(node));
+    let lacks = format!(
+        "It is missing {} ({version}), {origin}.",
+        if write.kind == WriteKind::Value {
+            write.literal.clone()
+        } else {
+            write.in_full()
+        }
+    );
+    let whereabouts = copy.full_text(write, names.node(node));
     match copy.since() {
         Some(at) => format!(
-            "{lacks} At {}: {whereabouts}",
-            TimePrecision::of([at]).format(at)
+            "{lacks} {whereabouts} That happened at {}.",
+            spaced_duration(TimePrecision::of([at]).format(at))
         ),
         None => format!("{lacks} {whereabouts}"),
     }
@@ -231,11 +249,17 @@ pub enum RepairPlan {
 /// Returns a repair plan as a sentence.
 pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
     let fix = match repair {
-        RepairPlan::Nothing => "write the key again. Nothing else that was tried helps".into(),
-        RepairPlan::ByItself(after) => format!("wait {after}"),
+        RepairPlan::Nothing => {
+            "write the key again. None of the other repairs that were tried helped".into()
+        }
+        RepairPlan::ByItself(after) => format!("wait {}", spaced_duration(after)),
         RepairPlan::Commands(all, SimDuration::ZERO) => commands_text(all, names),
         RepairPlan::Commands(all, after) => {
-            format!("{}, then wait {after}", commands_text(all, names))
+            format!(
+                "{}, and then wait {}",
+                commands_text(all, names),
+                spaced_duration(after)
+            )
         }
         RepairPlan::BeforeEviction {
             commands,
@@ -247,13 +271,13 @@ pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
                 steps.push(commands_text(commands, names));
             }
             if *after > SimDuration::ZERO {
-                steps.push(format!("wait {after}"));
+                steps.push(format!("wait {}", spaced_duration(after)));
             }
             let eviction = commands_text(&[Command::Cache(CacheCommand::Evict(*key))], names);
             format!("{}, and only then {eviction}", steps.join(", "))
         }
     };
-    format!("To recover: {fix}.")
+    format!("To recover, {fix}.")
 }
 
 /// Lists commands that repair replicas, as instructions to the user.
@@ -267,9 +291,11 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
 fn command_text(command: &Command, names: &DisplayNames) -> String {
     match command {
         Command::Heal(_) => "heal the partition".into(),
-        Command::Fault(fault, node) => format!("{} {}", fault.info().name, names.node(*node)),
-        Command::Repair(Some(node)) => format!("repair {}", names.node(*node)),
-        Command::Promote(node, _) => format!("promote {}", names.node(*node)),
+        Command::Fault(fault, node) => {
+            format!("{} {}", fault.info().name, in_prose(names.node(*node)))
+        }
+        Command::Repair(Some(node)) => format!("repair {}", in_prose(names.node(*node))),
+        Command::Promote(node, _) => format!("promote {}", in_prose(names.node(*node))),
         Command::Repair(None) => "repair each replica".into(),
         Command::Members(MemberChange::Replace(node)) => format!("replace {}", names.node(*node)),
         Command::Message {
@@ -286,7 +312,9 @@ fn command_text(command: &Command, names: &DisplayNames) -> String {
             format!("evict {} from the cache", names.key(*key))
         }
         Command::SetLink { .. } => "stop the links from losing messages".into(),
-        Command::Admin(node, order) => order_text(names.node(*node), *order, names).advice(),
+        Command::Admin(node, order) => {
+            order_text(&in_prose(names.node(*node)), *order, names).advice()
+        }
         other => other.name().to_owned(),
     }
 }

@@ -63,13 +63,13 @@ pub(super) fn add_error_code(
         // Without any answer the server is silent, and sends no code either.
         (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Write) => (64, label),
         (OperationOutcome::TimedOut { received: 1.., .. }, OperationKind::Read) => {
-            let reason = "the member could not tell in time what a majority has (50)";
+            let reason = "the member could not tell in time what a majority has (error 50)";
             return text("50 TIMEOUT", reason.into(), &general.advice).without_name();
         }
         (OperationOutcome::NotFresh(_), OperationKind::Read) => (50, label),
         _ => return general,
     };
-    let reason = format!("{} ({code})", general.reason);
+    let reason = format!("{} (error {code})", general.reason);
     OutcomeText {
         begins_with_name: general.begins_with_name,
         ..text(&format!("{code} {label}"), reason, &general.advice)

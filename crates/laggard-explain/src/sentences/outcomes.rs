@@ -90,7 +90,7 @@ fn general_outcome_text(
         Unavailable { required, alive } => coded(
             "UNAVAILABLE",
             format!(
-                "{replica} needs {} but sees {alive}",
+                "{replica} needs {} but can reach {alive}",
                 pluralize(u64::from(*required), "live replica")
             ),
             "Ask for a lower level (?level=one), or heal the cluster.",
@@ -207,7 +207,7 @@ fn general_outcome_text(
             label: format!("TIMEOUT {received}/{required}"),
             ..coded(
                 "TIMEOUT",
-                format!("{replica} received {received} of {required} answers in time"),
+                format!("{replica} got only {received} of {required} replies in time"),
                 unknown,
             )
         },

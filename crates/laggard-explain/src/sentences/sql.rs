@@ -1,5 +1,6 @@
 //! The events and faults of PostgreSQL, Patroni, MariaDB and MySQL.
 
+use super::{in_prose, spaced_duration};
 use laggard_sim::{
     DisplayNames, MonitoredLag, NodeId, Phrase, SqlServerView, WriteId, phrase,
     protocol::sql::{
@@ -183,7 +184,7 @@ pub fn fault_text(fault: ReplicationFault, names: &DisplayNames) -> String {
     };
     match sql_dialect(names) {
         Some(SqlDialect::Mariadb | SqlDialect::Mysql) => {
-            format!("{why} ({})", fault.error_number())
+            format!("{why} (error {})", fault.error_number())
         }
         Some(SqlDialect::Postgres) | None => why.to_owned(),
     }
@@ -287,7 +288,7 @@ pub fn stranded_text(newest: NodeId, names: &DisplayNames) -> String {
         None => "REPLICAOF",
     };
     format!(
-        "the newest primary, {}, lacks it; {repair} would drop it",
+        "the newest primary, {}, lacks it, and {repair} would discard it",
         names.node(newest)
     )
 }
@@ -340,8 +341,8 @@ pub(crate) fn monitoring_text(
         .monitored_lag
         .filter(|_| view.process == ProcessState::Running)?;
     Some(format!(
-        "Operators see {}.",
-        monitored_lag_text(names.node(node), lag, names)
+        "The database's monitoring shows {}.",
+        monitored_lag_text(&in_prose(names.node(node)), lag, names)
     ))
 }
 
@@ -355,10 +356,15 @@ fn monitored_lag_text(standby: &str, lag: MonitoredLag, names: &DisplayNames) ->
         }
         (SqlDialect::Mariadb | SqlDialect::Mysql, _) => format!("{figure}: NULL"),
         (_, MonitoredLag::Of(lag)) => {
-            format!("a replay_lag of {lag}, from the last report of {standby}")
+            format!(
+                "a replay_lag of {}, based on the last report from {standby}",
+                spaced_duration(lag)
+            )
         }
         (_, MonitoredLag::Idle) => {
-            "no replay_lag: at its last report it had applied all that it had".to_owned()
+            format!(
+                "no replay_lag, because {standby} last reported that it had applied everything it had received"
+            )
         }
         (_, MonitoredLag::Unknown) => format!("no row for {standby} in pg_stat_replication"),
     }

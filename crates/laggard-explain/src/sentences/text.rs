@@ -124,6 +124,35 @@ pub(super) fn brief(value: &dyn Display) -> String {
     clip(&value.to_string(), 120, "…")
 }
 
+/// Returns a value as a sentence quotes it: `"jam"`, but `12`. `label` is the text to show for it.
+pub(crate) fn literal(value: &Value, label: &str) -> String {
+    match value {
+        Value::Text(_) | Value::Update(_) => format!("\"{label}\""),
+        Value::Tombstone => "a tombstone".to_owned(),
+        Value::Number(_) | Value::Set(_) => label.to_owned(),
+    }
+}
+
+/// Returns a duration with all its figures, and with the space that [`short_duration`] has.
+pub(crate) fn spaced_duration(duration: impl Display) -> String {
+    let mut text = duration.to_string();
+    if let Some(unit) = text.find(char::is_alphabetic) {
+        text.insert(unit, ' ');
+    }
+    text
+}
+
+/// Works like [`list_text`], but puts `and` before the last thing.
+pub(super) fn prose_list(things: impl ExactSizeIterator<Item: ToString>, max: usize) -> String {
+    let things: Vec<String> = things.map(|thing| thing.to_string()).collect();
+    match &things[..] {
+        [first @ .., last] if (2..=max).contains(&things.len()) => {
+            format!("{} and {last}", first.join(", "))
+        }
+        _ => list_text(things.iter(), max),
+    }
+}
+
 /// Lists at most `max` things and counts the rest, as in `a, b and 3 more`.
 pub fn list_text(things: impl ExactSizeIterator<Item: ToString>, max: usize) -> String {
     let more = things.len().saturating_sub(max);

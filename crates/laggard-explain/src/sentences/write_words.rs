@@ -34,6 +34,10 @@ pub struct WriteWords {
     pub text: String,
     /// The whole value, which decides its colour.
     pub value: String,
+    /// The name of the key.
+    pub key: String,
+    /// The shortened value or update, in quotation marks unless it is a number or a set.
+    pub literal: String,
     /// The number of its version, if that is known.
     pub number: Option<u32>,
 }
@@ -62,6 +66,16 @@ impl WriteWords {
             WriteKind::Value => self.text.clone(),
             WriteKind::Deletion => "the deletion".into(),
             WriteKind::Update => "the update".into(),
+        }
+    }
+
+    /// Returns the write for a sentence without colours: `color = "green"`, `the deletion of color`
+    /// or `the update "+1"`.
+    pub(crate) fn in_full(&self) -> String {
+        match self.kind {
+            WriteKind::Value => format!("{} = {}", self.key, self.literal),
+            WriteKind::Deletion => format!("the deletion of {}", self.key),
+            WriteKind::Update => format!("the update {}", self.literal),
         }
     }
 
@@ -110,7 +124,7 @@ pub enum CopyState {
     CaughtUp(Option<SimTime>),
     /// The replica got the write at this time, when its answer to the read was already decided.
     TooLate(SimTime),
-    /// The replica had the write before the read, but did not know that a majority has it.
+    /// The replica had the write before the read, but did not know that a majority had it.
     NotCommitted,
     /// No copy is in flight, and the replica lacks the write for this reason.
     Absent(AbsenceCause),
@@ -135,6 +149,16 @@ impl CopyState {
 
     /// Says where the copy of `write` for `replica` is.
     pub fn text(self, write: &WriteWords, replica: &str) -> String {
+        self.text_with(write, replica, replica)
+    }
+
+    /// Works like [`Self::text`] for an explanation, which has room to introduce the replica.
+    pub(crate) fn full_text(self, write: &WriteWords, replica: &str) -> String {
+        self.text_with(write, &in_prose(replica), &format!("Replica {replica}"))
+    }
+
+    /// `subject` stands for the replica at the start of the sentence.
+    fn text_with(self, write: &WriteWords, replica: &str, subject: &str) -> String {
         let version = write.version();
         match self {
             Self::InFlight(left) => {
@@ -150,42 +174,44 @@ impl CopyState {
                     short_duration(left)
                 )
             }
-            Self::BehindPartition => format!("A partition blocks the copy for {replica}."),
-            Self::BehindCutLink => format!("A cut link blocks the copy for {replica}."),
-            Self::WillBeLost => format!("The link will lose the copy for {replica}."),
-            Self::HeldByUser => format!("You are holding the copy for {replica}."),
+            Self::BehindPartition => format!("A partition blocks the message to {replica}."),
+            Self::BehindCutLink => format!("A cut link blocks the message to {replica}."),
+            Self::WillBeLost => format!("The link will lose the message to {replica}."),
+            Self::HeldByUser => format!("You are holding the message to {replica}."),
             Self::Dropped(DropReason::Partition(_), _) => {
-                format!("A partition dropped the copy for {replica}.")
+                format!("A partition dropped the message to {replica}.")
             }
-            Self::Dropped(DropReason::Lost, _) => format!("The link lost the copy for {replica}."),
+            Self::Dropped(DropReason::Lost, _) => {
+                format!("The link lost the message to {replica}.")
+            }
             Self::Dropped(DropReason::Down, _) => {
-                format!("{replica} was down when its copy arrived.")
+                format!("{subject} was down when the write arrived.")
             }
             Self::Dropped(DropReason::InboxFull | DropReason::Expired, _) => {
-                format!("{replica} dropped its copy while it was frozen.")
+                format!("{subject} dropped the write while it was frozen.")
             }
             Self::Dropped(DropReason::NoMember, _) => {
-                format!("{replica} refused a copy from a replica that has left.")
+                format!("{subject} refused a write from a replica that has left.")
             }
             Self::JobWaits(left) => format!(
-                "Replication to {replica} broke off, and resumes in {}.",
+                "Replication to {replica} was interrupted and resumes in {}.",
                 short_duration(left)
             ),
-            Self::ReceiverDown => format!("{replica} is down and lacks {version}."),
-            Self::ReceiverFrozen => format!("{replica} is frozen and lacks {version}."),
+            Self::ReceiverDown => format!("{subject} is down and lacks {version}."),
+            Self::ReceiverFrozen => format!("{subject} is frozen and lacks {version}."),
             Self::NotApplied => {
-                format!("{replica} has received {version} but has not applied it yet.")
+                format!("{subject} has received {version} but has not applied it yet.")
             }
             Self::Uncommitted => {
-                format!("{replica} hides {version} until its commit has finished.")
+                format!("{subject} hides {version} until its commit has finished.")
             }
             Self::HeldBack => {
-                format!("{replica} holds {version} back until an earlier write arrives.")
+                format!("{subject} holds {version} back until an earlier write arrives.")
             }
             Self::Overridden => {
                 format!("The conflict rule prefers the value at {replica} to {version}.")
             }
-            Self::CaughtUp(_) => format!("{replica} has since caught up."),
+            Self::CaughtUp(_) => format!("{subject} has since caught up."),
             Self::TooLate(_) => {
                 format!(
                     "{} reached {replica} too late for the read.",
@@ -193,16 +219,16 @@ impl CopyState {
                 )
             }
             Self::NotCommitted => {
-                format!("{replica} had {version}, but did not know that a majority has it.")
+                format!("{subject} had {version}, but did not know that a majority had it.")
             }
-            Self::Absent(cause) => format!("{}.", absence_clause(cause, replica)),
+            Self::Absent(cause) => format!("{}.", absence_clause(cause, subject)),
             Self::NotShown => {
-                format!("{replica} has received {version}, but its program does not show it.")
+                format!("{subject} has received {version}, but its program does not show it.")
             }
             Self::NotReceived => {
                 format!("No message with {version} has reached {replica} since it started.")
             }
-            Self::Missing => format!("{replica} lacks {version}."),
+            Self::Missing => format!("{subject} lacks {version}."),
         }
     }
 }
@@ -235,7 +261,7 @@ impl ConflictRule {
             Self::Siblings => "Both are kept as siblings.",
             Self::Winner => "One will show, and the other is kept hidden.",
             Self::Opaque => "The program decides which one stays.",
-            Self::LogOrder => "Only one log can stay.",
+            Self::LogOrder => "Only one of the logs can survive.",
         }
     }
 }
@@ -255,6 +281,35 @@ pub fn name_list(names: &[String]) -> String {
         [one] => one.clone(),
         [first @ .., last] if names.len() <= 3 => format!("{} and {last}", first.join(", ")),
         _ => format!("{} replicas", names.len()),
+    }
+}
+
+/// Returns a replica's name for the middle of a sentence. A single letter becomes `replica a`,
+/// because it could be mistaken for a word or a key.
+pub(crate) fn in_prose(replica: &str) -> String {
+    replicas_in_prose(&[replica.to_owned()])
+}
+
+/// Works like [`in_prose`] for a [`name_list`].
+pub(crate) fn replicas_in_prose(names: &[String]) -> String {
+    if names.iter().any(|name| name.chars().count() == 1) {
+        introduced_replicas(names)
+    } else {
+        name_list(names)
+    }
+}
+
+/// Returns `Replica oslo` or `Replicas a and b`, for the start of a sentence.
+pub(crate) fn replicas_subject(names: &[String]) -> String {
+    capitalize(&introduced_replicas(names))
+}
+
+/// Returns `replica oslo`, `replicas a and b` or `5 replicas`.
+pub(crate) fn introduced_replicas(names: &[String]) -> String {
+    match names.len() {
+        1 => format!("replica {}", name_list(names)),
+        2 | 3 => format!("replicas {}", name_list(names)),
+        _ => name_list(names),
     }
 }
 

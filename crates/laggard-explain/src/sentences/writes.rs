@@ -11,7 +11,8 @@ use laggard_support::text::pluralize;
 
 use super::{
     outcomes::outcome_text,
-    text::{brief, list_text, version_text},
+    text::{brief, literal, prose_list, spaced_duration, version_text},
+    write_words::{client_name, in_prose, mid_sentence},
 };
 
 /// The maximum number of replicas that a sentence names. Further replicas are only counted.
@@ -146,17 +147,22 @@ impl WriteFinding {
 
     #[expect(clippy::too_many_lines, reason = "one arm for each finding")]
     fn text_with(&self, precision: TimePrecision, write: &Version, names: &DisplayNames) -> String {
-        let time = |at: &SimTime| precision.format(*at);
+        let time = |at: &SimTime| spaced_duration(precision.format(*at));
         let key = names.key(write.key);
-        let nodes = |nodes: &[NodeId]| list_text(names.nodes(nodes).into_iter(), MAX_LISTED);
+        let nodes = |nodes: &[NodeId]| {
+            prose_list(
+                nodes.iter().map(|node| in_prose(names.node(*node))),
+                MAX_LISTED,
+            )
+        };
         match self {
             Self::Initial => format!(
                 "{} is the initial value of {key}.",
                 version_of_named_key(write)
             ),
             Self::Written { client, node, at } => {
-                let client = names.client(*client);
-                let node = names.node(*node);
+                let client = client_name(names.client(*client));
+                let node = in_prose(names.node(*node));
                 let did = if write.value.is_tombstone() {
                     format!("deleted {key} (v{})", write.number)
                 } else {
@@ -169,8 +175,8 @@ impl WriteFinding {
             }
             Self::Repeated { client, versions } => format!(
                 "{} sent this write more than once, and the attempts created versions {}.",
-                names.client(*client),
-                list_text(
+                client_name(names.client(*client)),
+                prose_list(
                     versions.iter().map(|number| format!("v{number}")),
                     MAX_LISTED
                 )
@@ -180,20 +186,20 @@ impl WriteFinding {
                 node,
                 answer,
             } => {
-                let client = names.client(*client);
+                let client = client_name(names.client(*client));
                 match answer {
-                    None => format!("No answer has reached {client} yet."),
+                    None => format!("No response has reached {} yet.", mid_sentence(&client)),
                     Some((outcome, at)) if outcome.is_ok() => {
                         format!("{client} received the acknowledgement at {}.", time(at))
                     }
                     Some((outcome, at)) => {
                         let error =
                             outcome_text(outcome, names.node(*node), OperationKind::Write, names);
-                        format!(
-                            "{client} got an error at {}: {}.",
-                            time(at),
-                            error.with_code()
-                        )
+                        let name = error.code.map_or_else(
+                            || "an error".to_owned(),
+                            |code| format!("the error {code}"),
+                        );
+                        format!("{client} got {name} at {}: {}.", time(at), error.reason)
                     }
                 }
             }
@@ -204,7 +210,10 @@ impl WriteFinding {
                 )
             }
             Self::Restored(places) => {
-                format!("It came back to {}.", places_text(places, precision, names))
+                format!(
+                    "The write came back to {}.",
+                    places_text(places, precision, names)
+                )
             }
             Self::Read {
                 client,
@@ -218,9 +227,9 @@ impl WriteFinding {
                     count => format!(", and {} also returned it", pluralize(*count, "later read")),
                 };
                 format!(
-                    "{} read it at {} ({at}){later}.",
-                    names.client(*client),
-                    names.node(*node)
+                    "{} read the value from {} at {at}{later}.",
+                    client_name(names.client(*client)),
+                    in_prose(names.node(*node))
                 )
             }
             Self::Ended(ending, places) => {
@@ -232,7 +241,7 @@ impl WriteFinding {
                 sent,
                 was_overtaken,
             } => {
-                let client = names.client(*client);
+                let client = client_name(names.client(*client));
                 let other = version_text(version, names);
                 let sent = time(sent);
                 if *was_overtaken {
@@ -280,7 +289,10 @@ impl WriteEnding {
     fn text(&self, places: &str, names: &DisplayNames) -> String {
         match self {
             Self::ReplacedBy(other) => {
-                format!("{} replaced it at {places}.", version_text(other, names))
+                format!(
+                    "The value {} replaced it at {places}.",
+                    version_text(other, names)
+                )
             }
             Self::LostTo(other) => {
                 format!(
@@ -311,7 +323,11 @@ impl WriteEnding {
 
 /// Returns `jam (v2)`, for a sentence that names the key itself.
 fn version_of_named_key(version: &Version) -> String {
-    format!("{} (v{})", brief(&version.value), version.number)
+    format!(
+        "{} (v{})",
+        literal(&version.value, &brief(&version.value)),
+        version.number
+    )
 }
 
 /// Lists replicas with times, as in `ams (0.10s), lon (0.20s)`.
@@ -320,10 +336,14 @@ fn places_text(
     precision: TimePrecision,
     names: &DisplayNames,
 ) -> String {
-    list_text(
-        places
-            .iter()
-            .map(|(node, at)| format!("{} ({})", names.node(*node), precision.format(*at))),
+    prose_list(
+        places.iter().map(|(node, at)| {
+            format!(
+                "{} ({})",
+                in_prose(names.node(*node)),
+                spaced_duration(precision.format(*at))
+            )
+        }),
         MAX_LISTED,
     )
 }

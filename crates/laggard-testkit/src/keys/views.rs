@@ -13,8 +13,18 @@ pub(super) const SCENES: &[Scene] = &[
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" w2r", &["Ann read", "blue", "STALE"]),
-            shows(Main, "explain", "e", &["Why did Ann read color = blue?"]),
-            hides(Main, "close", "Esc", &["Why did Ann read color = blue?"]),
+            shows(
+                Main,
+                "explain",
+                "e",
+                &["Why did Ann read color = \"blue\"?"],
+            ),
+            hides(
+                Main,
+                "close",
+                "Esc",
+                &["Why did Ann read color = \"blue\"?"],
+            ),
             shows(Main, "inspect", "Enter", &["Details of lima"]),
             close("⎋", &["Details of lima"]),
             shows(Main, "verdicts", ":verdicts", &["Verdicts,"]),

@@ -35,7 +35,7 @@ fn the_first_minute_shows_staleness_a_lost_write_and_every_moment_again() {
     program.assert_shows(&["STALE", "Ann saved green and then read blue.", "e why?"]);
     program.send("e");
     program.assert_shows(&[
-        "Why did Ann read blue?",
+        "Why did Ann read color = \"blue\"?",
         "Ann read only from lima",
         "in flight",
         "Reads and writes at QUORUM",

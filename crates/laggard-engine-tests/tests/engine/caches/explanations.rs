@@ -50,11 +50,12 @@ fn an_eviction_is_advised_only_after_the_source_has_caught_up() {
     let stale = ["isolate: db2", WRITE, SETTLE, READ, SETTLE, READ];
     let details = explain(shop("1ms", "load_from: db2", &stale)).details;
     let (_, advice) = details
-        .split_once("To recover: heal the partition, wait ")
+        .split_once("To recover, heal the partition, wait ")
         .expect(&details);
     let (time, _) = advice
         .split_once(", and only then evict price")
         .expect(&details);
+    let time = time.replace(' ', "");
 
     let is_stale_after = |steps: &[&str]| {
         let steps = [&stale[..], steps, &[READ]].concat();
