@@ -78,7 +78,7 @@ script:
   - until: converged
   - delete: {by: ann, key: photo}
   - until: {replica: lima, key: photo, lacks: cat}
-  - say: Ann deletes her photo, a plain value. Oslo replaces it with a marker called a tombstone, whose later timestamp beats the old value in Lima.
+  - say: Ann deletes her photo, a plain value. Oslo replaces it with a marker called a tombstone, which is newer than the copy in Lima.
     claim: {replica: lima, key: photo, lacks: cat}
   - isolate: lima
     show: replicas
