@@ -32,7 +32,7 @@ script:
   - pause: 200ms
   - read: {by: cleo, key: x}
     claim: {read: last, returns: 1}
-  - say: A history lists the clients' requests and answers. A consistency model says which histories are allowed, and a stronger model allows fewer.
+  - say: A history lists every request and its response. A consistency model says which histories are allowed, and a stronger model allows fewer.
     claim: {replica: rome, key: x, holds: 1}
   - say: A history is linearizable if a single copy could have given these answers, with each operation taking effect at some moment within its bar.
     claim: {replica: oslo, key: x, holds: 1}

@@ -288,7 +288,7 @@ fn every_moment_that_the_page_speaks_of_is_in_it() {
     let names = all(r#"data-names="([^"]*)""#).concat();
     let names: Vec<&str> = names.split(' ').collect();
     assert!(
-        names.len() > 50 && names.contains(&"0s") && names.contains(&"86402.5s"),
+        names.len() > 50 && names.contains(&"0s") && names.contains(&"86402s"),
         "{names:?}"
     );
     let addresses = all(r##"href="#t=([^"]*)""##);

@@ -411,8 +411,11 @@ script:
     fn replicas_with_concurrent_writes_are_in_conflict_and_neither_is_fresh() {
         let apart = "  - isolate: b\n  - write: {by: ann, key: x, value: 1}\n  - write: {by: ben, key: x, value: 2}\n";
         for (node, holds) in [
-            (0, "a is IN CONFLICT: it holds 1 (v2), b holds 2 (v3)"),
-            (1, "b is IN CONFLICT"),
+            (
+                0,
+                "Replica a is IN CONFLICT: it holds 1 (v2), replica b holds 2 (v3)",
+            ),
+            (1, "Replica b is IN CONFLICT"),
         ] {
             let report = explained(node, apart);
             assert!(
@@ -454,7 +457,7 @@ script:
     fn a_replica_that_lost_its_disk_is_not_called_fresh() {
         let report = explained(1, "  - destroy: b\n");
         assert!(
-            report.starts_with("b is STALE") && report.contains("it lost its disk and is down."),
+            report.starts_with("Replica b is STALE") && report.contains("it lost its disk."),
             "{report}"
         );
     }

@@ -40,7 +40,8 @@ pub(super) fn add_retry(
             mid_sentence(&name)
         ),
         None => {
-            format!("{name} got no acknowledgement for a write, and retried it {waited} later as")
+            let name = mid_sentence(&name);
+            format!("After {waited} without an acknowledgement, {name} retried the write of")
         }
     };
     let sentence = Sentence::new(opening).write(&attempt.words);

@@ -139,7 +139,8 @@ pub(super) fn of_preference(run: RunWords<'_>, winner: &Write<'_>, loser: &Write
     let rivals = Rivals { run, winner, loser };
     let mut draft = rivals.draft();
     let reason = capitalize(&rivals.reason());
-    let sentence = Sentence::new(format!("{reason}, so the replicas prefer")).write(&winner.words);
+    let sentence =
+        Sentence::new(format!("{reason}, so the write that wins is")).write(&winner.words);
     let at = winner.accepted.max(loser.accepted);
     draft
         .add(Role::Decisive, at, sentence)

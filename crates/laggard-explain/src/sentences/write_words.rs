@@ -179,7 +179,7 @@ impl CopyState {
             Self::WillBeLost => format!("The link will lose the message to {replica}."),
             Self::HeldByUser => format!("You are holding the message to {replica}."),
             Self::Dropped(DropReason::Partition(_), _) => {
-                format!("A partition dropped the message to {replica}.")
+                format!("The partition kept the write from reaching {replica}.")
             }
             Self::Dropped(DropReason::Lost, _) => {
                 format!("The link lost the message to {replica}.")
