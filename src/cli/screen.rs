@@ -12,7 +12,7 @@ use laggard_sim::Seed;
 use laggard_term::{
     backdrop::BackgroundQuery,
     guard::{MouseCapture, TerminalGuard},
-    platform::run_to_end,
+    platform::{Platform, run_to_end},
     theme::{ColourDepth, GlyphChoice, Glyphs, Theme, ThemeKind},
 };
 
@@ -333,12 +333,12 @@ pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance
     let color = flags.color.or(saved.get("color"));
     let depth = color
         .and_then(ColorArg::depth)
-        .unwrap_or_else(|| ColourDepth::detect(variable));
+        .unwrap_or_else(|| ColourDepth::detect(Platform::CURRENT, variable));
     let glyphs = flags
         .glyphs
         .or(saved.get("glyphs"))
         .unwrap_or(GlyphChoice::Auto)
-        .resolve(variable);
+        .resolve(Platform::CURRENT, variable);
 
     let is_mouse_off = flags.no_mouse || flags.mouse.or(saved.get("mouse")) == Some(Toggle::Off);
     let mouse = if is_mouse_off {

@@ -38,14 +38,16 @@ pub(super) static SETTINGS: [ScreenSetting; 7] = [
         key: "color",
         choices: choice_names::<ColorArg>,
         default: "auto",
-        doc: "How many colours can be used. `auto` decides from `COLORTERM` and `TERM`. \
+        doc: "How many colours can be used. `auto` decides from `COLORTERM` and `TERM`, and \
+             chooses true colour on Windows. \
              `NO_COLOR` in the environment overrides the file.",
     },
     ScreenSetting {
         key: "glyphs",
         choices: choice_names::<GlyphChoice>,
         default: "auto",
-        doc: "Lines and arrows, or plain ASCII. `auto` decides from the locale and the terminal.",
+        doc: "Lines and arrows, or plain ASCII. `auto` decides from the locale and the terminal, \
+             and chooses lines and arrows on Windows.",
     },
     ScreenSetting {
         key: "motion",

@@ -4,6 +4,8 @@ use std::sync::LazyLock;
 
 use ratatui::style::Color;
 
+use crate::platform::Platform;
+
 /// How many colours the terminal has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ColourDepth {
@@ -20,18 +22,19 @@ pub enum ColourDepth {
 
 impl ColourDepth {
     /// Detects the depth from the environment. `NO_COLOR` overrides `COLORTERM`, which overrides
-    /// `TERM`.
-    pub fn detect(variable: impl Fn(&str) -> Option<String>) -> Self {
+    /// `TERM`. Windows has true colour unless colours are turned off.
+    pub fn detect(platform: Platform, variable: impl Fn(&str) -> Option<String>) -> Self {
         let read = |name| variable(name).unwrap_or_default().to_ascii_lowercase();
         let terminal = read("TERM");
         let colours = read("COLORTERM");
         let is_modern = ["kitty", "alacritty", "ghostty", "foot", "wezterm"]
             .iter()
             .any(|name| terminal.contains(name));
-        // Windows Terminal identifies itself only by this variable.
+        // Under WSL, Windows Terminal identifies itself only by this variable.
         let is_windows_terminal = terminal.is_empty() && !read("WT_SESSION").is_empty();
         match &*colours {
             _ if !read("NO_COLOR").is_empty() || terminal == "dumb" => Self::None,
+            _ if platform == Platform::Windows => Self::True,
             "truecolor" | "24bit" => Self::True,
             _ if terminal.ends_with("-direct") => Self::True,
             _ if terminal.contains("256color") => Self::Indexed,

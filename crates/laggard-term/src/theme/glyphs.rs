@@ -1,6 +1,8 @@
 //! The choice between Unicode and plain ASCII, which is for fonts and terminals without box lines.
 //! Some terminals for East Asian text draw box lines two columns wide, and need ASCII too.
 
+use crate::platform::Platform;
+
 /// What `--glyphs` chooses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 #[expect(
@@ -8,7 +10,7 @@
     reason = "clap would print the doc comments of the variants in `--help`"
 )]
 pub enum GlyphChoice {
-    // Unicode if the locale is UTF-8 and the terminal is not a simple console.
+    // Unicode on Windows or in a UTF-8 locale, unless the terminal is a simple console.
     Auto,
     // Shapes and box lines.
     Unicode,
@@ -18,8 +20,12 @@ pub enum GlyphChoice {
 
 impl GlyphChoice {
     /// Returns the glyphs to use. `Auto` goes by the locale, which is the first of `LC_ALL`,
-    /// `LC_CTYPE` and `LANG` that is not empty.
-    pub fn resolve(self, variable: impl Fn(&str) -> Option<String>) -> &'static Glyphs {
+    /// `LC_CTYPE` and `LANG` that is not empty. A console on Windows shows Unicode in any locale.
+    pub fn resolve(
+        self,
+        platform: Platform,
+        variable: impl Fn(&str) -> Option<String>,
+    ) -> &'static Glyphs {
         let read = |name| variable(name).filter(|text| !text.is_empty());
         let locale = ["LC_ALL", "LC_CTYPE", "LANG"]
             .into_iter()
@@ -30,7 +36,8 @@ impl GlyphChoice {
             read("TERM").as_deref(),
             Some("linux" | "dumb" | "vt100" | "vt220")
         );
-        let drawable = (locale.contains("utf-8") || locale.contains("utf8")) && !bare;
+        let is_utf8 = locale.contains("utf-8") || locale.contains("utf8");
+        let drawable = (is_utf8 || platform == Platform::Windows) && !bare;
         match self {
             Self::Unicode => &UNICODE,
             Self::Auto if drawable => &UNICODE,

@@ -10,6 +10,7 @@ use super::{
     palette::{GREY, NAMED_COLOURS, PALETTE},
     *,
 };
+use crate::platform::Platform;
 
 const ROLES: [ColourRole; 8] = [
     ColourRole::Text,
@@ -217,7 +218,7 @@ fn an_object_shrinks_to_its_values() {
 
 #[test]
 fn the_depth_of_colour_is_read_from_the_environment() {
-    let depth = |pairs: &[(&str, &str)]| ColourDepth::detect(variables(pairs));
+    let depth = |pairs: &[(&str, &str)]| ColourDepth::detect(Platform::Unix, variables(pairs));
     assert_eq!(
         depth(&[("TERM", "xterm-256color"), ("COLORTERM", "truecolor")]),
         ColourDepth::True
@@ -238,16 +239,44 @@ fn the_depth_of_colour_is_read_from_the_environment() {
 
 #[test]
 fn glyphs_follow_the_locale_unless_chosen() {
-    let auto = |pairs: &[(&str, &str)]| GlyphChoice::Auto.resolve(variables(pairs));
+    let auto = |pairs: &[(&str, &str)]| GlyphChoice::Auto.resolve(Platform::Unix, variables(pairs));
     assert_eq!(auto(&[("LANG", "de_CH.UTF-8")]), &UNICODE);
     assert_eq!(auto(&[("LANG", "de_CH.UTF-8"), ("LC_ALL", "C")]), &ASCII);
     assert_eq!(auto(&[("LANG", "C.utf8"), ("TERM", "linux")]), &ASCII);
     assert_eq!(auto(&[]), &ASCII);
-    assert_eq!(GlyphChoice::Unicode.resolve(variables(&[])), &UNICODE);
     assert_eq!(
-        GlyphChoice::Ascii.resolve(variables(&[("LANG", "C.UTF-8")])),
+        GlyphChoice::Unicode.resolve(Platform::Unix, variables(&[])),
+        &UNICODE
+    );
+    assert_eq!(
+        GlyphChoice::Ascii.resolve(Platform::Unix, variables(&[("LANG", "C.UTF-8")])),
         &ASCII
     );
+}
+
+#[test]
+fn windows_gets_unicode_and_true_colour_unless_the_user_declines() {
+    let depth = |pairs: &[(&str, &str)]| ColourDepth::detect(Platform::Windows, variables(pairs));
+    let glyphs = |choice: GlyphChoice, pairs: &[(&str, &str)]| {
+        choice.resolve(Platform::Windows, variables(pairs))
+    };
+    for session in ["", "1"] {
+        for locale in ["", "C", "en_US.UTF-8"] {
+            for terminal in ["", "xterm", "xterm-256color"] {
+                let pairs = [
+                    ("WT_SESSION", session),
+                    ("LANG", locale),
+                    ("TERM", terminal),
+                ];
+                assert_eq!(depth(&pairs), ColourDepth::True, "{pairs:?}");
+                assert_eq!(glyphs(GlyphChoice::Auto, &pairs), &UNICODE, "{pairs:?}");
+                assert_eq!(glyphs(GlyphChoice::Ascii, &pairs), &ASCII, "{pairs:?}");
+            }
+        }
+    }
+    assert_eq!(depth(&[("NO_COLOR", "1")]), ColourDepth::None);
+    assert_eq!(depth(&[("TERM", "dumb")]), ColourDepth::None);
+    assert_eq!(glyphs(GlyphChoice::Auto, &[("TERM", "dumb")]), &ASCII);
 }
 
 #[test]
