@@ -30,8 +30,9 @@ use super::{
 #[derive(Debug, thiserror::Error)]
 #[error(
     "nobody reads or writes in this preset\n\
-     help: give it a script, or random clients: laggard cures {} --set 'workload={{}}'",
-    shell_quote(.preset)
+     help: give it a script, or random clients: laggard cures {} --set {}",
+    shell_quote(.preset),
+    shell_quote("workload={}")
 )]
 struct NoOperations {
     preset: String,

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use laggard_explain::fixes::{FixRemark, FixReport, TestedFix};
 use laggard_term::{
     paint::{cells, wrap_indented},
-    shell::set_options,
+    shell::{Shell, set_options},
 };
 use unicode_width::UnicodeWidthStr as _;
 
@@ -59,15 +59,17 @@ pub(super) fn wrapped(first: &str, text: &str, indent: &str) -> String {
     wrapped
 }
 
-/// Returns the options of a fix. A line that is continued ends with a backslash, as in a shell.
+/// Returns the options of a fix. They are wrapped only if the user's shell can continue a line.
 pub(super) fn option_lines(tested: &TestedFix, first_options: &[String]) -> String {
-    const CONTINUED: &str = " \\";
     let sets = tested.fix.change.set.chunks(1).map(set_options);
     let options: Vec<String> = first_options.iter().cloned().chain(sets).collect();
+    let Some(continued) = Shell::current().continuation() else {
+        return format!("{INDENT}{}\n", options.join(" "));
+    };
     let mut lines: Vec<String> = Vec::new();
     for (index, option) in options.iter().enumerate() {
         let is_last = index + 1 == options.len();
-        let room = WIDTH - if is_last { 0 } else { CONTINUED.len() };
+        let room = WIDTH - if is_last { 0 } else { continued.len() };
         match lines.last_mut() {
             Some(line) if line.width() + 1 + option.width() <= room => {
                 let _ = write!(line, " {option}");
@@ -75,5 +77,5 @@ pub(super) fn option_lines(tested: &TestedFix, first_options: &[String]) -> Stri
             _ => lines.push(format!("{INDENT}{option}")),
         }
     }
-    lines.join(&format!("{CONTINUED}\n")) + "\n"
+    lines.join(&format!("{continued}\n")) + "\n"
 }

@@ -9,6 +9,7 @@ use laggard_history::{
     linear::{Budget, ConsistencyCheck, judge as decide, judge_together},
 };
 use laggard_preset::{io::read_input, problem::quoted};
+use laggard_term::shell::shell_quote;
 use report::JudgeReport;
 
 use super::{
@@ -29,7 +30,7 @@ enum JudgeError {
         error: HistoryParseError,
     },
     #[error("the initial value of a set is a list of its members, but --initial is {}\nhelp: write \
-         --initial '#{{1 2}}'", quoted(.0))]
+         --initial {}", quoted(.0), shell_quote("#{1 2}"))]
     InitialSet(String),
     #[error("the initial value of a counter is a whole number, but --initial is {}\nhelp: write \
          --initial 0", quoted(.0))]

@@ -12,7 +12,8 @@
 //! ```
 //! use laggard_term::shell::shell_quote;
 //!
-//! assert_eq!(shell_quote("my preset.yaml"), "'my preset.yaml'");
+//! let command = format!("laggard check {}", shell_quote("my preset.yaml"));
+//! assert!(command.ends_with(['\'', '"']));
 //! ```
 
 #![warn(missing_docs)]

@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use laggard_term::shell::shell_quote;
+
 use super::ProgramArgs;
 use crate::cli::threads::threads_parser;
 
@@ -11,19 +13,23 @@ pub(crate) const DEFAULT_RUNS: u64 = 100_000;
 #[cfg(feature = "native")]
 pub(crate) const DEFAULT_PROGRAM_RUNS: u64 = 1_000;
 
-const HELP: &str = "\
+fn help() -> String {
+    let [violated, lost, stale] =
+        ["violated: monotonic_reads", "lost write", "stale read"].map(shell_quote);
+    format!("\
 The search keeps the preset's system, cluster, network, clients and data. It ignores the script, lesson, workload and
 expectations.
 
-  laggard find 'violated: monotonic_reads' favorite-color
-  laggard find 'lost write' redis-failover --faults partition
-  laggard find 'stale read' quorum --set levels=quorum --faults none
-  laggard find 'stale read' lab-1 --program replica.py
+  laggard find {violated} favorite-color
+  laggard find {lost} redis-failover --faults partition
+  laggard find {stale} quorum --set levels=quorum --faults none
+  laggard find {stale} lab-1 --program replica.py
 
-Exit status: 0 found, 1 not found (which proves nothing), 2 invalid input, 3 the program given with --program failed.";
+Exit status: 0 found, 1 not found (which proves nothing), 2 invalid input, 3 the program given with --program failed.")
+}
 
 #[derive(Debug, clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = help())]
 pub(crate) struct FindArgs {
     /// What to search for. This is either an anomaly (stale read, lost write, split brain,
     /// unavailable, not linearizable, read your writes, monotonic reads, monotonic writes, writes

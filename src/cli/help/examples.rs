@@ -131,7 +131,10 @@ mod tests {
         let command = example.trim().split("  ").next().unwrap_or_default();
         let command = command.split(" > ").next().unwrap_or_default();
         let mut words = Vec::new();
-        for (piece, is_quoted) in command.split('\'').zip([false, true].into_iter().cycle()) {
+        for (piece, is_quoted) in command
+            .split(['\'', '"'])
+            .zip([false, true].into_iter().cycle())
+        {
             if is_quoted {
                 words.push(piece);
             } else {

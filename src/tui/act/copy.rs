@@ -66,7 +66,7 @@ impl Ui {
             Some(command) => (RESTART, command),
             None => (
                 "the command that opens this moment",
-                format!("laggard '{link}'"),
+                format!("laggard {}", shell_quote(&link.to_string())),
             ),
         };
         let entry = |(label, what, text)| ListEntry::new(ListChoice::Copy(what, text), label, what);

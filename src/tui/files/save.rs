@@ -16,7 +16,7 @@ use laggard_support::files::{WriteMode, write_whole_file};
 use laggard_term::{
     cast::{AsciicastVersion, AsciicastWriter},
     input::now,
-    shell::with_program_option,
+    shell::{shell_quote, with_program_option},
     svg,
 };
 use ratatui::layout::Size;
@@ -86,7 +86,7 @@ pub(crate) fn session(snapshot: &Snapshot, options: &UiOptions) -> Result<String
     };
     let stem = format!("laggard-{}", file_stem(&scenario.title));
     let (name, _) = write_new(&stem, ending, text.as_bytes())?;
-    let arguments = with_program_option(&name, options.program_of(scenario));
+    let arguments = with_program_option(&shell_quote(&name), options.program_of(scenario));
     Ok(format!(
         "saved {name}; `laggard {arguments}` replays the session"
     ))

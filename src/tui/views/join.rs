@@ -12,6 +12,7 @@ use laggard_sim::{action::Command, scenario::limits::MAX_CLIENTS};
 use laggard_support::text::pluralize;
 use laggard_term::{
     paint::{cells, wrap},
+    shell::shell_quote,
     theme::ColourRole,
 };
 use laggard_widgets::qr_code::QrCodeWidget;
@@ -131,7 +132,7 @@ impl JoinPage<'_> {
     fn serve_command(&self) -> String {
         format!(
             "laggard --serve=lan {}",
-            self.ui.preset.as_deref().unwrap_or("PRESET")
+            shell_quote(self.ui.preset.as_deref().unwrap_or("PRESET"))
         )
     }
 
