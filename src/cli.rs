@@ -54,6 +54,8 @@ mod native;
 #[cfg(feature = "native")]
 mod notes;
 #[cfg(feature = "native")]
+mod paths;
+#[cfg(feature = "native")]
 mod progress;
 #[cfg(feature = "native")]
 mod quiz;

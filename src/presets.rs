@@ -15,6 +15,7 @@ use laggard_preset::{
     problem::{DocumentError, DocumentErrors, quoted},
 };
 use laggard_sim::{protocol::program::NotForPrograms, scenario::Scenario};
+use laggard_support::files::{YAML_EXTENSIONS, has_extension};
 pub use levels::{builtin_level, builtin_level_names};
 #[cfg(feature = "native")]
 pub use measured::{find_preset, find_preset_with_notes};
@@ -152,9 +153,7 @@ fn find_with(
     }
 
     // `.txt` counts too, because a missing list of lessons should be reported as a missing file.
-    let is_file = path
-        .extension()
-        .is_some_and(|ending| ending == "yaml" || ending == "yml" || ending == "txt");
+    let is_file = has_extension(path, YAML_EXTENSIONS) || has_extension(path, &["txt"]);
     if is_file || argument.contains(['/', MAIN_SEPARATOR]) || path.exists() {
         return load(path);
     }
@@ -170,10 +169,14 @@ fn find_with(
 /// Extracts the name from `presets/NAME.yaml`, so that the paths in the documentation work without
 /// a copy of the repository.
 fn builtin_name(argument: &str) -> Option<&str> {
-    argument
-        .trim_start_matches("./")
-        .strip_prefix("presets/")?
-        .strip_suffix(".yaml")
+    let path = FilePath::new(argument);
+    let file = path
+        .strip_prefix(".")
+        .unwrap_or(path)
+        .strip_prefix("presets")
+        .ok()?;
+    let (name, _) = file.to_str()?.rsplit_once('.')?;
+    has_extension(file, &["yaml"]).then_some(name)
 }
 
 fn title(text: &str) -> String {

@@ -238,8 +238,8 @@ pub(super) enum CliCommand {
     #[command(display_order = CommandGroup::Teach.order())]
     Lesson {
         /// The lesson to begin with, by name (quorum) or number, or a part of the course (part2).
-        /// If you give several lessons or presets, they open in that order. You can also list them
-        /// in a .txt file, one per line [default: where you left off, or part1]
+        /// If you give several lessons or presets, they open in that order. You can also name their
+        /// folder, or list them in a .txt file, one per line [default: where you left off, or part1]
         lessons: Vec<String>,
         /// Do the homework of these lessons, and write the file to hand in. Give your name (in quotes if it contains a space), e-mail address or ID number as it appears on the class list
         #[arg(long, value_name = "NAME", requires_all = ["lessons", "seed"], conflicts_with_all = ["watch", "serve"])]
@@ -280,7 +280,7 @@ pub(super) enum CliCommand {
     /// Find mistakes in presets, and test their claims and expectations
     #[command(display_order = CommandGroup::Teach.order())]
     Check {
-        /// Built-in names or YAML files
+        /// Built-in names, YAML files, or folders that contain YAML files
         #[arg(required = true)]
         presets: Vec<String>,
         #[command(flatten)]

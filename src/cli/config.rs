@@ -14,7 +14,10 @@ use laggard_preset::{
     document::{DocumentPath, DocumentTree, read_bytes},
     problem::{DocumentError, DocumentErrors, ErrorCollector, SourceFile, nearest, quoted},
 };
-use laggard_support::files::{FolderLocation, user_folder};
+use laggard_support::{
+    encoding::decode,
+    files::{FolderLocation, user_folder},
+};
 
 use super::{
     error::{CliError, CliResult},
@@ -160,7 +163,7 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
 
 /// Returns true if the text has only comments and blank lines.
 fn is_blank(text: &[u8]) -> bool {
-    let Ok(text) = str::from_utf8(text) else {
+    let Ok(text) = decode(text) else {
         return false;
     };
     text.lines()

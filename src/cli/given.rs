@@ -1,6 +1,11 @@
 //! Reads the presets, changes and times that a command line names.
 
-use std::{fs, io::BufReader, path::Path, sync::Arc};
+use std::{
+    fs,
+    io::{self, BufReader, ErrorKind},
+    path::{Path, is_separator},
+    sync::Arc,
+};
 
 use clap::CommandFactory as _;
 use laggard_lab::{JOURNAL_ENDING, JournalReadError, SavedRun};
@@ -13,6 +18,7 @@ use laggard_sim::{
     scenario::Scenario,
     units::{self, UnitError},
 };
+use laggard_support::files::{has_extension, read_text};
 
 use super::{
     args::Args,
@@ -34,6 +40,8 @@ pub(super) enum ArgumentError {
         path: String,
         source: JournalReadError,
     },
+    #[error("{} cannot be read: {source}", quoted(.path))]
+    UnreadableList { path: String, source: io::Error },
     #[error("this link has no preset, and names no built-in one")]
     LinkWithoutPreset,
     /// A change cannot be applied. `option` is `--set` or `--over`, and the text of `problem`
@@ -94,9 +102,7 @@ pub(super) fn load_with_seed(
 }
 
 pub(super) fn is_journal(argument: &str) -> bool {
-    Path::new(argument)
-        .extension()
-        .is_some_and(|ending| ending == JOURNAL_ENDING)
+    has_extension(argument, &[JOURNAL_ENDING])
 }
 
 /// Loads the run of a journal as a saved session.
@@ -136,26 +142,37 @@ fn linked_preset(link: &str) -> CliResult<Scenario> {
 
 /// Returns true if `argument` names a list of lessons or presets.
 pub(super) fn is_list(argument: &str) -> bool {
-    Path::new(argument)
-        .extension()
-        .is_some_and(|ending| ending == "txt")
+    has_extension(argument, &["txt"])
 }
 
-/// Replaces each `.txt` file among `lessons` by the lessons that it lists, and each part of the
-/// course by its lessons.
-pub(super) fn expand_lesson_lists(lessons: &[String]) -> Vec<String> {
+/// Replaces each folder, pattern, `.txt` file and part of the course among `lessons` by its lessons.
+pub(super) fn expand_lesson_lists(lessons: &[String]) -> CliResult<Vec<String>> {
     let mut expanded = Vec::new();
-    for name in lessons {
-        if is_list(name)
-            && let Ok(text) = fs::read_to_string(name)
-        {
-            expanded.extend(listed_lessons(&text).map(|lesson| beside(name, lesson)));
-        } else {
-            expanded.push(name.clone());
+    for name in edition::expand_presets(lessons, is_built_in_lesson)? {
+        match is_list(&name).then(|| read_text(Path::new(&name))) {
+            Some(Ok(text)) => {
+                expanded.extend(listed_lessons(&text).map(|lesson| beside(&name, lesson)));
+            }
+            Some(Err(source)) if source.kind() == ErrorKind::InvalidData => {
+                return Err(ArgumentError::UnreadableList { path: name, source }.into());
+            }
+            // Loading a missing list as a preset gives an error that suggests a similar name.
+            Some(Err(_)) | None => expanded.push(name),
         }
     }
     let lessons_of = |name: String| Part::named(&name).map_or(vec![name], |part| part.lessons);
-    expanded.into_iter().flat_map(lessons_of).collect()
+    Ok(expanded.into_iter().flat_map(lessons_of).collect())
+}
+
+/// Returns true if `name` stands for a built-in preset, a lesson or a part of the course.
+fn is_built_in_lesson(name: &str) -> bool {
+    Part::named(name).is_some() || builtin_text(name).is_some() || builtin_lesson(name).is_some()
+}
+
+/// Returns the preset of the built-in lesson with this short name or number.
+fn builtin_lesson(lesson: &str) -> Option<String> {
+    let named = lesson_names().find(|preset| lesson_name(preset) == lesson);
+    named.or_else(|| lesson_names().nth(lesson.parse::<usize>().ok()?.checked_sub(1)?))
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -189,15 +206,8 @@ fn listed_lessons(text: &str) -> impl Iterator<Item = String> {
 /// Returns the preset of a lesson. `lesson` is its short name, its number in the course, or any
 /// preset.
 pub(super) fn find_lesson(lesson: &str) -> CliResult<String> {
-    let presets: Vec<String> = lesson_names().collect();
-    let names: Vec<&str> = presets.iter().map(|preset| lesson_name(preset)).collect();
-    if let Some(index) = names.iter().position(|name| *name == lesson) {
-        return Ok(presets[index].clone());
-    }
-    if let Ok(number @ 1..) = lesson.parse::<usize>()
-        && let Some(preset) = presets.get(number - 1)
-    {
-        return Ok(preset.clone());
+    if let Some(preset) = builtin_lesson(lesson) {
+        return Ok(preset);
     }
     if !is_name(lesson) {
         return Ok(lesson.to_owned());
@@ -213,6 +223,8 @@ pub(super) fn find_lesson(lesson: &str) -> CliResult<String> {
         .into());
     }
 
+    let presets: Vec<String> = lesson_names().collect();
+    let names: Vec<&str> = presets.iter().map(|preset| lesson_name(preset)).collect();
     let near = nearest(lesson_name(lesson), names.iter().copied());
     Err(unknown_name_error("lesson", lesson, near, &names))
 }
@@ -264,8 +276,10 @@ pub(super) fn parse_time(text: &str, option: &'static str) -> CliResult<SimTime>
 /// Returns true if an argument is neither a file nor a built-in preset, and so must be a misspelt
 /// name.
 pub(super) fn is_name(argument: &str) -> bool {
-    let is_file =
-        argument == "-" || argument.contains(['/', '.', '#']) || Path::new(argument).exists();
+    let is_file = argument == "-"
+        || argument.contains(is_separator)
+        || argument.contains(['.', '#', '*'])
+        || Path::new(argument).exists();
     !is_file && builtin_text(argument).is_none()
 }
 

@@ -33,6 +33,7 @@ use super::{
     args::{GradeArgs, GradeFormat},
     error::CliResult,
     output::{print, print_error, write_output},
+    paths::expand_patterns,
 };
 use crate::course::lessons::lesson_name;
 
@@ -112,14 +113,14 @@ fn nothing_written(path: &Path) -> String {
     )
 }
 
-fn list_files(args: &GradeArgs, kind: SubmissionKind) -> Result<SubmissionFiles, GradeError> {
+fn list_files(args: &GradeArgs, kind: SubmissionKind) -> CliResult<SubmissionFiles> {
     let mut files = SubmissionFiles::new(kind);
-    for path in &args.submissions {
+    for path in expand_patterns(&args.submissions)? {
         let metadata = path.symlink_metadata();
         if metadata.is_err_and(|error| error.kind() == ErrorKind::NotFound) {
-            return Err(GradeError::NotFound(path.clone()));
+            return Err(GradeError::NotFound(path).into());
         }
-        files.add(path.clone());
+        files.add(path);
     }
 
     files.remove(Path::new(&args.homework));
@@ -127,7 +128,7 @@ fn list_files(args: &GradeArgs, kind: SubmissionKind) -> Result<SubmissionFiles,
         files.remove(own);
     }
     if files.paths.is_empty() && files.others.is_empty() {
-        return Err(GradeError::NoSubmission(kind));
+        return Err(GradeError::NoSubmission(kind).into());
     }
     Ok(files)
 }

@@ -53,7 +53,7 @@ enum QuizOptionError {
 }
 
 pub(super) fn handout(args: &HandoutArgs) -> CliResult {
-    let names = expand_lesson_lists(slice::from_ref(&args.lesson));
+    let names = expand_lesson_lists(slice::from_ref(&args.lesson))?;
     let first = names.first().ok_or(EmptyLessonList)?;
     let format = choose_format(args.format, args.output.as_deref());
     if args.cases.is_some() && format != HandoutFormatArg::Moodle {
@@ -79,7 +79,7 @@ fn sheets(args: &HandoutArgs, names: &[String], markup: Markup) -> CliResult<Str
         lessons.push(load_content(name, args)?);
     }
     let title = list_title(&args.lesson);
-    let is_single = title.is_none();
+    let is_single = title.is_none() && names.len() == 1;
     let title = title.unwrap_or_else(|| lessons[0].scenario().title.clone());
     Ok(if args.answers {
         let ends_course = Part::named(&args.lesson).is_some_and(|part| part.is_final());

@@ -19,10 +19,14 @@ use laggard_run::{
 use laggard_sim::{
     RunPosition, Seed, SharedSort, SimDuration, protocol::program::Program, scenario::Scenario,
 };
-use laggard_support::text::pluralize;
+use laggard_support::{
+    files::{YAML_EXTENSIONS, has_extension},
+    text::pluralize,
+};
 
 use super::{
     args::ProgramArgs,
+    edition,
     error::{CliError, CliResult, EXIT_REFUSED},
     given::load_with_seed,
     long_run::with_progress_message,
@@ -34,7 +38,7 @@ use super::{
 };
 use crate::{
     course::lessons::{lesson_name, unintroduced_terms},
-    presets::{lesson_names, problems_of},
+    presets::{builtin_text, lesson_names, problems_of},
 };
 
 /// The number of lost writes that the summary explains.
@@ -319,10 +323,11 @@ fn with_position(text: &str, position: RunPosition) -> String {
 
 /// Checks each preset, prints the checks that did not hold, and returns the worst exit status.
 pub(super) fn check(presets: &[String], seed: Option<u64>, code: &ProgramArgs) -> CliResult {
+    let presets = edition::expand_presets(presets, |name| builtin_text(name).is_some())?;
     let program = code.load()?;
     let mut worst = 0;
     let mut course = Vec::new();
-    for preset in presets {
+    for preset in &presets {
         let loaded = load_for_check(preset, seed, program.as_ref());
         let Ok((scenario, seed)) = loaded.inspect_err(CliError::print) else {
             worst = EXIT_REFUSED;
@@ -429,7 +434,10 @@ struct CourseOrder<'a> {
 
 impl<'a> CourseOrder<'a> {
     fn of(preset: &'a str) -> Self {
-        let name = preset.trim_end_matches(".yaml");
+        let name = match preset.rsplit_once('.') {
+            Some((name, _)) if has_extension(preset, YAML_EXTENSIONS) => name,
+            _ => preset,
+        };
         let stem = name.trim_end_matches(|c: char| c.is_ascii_digit());
         Self {
             place: lesson_names().position(|lesson| lesson_name(&lesson) == lesson_name(preset)),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use laggard_practice::{Homework, LessonProblems, ProblemError, SheetError, StudentName, Syllabus};
 use laggard_preset::problem::quoted;
 use laggard_sim::{Seed, scenario::Lesson};
-use laggard_support::text::join;
+use laggard_support::{files::is_pattern, text::join};
 
 use super::{
     error::CliResult,
@@ -46,7 +46,7 @@ impl ProblemSet {
         let mut presets = Vec::new();
         let mut found = Vec::new();
         let mut last_lesson = None;
-        for lesson in expand_lesson_lists(lessons) {
+        for lesson in expand_lesson_lists(lessons)? {
             let preset = find_lesson(&lesson)?;
             let scenario = load(&preset)?;
             let problems = problems_of(&scenario)
@@ -78,7 +78,11 @@ impl ProblemSet {
 /// Makes the student's questions, and fills in the answers from an earlier sitting.
 pub(super) fn open(lessons: &[String], student: &StudentName, seed: Seed) -> CliResult<Assignment> {
     let set = ProblemSet::of(lessons)?;
-    let name = lessons.first().map_or("", |lesson| lesson_name(lesson));
+    let name = match lessons.first() {
+        // The file gets the name that it would have if the shell had expanded the pattern.
+        Some(first) if is_pattern(first.as_ref()) => &set.syllabus.lessons[0].name,
+        first => first.map_or("", |lesson| lesson_name(lesson)),
+    };
     let file = format!("{}.{name}.yaml", student.slug());
     let mut assignment = Assignment {
         homework: Homework::new(&set.syllabus, student.clone(), seed)?,

@@ -1,8 +1,9 @@
 //! `laggard --linear [PRESET]`: reads commands and prints sentences. It needs no terminal and reads
 //! no configuration, so the same input always gives the same output.
 
-use std::{ops::ControlFlow, path::Path};
+use std::{cell::Cell, ops::ControlFlow, path::Path, rc::Rc};
 
+use laggard_support::encoding::{EncodingError, normalize};
 use laggard_term::platform::for_each_line;
 
 use super::{
@@ -24,6 +25,8 @@ enum InputError {
     PresetOnStandardInput,
     #[error("standard input cannot be read: {0}")]
     Unreadable(std::io::Error),
+    #[error("standard input cannot be read: {0}")]
+    Encoding(EncodingError),
 }
 
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
@@ -69,11 +72,22 @@ fn print_line(sentence: &str) {
 /// Passes each line of standard input to `answer`. The output is flushed before each line is read.
 pub(super) fn answer_lines(mut answer: impl FnMut(&str) -> ControlFlow<()> + 'static) -> CliResult {
     flush();
+    let refusal = Rc::new(Cell::new(None));
+    let found = Rc::clone(&refusal);
     let on_line = move |line: &[u8]| {
-        let next = answer(&String::from_utf8_lossy(line));
+        let next = match normalize(line) {
+            Ok(line) => answer(&String::from_utf8_lossy(&line)),
+            Err(error) => {
+                found.set(Some(error));
+                ControlFlow::Break(())
+            }
+        };
         flush();
         next
     };
     for_each_line(on_line).map_err(InputError::Unreadable)?;
-    Ok(0)
+    match refusal.get() {
+        Some(error) => Err(InputError::Encoding(error).into()),
+        None => Ok(0),
+    }
 }

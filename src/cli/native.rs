@@ -26,6 +26,7 @@ pub(super) use super::{
     grade::grade,
     measured::{expand_changes, find_preset},
     notes::notes,
+    paths::expand_presets,
     quiz::quiz,
     serve::{Server, serve},
     staleness::staleness,

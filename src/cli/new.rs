@@ -2,7 +2,7 @@
 
 use std::{io::ErrorKind, path::Path};
 
-use laggard_support::files::{WriteMode, write_whole_file};
+use laggard_support::files::{WriteMode, YAML_EXTENSIONS, has_extension, write_whole_file};
 use laggard_term::shell::{shell_quote, with_program_option};
 
 use super::{
@@ -40,10 +40,7 @@ fn new_program(name: &str, template: &str) -> CliResult {
 }
 
 fn new_lesson(name: &str) -> CliResult {
-    let is_yaml = Path::new(name)
-        .extension()
-        .is_some_and(|ending| ending == "yaml" || ending == "yml");
-    let name = if is_yaml {
+    let name = if has_extension(name, YAML_EXTENSIONS) {
         name.to_owned()
     } else {
         format!("{name}.yaml")

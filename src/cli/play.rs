@@ -10,6 +10,7 @@ use laggard_term::guard::{EnterError, TerminalGuard};
 
 use super::{
     args::PlayArgs,
+    edition,
     edition::Server,
     error::{CliError, CliResult},
     given::{is_name, load, unknown_name_error},
@@ -34,8 +35,7 @@ enum PlayError {
 }
 
 pub(super) fn play(args: &PlayArgs) -> CliResult {
-    let mut levels: Vec<NamedLevel> = args
-        .levels
+    let mut levels: Vec<NamedLevel> = edition::expand_presets(&args.levels, is_built_in)?
         .iter()
         .map(|name| find_level(name))
         .collect::<CliResult<_>>()?;
@@ -70,12 +70,21 @@ pub(super) fn play(args: &PlayArgs) -> CliResult {
     }
 }
 
-fn find_level(argument: &str) -> CliResult<NamedLevel> {
+fn is_built_in(argument: &str) -> bool {
+    named_or_numbered(argument).is_some()
+}
+
+/// Returns the built-in level with this name or number.
+fn named_or_numbered(argument: &str) -> Option<NamedLevel> {
     let numbered = argument
         .parse::<usize>()
         .ok()
         .and_then(|number| builtin_level_names().nth(number.checked_sub(1)?));
-    if let Some(level) = builtin_level(numbered.unwrap_or(argument)) {
+    builtin_level(numbered.unwrap_or(argument))
+}
+
+fn find_level(argument: &str) -> CliResult<NamedLevel> {
+    if let Some(level) = named_or_numbered(argument) {
         return Ok(level);
     }
 

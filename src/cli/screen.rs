@@ -140,7 +140,7 @@ pub(super) fn run_lessons(
 /// Returns the first of the `wanted` lessons, and the course that goes on from it.
 pub(super) fn choose_course(wanted: &[String]) -> CliResult<(String, Vec<String>)> {
     let mut course = Vec::new();
-    for lesson in expand_lesson_lists(wanted) {
+    for lesson in expand_lesson_lists(wanted)? {
         let name = find_lesson(&lesson)?;
         // Load every lesson now, so that an error does not first appear in front of the class.
         if name != "-" {

@@ -25,6 +25,7 @@ use super::{
     given::{apply_changes, apply_option, load},
     headless::expectation_text,
     output::{FileError, flush, print, print_error, set_failed_write_status},
+    paths::expand_patterns,
     progress::ProgressLine,
     threads::thread_count,
 };
@@ -351,7 +352,7 @@ fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Resul
 /// `laggard merge`.
 pub(super) fn merge(args: &MergeArgs) -> CliResult {
     set_failed_write_status(EXIT_INCOMPLETE);
-    let merged = ShardSet::find(&args.paths).and_then(|shards| {
+    let merged = ShardSet::find(&expand_patterns(&args.paths)?).and_then(|shards| {
         print_caveats(&shards.notes, args.output.format);
         let mut printer = SweepPrinter::new(args.output, shards.variants.iter().cloned());
         let seeds = shards.seeds;

@@ -135,6 +135,15 @@ pub(super) fn expand_changes(_: &'static str, changes: &[String]) -> CliResult<V
     Ok(changes.to_vec())
 }
 
+/// Returns the arguments as they are, because a page has no folders.
+#[expect(
+    clippy::unnecessary_wraps,
+    reason = "it can fail with the feature `native`"
+)]
+pub(super) fn expand_presets(arguments: &[String], _: fn(&str) -> bool) -> CliResult<Vec<String>> {
+    Ok(arguments.to_vec())
+}
+
 /// The server's type. It has no values, because a page cannot open a port.
 pub(super) enum Server {}
 

@@ -22,6 +22,8 @@ use laggard_preset::{
     io::{describe_io_error, read_input},
     problem::quoted,
 };
+use laggard_support::encoding::normalize;
+use laggard_term::shell::shell_quote;
 use rustix::process::{Pid, Signal, kill_process};
 use signal_hook::{
     consts::{SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM},
@@ -59,6 +61,7 @@ enum WithError {
 }
 
 pub(super) fn with(args: &WithArgs) -> CliResult {
+    args.init.as_deref().map(check_init_file).transpose()?;
     let accepted = match &args.accept {
         Some(path) => read_accept_list(path)?,
         None => AcceptList::default(),
@@ -170,7 +173,7 @@ fn read_accept_list(path: &Path) -> Result<AcceptList, WithError> {
         if bytes.len() > MAX_ACCEPT_FILE_SIZE {
             return Err(io::Error::other("it is larger than 1 MB"));
         }
-        Ok(bytes)
+        Ok(normalize(&bytes).map_err(io::Error::other)?.into_owned())
     });
     let path = path.to_owned();
     match bytes {
@@ -179,6 +182,20 @@ fn read_accept_list(path: &Path) -> Result<AcceptList, WithError> {
             .map_err(|source| WithError::Accept { path, source }),
         Err(source) => Err(WithError::Read { path, source }),
     }
+}
+
+/// Refuses a file of SQL in UTF-16. `psql` reads the file itself, so that it can include its
+/// neighbours, and accepts a byte order mark and CRLF.
+fn check_init_file(path: &Path) -> Result<(), WithError> {
+    // A pipe can be read only once.
+    if path.is_file()
+        && let Ok(start) = read_input(path, 4)
+        && let Err(error) = normalize(&start)
+    {
+        let (path, source) = (path.to_owned(), io::Error::other(error));
+        return Err(WithError::Read { path, source });
+    }
+    Ok(())
 }
 
 fn has_screen(args: &WithArgs) -> bool {
@@ -280,7 +297,8 @@ fn write_files(report: &Report, args: &WithArgs) -> CliResult<()> {
         };
         write_output(&race.to_preset(args.lag), Some(path))?;
         print_error(&format!(
-            "\nTo see what each fix of the first race costs, run: laggard cures {file}"
+            "\nTo see what each fix of the first race costs, run: laggard cures {}",
+            shell_quote(&path.to_string_lossy())
         ));
     }
     Ok(())

@@ -10,7 +10,7 @@
 //! changed since.
 
 use std::{
-    fs, io,
+    io,
     path::{Path, PathBuf},
 };
 
@@ -18,7 +18,7 @@ use laggard_lab::{ServerInfo, Snapshot};
 use laggard_preset::io::describe_io_error;
 use laggard_sim::scenario::{Scenario, ScriptStep};
 use laggard_support::{
-    files::{WriteMode, state_folder, write_whole_file},
+    files::{WriteMode, read_text, state_folder, write_whole_file},
     process_id,
 };
 use laggard_term::platform::has_exited;
@@ -88,7 +88,7 @@ impl Bookmark {
 
     /// Returns the bookmark that was written last, if there is one.
     pub fn read() -> Option<Self> {
-        serde_yaml::from_str(&fs::read_to_string(bookmark_path()?).ok()?).ok()
+        serde_yaml::from_str(&read_text(&bookmark_path()?).ok()?).ok()
     }
 
     /// Returns true while the screen with this lesson is open.

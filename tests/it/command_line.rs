@@ -5,6 +5,7 @@ mod authors;
 mod telling;
 #[cfg(unix)]
 mod unix;
+mod windows;
 
 use std::{
     collections::BTreeMap,
@@ -566,7 +567,6 @@ fn a_huge_or_unreadable_file_is_refused_at_once() {
     let huge = huge.to_str().expect("UTF-8");
     for (path, word) in [
         (huge, "huge.yaml"),
-        (folder.to_str().expect("UTF-8"), "is a directory"),
         (
             "nowhere/at-all.yaml",
             "there is no file `nowhere/at-all.yaml`",
@@ -578,6 +578,8 @@ fn a_huge_or_unreadable_file_is_refused_at_once() {
             assert!(printed.len() < 5_000, "{} bytes of message", printed.len());
         }
     }
+    let printed = refused(["run", folder.to_str().expect("UTF-8")]);
+    assert!(printed.contains("is a directory"), "{printed}");
 }
 
 #[test]

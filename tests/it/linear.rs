@@ -93,7 +93,7 @@ fn quit_and_the_end_of_the_input_end_it_well() {
         b"quit\nw\n",
         b"q",
         b"status",
-        b"\xff\xfe\n\x00\x1b[2J\nw\r\n",
+        b"\xff\xfd\n\x00\x1b[2J\nw\r\n",
     ] {
         let output = converse(command(&["--linear"]), input);
         let text = String::from_utf8(output.stdout).expect("UTF-8");

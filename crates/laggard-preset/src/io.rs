@@ -6,6 +6,11 @@ use std::{
     path::Path,
 };
 
+use laggard_support::files::is_pattern;
+
+/// The advice for a wildcard in an argument that names a single file.
+pub(crate) const ONE_FILE_HELP: &str = "name one file, without a wildcard";
+
 /// Reads the file at `path`, or standard input if `path` is `-`.
 ///
 /// It reads at most `limit + 1` bytes, so that the caller can tell that a file is too long.
@@ -15,6 +20,12 @@ use std::{
 pub fn read_input(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
     if path == Path::new("-") {
         read_limited(io::stdin(), limit)
+    } else if is_pattern(path) {
+        let message = format!("there is no such file; {ONE_FILE_HELP}");
+        Err(io::Error::new(ErrorKind::NotFound, message))
+    } else if path.is_dir() {
+        let message = "it is a directory; name one of its files";
+        Err(io::Error::new(ErrorKind::IsADirectory, message))
     } else {
         read_limited(File::open(path)?, limit)
     }

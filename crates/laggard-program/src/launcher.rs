@@ -10,6 +10,10 @@ use std::{
     sync::LazyLock,
 };
 
+use laggard_support::{
+    encoding::{EncodingError, decode},
+    files::{has_extension, is_pattern},
+};
 use thiserror::Error;
 
 const RUNNER: &str = include_str!("runner.py");
@@ -49,7 +53,7 @@ pub enum LoadError {
         /// The error of the system.
         source: io::Error,
     },
-    /// The path is a folder or a device.
+    /// The path is a folder, a device or a pattern with a wildcard.
     NotAFile(PathBuf),
     /// A Python file is too large.
     TooLarge(PathBuf),
@@ -82,7 +86,7 @@ impl LoadError {
         match self {
             Self::Missing(_) => Some("`laggard new replica.py` writes a template"),
             Self::NotAFile(_) => Some("name one program, such as replica.py"),
-            Self::NotUtf8(_) => Some("save it as UTF-8"),
+            Self::NotUtf8(_) => Some(EncodingError::HELP),
             Self::NoPython => Some(HOW_TO_INSTALL),
             Self::Unreadable { .. } | Self::TooLarge(_) => None,
         }
@@ -110,13 +114,13 @@ pub(crate) enum Launcher {
 
 /// Returns true if the name of `path` ends in `.py`, in any case.
 pub fn is_python_file(path: &Path) -> bool {
-    path.extension()
-        .is_some_and(|ending| ending.eq_ignore_ascii_case("py"))
+    has_extension(path, &["py"])
 }
 
 impl Launcher {
     pub(crate) fn of(path: &Path) -> Result<Self, LoadError> {
         let unreadable = |source: io::Error| match source.kind() {
+            _ if is_pattern(path) => LoadError::NotAFile(path.into()),
             io::ErrorKind::NotFound => LoadError::Missing(path.into()),
             _ => LoadError::Unreadable {
                 path: path.into(),
@@ -138,10 +142,10 @@ impl Launcher {
         if file.limit() == 0 {
             return Err(LoadError::TooLarge(path.into()));
         }
-        let text = String::from_utf8(bytes).map_err(|_| LoadError::NotUtf8(path.into()))?;
+        let text = decode(&bytes).map_err(|_| LoadError::NotUtf8(path.into()))?;
         let greeting = serde_json::json!({
             "path": absolute.to_string_lossy(),
-            "source": text.trim_start_matches('\u{feff}'),
+            "source": text,
         });
         Ok(Self::Python {
             python: PYTHON.ok_or(LoadError::NoPython)?,

@@ -1,5 +1,5 @@
-//! Functions for [`text`], [`threads`] and [`files`] that several crates of laggard share. This
-//! crate imports none of the others.
+//! Functions for [`text`], its [`encoding`], [`threads`] and [`files`] that several crates of
+//! laggard share. This crate imports none of the others.
 //!
 //! ```
 //! use laggard_support::{distinct, text};
@@ -12,6 +12,7 @@
 #![warn(missing_docs)]
 
 mod distinct;
+pub mod encoding;
 pub mod files;
 mod platform;
 pub mod text;

@@ -10,7 +10,7 @@ use crate::{
 #[derive(Debug, clap::Args)]
 pub(crate) struct PlayArgs {
     /// The level to begin with, by name (razorpay-2019) or number. If you give several levels or
-    /// files, you play them in that order [default: the list of all levels]
+    /// files, or a folder of them, you play them in that order [default: the list of all levels]
     pub(crate) levels: Vec<String>,
 
     /// Let phones vote on each move; takes an address, as for `laggard serve` [default: lan]

@@ -5,7 +5,10 @@
 use std::{collections::BTreeSet, path::Path};
 
 use csv::{ReaderBuilder, Terminator, WriterBuilder};
-use laggard_support::text::{join, pluralize};
+use laggard_support::{
+    encoding::decode,
+    text::{join, pluralize},
+};
 
 use super::{
     GradeResult,
@@ -87,8 +90,9 @@ impl ClassList {
             reason,
         };
         let bytes = read_submission(path).map_err(|source| error(source.to_string()))?;
-        let text = String::from_utf8(bytes).map_err(|_| error("it is not UTF-8 text".into()))?;
-        Self::parse(&text).map_err(error)
+        decode(&bytes).map_err(|source| error(source.to_string()))?;
+        // The original is parsed, because it is written back with its own mark and line ends.
+        Self::parse(&String::from_utf8_lossy(&bytes)).map_err(error)
     }
 
     fn parse(text: &str) -> Result<Self, String> {

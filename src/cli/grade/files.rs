@@ -1,14 +1,13 @@
 //! Finds and reads the submissions that the arguments of `laggard grade` name.
 
 use std::{
-    ffi::OsStr,
     fs,
     path::{Path, PathBuf},
 };
 
 use laggard_preset::{document::read_bytes, problem::DocumentErrors};
 use laggard_program::is_python_file;
-use laggard_sim::SharedSort;
+use laggard_support::files::{YAML_EXTENSIONS, has_extension, list_folder};
 
 /// The reason why a submission cannot be read.
 #[derive(Debug, thiserror::Error)]
@@ -31,9 +30,8 @@ pub(super) enum SubmissionKind {
 impl SubmissionKind {
     /// Returns true if `path` has the ending of such a submission.
     fn matches(self, path: &Path) -> bool {
-        let ending = path.extension().unwrap_or_default().to_ascii_lowercase();
         match self {
-            Self::Homework => ending == "yaml" || ending == "yml",
+            Self::Homework => has_extension(path, YAML_EXTENSIONS),
             Self::Program => is_python_file(path),
         }
     }
@@ -60,12 +58,9 @@ impl SubmissionFiles {
     /// Adds a file, or the files of a folder. A folder that cannot be listed counts as a
     /// submission, so that the report has a row for it.
     pub(super) fn add(&mut self, path: PathBuf) {
-        let Ok(mut entries) = fs::read_dir(&path).and_then(Iterator::collect::<Result<Vec<_>, _>>)
-        else {
+        let Ok(entries) = list_folder(&path) else {
             return self.paths.push(path);
         };
-        entries.retain(|entry| !is_left_by_tool(&entry.file_name()));
-        entries.shared_sort_by_key(fs::DirEntry::file_name);
 
         for entry in entries {
             let path = entry.path();
@@ -94,14 +89,6 @@ impl SubmissionFiles {
     pub(super) fn into_paths(self) -> Vec<PathBuf> {
         [self.paths, self.others].concat()
     }
-}
-
-/// Returns true for hidden files, and for the files and folders that Python, Windows and the
-/// archiver of macOS add.
-fn is_left_by_tool(name: &OsStr) -> bool {
-    const NAMES: [&str; 4] = ["__pycache__", "__MACOSX", "Thumbs.db", "desktop.ini"];
-    name.as_encoded_bytes().starts_with(b".")
-        || NAMES.iter().any(|known| name.eq_ignore_ascii_case(known))
 }
 
 /// Reads a submission. Pipes and devices are refused, because reading them might never end.

@@ -16,7 +16,7 @@ use laggard_sim::{
     protocol::program::{CallResult, NotForPrograms, Program, ProgramCall},
     scenario::Scenario,
 };
-use laggard_support::{text::join, threads};
+use laggard_support::{encoding::normalize, files::is_pattern, text::join, threads};
 use laggard_term::shell::{shell_quote, with_program_option};
 
 use super::{
@@ -100,8 +100,13 @@ pub(super) fn stages(argument: &str) -> CliResult<Option<Vec<Stage>>> {
     if argument != LAB && !LAB_STAGES.contains(&argument) && !is_list(argument) {
         return Ok(None);
     }
+    let entries = if is_list(argument) {
+        expand_lesson_lists(&[argument.to_owned()])?
+    } else {
+        vec![argument.to_owned()]
+    };
     let mut names = Vec::new();
-    for entry in expand_lesson_lists(&[argument.to_owned()]) {
+    for entry in entries {
         if entry == LAB {
             names.extend(LAB_STAGES.map(str::to_owned));
         } else {
@@ -127,7 +132,8 @@ pub(super) fn grade(
     args: &GradeArgs,
 ) -> CliResult<Report> {
     let files = list_files(args, SubmissionKind::Program)?;
-    let is_single_file = matches!(&args.submissions[..], [only] if !only.is_dir());
+    let is_single_file =
+        matches!(&args.submissions[..], [only] if !only.is_dir() && !is_pattern(only));
     if !is_single_file {
         print_error(NO_SANDBOX);
     }
@@ -186,9 +192,10 @@ fn identical_programs(paths: &[PathBuf], marks: &[Mark]) -> Vec<String> {
     for (path, mark) in paths.iter().zip(marks) {
         if mark.points.is_some_and(|points| points > 0)
             && let Ok(code) = read_submission(path)
+            && let Ok(code) = normalize(&code)
         {
             let file = format!("`{}`", printable(&mark.file));
-            groups.entry(code).or_default().push(file);
+            groups.entry(code.into_owned()).or_default().push(file);
         }
     }
     let copies = groups.into_values().filter(|files| files.len() > 1);

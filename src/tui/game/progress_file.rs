@@ -4,11 +4,11 @@
 //! $XDG_STATE_HOME/laggard/play.json      else ~/.local/state
 //! ```
 
-use std::{fs, io, path::PathBuf};
+use std::{io, path::PathBuf};
 
 use laggard_game::GameProgress;
 use laggard_preset::io::describe_io_error;
-use laggard_support::files::{WriteMode, state_folder, write_whole_file};
+use laggard_support::files::{WriteMode, read_text, state_folder, write_whole_file};
 use thiserror::Error;
 
 /// The reason why the player's progress was not saved.
@@ -43,7 +43,7 @@ impl ProgressFile {
 
     fn read(&self) -> io::Result<GameProgress> {
         let text = match &self.path {
-            Some(path) if path.exists() => fs::read_to_string(path)?,
+            Some(path) if path.exists() => read_text(path)?,
             _ => String::new(),
         };
         if text.is_empty() {

@@ -13,6 +13,7 @@ use laggard_sim::{
     RunPosition, Seed, SimDuration,
     scenario::{Scenario, ScriptStep, StepAction, StepTiming},
 };
+use laggard_support::encoding::{EncodingError, normalize};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::Value as Json;
 use strum::IntoStaticStr;
@@ -91,6 +92,9 @@ pub enum JournalReadError {
     /// The file could not be opened or read.
     #[error("{0}")]
     Io(#[from] io::Error),
+    /// The file was saved in another encoding.
+    #[error("{0}")]
+    Encoding(#[from] EncodingError),
     /// The first line is not a valid start record.
     #[error("it is not the journal of a session, or its first line is damaged")]
     NoJournal,
@@ -121,7 +125,8 @@ impl JournalRecord {
     }
 
     fn parse(line: &[u8]) -> Option<Self> {
-        let (sum, json) = str::from_utf8(line)
+        let line = normalize(line).ok()?;
+        let (sum, json) = str::from_utf8(&line)
             .ok()?
             .strip_suffix('\n')?
             .split_once(' ')?;
@@ -151,7 +156,7 @@ pub(super) fn read_header(
     reader: &mut impl BufRead,
 ) -> Result<(JournalHeader, u64), JournalReadError> {
     let line = read_line(reader)?;
-    match JournalRecord::parse(&line) {
+    match JournalRecord::parse(&normalize(&line)?) {
         Some(JournalRecord::Start(header)) if header.version == VERSION => {
             Ok((header, line.len() as u64))
         }

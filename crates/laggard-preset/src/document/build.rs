@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 
+use laggard_support::encoding::{EncodingError, normalize};
 use saphyr_parser::{Event, Parser, ScalarStyle, ScanError, Span, Tag};
 use serde_yaml::Value;
 
@@ -464,7 +465,7 @@ fn may_not_be_text(first: char, text: &str) -> bool {
     }
 }
 
-/// Checks the size and encoding of a file, and returns its text without a byte order mark.
+/// Checks the size and encoding of a file, and returns its normalized text.
 fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
     let refuse = |message: &str, help: &str| {
         let problem = DocumentError::general(format!("`{name}` is {message}")).help(help);
@@ -473,10 +474,10 @@ fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
     if bytes.len() > MAX_BYTES {
         return refuse("too large", "the limit is 1 MiB of text");
     }
-    if bytes.starts_with(b"\xff\xfe") || bytes.starts_with(b"\xfe\xff") {
-        return refuse("UTF-16 text", "save it as UTF-8");
-    }
-    let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
+    let bytes = match normalize(bytes) {
+        Ok(bytes) => bytes,
+        Err(error) => return refuse(error.input_kind(), EncodingError::HELP),
+    };
     let text = bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid());
     let source = |text: &str| SourceFile {
         name: name.to_owned(),

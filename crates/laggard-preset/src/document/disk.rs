@@ -2,9 +2,11 @@
 
 use std::{fs::File, io::ErrorKind, path::Path};
 
+use laggard_support::files::{is_hidden, is_pattern};
+
 use super::tree::MAX_BYTES;
 use crate::{
-    io::read_limited,
+    io::{ONE_FILE_HELP, read_limited},
     problem::{DocumentError, DocumentErrors, nearest},
 };
 
@@ -28,6 +30,10 @@ fn read_file(path: &Path) -> std::io::Result<Vec<u8>> {
 /// Explains why the file at `path`, which is called `name`, could not be read.
 pub(crate) fn read_error(name: &str, path: &Path, error: &std::io::Error) -> DocumentErrors {
     let (message, help) = match error.kind() {
+        _ if is_pattern(path) => (
+            format!("there is no file `{name}`"),
+            Some(ONE_FILE_HELP.to_owned()),
+        ),
         ErrorKind::NotFound => {
             let help = nearest_file(path).map(|near| format!("did you mean `{near}`?"));
             (format!("there is no file `{name}`"), help)
@@ -62,6 +68,7 @@ fn nearest_file(path: &Path) -> Option<String> {
     let entries = std::fs::read_dir(here).ok()?.take(1000);
     let mut names: Vec<String> = entries
         .filter_map(|entry| entry.ok()?.file_name().into_string().ok())
+        .filter(|name| !is_hidden(name.as_ref()))
         .collect();
     names.sort();
     let near = nearest(wanted, names.iter().map(String::as_str))?;

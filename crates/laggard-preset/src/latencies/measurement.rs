@@ -4,6 +4,7 @@
 use std::{fmt, path::Path};
 
 use laggard_sim::{SharedSort, SimDuration};
+use laggard_support::encoding::normalize;
 use thiserror::Error;
 
 use super::{
@@ -142,8 +143,9 @@ impl Measurement {
                 "it is larger than {MAX_FILE_MIB} MiB"
             )));
         }
-        let text = String::from_utf8_lossy(&bytes);
-        Self::parse(text.trim_start_matches('\u{feff}'), unit, series)
+        let bytes =
+            normalize(&bytes).map_err(|error| LatencyError::Unreadable(error.to_string()))?;
+        Self::parse(&String::from_utf8_lossy(&bytes), unit, series)
     }
 
     /// Parses the text of a file. `unit` and `series` are as for [`Self::open`].

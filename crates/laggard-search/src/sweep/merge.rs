@@ -7,6 +7,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use laggard_support::{
+    encoding::normalize,
+    files::{has_extension, list_folder},
+};
 use thiserror::Error;
 
 use super::{
@@ -212,7 +216,10 @@ impl ShardReader {
         loop {
             let rest = &self.buffer[self.consumed..];
             if let Some(end) = rest.iter().position(|byte| *byte == b'\n') {
-                let row = parse_row(&rest[..=end]).ok_or_else(|| self.damaged())?;
+                let line = normalize(&rest[..=end]).map_err(|error| {
+                    MergeError::Unreadable(self.path.clone(), io::Error::other(error))
+                })?;
+                let row = parse_row(&line).ok_or_else(|| self.damaged())?;
                 self.consumed += end + 1;
                 return Ok(Some(row));
             }
@@ -242,18 +249,20 @@ impl ShardReader {
 }
 
 fn shards_at(path: &Path) -> Result<Vec<(ShardName, PathBuf)>, MergeError> {
-    let named = |path: PathBuf| Some((ShardName::parse(path.file_name()?.to_str()?)?, path));
+    let named = |path: PathBuf| {
+        Some((
+            ShardName::parse(&path.file_name()?.to_str()?.to_ascii_lowercase())?,
+            path,
+        ))
+    };
     let unreadable = |error| MergeError::Unreadable(path.into(), error);
     // Skip part files and notes, which a shell pattern such as `results/*` also matches.
-    if path
-        .extension()
-        .is_some_and(|ending| ending == "part" || ending == notes::EXTENSION)
-    {
+    if has_extension(path, &["part", notes::EXTENSION]) {
         Ok(Vec::new())
     } else if fs::metadata(path).map_err(unreadable)?.is_dir() {
-        let entries = fs::read_dir(path).map_err(unreadable)?;
+        let entries = list_folder(path).map_err(unreadable)?;
         Ok(entries
-            .flatten()
+            .iter()
             .filter_map(|entry| named(entry.path()))
             .collect())
     } else {

@@ -8,6 +8,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use laggard_support::encoding::decode;
+
 use super::shard_file::{MAX_LINE, ShardName};
 
 pub(super) const EXTENSION: &str = "notes";
@@ -45,8 +47,9 @@ pub(super) fn read_notes(shard: &Path) -> io::Result<Vec<String>> {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
         other => other?,
     };
-    let mut text = String::new();
-    file.take(MAX_LINE).read_to_string(&mut text)?;
+    let mut bytes = Vec::new();
+    file.take(MAX_LINE).read_to_end(&mut bytes)?;
+    let text = decode(&bytes).map_err(io::Error::other)?;
     Ok(text
         .lines()
         .map(|line| line.replace(char::is_control, ""))

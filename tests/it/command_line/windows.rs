@@ -1,0 +1,174 @@
+//! What users of Windows bring along, on any platform: byte order marks, CRLF, UTF-16, capital
+//! letters in extensions, unexpanded wildcards, and files such as `Thumbs.db`.
+
+use std::{fs, path::Path, process::Stdio};
+
+use laggard::presets::builtin_text;
+use laggard_lab::encode_journal;
+use laggard_sim::{RunPosition, Seed};
+
+use super::{command, errors, file, out};
+
+/// The exit status of a command, and everything that it printed.
+type Outcome = (Option<i32>, String);
+
+fn run_in(folder: &Path, arguments: &str, input: Stdio) -> Outcome {
+    let output = command()
+        .args(arguments.split(' '))
+        .current_dir(folder)
+        .env("XDG_STATE_HOME", folder.join("state"))
+        .env("XDG_CONFIG_HOME", folder)
+        .stdin(input)
+        .output()
+        .expect("a program");
+    (output.status.code(), out(&output) + &errors(&output))
+}
+
+fn preset(name: &str) -> &'static str {
+    builtin_text(name).expect("built in")
+}
+
+/// Asserts that a command treats the file `name`, which is also its standard input, in the same way
+/// if it has a byte order mark and CRLF, and that it refuses UTF-16. Returns the output.
+#[track_caller]
+fn assert_any_editor_will_do(arguments: &str, name: &str, text: &str) -> String {
+    let run = |bytes: &[u8]| {
+        let folder = tempfile::tempdir().expect("a folder");
+        fs::create_dir(folder.path().join("laggard")).expect("a folder");
+        let input = fs::File::open(file(folder.path(), name, bytes)).expect("a file");
+        let (status, printed) = run_in(folder.path(), arguments, input.into());
+        let place = folder.path().to_str().expect("UTF-8");
+        (status, printed.replace(place, ""))
+    };
+    let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+    let plain = run(text.as_bytes());
+    assert_eq!(run(windows.as_bytes()), plain, "{arguments}");
+
+    let utf16: Vec<u8> = windows.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let (status, printed) = run(&utf16);
+    assert_ne!(status, Some(0), "{arguments}: {printed}");
+    assert!(
+        printed.contains("save it as UTF-8"),
+        "{arguments}: {printed}"
+    );
+    plain.1
+}
+
+#[test]
+fn every_kind_of_input_may_have_a_byte_order_mark_and_crlf() {
+    let story = preset("favorite-color");
+    let scenario = laggard_preset::parse("story", story.as_bytes()).expect("valid");
+    let journal = encode_journal(&scenario, Seed(1), &[], RunPosition::default());
+    let history = include_str!("../../../assets/histories/set.edn");
+    for (arguments, name, text) in [
+        ("run A.YAML --json", "A.YAML", story),
+        ("run -", "input", story),
+        ("link a.yaml", "a.yaml", story),
+        ("run A.JOURNAL", "A.JOURNAL", &journal),
+        ("lesson LIST.TXT --linear", "LIST.TXT", "quorum\ncap\n"),
+        ("handout list.txt", "list.txt", "lag\n"),
+        ("favorite-color --linear", "input", "status\nw\n"),
+        ("play --linear", "input", "1\n"),
+        ("judge a.edn --model set", "a.edn", history),
+        ("judge - --model set", "input", history),
+        (
+            "staleness --file a.csv --unit ms",
+            "a.csv",
+            "latency (ms)\n3\n7\n5\n",
+        ),
+    ] {
+        let printed = assert_any_editor_will_do(arguments, name, text);
+        assert!(!printed.contains("error: "), "{arguments}: {printed}");
+    }
+}
+
+#[test]
+fn a_mistake_is_reported_in_the_same_way_with_a_byte_order_mark_and_crlf() {
+    for (arguments, name, text) in [
+        ("check a.yaml", "a.yaml", "title: a\nclustre: {}\n"),
+        ("quorum", "laggard/config.yaml", "# mine\ntheme: ligth\n"),
+        ("quorum", "laggard/config.yaml", "# nothing yet\n"),
+        ("grade lag a.yaml", "a.yaml", "student: ann\n"),
+        ("grade lag . --class-list a.csv", "a.csv", "Name,ID\n"),
+        ("grade stages.txt a.py", "stages.txt", "lab-1\n"),
+    ] {
+        assert_any_editor_will_do(arguments, name, text);
+    }
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn a_program_may_have_a_byte_order_mark_and_crlf() {
+    assert_any_editor_will_do(
+        "run lab-1 --program A.PY",
+        "A.PY",
+        laggard_program::TEMPLATE,
+    );
+}
+
+#[test]
+fn a_folder_or_a_pattern_stands_for_its_files() {
+    let root = tempfile::tempdir().expect("a folder");
+    let run = |arguments: &str| {
+        let (status, printed) = run_in(root.path(), arguments, Stdio::null());
+        (status, printed.replace('\\', "/"))
+    };
+    let folder = root.path().join("p[1]");
+    fs::create_dir(&folder).expect("a folder");
+    file(&folder, "a.yaml", preset("lesson-lag"));
+    file(&folder, "b.YAML", preset("lesson-lag"));
+    for stray in ["Thumbs.db", "desktop.ini", "._a.yaml"] {
+        file(&folder, stray, b"\0");
+    }
+
+    for verb in ["check", "lesson --linear", "play --solve", "grade lag"] {
+        let named = run(&format!("{verb} p[1]/a.yaml p[1]/b.YAML"));
+        for files in ["p[1]", "p[1]/*.yaml", "p*/*", "p[1]/?.yaml p[1]/Thumbs.db"] {
+            assert_eq!(run(&format!("{verb} {files}")), named, "{verb} {files}");
+        }
+        let (status, printed) = run(&format!("{verb} *.none"));
+        assert!(
+            status == Some(2) && printed.contains("no file matches"),
+            "{printed}"
+        );
+    }
+    for verb in ["run", "judge --model set"] {
+        let (_, printed) = run(&format!("{verb} p[1]/*.yaml"));
+        assert!(printed.contains("without a wildcard"), "{printed}");
+    }
+}
+
+#[test]
+fn shards_may_be_named_by_a_pattern_and_have_a_byte_order_mark_and_crlf() {
+    let root = tempfile::tempdir().expect("a folder");
+    let run = |arguments: &str| run_in(root.path(), arguments, Stdio::null());
+    assert_eq!(
+        run("sweep favorite-color --seeds 1..2 --out results").0,
+        Some(0)
+    );
+    let plain = run("merge results");
+    assert_eq!(plain.0, Some(0), "{}", plain.1);
+
+    let results = root.path().join("results");
+    for entry in fs::read_dir(&results).expect("a folder") {
+        let path = entry.expect("a file").path();
+        let text = fs::read_to_string(&path).expect("text");
+        fs::write(path, format!("\u{feff}{}", text.replace('\n', "\r\n"))).expect("a file");
+    }
+    file(&results, "desktop.ini", "");
+    assert_eq!(run("merge results/*"), plain);
+}
+
+#[test]
+fn a_folder_does_not_hide_a_built_in_name() {
+    let root = tempfile::tempdir().expect("a folder");
+    for (verb, name) in [
+        ("check", "favorite-color"),
+        ("lesson --linear", "lag"),
+        ("lesson --linear", "part1"),
+    ] {
+        fs::create_dir(root.path().join(name)).expect("a folder");
+        let (status, printed) = run_in(root.path(), &format!("{verb} {name}"), Stdio::null());
+        assert_eq!(status, Some(0), "{printed}");
+    }
+}
