@@ -4,8 +4,9 @@ mod docs;
 mod package;
 mod repository;
 mod schema;
+mod stand_in;
 
-use std::{env, process::ExitCode};
+use std::process::ExitCode;
 
 use anyhow::Result;
 use clap::{Args, Parser};
@@ -38,9 +39,7 @@ impl GenerateArgs {
 }
 
 fn main() -> Result<ExitCode> {
-    // The examples in the docs call this executable under the name `laggard`, which saves a
-    // second build of the program. See `docs::shell`.
-    if env::current_exe()?.ends_with("laggard") {
+    if stand_in::is_running()? {
         return Ok(laggard::cli::run().into());
     }
 

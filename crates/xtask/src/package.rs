@@ -1,9 +1,14 @@
-//! `cargo xtask package`: the Debian package, the Python wheel and the web page.
+//! `cargo xtask package`: the archives, the Debian package, the Python wheel and the web page.
+
+mod archive;
+mod licences;
 
 use std::{
     env,
     ffi::OsStr,
+    fmt::Write as _,
     fs,
+    io::{self, Write as _},
     path::{Path, PathBuf},
     process::{Command, Stdio},
 };
@@ -11,6 +16,7 @@ use std::{
 use anyhow::{Context as _, Result, ensure};
 use clap::{Args, ValueEnum};
 use serde_json::Value;
+use sha2::{Digest as _, Sha256};
 
 use crate::repository::{read, root, write};
 
@@ -24,10 +30,16 @@ pub(crate) struct PackageArgs {
     /// The Cargo profile. `dev` builds faster, to test the packaging [default: dist, or web]
     #[arg(long)]
     profile: Option<String>,
+
+    /// The system that an archive is for, such as `x86_64-pc-windows-gnu` [default: this system]
+    #[arg(long, value_name = "TRIPLE")]
+    target: Option<String>,
 }
 
 #[derive(Clone, Copy, ValueEnum)]
 enum PackageKind {
+    /// A .tar.gz file, or a .zip file for Windows. Adds the target with rustup
+    Archive,
     /// A Debian package. Needs dpkg-dev
     Deb,
     /// A Python wheel. Needs pip, which fetches maturin
@@ -37,18 +49,40 @@ enum PackageKind {
 }
 
 pub(crate) fn build(args: &PackageArgs) -> Result<()> {
+    ensure!(
+        args.target.is_none() || matches!(args.kind, PackageKind::Archive),
+        "only an archive can be built for another system\nhelp: leave out --target"
+    );
     let packages = root().join("target/packages");
     fs::create_dir_all(&packages)?;
 
     let profile = args.profile.as_deref();
-    match args.kind {
+    let package = match args.kind {
+        PackageKind::Archive => {
+            let target = args.target.clone().map_or_else(host_target, Ok)?;
+            archive::build(&packages, &target, profile.unwrap_or("dist"))
+        }
         PackageKind::Deb => build_deb(&packages, profile.unwrap_or("dist")),
         PackageKind::Wheel => build_wheel(&packages, profile.unwrap_or("dist")),
         PackageKind::Web => build_web(&packages, profile.unwrap_or("web")),
-    }
+    }?;
+    write_checksum(&package)?;
+    writeln!(io::stdout(), "Built {}", package.display())?;
+    Ok(())
 }
 
-fn build_deb(packages: &Path, profile: &str) -> Result<()> {
+/// Writes the checksum of `package` beside it, in the format that `sha256sum --check` reads.
+fn write_checksum(package: &Path) -> Result<()> {
+    let name = package.file_name().context("no file name")?.display();
+    let mut line = String::new();
+    for byte in Sha256::digest(fs::read(package)?) {
+        write!(line, "{byte:02x}")?;
+    }
+    writeln!(line, "  {name}")?;
+    write(&package.with_file_name(format!("{name}.sha256")), line)
+}
+
+fn build_deb(packages: &Path, profile: &str) -> Result<PathBuf> {
     remove_previous(packages, "deb", "deb")?;
     let tree = packages.join("deb");
     let share = tree.join("usr/share");
@@ -65,19 +99,14 @@ fn build_deb(packages: &Path, profile: &str) -> Result<()> {
     run(tool("dpkg-deb")
         .args(["--root-owner-group", "--build"])
         .arg(&tree)
-        .arg(packages))
+        .arg(packages))?;
+    find_package(packages, "deb")
 }
 
 /// Returns the control file of the Debian package whose files are in `tree`.
 fn debian_control(tree: &Path, program: &Path) -> Result<String> {
-    let metadata = cargo_metadata()?;
-    let packages = metadata["packages"].as_array().context("no packages")?;
-    let laggard = packages
-        .iter()
-        .find(|package| package["name"] == "laggard")
-        .context("no package is called laggard")?;
-    let version = laggard["version"].as_str().context("no version")?;
-    let description = laggard["description"].as_str().context("no description")?;
+    let version = manifest_field("version")?;
+    let description = manifest_field("description")?;
 
     let architecture = output(tool("dpkg").arg("--print-architecture"))?;
     let architecture = architecture.trim();
@@ -116,7 +145,7 @@ fn shared_libraries(program: &Path) -> Result<String> {
     Ok(libraries.trim().to_owned())
 }
 
-fn build_wheel(packages: &Path, profile: &str) -> Result<()> {
+fn build_wheel(packages: &Path, profile: &str) -> Result<PathBuf> {
     remove_previous(packages, "wheel", "whl")?;
 
     // maturin builds the program itself. This copy only prints the manual and the completions.
@@ -130,32 +159,35 @@ fn build_wheel(packages: &Path, profile: &str) -> Result<()> {
         .args(["-m", "pip", "wheel", "--no-deps", "--wheel-dir"])
         .arg(packages)
         .arg(root().join("crates/xtask/packages"))
-        .env("MATURIN_PEP517_ARGS", maturin_args))
+        .env("MATURIN_PEP517_ARGS", maturin_args))?;
+    find_package(packages, "whl")
 }
 
-fn build_web(packages: &Path, profile: &str) -> Result<()> {
-    let sysroot = output(tool("rustc").args(["--print", "sysroot"]))?;
-    let targets = Path::new(sysroot.trim()).join("lib/rustlib");
-    if !targets.join(WEB_TARGET).is_dir() {
-        run(tool("rustup").args(["target", "add", WEB_TARGET]))?;
-    }
+fn build_web(packages: &Path, profile: &str) -> Result<PathBuf> {
+    add_target(WEB_TARGET)?;
     run(tool("cargo")
         .args(["build", "--locked", "--package", "laggard-web"])
         .args(["--target", WEB_TARGET, "--profile", profile]))?;
 
-    let metadata = cargo_metadata()?;
-    let target_folder = metadata["target_directory"]
-        .as_str()
-        .context("no target directory")?;
-    let profile_folder = if profile == "dev" { "debug" } else { profile };
-    let module = format!("{target_folder}/{WEB_TARGET}/{profile_folder}/laggard_web.wasm");
+    let module = build_folder(WEB_TARGET, profile)?.join("laggard_web.wasm");
+    let folder = packages.join("web");
 
     run(tool("npm")
         .args(["ci", "--silent", "--no-audit", "--no-fund"])
         .args(["--ignore-scripts", "--prefix", "crates/laggard-web"]))?;
     run(tool("node")
-        .args(["crates/laggard-web/build.js", &module])
-        .arg(packages.join("web")))
+        .arg("crates/laggard-web/build.js")
+        .args([&module, &folder]))?;
+    licences::write_into(&folder, "laggard-web", WEB_TARGET)?;
+    Ok(folder.join("laggard.html"))
+}
+
+/// Returns the package with this `extension`, whose name another tool has chosen.
+fn find_package(packages: &Path, extension: &str) -> Result<PathBuf> {
+    fs::read_dir(packages)?
+        .filter_map(|entry| Some(entry.ok()?.path()))
+        .find(|path| path.extension() == Some(OsStr::new(extension)))
+        .with_context(|| format!("{} has no .{extension} file", packages.display()))
 }
 
 /// Removes the staging `folder` of an earlier build, and its packages with this `extension`.
@@ -187,10 +219,12 @@ fn install_program(prefix: &Path, profile: &str) -> Result<PathBuf> {
     Ok(bin.join("laggard"))
 }
 
-/// Writes the licence, the manual page and the shell completions into the folder `share`.
+/// Writes the licences, the manual page and the shell completions into the folder `share`.
 fn write_shared_files(program: &Path, share: &Path, zsh_folder: &str) -> Result<()> {
-    let licences = read("LICENSE-MIT")? + &read("LICENSE-APACHE")?;
-    write(&share.join("doc/laggard/copyright"), licences)?;
+    let documents = share.join("doc/laggard");
+    let copyright = read("LICENSE-MIT")? + &read("LICENSE-APACHE")?;
+    write(&documents.join("copyright"), copyright)?;
+    licences::write_into(&documents, "laggard", &host_target()?)?;
 
     let manual = output(tool(program).arg("man"))?;
     write(&share.join("man/man1/laggard.1"), manual)?;
@@ -207,8 +241,52 @@ fn write_shared_files(program: &Path, share: &Path, zsh_folder: &str) -> Result<
     Ok(())
 }
 
-fn cargo_metadata() -> Result<Value> {
-    let json = output(tool("cargo").args(["metadata", "--no-deps", "--format-version", "1"]))?;
+fn host_target() -> Result<String> {
+    let target = output(tool("rustc").args(["--print", "host-tuple"]))?;
+    Ok(target.trim().to_owned())
+}
+
+fn sysroot() -> Result<PathBuf> {
+    let folder = output(tool("rustc").args(["--print", "sysroot"]))?;
+    Ok(folder.trim().into())
+}
+
+/// Installs the standard library for `target` if it is missing.
+fn add_target(target: &str) -> Result<()> {
+    if !sysroot()?.join("lib/rustlib").join(target).is_dir() {
+        run(tool("rustup").args(["target", "add", target]))?;
+    }
+    Ok(())
+}
+
+/// Returns the folder in which Cargo leaves what it has built for `target` with `profile`.
+fn build_folder(target: &str, profile: &str) -> Result<PathBuf> {
+    let metadata = cargo_metadata(&["--no-deps"])?;
+    let target_folder = metadata["target_directory"]
+        .as_str()
+        .context("no target directory")?;
+    let profile_folder = if profile == "dev" { "debug" } else { profile };
+    Ok([target_folder, target, profile_folder].iter().collect())
+}
+
+/// Returns a field of the package `laggard` in Cargo.toml.
+fn manifest_field(name: &str) -> Result<String> {
+    let metadata = cargo_metadata(&["--no-deps"])?;
+    let packages = metadata["packages"].as_array().context("no packages")?;
+    packages
+        .iter()
+        .find(|package| package["name"] == "laggard")
+        .and_then(|package| package[name].as_str())
+        .map(str::to_owned)
+        .with_context(|| format!("the package laggard has no {name}"))
+}
+
+fn cargo_metadata(options: &[&str]) -> Result<Value> {
+    let json = output(
+        tool("cargo")
+            .args(["metadata", "--format-version", "1"])
+            .args(options),
+    )?;
     Ok(serde_json::from_str(&json)?)
 }
 

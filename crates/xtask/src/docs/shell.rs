@@ -5,7 +5,10 @@ use std::{env, fs, path::Path, process::Command};
 use anyhow::{Context as _, Result, ensure};
 use tempfile::TempDir;
 
-use crate::repository::{root, write};
+use crate::{
+    repository::{root, write},
+    stand_in,
+};
 
 /// The exit statuses with which `laggard` reports a verdict: holds, violated and unknown.
 const VERDICT_STATUSES: [i32; 3] = [0, 1, 3];
@@ -16,14 +19,9 @@ pub(super) struct Shell {
 }
 
 impl Shell {
-    /// Creates the folder, with a link to this executable under the name `laggard`. `main`
-    /// recognises that name and behaves as the program.
+    /// Creates the folder, which holds a stand-in for `laggard`.
     pub(super) fn new() -> Result<Self> {
-        let executable = env::current_exe()?;
-        // A hard link must be on the same file system as its target.
-        let build_folder = executable.parent().context("xtask is in no folder")?;
-        let folder = tempfile::tempdir_in(build_folder)?;
-        fs::hard_link(&executable, folder.path().join("laggard"))?;
+        let (folder, _) = stand_in::link()?;
         Ok(Self { folder })
     }
 
