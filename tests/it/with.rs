@@ -146,11 +146,33 @@ impl Outcome {
     fn of(output: &Output, folder: &Folder) -> Self {
         let text = String::from_utf8_lossy(&output.stderr).into_owned();
         let json = fs::read(folder.0.join("report.json")).unwrap_or_else(|_| panic!("{text}"));
-        Self {
+        let outcome = Self {
             status: output.status.code(),
             json: serde_json::from_slice(&json).expect("the report is JSON"),
             text,
-        }
+        };
+        outcome.assert_no_read_has_vanished();
+        outcome
+    }
+
+    /// Checks the law that each read at the replica is either judged or listed as not judged.
+    fn assert_no_read_has_vanished(&self) {
+        let number = |value: &Value| value.as_u64().expect("a count");
+        let entries = self.list("not_judged").iter();
+        let listed: u64 = entries.map(|entry| number(&entry["count"])).sum();
+        assert_eq!(
+            number(&self.json["reads"]),
+            number(&self.json["reads_judged"]) + listed,
+            "{}",
+            self.text
+        );
+    }
+
+    /// Returns each reason for which reads were not judged, in alphabetical order.
+    fn reasons(&self) -> Vec<String> {
+        let mut reasons = self.columns("not_judged", &["/reason"]);
+        reasons.dedup();
+        reasons
     }
 
     fn list(&self, name: &str) -> &[Value] {

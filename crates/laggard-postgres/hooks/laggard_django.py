@@ -11,7 +11,7 @@ from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 
 import laggard_units as units
-from laggard_sites import COMMENT, Site, around, driver_role, frames, tagged, text_of
+from laggard_sites import COMMENT, Site, around, driver_role, frames, source_of, tagged, text_of
 
 # The environment is read now, because settings files and tests may change it.
 PROXY = {
@@ -20,6 +20,7 @@ PROXY = {
     "password": os.environ.get("PGPASSWORD"),
     "sslmode": "disable",
 }
+URL_USER = os.environ.get("PGUSER")
 REPLICA_PORT = os.environ.get("DATABASE_REPLICA_PORT")
 # These parameters would bypass the proxy, or demand what it does not offer.
 DROPPED_PARAMETERS = (
@@ -44,6 +45,8 @@ FIXTURE_PATH = re.compile(
 MODEL_PATH = re.compile(r"models?(/|\.py$)|^site-packages/django/contrib/auth/base_user")
 
 is_meant_for_replica = ContextVar("laggard_is_meant_for_replica", default=False)
+# The tags of the place at which the application has built the query that is running.
+query_origin = ContextVar("laggard_query_origin", default=None)
 
 
 class MeantForReplica(str):
@@ -61,6 +64,10 @@ def connections():
 
 def address(database):
     return database.settings_dict["HOST"], str(database.settings_dict["PORT"] or 5432)
+
+
+def user_of(database):
+    return database.settings_dict["USER"] or URL_USER
 
 
 def mirrored_alias(database):
@@ -149,23 +156,31 @@ def prepare_statement(database, text):
     """Tells the proxy of --server what it must know before a statement, and returns the tags."""
     primary = primary_of(database)
     at_replica = primary is not None or is_meant_for_replica.get()
+    site = Site()
+    tags = site.tags()
+    origin = query_origin.get() if site.is_direct else None
+    if origin:
+        tags = {**origin, "test_line": f"{site.test.source.path}:{site.test.line}"}
     if not rolls_back(primary or database):
-        return {**Site().tags(), "db_role": "replica" if at_replica else "primary"}
+        return {**tags, "db_role": "replica" if at_replica else "primary"}
+    if primary and user_of(database) != user_of(primary):
+        tags["db_user"] = "other"
     test = units.current
     if test is None:
-        return {"db_role": "primary"}
+        return {**tags, "db_role": "test" if at_replica else "primary"}
 
-    site = Site()
     is_write = not NO_WRITE.match(text)
     if is_write and site.is_direct and test.is_in_request:
         # Django does not finish a request whose streaming response the test never reads.
         test.is_in_request = is_below_client()
     if is_write:
         role = "replica" if at_replica else None
+    elif at_replica:
+        # A view belongs to the application even if it is written in a file of tests.
+        is_check = site.is_direct and not origin and not (test.is_in_request and is_below_client())
+        role = "test" if is_check else "replica"
     elif site.is_direct:
         role = "primary"
-    elif at_replica:
-        role = "replica"
     elif test.is_in_request and not is_in_invisible_transaction(database):
         role = None
     else:
@@ -176,10 +191,20 @@ def prepare_statement(database, text):
     if not in_fixture or role == "replica" or text.startswith("SAVEPOINT"):
         test.announce()
     if is_write and not test.is_in_request:
+        test.announce_end_of_request()
         test.wrote_outside_request = True
         if in_fixture:
-            test.schedule_catch_up()
-    return {**site.tags(), "db_role": role}
+            test.schedule_fixtures()
+    return {**tags, "db_role": role}
+
+
+def note_statement(text):
+    """Notes what a test with standbys writes before its first request, and returns the tags."""
+    site = Site()
+    test = units.current
+    if test and test.requests == 0 and not NO_WRITE.match(text):
+        test.kinds_of_writes.add("fixture" if is_fixture(site) else "application")
+    return site.tags()
 
 
 def patch_cursors(utils):
@@ -190,7 +215,7 @@ def patch_cursors(utils):
         elif units.SERVER_MODE:
             sent = tagged(statement, lambda: prepare_statement(database, text_of(statement)))
         else:
-            sent = tagged(statement)
+            sent = tagged(statement, lambda: note_statement(text_of(statement)))
         return original(cursor, sent, *args)
 
     around(utils.CursorWrapper, "_execute")(send)
@@ -229,10 +254,20 @@ def patch_connections(base):
     def connect_to_proxy(original, database):
         parameters = original(database)
         if uses_proxy(database):
-            parameters.update(PROXY)
+            own_password = user_of(database) != URL_USER and parameters.get("password")
+            parameters.update(PROXY, password=own_password or PROXY["password"])
             for name in DROPPED_PARAMETERS:
                 parameters.pop(name, None)
         return parameters
+
+    @around(base.DatabaseWrapper, "get_new_connection")
+    def try_both_passwords(original, database, parameters):
+        if uses_proxy(database) and parameters.get("password") != PROXY["password"]:
+            # The proxy refuses a user's own password if the server would not check it.
+            with suppress(base.Database.OperationalError):
+                return original(database, parameters)
+            parameters = {**parameters, "password": PROXY["password"]}
+        return original(database, parameters)
 
     @around(base.DatabaseWrapper, "create_cursor")
     def share_connection(original, database, name=None):
@@ -304,11 +339,59 @@ def patch_router(utils):
         return alias
 
 
+def note_origin(query):
+    """Remembers where the application builds a lazy query, which a test may evaluate later."""
+    if hasattr(query, "laggard_origin"):
+        return
+    sources = (source_of(frame.f_code.co_filename) for frame in frames())
+    builder = next((it for it in sources if it and not it.is_plumbing), None)
+    if builder is None or builder.is_test:
+        return
+    site = Site()
+    # A manager's get_queryset() also runs when a test builds a query of its own.
+    if any(call.function not in ("get_queryset", "__init__") for call in site.application) or (
+        site.entry and not site.entry.source.is_plumbing
+    ):
+        query.laggard_origin = site.tags()
+
+
+@contextmanager
+def origin_of(query):
+    # An aggregate over a slice wraps the application's query in another one.
+    query = getattr(query, "inner_query", query)
+    token = query_origin.set(getattr(query, "laggard_origin", query_origin.get()))
+    try:
+        yield
+    finally:
+        query_origin.reset(token)
+
+
+def patch_query_sets(module):
+    def create(original, query_set, *args, **kwargs):
+        original(query_set, *args, **kwargs)
+        with suppress(Exception):
+            note_origin(query_set.query)
+
+    def run(original, query_set, *args, **kwargs):
+        with origin_of(query_set.query):
+            return original(query_set, *args, **kwargs)
+
+    for query_set in (module.QuerySet, module.RawQuerySet):
+        around(query_set, "__init__")(create)
+        around(query_set, "_prefetch_related_objects")(run)
+
+    @around(module.sql.RawQuery, "_execute_query")
+    def run_raw(original, query):
+        with origin_of(query):
+            return original(query)
+
+
 def patch_compiler(compiler):
     @around(compiler.SQLCompiler, "execute_sql")
     def execute_sql(original, self, *args, **kwargs):
         token = is_meant_for_replica.set(isinstance(self.using, MeantForReplica))
         try:
-            return original(self, *args, **kwargs)
+            with origin_of(self.query):
+                return original(self, *args, **kwargs)
         finally:
             is_meant_for_replica.reset(token)

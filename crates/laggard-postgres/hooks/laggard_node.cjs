@@ -2,15 +2,20 @@
 //
 // It appends the call site to each statement of node-postgres, as a comment in sqlcommenter's
 // format. It must never break the application, so any error leaves the statement as it was.
+// Under Jest, it also names each test, and lets the replica catch up before the test's body.
 "use strict";
 
 const fs = require("node:fs");
 const Module = require("node:module");
+const net = require("node:net");
 const path = require("node:path");
 const { fileURLToPath, pathToFileURL } = require("node:url");
 const { promiseHooks } = require("node:v8");
 
 const ROOT = attempt(() => fs.realpathSync(process.env.LAGGARD_ROOT || "."));
+const CONTROL = attempt(() => new URL(process.env.LAGGARD_URL));
+// Only a parallel worker has a parent to talk to.
+const WORKER = process.send && process.env.JEST_WORKER_ID ? `jest${process.env.JEST_WORKER_ID}` : "";
 const STACK_LIMIT = 80;
 const FRAMES_IN_COMMENT = 3;
 const ORIGIN_CHAIN_LIMIT = 32;
@@ -237,7 +242,10 @@ function isInstalled(name, driverFile) {
 
 function callersOf(frames) {
   const firstTest = frames.findIndex((frame) => frame.isTest);
-  const candidates = firstTest > 0 ? frames.slice(0, firstTest) : frames;
+  // The helpers in one file of a library would crowd out the caller that tells two uses apart.
+  const candidates = (firstTest > 0 ? frames.slice(0, firstTest) : frames).filter(
+    (frame, index) => !frame.isLibrary || frame.file !== frames[index - 1]?.file,
+  );
   const shown = candidates.slice(0, FRAMES_IN_COMMENT);
   const inProject = candidates.find((frame) => !frame.isLibrary && !frame.isTest);
   if (inProject && shown.every((frame) => frame.isLibrary)) {
@@ -288,6 +296,51 @@ function tagQuery(query) {
   return { ...query, text: tagText(query.text) };
 }
 
+// Jest's tests.
+
+/** Sends a request to laggard through a plain socket, because tests often intercept HTTP. */
+function post(request) {
+  return new Promise((resolve) => {
+    const socket = net.connect(Number(CONTROL.port), CONTROL.hostname);
+    socket.on("error", resolve).on("close", resolve).resume();
+    socket.write(`POST ${CONTROL.pathname}${request} HTTP/1.0\r\nContent-Length: 0\r\n\r\n`);
+  });
+}
+
+/** Returns the names of a test's `describe` blocks and its own. The root block has no parent. */
+function namesOf(test) {
+  return test.parent ? [...namesOf(test.parent), test.name] : [];
+}
+
+async function onTestEvent({ name, test }) {
+  if (name === "test_start" || name === "test_fn_start") {
+    await post("/catch-up");
+  }
+  if (name === "test_start") {
+    const mark = attempt(() => encodeURIComponent(namesOf(test).join(" "))) || "test";
+    await post(`/mark/${mark}?worker=${WORKER}`);
+  }
+}
+
+const watchedEnvironments = new WeakSet();
+
+function watchTests(environment) {
+  if (!CONTROL || watchedEnvironments.has(environment)) {
+    return;
+  }
+  watchedEnvironments.add(environment);
+  const original = environment.handleTestEvent;
+  environment.handleTestEvent = function (event, state) {
+    const result = original?.call(this, event, state);
+    return event.test ? Promise.resolve(result).then(() => onTestEvent(event)) : result;
+  };
+}
+
+// The standbys tell the connections of parallel workers apart by this name.
+if (CONTROL && WORKER) {
+  process.env.PGAPPNAME = WORKER;
+}
+
 // Loading. A project can have several copies of the driver, so each is patched as it is loaded.
 
 const patchedPrototypes = new WeakSet();
@@ -307,6 +360,7 @@ function withTags(original) {
 
 function watchJestLoader(original) {
   return function requireModule(importer, name) {
+    attempt(() => watchTests(this._environment));
     const exported = original.apply(this, arguments);
     attempt(() => onLoad(name, importer, exported));
     return exported;

@@ -6,6 +6,7 @@ fixtures.
 
 import os
 import unittest
+from contextlib import nullcontext
 
 import laggard_units as units
 import pytest
@@ -28,6 +29,12 @@ def pytest_runtest_call(item):
     else:
         with units.running(item.nodeid):
             yield
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_fixture_setup():
+    with units.late_fixture() if units.current else nullcontext():
+        yield
 
 
 @pytest.hookimpl(tryfirst=True)

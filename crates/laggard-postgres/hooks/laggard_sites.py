@@ -32,7 +32,7 @@ TEST_RUNNERS = {"site-packages/_pytest/runner.py", "site-packages/django/test/ru
 COMPREHENSIONS = {"<listcomp>", "<dictcomp>", "<setcomp>"}
 # Only ASCII can be sent in every client encoding.
 UNSAFE_CHARACTER = re.compile(r"[%'*\\|:]|[^ -~]")
-COMMENT = re.compile(r"\n/\*(?:(?:callers|db_role|file|function|line|test_line)='[^']*',?)+\*/")
+COMMENT = re.compile(r"\n/\*(?:(?:callers|db_role|db_user|file|function|line|test_line)='[^']*',?)+\*/")
 
 Source = namedtuple("Source", "path is_library is_plumbing is_test")
 Call = namedtuple("Call", "source function line")
@@ -119,9 +119,45 @@ def frames():
         parent = parent.parent
 
 
+def template_call(frame):
+    """Returns the line of the Django template that a frame of `Node.render_annotated` renders."""
+    with suppress(AttributeError, KeyError):
+        node = frame.f_locals["self"]
+        if os.path.isabs(node.origin.name):
+            source = source_of(node.origin.name)._replace(is_plumbing=False, is_test=False)
+            return Call(source, "template", node.token.lineno)
+    return None
+
+
+@functools.lru_cache(maxsize=1000)
+def definition_of(view):
+    """Returns the place at which the function or the class of a view is defined."""
+    with suppress(AttributeError, OSError, TypeError):
+        source = source_of(inspect.getsourcefile(view))
+        _, line = inspect.getsourcelines(view)
+        return source and Call(source, sanitize(view.__name__), line)
+    return None
+
+
+def view_call():
+    """Returns the view to which Django has routed the running request, if there is one."""
+    for frame in frames():
+        if frame.f_code.co_name == "_get_response" and "callback" in frame.f_locals:
+            view = frame.f_locals["callback"]
+            # Django REST framework has the class of a view set in `cls`.
+            view = getattr(view, "view_class", None) or getattr(view, "cls", view)
+            with suppress(TypeError):
+                return definition_of(inspect.unwrap(view))
+    return None
+
+
 def calls():
-    """Yields the calls that led here, from the inside. Of adjacent plumbing, only the outermost."""
+    """Yields the calls that led here, from the inside. Of adjacent plumbing, only the outermost.
+
+    The innermost template counts as a call.
+    """
     plumbing = None
+    template = None
     for frame in frames():
         code = frame.f_code
         source = source_of(code.co_filename)
@@ -132,6 +168,10 @@ def calls():
                 yield Call(plumbing, None, None)
                 plumbing = None
             yield Call(source, sanitize(code.co_name), frame.f_lineno)
+        elif code.co_name == "render_annotated" and not template:
+            template = template_call(frame)
+            if template:
+                yield template
         elif code.co_name == "thread_handler":
             yield from awaiting_calls.get()
         elif source.path in TEST_RUNNERS:
@@ -165,6 +205,9 @@ class Site:
         shown = self.application[:SHOWN_FRAMES]
         if all(call.source.is_library for call in shown):
             shown += [call for call in self.application if not call.source.is_library][:1]
+        if all(call.source.is_library for call in shown):
+            view = view_call()
+            shown += [view] if view else []
         return shown
 
     def tags(self):

@@ -67,22 +67,22 @@ class Transaction:
     def __init__(self, connection):
         self.connection = connection
         self.name = None
-        self.must_catch_up = True
+        # "unit" lets the replica catch up, and "fixture" gives it only the latest stretch of writes.
+        self.setting = "unit"
 
     def announce(self, name):
-        """Sends the name if it is new, or if the replica must catch up."""
-        if name == self.name and not self.must_catch_up:
+        """Sends the name if it is new, or if the replica must get some writes."""
+        if name == self.name and self.setting == "request":
             return
         # An idle connection is in the test's atomic block too, because the driver delays BEGIN.
         status = self.connection.info.transaction_status
         if self.connection.autocommit or status not in (PQTRANS_IDLE, PQTRANS_INTRANS):
             return
-        setting = "unit" if self.must_catch_up else "request"
         literal = re.sub(r"[\\\x00-\x1f]", "_", name).replace("'", "''")
         with self.connection.cursor() as cursor:
-            cursor.execute(f"set local laggard.{setting} = '{literal}'")
+            cursor.execute(f"set local laggard.{self.setting} = '{literal}'")
         self.name = name
-        self.must_catch_up = False
+        self.setting = "request"
 
 
 class Test:
@@ -93,6 +93,8 @@ class Test:
         self.requests = 0
         self.is_in_request = False
         self.wrote_outside_request = False
+        # With standbys, whether Django has written for a "fixture" or for the "application".
+        self.kinds_of_writes = set()
         self.transactions = [Transaction(it) for find in connection_finders for it in find()]
 
     def label(self):
@@ -102,18 +104,31 @@ class Test:
         for transaction in self.transactions:
             transaction.announce(self.label())
 
+    def announce_end_of_request(self):
+        """Keeps the writes of the last request apart from the fixtures that follow."""
+        for transaction in self.transactions:
+            if transaction.name != self.label():
+                transaction.announce(self.label())
+
     def schedule_catch_up(self):
         for transaction in self.transactions:
-            transaction.must_catch_up = True
+            transaction.setting = "unit"
+
+    def schedule_fixtures(self):
+        for transaction in self.transactions:
+            if transaction.setting == "request":
+                transaction.setting = "fixture"
 
     def start_request(self):
         self.requests += 1
         self.is_in_request = True
-        if PER_REQUEST:
+        if PER_REQUEST or (self.requests == 1 and self.kinds_of_writes == {"fixture"}):
             post("/catch-up")
         mark(self.label())
-        if PER_REQUEST or self.requests == 1 or self.wrote_outside_request:
+        if PER_REQUEST or self.requests == 1:
             self.schedule_catch_up()
+        elif self.wrote_outside_request:
+            self.schedule_fixtures()
         self.wrote_outside_request = False
 
 
@@ -128,6 +143,18 @@ def running(name):
         yield
     finally:
         current = None
+
+
+@contextmanager
+def late_fixture():
+    """Surrounds a fixture that the body of a test has asked for."""
+    test = current
+    test.announce_end_of_request()
+    yield
+    # A standby cannot get the fixture without the writes of earlier requests.
+    if test.requests == 0:
+        post("/catch-up")
+    test.schedule_fixtures()
 
 
 def patch_test_class(test_class):

@@ -24,6 +24,7 @@ PATCHES = {
 if os.environ.get("LAGGARD_SERVER") == "1":
     PATCHES |= {
         "django.db.backends.postgresql.base": "laggard_django.patch_connections",
+        "django.db.models.query": "laggard_django.patch_query_sets",
         "django.db.models.sql.compiler": "laggard_django.patch_compiler",
         "django.db.utils": "laggard_django.patch_router",
         "django.test.testcases": "laggard_django.patch_test_case",

@@ -118,21 +118,32 @@ impl StaleRead {
 
     /// Identifies one use of a statement. Without a place, the missed write tells the uses apart.
     fn fingerprint(&self) -> String {
-        let statement = &self.read.execution.statement;
-        let mut parts = vec![statement.shape(), self.difference.to_string()];
-        parts.extend(statement.tags().functions().flatten().map(str::to_owned));
-        if statement.tags().frames.is_empty() {
-            parts.extend(
-                self.suspects
-                    .first()
-                    .map(|suspect| suspect.write.statement.shape()),
-            );
-        }
-        let mut hasher = FnvHasher::default();
-        hasher.write(parts.join("\n").as_bytes());
-        let hash = hasher.finish();
-        format!("{:012x}", (hash ^ hash >> 48) & 0xffff_ffff_ffff)
+        let stand_in = || Some(self.suspects.first()?.write.statement.shape());
+        fingerprint(&self.read, self.difference.to_string(), stand_in)
     }
+}
+
+/// Hashes a statement, what happened to it, and its functions, or `stand_in` if it has no place.
+fn fingerprint(read: &Read, event: String, stand_in: impl Fn() -> Option<String>) -> String {
+    let statement = &read.execution.statement;
+    let mut parts = vec![statement.shape(), event];
+    parts.extend(statement.tags().functions().flatten().map(str::to_owned));
+    if statement.tags().frames.is_empty() {
+        parts.extend(stand_in());
+    }
+    let mut hasher = FnvHasher::default();
+    hasher.write(parts.join("\n").as_bytes());
+    let hash = hasher.finish();
+    format!("{:012x}", (hash ^ hash >> 48) & 0xffff_ffff_ffff)
+}
+
+/// A read at the replica that is neither judged nor listed as not judged yet.
+#[derive(Debug)]
+struct OpenRead {
+    read: Read,
+    /// The number of experiments that have not ended.
+    questions: usize,
+    doubt: Option<Reason>,
 }
 
 #[derive(Debug, Default)]
@@ -141,14 +152,15 @@ pub(crate) struct Findings {
     /// The number of reads that the application has sent to its replica.
     pub(crate) reads: u64,
     pub(crate) reads_while_behind: u64,
-    /// The number of reads at the replica about which nothing at all is known.
-    pub(crate) unknown_reads: u64,
+    reads_judged: u64,
+    /// A read stays here until it is settled, so the report can list any that never was.
+    open_reads: BTreeMap<u64, OpenRead>,
     pub(crate) commits: u64,
     pub(crate) transactions_without_unit: u64,
     entries: BTreeMap<(Standing, String), Race>,
     /// The reads at the primary, by their line or else by their shape.
     primary_reads: BTreeMap<String, PrimaryRead>,
-    not_judged: BTreeMap<Reason, NotJudged>,
+    not_judged: BTreeMap<(Reason, String), NotJudged>,
     warnings: BTreeMap<Warning, u64>,
     /// The first of our own queries that has failed.
     failure: Option<String>,
@@ -170,15 +182,73 @@ impl Findings {
         *self.warnings.entry(warning).or_default() += 1;
     }
 
-    /// Counts a read that was not judged, or only in part.
-    pub(crate) fn skip(&mut self, read: &Execution, reason: Reason) {
-        let entry = self.not_judged.entry(reason).or_insert_with(|| NotJudged {
-            reason,
-            count: 0,
-            first_read: read.statement.shape(),
-            place: read.statement.tags().frames.clone(),
-        });
+    /// Counts a read at the replica, and opens the question whether lag can change its answer.
+    pub(crate) fn admit(&mut self, read: &mut Read) {
+        self.reads += 1;
+        read.number = Some(self.reads);
+        let open = OpenRead {
+            read: read.clone(),
+            questions: 1,
+            doubt: None,
+        };
+        self.open_reads.insert(self.reads, open);
+    }
+
+    fn open_read(&mut self, read: &Read) -> Option<&mut OpenRead> {
+        self.open_reads.get_mut(&read.number?)
+    }
+
+    /// Opens a further question about a read, which must be settled too.
+    pub(crate) fn add_question(&mut self, read: &Read) {
+        if let Some(open) = self.open_read(read) {
+            open.questions += 1;
+        }
+    }
+
+    /// Closes one question about a read. The read is judged if none has left a `doubt`.
+    pub(crate) fn settle(&mut self, read: &Read, doubt: Option<Reason>) {
+        let Some(open) = self.open_read(read) else {
+            return;
+        };
+        open.doubt = open.doubt.or(doubt);
+        open.questions -= 1;
+        if open.questions > 0 {
+            return;
+        }
+        match open.doubt {
+            Some(reason) => self.list_as_not_judged(read, reason),
+            None => self.reads_judged += 1,
+        }
+        self.open_reads.remove(&read.number.unwrap_or_default());
+    }
+
+    fn list_as_not_judged(&mut self, read: &Read, reason: Reason) {
+        let mut key = (reason, fingerprint(read, format!("{reason:?}"), || None));
+        if self.not_judged.len() >= MAX_ENTRIES && !self.not_judged.contains_key(&key) {
+            // The read joins another entry of its reason, so that the counts still add up.
+            let mut known = self.not_judged.range((reason, String::new())..);
+            if let Some((other, _)) = known.next().filter(|(other, _)| other.0 == reason) {
+                key = other.clone();
+            }
+            if reason != Reason::TestCode {
+                self.warn(Warning::TooManyEntries);
+            }
+        }
+        let statement = &read.execution.statement;
+        let entry = self
+            .not_judged
+            .entry(key)
+            .or_insert_with_key(|(_, fingerprint)| NotJudged {
+                fingerprint: fingerprint.clone(),
+                reason,
+                count: 0,
+                read: statement.shape(),
+                place: statement.tags().frames.clone(),
+                marks: Vec::new(),
+                is_accepted: false,
+            });
         entry.count += 1;
+        add_mark(&mut entry.marks, read);
     }
 
     pub(crate) fn add(&mut self, mut stale: StaleRead) {
@@ -201,12 +271,7 @@ impl Findings {
         race.count += 1;
         race.count_within_one_mark += u64::from(stale.is_within_mark);
         race.shortest_gap = race.shortest_gap.into_iter().chain(stale.gap).min();
-        if let Some(mark) = &stale.read.mark
-            && race.marks.len() < MAX_MARKS_PER_RACE
-            && !race.marks.iter().any(|known| **known == **mark)
-        {
-            race.marks.push(mark.to_string());
-        }
+        add_mark(&mut race.marks, &stale.read);
         for suspect in &stale.suspects {
             add_write(&mut race.missed, suspect, self.keeps_values);
         }
@@ -250,6 +315,12 @@ impl Findings {
         answer: Answer,
         accepted: &AcceptList,
     ) -> Report {
+        for open in mem::take(&mut self.open_reads).into_values() {
+            self.list_as_not_judged(&open.read, open.doubt.unwrap_or(Reason::Unfinished));
+        }
+        for entry in self.not_judged.values_mut() {
+            entry.is_accepted = accepted.contains(&entry.fingerprint);
+        }
         let failure = self
             .failure
             .iter()
@@ -263,6 +334,7 @@ impl Findings {
             design,
             answer,
             reads: self.reads,
+            reads_judged: self.reads_judged,
             reads_while_behind: self.reads_while_behind,
             commits: self.commits,
             races: Vec::new(),
@@ -292,6 +364,9 @@ impl Findings {
             let is_between_marks = race.count_within_one_mark == 0;
             (race.is_accepted, is_between_marks, Reverse(race.count))
         });
+        report
+            .not_judged
+            .sort_by(|one, other| (one.reason, &one.place).cmp(&(other.reason, &other.place)));
         report.verdict = self.verdict(&report);
         report
     }
@@ -301,22 +376,33 @@ impl Findings {
             .primary_reads
             .iter()
             .any(|read| read.needs != Need::Unknown);
-        let has_judged = if self.reads == 0 {
-            has_judged_primary
+        let lacks_units =
+            |entry: &NotJudged| matches!(entry.reason, Reason::NoUnit | Reason::NoRollback);
+        let is_set_up_wrongly = if report.has_replica() {
+            self.reads_judged == 0 && report.gaps().any(lacks_units)
         } else {
-            self.reads > self.unknown_reads
+            !has_judged_primary
         };
         match report.design {
             _ if report.failures().next().is_some() => Verdict::Races,
             _ if self.failure.is_some() || self.warnings.contains_key(&Warning::TooManyEntries) => {
                 Verdict::Incomplete
             }
-            Design::Rewind if !has_judged => Verdict::NothingJudged,
+            Design::Rewind if is_set_up_wrongly => Verdict::NothingJudged,
             Design::Standbys if self.reads == 0 => Verdict::NoReads,
             Design::Standbys if self.commits == 0 && report.races.is_empty() => Verdict::NoCommits,
-            Design::Standbys if !has_judged => Verdict::Incomplete,
+            _ if report.gaps().next().is_some() => Verdict::Incomplete,
             _ => Verdict::NoRaces,
         }
+    }
+}
+
+fn add_mark(marks: &mut Vec<String>, read: &Read) {
+    if let Some(mark) = &read.mark
+        && marks.len() < MAX_MARKS_PER_RACE
+        && !marks.iter().any(|known| **known == **mark)
+    {
+        marks.push(mark.to_string());
     }
 }
 

@@ -37,6 +37,8 @@ pub(crate) struct Read {
     pub(crate) settings: Settings,
     /// The name of the test or request that was running.
     pub(crate) mark: Option<Arc<str>>,
+    /// Its number among the reads at the replica, once it has been counted.
+    pub(crate) number: Option<u64>,
 }
 
 impl Read {
@@ -62,7 +64,7 @@ pub(crate) struct Repeater<'a> {
     state: u64,
     /// The statement that undoes a repetition.
     rollback: String,
-    /// The seed for `random()`, from -1 to 1. It outlasts a rollback, so only our servers get one.
+    /// The seed for `random()`, from -1 to 1. It outlasts a rollback.
     pub(crate) seed: Option<f32>,
     /// The answers so far, by the identities of a read's statements.
     answers: BTreeMap<Vec<u64>, ResultSummary>,

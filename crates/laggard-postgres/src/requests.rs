@@ -250,7 +250,11 @@ impl Requests {
             if purpose == Purpose::Declare {
                 remember(&mut self.declared, name, execution.clone());
             } else if let Some(declaration) = self.declared.get(&name) {
-                execution.statement = Arc::clone(&declaration.statement);
+                execution.statement = if execution.statement.tags().role.is_some() {
+                    declaration.statement.with_comments_of(&execution.statement)
+                } else {
+                    Arc::clone(&declaration.statement)
+                };
                 execution.parameters.clone_from(&declaration.parameters);
                 execution.binding.clone_from(&declaration.binding);
             }

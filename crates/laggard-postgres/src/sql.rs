@@ -37,7 +37,7 @@ const RANDOM_FUNCTIONS: [&str; 5] = [
     "uuidv7",
 ];
 /// The beginnings of functions and views whose results differ between servers with the same rows.
-const SERVER_STATE: [&str; 20] = [
+const SERVER_STATE: [&str; 24] = [
     "pg_backend_",
     "pg_blocking_",
     "pg_cancel_",
@@ -52,12 +52,16 @@ const SERVER_STATE: [&str; 20] = [
     "pg_relation_size",
     "pg_replication_",
     "pg_settings",
-    "pg_stat",
+    "pg_stat_",
+    "pg_statio_",
+    "pg_statistic",
+    "pg_stats",
     "pg_table_size",
     "pg_terminate_",
     "pg_total_relation_size",
     "tablesample",
-    "txid_",
+    "txid_current",
+    "txid_status",
 ];
 /// Functions and views that tell how far a standby has got.
 const PROGRESS_WORDS: [&str; 10] = [
@@ -144,8 +148,8 @@ impl PositionUse {
 pub(crate) struct Statement {
     text: String,
     pub(crate) purpose: Purpose,
-    /// The comments after the text.
-    trailer: String,
+    /// The comments before, within and after the text.
+    comments: String,
     tags: OnceLock<Tags>,
     written_tables: OnceLock<Vec<String>>,
     pub(crate) command: Option<SessionCommand>,
@@ -167,12 +171,16 @@ impl Statement {
         let mut calls_set_config = false;
         let mut names_catalog = false;
         let mut names_data = false;
+        let mut comments = String::new();
         let mut previous = Token::NONE;
         for token in Tokens::new(text) {
+            comments.push_str(text[previous.end()..token.offset].trim());
             let is_system_word = token.starts_with("pg_");
             if is_system_word || token.starts_with("txid_") {
                 position_use = position_use.max(PositionUse::of(token));
-                takes_advisory_lock |= token.text.contains("advisory");
+                // asyncpg's pool releases all locks whenever it gets a connection back.
+                takes_advisory_lock |=
+                    token.text.contains("advisory") && !token.is("pg_advisory_unlock_all");
             }
             // `WAIT FOR LSN` is a statement of PostgreSQL 19.
             if previous.is("for") && token.is("lsn") {
@@ -192,6 +200,7 @@ impl Statement {
         }
 
         let (text, trailer) = text.split_at(previous.end());
+        let text = &text[Tokens::new(text).next().map_or(0, |first| first.offset)..];
         let purpose = purpose(text);
         let command = match purpose {
             Purpose::Rows if calls_set_config => SessionCommand::of_set_config(text),
@@ -199,9 +208,9 @@ impl Statement {
             _ => SessionCommand::parse(text),
         };
         Arc::new(Self {
-            text: text.trim_start().to_owned(),
+            text: text.to_owned(),
             purpose,
-            trailer: [trailer, shared_trailer].concat(),
+            comments: [&comments, trailer, shared_trailer].concat(),
             tags: OnceLock::new(),
             written_tables: OnceLock::new(),
             command,
@@ -215,6 +224,7 @@ impl Statement {
     pub(crate) fn split(text: &str) -> Vec<Arc<Self>> {
         let mut parts = Vec::new();
         let mut start = None;
+        let mut after_semicolon = 0;
         let mut depth = 0_usize;
         let mut previous = Token::NONE;
         // The body of a function in standard SQL has semicolons, and lasts until its `END`.
@@ -231,13 +241,14 @@ impl Statement {
             match token.text {
                 ";" if depth == 0 && open_blocks == 0 => {
                     parts.extend(start.take().map(|start| &text[start..token.offset]));
+                    after_semicolon = token.end();
                     continue;
                 }
                 "(" => depth += 1,
                 ")" => depth = depth.saturating_sub(1),
                 _ => {}
             }
-            start.get_or_insert(token.offset);
+            start.get_or_insert(after_semicolon);
         }
         parts.extend(start.map(|start| &text[start..previous.end()]));
         let trailer = Some(&text[previous.end()..]).filter(|rest| rest.len() <= MAX_TRAILER_LENGTH);
@@ -247,19 +258,24 @@ impl Statement {
             .collect()
     }
 
-    /// Returns the text with all its values, but without the comments at its end.
+    /// Returns this statement with the comments of `other` after its own.
+    pub(crate) fn with_comments_of(&self, other: &Self) -> Arc<Self> {
+        Self::with_trailer(&self.text, &format!("{}{}", self.comments, other.comments))
+    }
+
+    /// Returns the text with all its values, but without the comments around it.
     pub(crate) fn text(&self) -> &str {
         &self.text
     }
 
     /// Returns the number of bytes of the text and its comments.
     pub(crate) fn size(&self) -> usize {
-        self.text.len() + self.trailer.len()
+        self.text.len() + self.comments.len()
     }
 
-    /// Returns what the comments at the end say about the statement.
+    /// Returns what the comments say about the statement.
     pub(crate) fn tags(&self) -> &Tags {
-        self.tags.get_or_init(|| Tags::parse(&self.trailer))
+        self.tags.get_or_init(|| Tags::parse(&self.comments))
     }
 
     pub(crate) fn begins_with(&self, words: &[&str]) -> bool {
@@ -274,14 +290,21 @@ impl Statement {
 
     /// Returns the query that the statement runs or declares a cursor for, if it names no write.
     pub(crate) fn query(&self) -> Option<&str> {
-        let query = if self.begins_with(&["select", "with", "values", "table", "("]) {
-            &self.text
-        } else if self.begins_with(&["declare"]) {
-            &self.text[Tokens::new(&self.text).find(|token| token.is("for"))?.end()..]
-        } else {
-            return None;
-        };
+        let query =
+            if self.begins_with(&["select", "with", "values", "table", "("]) || self.is_export() {
+                &self.text
+            } else if self.begins_with(&["declare"]) {
+                &self.text[Tokens::new(&self.text).find(|token| token.is("for"))?.end()..]
+            } else {
+                return None;
+            };
         self.written_tables().is_empty().then_some(query)
+    }
+
+    /// Returns true for a `COPY` that sends rows to the client.
+    fn is_export(&self) -> bool {
+        let mut pairs = Tokens::new(&self.text).zip(Tokens::new(&self.text).skip(1));
+        self.begins_with(&["copy"]) && pairs.any(|(one, next)| one.is("to") && next.is("stdout"))
     }
 
     /// Returns true for `FOR UPDATE` and its relatives, which no replica allows.
@@ -369,6 +392,42 @@ impl Statement {
         names
     }
 
+    /// Returns the text with a space in place of everything but its operators and punctuation.
+    pub(crate) fn signs(&self) -> String {
+        Tokens::new(&self.text)
+            .map(|token| {
+                if token.kind == TokenKind::Sign {
+                    token.text
+                } else {
+                    " "
+                }
+            })
+            .collect()
+    }
+
+    /// Returns the names in the clauses that can name a table or a view, in lower case.
+    pub(crate) fn source_names(&self) -> BTreeSet<String> {
+        let mut names = BTreeSet::new();
+        let mut is_in_from = false;
+        let mut outer_clauses = Vec::new();
+        let mut previous = Token::NONE;
+        for token in Tokens::new(&self.text) {
+            if token.text == "(" {
+                outer_clauses.push(is_in_from);
+            } else if token.text == ")" {
+                is_in_from = outer_clauses.pop().unwrap_or(true);
+            } else if token.is_any(&["from", "table", "copy"]) {
+                is_in_from = true;
+            } else if previous.text != "." && token.is_any(&["select", "where", "order"]) {
+                is_in_from = false;
+            } else if is_in_from {
+                names.extend(token.name().map(str::to_lowercase));
+            }
+            previous = token;
+        }
+        names
+    }
+
     /// Returns true if the statement says that it changes a table among `names`.
     pub(crate) fn writes_any(&self, names: &BTreeSet<String>) -> bool {
         self.written_tables()
@@ -417,8 +476,10 @@ impl Statement {
             previous.is("delete")
         } else if token.is("table") {
             self.purpose == Purpose::Schema
+        } else if token.is("copy") {
+            previous.text.is_empty() && !self.is_export()
         } else {
-            token.is_any(&["into", "copy", "truncate"])
+            token.is_any(&["into", "truncate"])
         }
     }
 
@@ -535,6 +596,10 @@ mod tests {
     fn lists_of_any_length_have_one_shape() {
         assert_eq!(shape("a in ($1, $2,$3)"), "a in (?)");
         assert_eq!(shape("in ($1::TEXT, $2::TEXT) or b"), "in (?) or b");
+        assert_eq!(
+            shape("in ($1::TIMESTAMP WITH TIME ZONE, $2::VARCHAR(8), $3::INT[])"),
+            "in (?)"
+        );
         assert_eq!(shape("values (1, 'a'), (2, 'b')"), "values (?)");
         assert_eq!(shape(r#"DECLARE "c_17" CURSOR"#), "DECLARE ? CURSOR");
     }
@@ -564,6 +629,21 @@ mod tests {
                 .frames
                 .is_empty()
         );
+    }
+
+    #[test]
+    fn a_role_is_found_in_any_comment() {
+        for text in [
+            "/*db_role='replica'*/ select a from b",
+            "begin; /* Ann's */ /*db_role='replica'*/ select a from b",
+            "select /*db_role='replica'*/ a from b",
+            "--db_role='replica'\nselect a from b;",
+        ] {
+            let statement = Statement::split(text).pop().unwrap();
+            assert!(statement.tags().role.is_some(), "{text}");
+        }
+        let misspelt = Statement::new("select 1 /*db_role=replica*/");
+        assert!(misspelt.tags().has_unknown_role);
     }
 
     #[test]

@@ -90,7 +90,9 @@ fn correct_code_is_not_reported() {
     run.begin("last");
 
     let outcome = run.finish(&folder);
-    assert_eq!(outcome.status, Some(0), "{}", outcome.text);
+    assert!(outcome.races().is_empty(), "{}", outcome.text);
+    // The last read cannot be repeated at the state in which its table is locked.
+    assert_eq!(outcome.reasons(), ["not_repeated"]);
     assert_eq!(outcome.columns("handled", &["/handling"]), ["waited"]);
     assert_eq!(
         outcome.columns("doubtful", &["/difference", "/read"]),
@@ -303,11 +305,9 @@ fn an_answer_that_differs_anyway_is_no_race() {
          select pg_database_size('postgres'), txid_current_snapshot() from many where id = 1",
     );
     let outcome = run.finish(&folder);
-    assert_eq!(outcome.status, Some(0), "{}", outcome.text);
-    assert_eq!(
-        outcome.columns("not_judged", &["/reason"]),
-        ["server_state", "varying_answer"]
-    );
+    assert_eq!(outcome.status, Some(3), "{}", outcome.text);
+    assert!(outcome.races().is_empty());
+    assert_eq!(outcome.reasons(), ["server_state", "varying_answer"]);
 }
 
 #[test]

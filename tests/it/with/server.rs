@@ -133,10 +133,7 @@ fn the_races_of_tests_that_roll_back_are_found_with_their_writes() {
     };
     let outcome = server.folder.passing(&mut suite);
     outcome.assert_races_of(&repository_file("tests/with/server/test_rewind.py"));
-    assert_eq!(
-        outcome.columns("not_judged", &["/reason"]),
-        ["varying_answer"]
-    );
+    assert_eq!(outcome.reasons(), ["varying_answer"]);
     assert_eq!(outcome.status, Some(1));
     assert!(!format!("{}{}", outcome.text, outcome.json).contains(PASSWORD));
 }
@@ -152,7 +149,7 @@ fn the_server_takes_no_harm_and_what_was_left_out_for_that_is_counted() {
     };
     let outcome = server.folder.passing(&mut suite);
     assert_eq!(
-        outcome.columns("not_judged", &["/reason"]),
+        outcome.reasons(),
         [
             "limit",
             "no_rollback",
@@ -188,10 +185,10 @@ fn django_works_as_it_is_with_any_runner_and_without_a_replica() {
                 &["/place/0/line", "/difference", "/missed/0/place/0/line"]
             ),
             [
-                "13 old_values 9",
-                "27 old_values 9",
-                "33 uncommitted_write 9",
-                "38 old_values 9"
+                "14 old_values 10",
+                "28 old_values 10",
+                "34 uncommitted_write 10",
+                "39 old_values 10"
             ],
             "{line}\n{}",
             outcome.text
@@ -210,14 +207,88 @@ fn django_works_as_it_is_with_any_runner_and_without_a_replica() {
     assert_eq!(
         outcome.columns("primary_reads", &["/place/line", "/needs"]),
         [
-            "13 earlier_request",
-            "27 own_request",
-            "38 own_request",
-            "43 nothing"
+            "14 earlier_request",
+            "28 own_request",
+            "39 own_request",
+            "44 nothing"
         ]
     );
     assert!(outcome.text.contains("only as far as these tests go"));
     assert_eq!(outcome.status, Some(0));
+}
+
+#[test]
+#[ignore = "needs PostgreSQL and Python"]
+fn each_read_is_judged_or_listed_and_each_client_keeps_its_user() {
+    let Some(server) = Server::start() else {
+        return;
+    };
+    server.query(&format!(
+        "create role twin login password '{PASSWORD}'; create role guest login password 'its-own'"
+    ));
+    let Some(mut suite) = server.suite("server", "python3 -m pytest test_coverage.py") else {
+        return;
+    };
+    let outcome = server.folder.passing(&mut suite);
+    outcome.assert_races_of(&repository_file("tests/with/server/test_coverage.py"));
+    assert_eq!(outcome.json["reads"], 31);
+    assert_eq!(
+        outcome.columns("not_judged", &["/reason", "/place/1/function"]),
+        [
+            "failed test_ok_error",
+            "overwritten test_ok_overwritten_by_a_fixture",
+            "volatile test_ok_effects",
+            "volatile test_ok_effects"
+        ]
+    );
+}
+
+#[test]
+#[ignore = "needs PostgreSQL and Python"]
+fn a_read_that_is_not_judged_fails_the_run_until_it_is_accepted() {
+    let Some(server) = Server::start() else {
+        return;
+    };
+    let run = |accepted: &[String]| {
+        server.query("drop schema if exists test_ok_effects cascade");
+        server.folder.write("known.txt", &accepted.join("\n"));
+        let known = server.folder.0.join("known.txt").display().to_string();
+        let options = ["--accept", &known, "--server", &server.url()];
+        let line = "python3 -m pytest test_coverage.py::test_ok_effects";
+        let mut suite = server.folder.suite("server", &options, line)?;
+        Some(server.folder.passing(&mut suite))
+    };
+    let Some(first) = run(&[]) else {
+        return;
+    };
+    let fingerprints = first.columns("not_judged", &["/fingerprint"]);
+    let status = |accepted| run(accepted).and_then(|outcome| outcome.status);
+    assert_eq!(status(&fingerprints[..1]), Some(3));
+    assert_eq!(status(&fingerprints), Some(0));
+}
+
+#[test]
+#[ignore = "needs PostgreSQL and Python"]
+fn lazy_queries_templates_and_generic_views_of_django_are_judged_and_named() {
+    let Some(server) = Server::start() else {
+        return;
+    };
+    let line = "python3 manage.py test shop.indirect_tests";
+    let Some(mut suite) = server.suite("django", line) else {
+        return;
+    };
+    let outcome = server.folder.passing(&mut suite);
+    assert_eq!(outcome.list("races").len(), 4, "{}", outcome.text);
+    assert!(!outcome.json["races"].to_string().contains("test_ok"));
+    assert_eq!(outcome.reasons(), ["test_code"]);
+    for place in [
+        "at shop/views.py:48 in paid_orders",
+        "at shop/views.py:14 in state_of",
+        "at shop/templates/shop/order_list.html:2",
+        "from shop/views.py:55 in OrderPage",
+    ] {
+        assert!(outcome.text.contains(place), "{place}\n{}", outcome.text);
+    }
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The test suites in `tests/with` that commit, and so run beside standbys.
 
-use super::{Folder, Outcome, repository_file};
+use super::{Folder, Outcome, packages, repository_file};
 
 /// The tests whose fix runs only after a stale answer, or needs a longest lag.
 const FALLBACKS: &str = "after_a_miss or retries or falls_back";
@@ -46,7 +46,11 @@ fn with_stale_answers_each_correct_test_passes_and_the_fixes_are_listed_as_handl
     ) else {
         return;
     };
-    assert_eq!(outcome.status, Some(0), "{}", outcome.text);
+    assert!(outcome.races().is_empty(), "{}", outcome.text);
+    assert_eq!(
+        outcome.columns("not_judged", &["/marks"]),
+        ["[test_shop.py::test_ok_replayed_lock]"]
+    );
     assert_eq!(
         outcome.columns("handled", &["/handling"]),
         [
@@ -113,4 +117,25 @@ fn each_form_of_the_report_leads_to_the_lines_of_node_postgres() {
             .read("races.xml")
             .contains(r#"file="orders.cjs" line="12""#)
     );
+}
+
+#[test]
+#[ignore = "needs PostgreSQL and Node.js"]
+fn what_a_nested_before_each_of_jest_writes_is_a_fixture() {
+    let Some(packages) = packages("node_modules") else {
+        return;
+    };
+    let line = format!("node '{}/jest/bin/jest.js' -i", packages.display());
+    for sends_own_requests in ["", "1"] {
+        let folder = Folder::new();
+        let Some(mut suite) = folder.suite("jest", &["--init", "schema.sql"], &line) else {
+            return;
+        };
+        let outcome = folder.passing(suite.env("SENDS_OWN_REQUESTS", sends_own_requests));
+        assert!(outcome.text.contains("2 passed"), "{}", outcome.text);
+        assert_eq!(
+            outcome.columns("races", &["/count", "/marks"]),
+            ["1 [a note races]"]
+        );
+    }
 }

@@ -83,6 +83,13 @@ def test_a_transaction_without_a_unit_gets_no_savepoint(db):
     db.at_replica("select * from log")
 
 
+def test_a_unit_that_commits_is_not_rewound(db):
+    db.execute(WRITE)
+    db.at_replica("select * from log")
+    db.commit()
+    assert scalar(db, "select count(*) from log") == 1
+
+
 def test_a_unit_can_do_what_a_savepoint_forbids(db):
     db.execute("set transaction isolation level repeatable read")
     db.execute(WRITE)

@@ -1,6 +1,6 @@
 """Fixtures for the tests that run under `laggard with postgres` with standbys.
 
-laggard must report each test_race_*, and no test_ok_* may fail the run. A test's docstring says
+laggard must report each test_race_*, and no test_ok_* may have a race. A test's docstring says
 more about its entry. With "missed: TEXT" the named write contains TEXT, and with "count: N" there
 are N stale reads.
 """

@@ -158,7 +158,7 @@ pub enum Reason {
     #[strum(to_string = "it ran alongside writes that were rolled back (see --server)")]
     RolledBack,
     /// A repetition could have an effect.
-    #[strum(to_string = "it may call a volatile function or another server")]
+    #[strum(to_string = "it may call another server or a function with side effects")]
     Volatile,
     /// It reads statistics, sizes, locks or a sample.
     #[strum(to_string = "its answer depends on the server, and not only on the rows")]
@@ -175,19 +175,37 @@ pub enum Reason {
     /// A limit on savepoints, repetitions or memory was reached.
     #[strum(to_string = "its test has too many reads or writes")]
     Limit,
+    /// A fixture changed its answer after an earlier request had changed it too.
+    #[strum(to_string = "a fixture may have overwritten the write that it needs")]
+    Overwritten,
+    /// The server answered it with an error.
+    #[strum(to_string = "it ended with an error")]
+    Failed,
+    /// Its transaction or its test was still open at the end of the run.
+    #[strum(to_string = "the run ended before its transaction did")]
+    Unfinished,
+    /// It is a test's own check or fixture. This is the only reason that cannot fail the run.
+    #[strum(to_string = "it belongs to a test's own checks or fixtures")]
+    TestCode,
 }
 
-/// The reads that were not judged for one reason.
+/// One use of a statement whose reads at the replica were not judged, for one reason.
 #[derive(Debug, Clone, Serialize)]
 pub struct NotJudged {
+    /// Twelve hexadecimal digits that identify the statement, the reason and the calling functions.
+    pub fingerprint: String,
     /// The reason.
     pub reason: Reason,
     /// The number of reads.
     pub count: u64,
-    /// The first of them, with `?` for each value.
-    pub first_read: String,
-    /// Its line, and then the callers.
+    /// The statement, with `?` for each value.
+    pub read: String,
+    /// The line that first sent it, and then the callers. It is empty if they are unknown.
     pub place: Vec<Frame>,
+    /// The first 100 tests or requests in which it happened.
+    pub marks: Vec<String>,
+    /// Whether the user's [`AcceptList`](crate::AcceptList) tolerates it.
+    pub is_accepted: bool,
 }
 
 /// Where the earlier states of the data came from.
@@ -214,7 +232,7 @@ pub enum Verdict {
     NoCommits,
     /// Nothing can be told, because no read could be repeated in a test that rolled back.
     NothingJudged,
-    /// No race was found, but a failure of the servers, a limit or rollbacks may have hidden one.
+    /// No race was found, but a failure of the servers or a read that was not judged may hide one.
     Incomplete,
 }
 
@@ -229,6 +247,8 @@ pub struct Report {
     pub answer: Answer,
     /// The number of the application's reads at the replica. Those of drivers do not count.
     pub reads: u64,
+    /// The number of those reads that were judged. The counts in `not_judged` add up to the rest.
+    pub reads_judged: u64,
     /// The number of reads at which the replica could lack a commit to their database.
     pub reads_while_behind: u64,
     /// The number of commits that changed rows, or that would have outside a test.
@@ -241,7 +261,7 @@ pub struct Report {
     pub doubtful: Vec<Race>,
     /// The lines that read at the primary. Only [`Design::Rewind`] examines them.
     pub primary_reads: Vec<PrimaryRead>,
-    /// The reads that were not judged, or only in part.
+    /// The reads at the replica that were not judged, or only in part.
     pub not_judged: Vec<NotJudged>,
     /// The number of transactions that passed through untouched under [`Design::Rewind`].
     pub transactions_without_unit: u64,
@@ -253,6 +273,24 @@ impl Report {
     /// Returns the races that fail the run.
     pub fn failures(&self) -> impl Iterator<Item = &Race> {
         self.races.iter().filter(|race| !race.is_accepted)
+    }
+
+    /// Returns the entries that were not judged and make the run inconclusive.
+    pub fn gaps(&self) -> impl Iterator<Item = &NotJudged> {
+        self.not_judged
+            .iter()
+            .filter(|entry| !entry.is_accepted && entry.reason != Reason::TestCode)
+    }
+
+    pub(super) fn test_code(&self) -> impl Iterator<Item = &NotJudged> {
+        self.not_judged
+            .iter()
+            .filter(|entry| entry.reason == Reason::TestCode)
+    }
+
+    /// Returns true if the application, and not only a test, has sent a read to the replica.
+    pub(crate) fn has_replica(&self) -> bool {
+        self.reads > self.test_code().map(|entry| entry.count).sum()
     }
 
     /// Returns the report as a JSON document.

@@ -1,18 +1,20 @@
 //! The report in the XML format of `JUnit`, which CI services display.
 
 use super::{
-    entries::{Race, Report, Verdict},
+    entries::{NotJudged, Race, Report, Verdict},
     text::shorten,
 };
 use crate::sql::Frame;
 
 impl Report {
-    /// Returns one test case for each race. A run that says nothing has a case with an error.
+    /// Returns one test case for each race and each use that was not judged. An inconclusive run
+    /// has a case with an error.
     pub fn to_junit(&self) -> String {
         let mut cases: Vec<String> = self
             .failures()
             .map(|race| race_case("failure", race))
             .collect();
+        cases.extend(self.gaps().map(gap_case));
         let failures = cases.len();
         let accepted = self.races.iter().filter(|race| race.is_accepted);
         cases.extend(
@@ -54,6 +56,16 @@ fn race_case(element: &str, race: &Race) -> String {
     // CI services merge cases with the same name.
     let name = format!("{} ({})", shorten(&race.read), race.fingerprint);
     case(&name, Frame::nearest_in_project(&race.place), &outcome)
+}
+
+fn gap_case(entry: &NotJudged) -> String {
+    let outcome = format!(
+        "<failure message=\"not judged: {}\">{}</failure>",
+        escape(&entry.headline()),
+        escape(&entry.to_string())
+    );
+    let name = format!("{} ({})", shorten(&entry.read), entry.fingerprint);
+    case(&name, Frame::nearest_in_project(&entry.place), &outcome)
 }
 
 fn case(name: &str, place: Option<&Frame>, outcome: &str) -> String {

@@ -6,7 +6,7 @@ use std::{
 };
 
 use super::{
-    entries::{MissedWrite, Need, Race, Report, Verdict},
+    entries::{MissedWrite, Need, NotJudged, Race, Report, Verdict},
     warning::times,
 };
 use crate::{results::Difference, sql::Frame};
@@ -14,6 +14,7 @@ use crate::{results::Difference, sql::Frame};
 /// A statement of more characters is shortened. The JSON report has it whole.
 const MAX_SQL_LENGTH: usize = 240;
 const MAX_LISTED_WRITES: usize = 3;
+const MAX_LISTED_TEST_LINES: usize = 10;
 
 const NO_READS: &str = "\
 NO READ REACHED THE REPLICA, so this run says nothing about races.
@@ -59,7 +60,7 @@ impl Display for Report {
         for race in &self.handled {
             write!(f, "\nhandled: {race}")?;
         }
-        if self.reads == 0 {
+        if !self.has_replica() {
             self.write_primary_reads(f)?;
         }
         self.write_not_judged(f)?;
@@ -86,7 +87,7 @@ impl Report {
             (Verdict::NoCommits, _) => return NO_COMMITS.to_owned(),
             (Verdict::NothingJudged, _) => return NOTHING_JUDGED.to_owned(),
             (Verdict::Incomplete, _) => "The check is incomplete".to_owned(),
-            (_, 0) if self.reads == 0 => {
+            (_, 0) if !self.has_replica() => {
                 return "The application sent no read to a replica. Which reads could move to one?"
                     .to_owned();
             }
@@ -100,8 +101,17 @@ impl Report {
             1 => format!("1 race is {state}. "),
             _ => format!("{count} races are {state}. "),
         };
+        let not_judged: u64 = self.not_judged.iter().map(|entry| entry.count).sum();
+        let balance = if not_judged == 0 {
+            String::new()
+        } else {
+            format!(
+                "\nOf these reads, laggard judged {} and did not judge {not_judged}.",
+                self.reads_judged
+            )
+        };
         format!(
-            "{}{}{finding} ({} at the replica, {} while it was behind).",
+            "{}{}{finding} ({} at the replica, {} while it was behind).{balance}",
             known(accepted, "accepted"),
             known(self.handled.len(), "handled"),
             counted(self.reads, "read"),
@@ -157,14 +167,26 @@ impl Report {
     }
 
     fn write_not_judged(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        for entry in &self.not_judged {
+        for entry in self.gaps() {
+            write!(f, "\nnot judged: {entry}")?;
+        }
+        let by_tests: u64 = self.test_code().map(|entry| entry.count).sum();
+        if by_tests > 0 {
+            let reads = counted(by_tests, "read");
             writeln!(
                 f,
-                "\nnot judged: a read, {}, because {}",
-                times(entry.count),
-                entry.reason
+                "\nnot judged: {reads} in the tests' own checks and fixtures"
             )?;
-            write_statement(f, "first", &entry.first_read, &entry.place)?;
+            for entry in self.test_code().take(MAX_LISTED_TEST_LINES) {
+                match Frame::nearest_in_project(&entry.place) {
+                    Some(frame) => writeln!(f, "          at {frame}")?,
+                    None => write_statement(f, "read", &entry.read, &[])?,
+                }
+            }
+            if self.test_code().count() > MAX_LISTED_TEST_LINES {
+                writeln!(f, "          and at other lines, which --json lists")?;
+            }
+            writeln!(f, "  note    this does not fail the run")?;
         }
         if self.transactions_without_unit > 0 {
             let count = counted(self.transactions_without_unit, "transaction");
@@ -189,13 +211,37 @@ impl Race {
             Some(gap) => format!(", from {gap} after the write"),
             None => String::new(),
         };
-        let tests = match self.marks.as_slice() {
-            [] => String::new(),
-            [only] => format!(", in {only}"),
-            [first, second] => format!(", in {first} and {second}"),
-            [first, ..] => format!(", in {first} and others"),
-        };
+        let tests = in_tests(&self.marks);
         printable(&format!("{what}, {}{gap}{tests}", times(self.count)))
+    }
+}
+
+fn in_tests(marks: &[String]) -> String {
+    match marks {
+        [] => String::new(),
+        [only] => format!(", in {only}"),
+        [first, second] => format!(", in {first} and {second}"),
+        [first, ..] => format!(", in {first} and others"),
+    }
+}
+
+impl NotJudged {
+    /// Returns one line that says how often, in which test and why.
+    pub(super) fn headline(&self) -> String {
+        let tests = in_tests(&self.marks);
+        printable(&format!(
+            "a read, {}{tests}, because {}",
+            times(self.count),
+            self.reason
+        ))
+    }
+}
+
+impl Display for NotJudged {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{}", self.headline())?;
+        write_statement(f, "read", &self.read, &self.place)?;
+        writeln!(f, "  accept  {}", self.fingerprint)
     }
 }
 

@@ -10,6 +10,8 @@ pub(crate) enum Warning {
     EarlyReplay,
     AdvisoryLock,
     LockReleased,
+    UnknownRole,
+    OtherUser,
 }
 
 impl Warning {
@@ -44,6 +46,14 @@ impl Warning {
                  anyone on the primary."
                     .into()
             }
+            Self::UnknownRole => format!(
+                "A comment with db_role was ignored {times}, because it names no role. Write \
+                 /*db_role='replica'*/ or /*db_role='primary'*/."
+            ),
+            Self::OtherUser => format!(
+                "A statement for the replica ran as the primary's user {times}, because both share \
+                 the test's transaction. The privileges of the replica's user were not tested."
+            ),
             Self::LockReleased => {
                 format!("A repeated read took an advisory lock {times}, and laggard released it.")
             }

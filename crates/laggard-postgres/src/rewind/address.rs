@@ -26,6 +26,7 @@ pub(super) enum BindingMode {
 }
 
 /// A password, which `Debug` does not show.
+#[derive(Clone)]
 pub(super) struct Password(pub(super) String);
 
 impl fmt::Debug for Password {

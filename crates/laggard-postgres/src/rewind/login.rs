@@ -1,4 +1,4 @@
-//! Connects to the user's server, and logs in with the credentials of its URL.
+//! Connects to the user's server, and logs in as the user that the client has asked for.
 
 use std::{io, sync::Arc, time::Duration};
 
@@ -17,7 +17,7 @@ use tokio_rustls::{
 };
 
 use super::{
-    address::{Address, BindingMode, SslMode},
+    address::{Address, BindingMode, Password, SslMode},
     tls,
 };
 use crate::{
@@ -40,6 +40,8 @@ pub(super) struct Login {
     pub(super) connection: Connection,
     /// The messages that a client expects in answer to its password.
     pub(super) greeting: Vec<u8>,
+    /// Whether the server has asked for the password.
+    pub(super) has_checked_password: bool,
     /// The hash that binds the login to the server's certificate.
     end_point: Option<Vec<u8>>,
 }
@@ -91,17 +93,20 @@ impl Upstream {
         Ok(Login::new(stream, end_point))
     }
 
-    /// Logs in as the URL's user, with the other options of `startup`. The server's messages after
-    /// its acceptance of the password are still unread.
-    pub(super) async fn log_in(&self, startup: &Startup) -> io::Result<Login> {
-        let own = startup
-            .clone()
-            .with("database", startup.database())
-            .with("user", &self.address.user);
+    /// Logs in as the user of `startup`, with `password` or else the URL's. The server's messages
+    /// after its acceptance of the password are still unread.
+    pub(super) async fn log_in(
+        &self,
+        startup: &Startup,
+        password: Option<&Password>,
+    ) -> io::Result<Login> {
+        let password = password.or(self.address.password.as_ref());
         let attempt = async {
             let mut login = self.connect().await?;
-            login.connection.send(&own.to_packet()).await?;
-            login.authenticate(&self.address).await?;
+            login.connection.send(&startup.to_packet()).await?;
+            login
+                .authenticate(&self.address, startup.option("user"), password)
+                .await?;
             Ok(login)
         };
         timeout(LOGIN_TIMEOUT, attempt).await?
@@ -121,18 +126,25 @@ impl Login {
         Self {
             connection: Connection::new(Box::new(stream)),
             greeting: Vec::new(),
+            has_checked_password: false,
             end_point,
         }
     }
 
-    async fn authenticate(&mut self, address: &Address) -> io::Result<()> {
-        let password = || match &address.password {
+    async fn authenticate(
+        &mut self,
+        address: &Address,
+        user: &str,
+        password: Option<&Password>,
+    ) -> io::Result<()> {
+        let password = || match password {
             Some(password) => Ok(password.0.as_bytes()),
             None => Err(io::Error::other(
                 "it asks for a password, and none was given",
             )),
         };
         let (method, data) = self.next_request().await?;
+        self.has_checked_password = method != authentication::OK;
         let offers_binding = method == authentication::SASL
             && data
                 .split(|byte| *byte == 0)
@@ -158,7 +170,7 @@ impl Login {
             authentication::PLAIN_PASSWORD => self.send_password(password()?).await?,
             authentication::MD5_PASSWORD => {
                 let hash = md5_hash(
-                    address.user.as_bytes(),
+                    user.as_bytes(),
                     password()?,
                     Fields::new(&data).u32().to_be_bytes(),
                 );

@@ -1,6 +1,7 @@
 //! Starts the proxy in front of the user's server.
 
 use std::{
+    collections::BTreeMap,
     env, io,
     sync::{Arc, Mutex, MutexGuard},
     time::Duration,
@@ -14,7 +15,12 @@ use tokio::{
     time::timeout,
 };
 
-use super::{address::Address, login::Upstream, relay::Relay, tracker::Shared};
+use super::{
+    address::{Address, Password},
+    login::Upstream,
+    relay::Relay,
+    tracker::Shared,
+};
 use crate::{
     error::StartError,
     findings::Findings,
@@ -33,6 +39,8 @@ const FINISH_TIMEOUT: Duration = Duration::from_secs(10);
 struct Rewinder {
     upstream: Upstream,
     shared: Shared,
+    /// The passwords of other users than the URL's, which the server has accepted.
+    passwords: Mutex<BTreeMap<String, Password>>,
     /// Each open connection holds this lock for reading.
     connections: RwLock<()>,
 }
@@ -74,6 +82,7 @@ impl ExistingServer {
                 keeps_values: options.keeps_values,
                 ..Shared::default()
             },
+            passwords: Mutex::default(),
             connections: RwLock::default(),
         });
         let folder = RunFolder::create()?;
@@ -110,7 +119,7 @@ async fn try_login(upstream: &Upstream, login: &Startup) -> io::Result<()> {
     /// The SQLSTATE of a missing database, which the tests may be about to create.
     const NO_DATABASE: &str = "3D000";
 
-    let mut connection = upstream.log_in(login).await?.connection;
+    let mut connection = upstream.log_in(login, None).await?.connection;
     loop {
         let OwnedMessage { kind, body } = connection.reader.next_message().await?;
         match kind {
@@ -133,10 +142,12 @@ async fn try_login(upstream: &Upstream, login: &Startup) -> io::Result<()> {
 impl Backend for Rewinder {
     async fn serve(&self, mut client: TcpStream, startup: Startup, port: Port) -> io::Result<()> {
         let _open = self.connections.read().await;
-        match self.upstream.log_in(&startup).await {
+        let user = startup.option("user");
+        let password = lock(&self.passwords).get(user).cloned();
+        match self.upstream.log_in(&startup, password.as_ref()).await {
             Ok(login) => Relay::new(client, login, port, &self.shared).run().await,
             Err(error) => {
-                let text = format!("laggard cannot log in to the server: {error}");
+                let text = format!("laggard cannot log in to the server as {user}: {error}");
                 client
                     .write_all(&wire::fatal_error(CONNECTION_FAILURE, &text))
                     .await
@@ -151,9 +162,24 @@ impl Backend for Rewinder {
         Ok(())
     }
 
-    /// Every client gets the rights of the URL's user, so only the proxy's own password will do.
-    async fn accepts(&self, _user: &str, _password: &[u8]) -> bool {
-        false
+    /// The server must really check the password. Otherwise, every user of this machine could reach
+    /// a server that trusts ours.
+    async fn accepts(&self, user: &str, password: &[u8]) -> bool {
+        let address = &self.upstream.address;
+        if user == address.user {
+            return false;
+        }
+        let password = Password(String::from_utf8_lossy(password).into_owned());
+        let startup = Startup::new(user).with("database", &address.database);
+        let Ok(mut login) = self.upstream.log_in(&startup, Some(&password)).await else {
+            return false;
+        };
+        let goodbye = wire::message(from_client::TERMINATE, &[]);
+        drop(login.connection.send(&goodbye).await);
+        if login.has_checked_password {
+            lock(&self.passwords).insert(user.to_owned(), password);
+        }
+        login.has_checked_password
     }
 
     fn findings(&self) -> MutexGuard<'_, Findings> {

@@ -5,19 +5,20 @@
 
 use std::{
     cell::LazyCell,
+    collections::BTreeSet,
     mem,
     sync::{Arc, Mutex},
 };
 
 use tokio::time::Instant;
 
-use super::catalog::Catalog;
+use super::catalog::{Catalog, SearchPaths};
 use crate::{
     connection::{Connection, Row},
     error::ServerError,
     findings::{Findings, StaleRead, Standing, Suspect},
     options::Port,
-    repetition::{Read, Repeater, StateAnswer, Trial},
+    repetition::{AnswerChange, Read, Repeater, StateAnswer, Trial},
     report::{Need, Reason, Warning},
     requests::Execution,
     results::{Difference, ResultSummary},
@@ -36,10 +37,16 @@ const UNLOCK_STATEMENTS: &str = "select format('select pg_catalog.pg_advisory_un
     else concat(classid::int4, ', ', objid::int4) end) \
     from pg_catalog.pg_locks where locktype = 'advisory' and pid = pg_backend_pid()";
 
+/// Returns a statement that makes `random()` unpredictable again after our fixed seed.
+const RESEED_STATEMENT: &str =
+    "select format('select pg_catalog.setseed(%s)', pg_catalog.random())";
+
 #[derive(Debug)]
 struct Step {
     writes: Vec<Execution>,
     ended_at: Instant,
+    /// Whether the replica has this step for all later reads, even if it lacks earlier ones.
+    is_fixture: bool,
 }
 
 /// A read that waits for the test's rollback.
@@ -55,6 +62,12 @@ struct Case {
     request_start: u64,
     /// The write of the application's open transaction that the read most likely needs.
     uncommitted: Option<Suspect>,
+    /// Whether it may call `random()`, so that only repetitions with one seed can be compared.
+    is_seeded: bool,
+    /// The steps before the read that are fixtures.
+    fixtures: BTreeSet<u64>,
+    /// The changes of its answer that those steps have made.
+    fixture_changes: Vec<AnswerChange>,
     trial: Trial,
 }
 
@@ -110,6 +123,28 @@ impl Test {
         self.unit_start = self.state();
     }
 
+    /// Notes that the steps since the start of the request were fixtures. Those after the last read
+    /// become one step.
+    pub(super) fn end_fixtures(&mut self) {
+        if self.request_start == self.unit_start {
+            return self.begin_unit();
+        }
+        let index = |state| usize::try_from(state).unwrap_or(usize::MAX);
+        let last_read = self.cases.last().map_or(0, |case| case.state);
+        let needed = last_read.max(self.request_start) + 1;
+        if needed < self.state() {
+            let later = self.steps.split_off(index(needed));
+            let writes = later.into_iter().flat_map(|step| step.writes);
+            self.steps[index(needed) - 1].writes.extend(writes);
+            self.unneeded = Some(needed);
+            self.has_savepoint = false;
+            self.obstacle.take_if(|reason| *reason == Reason::Limit);
+        }
+        for step in self.steps.iter_mut().skip(index(self.request_start)) {
+            step.is_fixture = true;
+        }
+    }
+
     pub(super) fn begin_request(&mut self, name: Option<&str>) {
         self.mark = name.map(Arc::from);
         self.request_start = self.state();
@@ -153,6 +188,7 @@ impl Test {
             self.steps.push(Step {
                 writes,
                 ended_at: now(),
+                is_fixture: false,
             });
             self.has_savepoint = false;
         }
@@ -164,6 +200,7 @@ impl Test {
         read: &Read,
         role: Port,
         answer: Option<ResultSummary>,
+        is_seeded: bool,
         open_writes: &[Execution],
     ) -> Result<bool, Reason> {
         let state = self.state();
@@ -195,6 +232,12 @@ impl Test {
             })
         });
         trial.states.extend([self.unit_start, state]);
+        let fixtures: BTreeSet<u64> = (self.unit_start + 1..=state)
+            .filter(|number| self.step(*number).is_some_and(|step| step.is_fixture))
+            .collect();
+        trial
+            .states
+            .extend(fixtures.iter().flat_map(|number| [number - 1, *number]));
         let open_writes: Vec<&Execution> = open_writes.iter().collect();
         self.read_bytes += read.execution.size();
         self.cases.push(Case {
@@ -208,6 +251,9 @@ impl Test {
                 &read.execution,
                 Difference::UncommittedWrite,
             ),
+            is_seeded,
+            fixtures,
+            fixture_changes: Vec::new(),
             trial,
         });
         Ok(true)
@@ -219,6 +265,7 @@ impl Test {
         &mut self,
         connection: &mut Connection,
         is_healthy: bool,
+        search_paths: &SearchPaths,
         findings: &Mutex<Findings>,
     ) -> Result<(), ServerError> {
         if self.cases.is_empty() {
@@ -233,6 +280,7 @@ impl Test {
         }
 
         let mut locks = None;
+        let mut next_seed = Vec::new();
         let mut repetitions = 0;
         while let Some(state) = self
             .cases
@@ -245,10 +293,13 @@ impl Test {
                 .await?;
             if locks.is_none() {
                 locks = Some(connection.run(&[UNLOCK_STATEMENTS]).await?);
+                if self.cases.iter().any(|case| case.is_seeded) {
+                    next_seed = connection.run(&[RESEED_STATEMENT]).await?;
+                }
             }
             // A name that was harmless at the read may mean something else at an earlier state.
             let catalog = if self.has_changed_schema {
-                Some(Catalog::load(connection).await?)
+                Some(Catalog::load(connection, search_paths).await?)
             } else {
                 None
             };
@@ -260,6 +311,9 @@ impl Test {
                 }
             }
             repetitions = repeater.count;
+        }
+        for reseed in next_seed.iter().flatten().flatten() {
+            connection.run(&[reseed]).await?;
         }
         if let Some(locks) = locks {
             release_new_locks(connection, &locks, findings).await?;
@@ -273,8 +327,15 @@ impl Test {
     fn conclude(&self, case: Case, findings: &mut Findings) {
         let execution = &case.read.execution;
         let Some(change) = case.trial.changes.first() else {
-            return note_without_race(execution, case.role, case.trial.doubt, findings);
+            return note_without_race(&case.read, case.role, case.trial.doubt, findings);
         };
+        if case
+            .fixture_changes
+            .iter()
+            .any(|later| self.may_overwrite(later, change, execution))
+        {
+            return note_without_race(&case.read, case.role, Some(Reason::Overwritten), findings);
+        }
         let mut stale = StaleRead::new(case.read.clone(), change.difference, Standing::Race);
         if *change.commits.end() > case.state {
             stale.difference = Difference::UncommittedWrite;
@@ -293,6 +354,7 @@ impl Test {
             stale.is_within_mark = *change.commits.end() > case.request_start;
         }
         if case.role == Port::Replica {
+            findings.settle(&case.read, None);
             findings.add(stale);
         } else {
             let need = if stale.is_within_mark {
@@ -304,10 +366,34 @@ impl Test {
         }
     }
 
+    /// Returns true if a fixture's change of the answer to `read` may have undone an earlier one.
+    fn may_overwrite(
+        &self,
+        fixture: &AnswerChange,
+        earlier: &AnswerChange,
+        read: &Execution,
+    ) -> bool {
+        // A row must exist before a fixture can update it.
+        if (earlier.difference, fixture.difference)
+            == (Difference::MissingRows, Difference::OldValues)
+        {
+            return false;
+        }
+        let names = read.statement.names();
+        let steps = fixture
+            .commits
+            .clone()
+            .filter_map(|number| self.step(number));
+        steps.flat_map(|step| &step.writes).any(|write| {
+            write.statement.writes_any(&names)
+                && write.statement.has_word(&["update", "delete", "truncate"])
+        })
+    }
+
     /// Counts the reads that are left as not judged.
     pub(super) fn abandon(self, reason: Reason, findings: &mut Findings) {
         for case in self.cases {
-            note_without_race(&case.read.execution, case.role, Some(reason), findings);
+            note_without_race(&case.read, case.role, Some(reason), findings);
         }
     }
 }
@@ -349,11 +435,19 @@ impl Case {
         } else if catalog.is_some_and(|catalog| {
             self.read
                 .statements()
-                .any(|execution| catalog.is_volatile(&execution.statement))
+                .any(|execution| catalog.may_have_effect(&execution.statement))
         }) {
             self.give_up(Reason::Volatile);
         } else {
+            repeater.seed = self.is_seeded.then_some(0.0);
             self.trial.observe(&self.read, repeater).await?;
+            let by_fixtures = self.trial.changes.extract_if(.., |change| {
+                change
+                    .commits
+                    .clone()
+                    .all(|number| self.fixtures.contains(&number))
+            });
+            self.fixture_changes.extend(by_fixtures);
             // The first repetition is at the read's own state, and should give the same answer.
             let statement = &self.read.execution.statement;
             match (self.answer.take(), &self.trial.last) {
@@ -378,19 +472,17 @@ impl Case {
 
 /// Notes a read that is fresh, or that was not judged because of `doubt`.
 pub(super) fn note_without_race(
-    read: &Execution,
+    read: &Read,
     role: Port,
     doubt: Option<Reason>,
     findings: &mut Findings,
 ) {
-    if let Some(reason) = doubt {
-        findings.skip(read, reason);
-    }
+    let execution = &read.execution;
     match (role, doubt) {
-        (Port::Replica, None) | (Port::Primary, Some(Reason::NoUnit)) => {}
-        (Port::Replica, Some(_)) => findings.unknown_reads += 1,
-        (Port::Primary, None) => findings.add_primary_read(read, Need::Nothing, None),
-        (Port::Primary, Some(_)) => findings.add_primary_read(read, Need::Unknown, None),
+        (Port::Replica, _) => findings.settle(read, doubt),
+        (Port::Primary, Some(Reason::NoUnit)) => {}
+        (Port::Primary, None) => findings.add_primary_read(execution, Need::Nothing, None),
+        (Port::Primary, Some(_)) => findings.add_primary_read(execution, Need::Unknown, None),
     }
 }
 

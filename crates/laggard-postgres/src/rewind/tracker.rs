@@ -10,7 +10,7 @@ use std::{
 };
 
 use super::{
-    catalog::Catalog,
+    catalog::{Catalog, SearchPaths},
     test::{Test, note_without_race},
 };
 use crate::{
@@ -19,7 +19,7 @@ use crate::{
     findings::{Findings, StaleRead, Standing},
     options::Port,
     repetition::Read,
-    report::Reason,
+    report::{Reason, Warning},
     requests::Execution,
     results::{Difference, ResultSummary},
     runtime::lock,
@@ -30,6 +30,7 @@ use crate::{
 
 const UNIT: &str = "laggard.unit";
 const REQUEST: &str = "laggard.request";
+const FIXTURE: &str = "laggard.fixture";
 
 /// What all connections share.
 #[derive(Debug, Default)]
@@ -58,6 +59,7 @@ pub(super) struct Tracker<'a> {
     status: u8,
     test: Option<Test>,
     catalog: Option<LoadedCatalog>,
+    search_paths: SearchPaths,
     /// Whether the catalog was up to date when the running statements were sent.
     can_trust_catalog: bool,
     transaction: TransactionFacts,
@@ -78,6 +80,7 @@ impl<'a> Tracker<'a> {
             status: IDLE,
             test: None,
             catalog: None,
+            search_paths: SearchPaths::default(),
             can_trust_catalog: false,
             transaction: TransactionFacts::default(),
         }
@@ -122,6 +125,7 @@ impl<'a> Tracker<'a> {
             .rewind(
                 connection,
                 self.status == IN_TRANSACTION,
+                &self.search_paths,
                 &self.shared.findings,
             )
             .await;
@@ -168,7 +172,7 @@ impl<'a> Tracker<'a> {
                 .as_ref()
                 .is_none_or(|loaded| loaded.schema_version != schema_version)
             {
-                let catalog = Catalog::load(connection).await?;
+                let catalog = Catalog::load(connection, &self.search_paths).await?;
                 self.catalog = Some(LoadedCatalog {
                     schema_version,
                     catalog,
@@ -206,7 +210,7 @@ impl<'a> Tracker<'a> {
 
     fn is_volatile(&self, statement: &Statement) -> bool {
         let catalog = self.catalog.as_ref().filter(|_| self.can_trust_catalog);
-        catalog.is_none_or(|loaded| loaded.catalog.is_volatile(statement))
+        catalog.is_none_or(|loaded| loaded.catalog.may_have_effect(statement))
     }
 
     fn may_change_state(&self, statement: &Statement) -> bool {
@@ -221,7 +225,7 @@ impl<'a> Tracker<'a> {
 
     pub(super) fn after_statement(&mut self, execution: Execution, result: &ResultSummary) {
         if result.error.is_some() {
-            return;
+            return self.list_if_for_replica(execution, Reason::Failed);
         }
         let statement = &execution.statement;
         self.note_schema_change(statement);
@@ -244,9 +248,53 @@ impl<'a> Tracker<'a> {
         }
         self.state.follow(&execution, result);
         match &statement.command {
-            Some(SessionCommand::Set(assignment)) => self.on_setting(assignment),
+            Some(SessionCommand::Set(assignment)) => {
+                let sets_path = assignment.name.contains("search_path")
+                    || assignment.name.contains('$')
+                    || assignment.name == "schema";
+                if sets_path && self.search_paths.add(statement) {
+                    self.catalog = None;
+                    self.can_trust_catalog = false;
+                }
+                self.on_setting(assignment);
+                self.list_if_for_replica(execution, Reason::NotRepeated);
+            }
             Some(_) => {}
             None => self.on_rows(execution, result),
+        }
+    }
+
+    fn read_of(&self, execution: Execution) -> Read {
+        Read {
+            execution,
+            settings: self.state.settings.clone(),
+            mark: self.test.as_ref().and_then(|test| test.mark.clone()),
+            number: None,
+        }
+    }
+
+    /// Returns where the application meant to send a statement, if it has said so.
+    fn role_of(&self, statement: &Statement) -> Option<Port> {
+        let at_port = (self.port == Port::Replica).then_some(Port::Replica);
+        statement.tags().role.or(at_port)
+    }
+
+    /// Lists a statement that cannot be judged, if it is a query for the replica.
+    fn list_if_for_replica(&self, execution: Execution, reason: Reason) {
+        let statement = &execution.statement;
+        if self.role_of(statement) == Some(Port::Replica)
+            && statement.is_from_application
+            && statement.query().is_some()
+        {
+            let reason = if statement.tags().is_test_code {
+                Reason::TestCode
+            } else {
+                reason
+            };
+            let mut read = self.read_of(execution);
+            let mut findings = lock(&self.shared.findings);
+            findings.admit(&mut read);
+            findings.settle(&read, Some(reason));
         }
     }
 
@@ -282,17 +330,16 @@ impl<'a> Tracker<'a> {
         let Some(test) = &mut self.test else {
             return;
         };
-        if assignment.name == UNIT {
-            if test.base == depth && self.state.writes().is_empty() {
-                test.begin_unit();
-            } else {
-                // No savepoint can hold a state in the middle of a step.
-                test.obstacle = Some(Reason::NotRepeated);
-            }
+        let is_within_step = test.base != depth || !self.state.writes().is_empty();
+        match assignment.name.as_str() {
+            // No savepoint can hold a state in the middle of a step.
+            UNIT | FIXTURE if is_within_step => test.obstacle = Some(Reason::NotRepeated),
+            UNIT => test.begin_unit(),
+            FIXTURE => test.end_fixtures(),
+            REQUEST => {}
+            _ => return,
         }
-        if assignment.name == UNIT || assignment.name == REQUEST {
-            test.begin_request(assignment.value.as_deref());
-        }
+        test.begin_request(assignment.value.as_deref());
     }
 
     fn on_rows(&mut self, execution: Execution, result: &ResultSummary) {
@@ -301,33 +348,37 @@ impl<'a> Tracker<'a> {
         if matches!(result.verb(), "FETCH" | "MOVE" | "PREPARE") {
             return;
         }
-        let read = Read {
-            execution,
-            settings: self.state.settings.clone(),
-            mark: self.test.as_ref().and_then(|test| test.mark.clone()),
-        };
+        let mut read = self.read_of(execution);
+        let tags = statement.tags();
+        if tags.has_unknown_role {
+            lock(&self.shared.findings).warn(Warning::UnknownRole);
+        }
+        if tags.has_other_user {
+            lock(&self.shared.findings).warn(Warning::OtherUser);
+        }
         let is_query = statement.query().is_some();
-        let is_export = result.verb() == "COPY" && statement.has_word(&["stdout"]);
-        let names_write = !is_export && !statement.written_tables().is_empty();
-        let needs_primary = names_write || statement.locks_rows();
-        let role = statement
-            .tags()
-            .role
-            .or((self.port == Port::Replica).then_some(Port::Replica));
+        let needs_primary = !statement.written_tables().is_empty() || statement.locks_rows();
+        let role = self.role_of(&statement);
         let is_in_block = self
             .test
             .as_ref()
             .is_some_and(|test| self.state.depth() > test.base);
         let returns_rows = is_query || result.is_query;
         let is_read = returns_rows && statement.is_from_application && !needs_primary;
+        // No driver tags its own queries, so a tagged one counts whatever it names.
+        let is_tagged_in_test = tags.role.is_some() && self.test.is_some();
+        let is_replica_read =
+            is_read || returns_rows && is_tagged_in_test || statement.begins_with(&["call", "do"]);
         match role {
             Some(Port::Replica) if needs_primary => {
                 let refused =
                     StaleRead::new(read.clone(), Difference::RefusedWrite, Standing::Doubtful);
                 lock(&self.shared.findings).add(refused);
             }
-            Some(Port::Replica) if is_read => self.on_read(&read, Port::Replica, result),
-            None if is_read && !is_in_block => self.on_read(&read, Port::Primary, result),
+            Some(Port::Replica) if is_replica_read => {
+                self.on_read(&mut read, Port::Replica, result)
+            }
+            None if is_read && !is_in_block => self.on_read(&mut read, Port::Primary, result),
             _ => {}
         }
 
@@ -341,25 +392,34 @@ impl<'a> Tracker<'a> {
         }
     }
 
-    fn on_read(&mut self, read: &Read, role: Port, result: &ResultSummary) {
+    fn on_read(&mut self, read: &mut Read, role: Port, result: &ResultSummary) {
+        if role == Port::Replica {
+            lock(&self.shared.findings).admit(read);
+        }
+        let statement = &read.execution.statement;
+        let is_seeded = self
+            .catalog
+            .as_ref()
+            .is_some_and(|loaded| loaded.catalog.is_seeded(statement));
         let is_volatile = read
             .statements()
             .any(|execution| self.is_volatile(&execution.statement));
-        let answer = (result.verb() == "SELECT").then(|| result.clone());
+        let answer =
+            (matches!(result.verb(), "SELECT" | "COPY") && !is_seeded).then(|| result.clone());
         let is_kept = match &mut self.test {
+            _ if statement.tags().is_test_code => Err(Reason::TestCode),
             None => Err(Reason::NoUnit),
             Some(_) if !self.can_trust_catalog => Err(Reason::NotRepeated),
             Some(_) if is_volatile => Err(Reason::Volatile),
-            Some(_) if read.execution.statement.reads_server_state() => Err(Reason::ServerState),
-            Some(test) => test.add_read(read, role, answer, self.state.writes()),
+            Some(_) if statement.reads_server_state() => Err(Reason::ServerState),
+            Some(test) => test.add_read(read, role, answer, is_seeded, self.state.writes()),
         };
         let mut findings = lock(&self.shared.findings);
         if role == Port::Replica {
-            findings.reads += 1;
             findings.reads_while_behind += u64::from(is_kept == Ok(true));
         }
         if is_kept != Ok(true) {
-            note_without_race(&read.execution, role, is_kept.err(), &mut findings);
+            note_without_race(read, role, is_kept.err(), &mut findings);
         }
     }
 

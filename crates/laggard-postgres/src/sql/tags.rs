@@ -66,37 +66,59 @@ pub(crate) struct Tags {
     pub(crate) test_line: Option<String>,
     /// Where the application meant to send the statement.
     pub(crate) role: Option<Port>,
+    /// Whether the statement is meant for the replica, but is a test's own check or fixture.
+    pub(crate) is_test_code: bool,
+    /// Whether a comment mentions `db_role` in a form that names no role.
+    pub(crate) has_unknown_role: bool,
+    /// Whether the application meant to send the statement as another user than the connection's.
+    pub(crate) has_other_user: bool,
 }
 
 impl Tags {
     pub(super) fn parse(comments: &str) -> Self {
         let mut tags = Self::default();
         let mut place = Frame::default();
-        let mut parts = comments.split('\'');
-        while let (Some(before), Some(value)) = (parts.next(), parts.next()) {
+        let mut rest = comments;
+        while let Some((before, after)) = rest.split_once("='")
+            && let Some((value, after)) = after.split_once('\'')
+        {
+            rest = after;
             let value = percent_decode_str(value).decode_utf8_lossy();
             let value: String = value
                 .chars()
                 .filter(|character| !character.is_control())
                 .take(MAX_VALUE_LENGTH)
                 .collect();
-            match before.rsplit([',', '*', ' ']).next().unwrap_or_default() {
-                "file=" => place.file = value,
-                "line=" => place.line = value.parse().ok(),
-                "function=" => place.function = value,
-                "callers=" => {
+            match before
+                .rsplit([',', '*', '-', ' ', '\t', '\n'])
+                .next()
+                .unwrap_or_default()
+            {
+                "file" => place.file = value,
+                "line" => place.line = value.parse().ok(),
+                "function" => place.function = value,
+                "callers" => {
                     tags.frames = value
                         .split_terminator('|')
                         .take(MAX_CALLERS)
                         .map(Frame::parse)
                         .collect();
                 }
-                "test_line=" => tags.test_line = Some(value),
-                "db_role=" if value == "replica" => tags.role = Some(Port::Replica),
-                "db_role=" if value == "primary" => tags.role = Some(Port::Primary),
+                "test_line" => tags.test_line = Some(value),
+                "db_role" if value == "replica" => tags.role = Some(Port::Replica),
+                "db_role" if value == "primary" => tags.role = Some(Port::Primary),
+                "db_role" if value == "test" => {
+                    tags.role = Some(Port::Replica);
+                    tags.is_test_code = true;
+                }
+                "db_user" => tags.has_other_user = true,
                 _ => {}
             }
         }
+        tags.has_unknown_role = tags.role.is_none()
+            && comments
+                .split([',', '*', '-', ' ', '=', ':'])
+                .any(|word| word == "db_role");
         if !place.file.is_empty() {
             tags.frames.insert(0, place);
         }

@@ -2,6 +2,9 @@
 //!
 //! It accepts any text, because the proxy sees only the beginning of a very long statement.
 
+/// The words that can continue the name of a type.
+const TYPE_WORDS: [&str; 6] = ["precision", "time", "varying", "with", "without", "zone"];
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum TokenKind {
     /// A keyword or a name without quotes.
@@ -69,13 +72,29 @@ impl<'a> Tokens<'a> {
         Self { text, offset: 0 }
     }
 
-    /// Skips a cast such as `::text` if one comes next, and returns the name of its type.
+    /// Skips a cast such as `::text` if one comes next, and returns the last token of its type.
     pub(super) fn skip_cast(&mut self) -> Option<Token<'a>> {
         if !self.text[self.offset..].starts_with("::") {
             return None;
         }
         self.offset += 2;
-        self.next()
+        let mut last = self.next()?;
+        let mut is_in_brackets = false;
+        loop {
+            let mut ahead = Self { ..*self };
+            match ahead.next() {
+                Some(token) if matches!(token.text, "(" | "[") => {
+                    is_in_brackets = true;
+                    last = token;
+                }
+                Some(token) if is_in_brackets || token.is_any(&TYPE_WORDS) => {
+                    is_in_brackets &= !matches!(token.text, ")" | "]");
+                    last = token;
+                }
+                _ => return Some(last),
+            }
+            self.offset = ahead.offset;
+        }
     }
 
     fn skip_spaces_and_comments(&mut self) {

@@ -159,14 +159,14 @@ impl Observer {
 
     pub(super) fn on_replica_read(
         &mut self,
-        compared: ComparedRead,
+        mut compared: ComparedRead,
         log: &LogState,
         findings: &mut Findings,
     ) {
         let ComparedRead {
             read, held, fresh, ..
         } = &compared;
-        let statement = &read.execution.statement;
+        let statement = Arc::clone(&read.execution.statement);
         if statement.takes_advisory_lock {
             findings.warn(Warning::AdvisoryLock);
         }
@@ -177,7 +177,7 @@ impl Observer {
                 Standing::Doubtful,
             ));
         }
-        let seen = held.difference(fresh, statement);
+        let seen = held.difference(fresh, &statement);
         let is_query = fresh.is_query || held.is_query || seen == Some(Difference::Error);
         let only_asks_position =
             statement.position_use >= Some(PositionUse::Asks) && !statement.has_word(&["where"]);
@@ -185,18 +185,16 @@ impl Observer {
             return;
         }
 
-        let mut case = open_case(&compared, seen, log);
         if statement.is_from_application {
-            findings.reads += 1;
-            findings.reads_while_behind += u64::from(case.is_some());
+            findings.admit(&mut compared.read);
             self.note_overlaps(&compared, findings);
         }
-        if case.is_some() && statement.reads_server_state() {
-            case = None;
-            if statement.is_from_application {
-                findings.skip(&read.execution, Reason::ServerState);
-            }
-        }
+        let read = &compared.read;
+        let mut case = open_case(&compared, seen, log);
+        findings.reads_while_behind += u64::from(statement.is_from_application && case.is_some());
+        let doubt = case
+            .take_if(|_| statement.reads_server_state())
+            .map(|_| Reason::ServerState);
         if self.has_screen && statement.is_from_application {
             self.remember(RecentRead {
                 number: findings.reads,
@@ -216,6 +214,8 @@ impl Observer {
         };
         if let Some(case) = case.filter(|case| seen.is_some() || has_states_between(case)) {
             self.submit(case, log, findings);
+        } else {
+            findings.settle(read, doubt);
         }
     }
 
@@ -275,8 +275,9 @@ impl Observer {
             {
                 continue;
             }
+            findings.add_question(read);
             if open.reads.len() == MAX_READS_PER_TRANSACTION {
-                findings.skip(&read.execution, Reason::Limit);
+                findings.settle(read, Some(Reason::Limit));
                 continue;
             }
             open.reads.push(OverlappingRead {
@@ -301,12 +302,12 @@ impl Observer {
         };
         for overlap in open.reads {
             let Some(commit) = commit else {
-                findings.skip(&overlap.read.execution, Reason::RolledBack);
-                findings.unknown_reads += 1;
+                findings.settle(&overlap.read, Some(Reason::RolledBack));
                 continue;
             };
-            if let Some(case) = overlap.into_case(commit) {
-                self.submit(case, log, findings);
+            match overlap.to_case(commit) {
+                Some(case) => self.submit(case, log, findings),
+                None => findings.settle(&overlap.read, None),
             }
         }
     }
@@ -340,18 +341,18 @@ impl Observer {
     }
 
     /// Puts the conclusion of a case into the findings.
-    pub(super) fn close(&mut self, case: Case, log: &LogState, findings: &mut Findings) {
-        let read = &case.read.execution;
-        let is_counted = read.statement.is_from_application;
+    pub(super) fn close(&mut self, mut case: Case, log: &LogState, findings: &mut Findings) {
         let stale = match case.conclude(log) {
             Conclusion::Stale(stale) => stale,
-            Conclusion::NotJudged(reason) if is_counted => return findings.skip(read, reason),
-            Conclusion::NotJudged(_) | Conclusion::Fresh => return,
+            Conclusion::NotJudged(reason) => return findings.settle(&case.read, Some(reason)),
+            Conclusion::Fresh => return findings.settle(&case.read, None),
         };
-        if !is_counted {
-            findings.reads += 1;
+        // A query that looked like a driver's has turned out to read the application's rows.
+        if case.read.number.is_none() {
+            findings.admit(&mut case.read);
             findings.reads_while_behind += 1;
         }
+        findings.settle(&case.read, None);
         if let Some(reaction) = case.reaction {
             return self.attempts.defer(stale, reaction, findings);
         }
@@ -404,7 +405,7 @@ fn open_case(compared: &ComparedRead, seen: Option<Difference>, log: &LogState) 
 
 impl OverlappingRead {
     /// Returns `None` if the transaction wrote to the read's tables only after the read.
-    fn into_case(self, commit: &Commit) -> Option<Case> {
+    fn to_case(&self, commit: &Commit) -> Option<Case> {
         let statement = &self.read.execution.statement;
         let names = statement.names();
         let writes = &commit.transaction.statements;
@@ -430,8 +431,8 @@ impl OverlappingRead {
             Standing::Doubtful
         };
         Some(Case {
-            read: self.read,
-            startup: self.startup,
+            read: self.read.clone(),
+            startup: Arc::clone(&self.startup),
             question: Question::Overlap(standing),
             commits: commit.number..=commit.number,
             trial: Trial::around(&[commit.number], |_| true),

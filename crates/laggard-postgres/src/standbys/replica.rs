@@ -342,6 +342,7 @@ impl<R: AsyncRead + Unpin> Comparison<'_, R> {
                 execution: conversation.requests.finish_statement(),
                 settings: self.state.settings.clone(),
                 mark: self.session.mark(),
+                number: None,
             },
             startup: self.session.startup.clone(),
             held: self.held.finished.pop_front().unwrap_or_default(),

@@ -180,6 +180,7 @@ impl<'a> Session<'a> {
             execution: statement.clone(),
             settings: Settings::default(),
             mark: self.mark(),
+            number: None,
         };
         let replication = &self.shared.replication;
         let mut log = replication.state();

@@ -4,6 +4,7 @@ SECRET_KEY = "only for tests"
 INSTALLED_APPS = ["shop"]
 ROOT_URLCONF = "shop.views"
 DEFAULT_AUTO_FIELD = "django.db.models.AutoField"
+TEMPLATES = [{"BACKEND": "django.template.backends.django.DjangoTemplates", "APP_DIRS": True}]
 
 # The hosts and the password are wrong on purpose, because laggard must replace them.
 PRIMARY = {

@@ -1,6 +1,7 @@
 from django.db import transaction
 from django.http import HttpResponse
 from django.urls import path
+from django.views.generic import DetailView, ListView
 
 from shop.models import Order
 
@@ -43,5 +44,19 @@ def show_next(request, number):
     return HttpResponse(Order.objects.get(id=number + 1).state)
 
 
+def paid_orders():
+    return Order.objects.filter(state="paid")
+
+
+class OrderList(ListView):
+    model = Order
+
+
+class OrderPage(DetailView):
+    model = Order
+    template_name = "shop/order_list.html"
+
+
 VIEWS = [show, pay, checkout, checkout_atomically, export, show_next]
 urlpatterns = [path(f"{view.__name__}/<int:number>", view) for view in VIEWS]
+urlpatterns += [path("list", OrderList.as_view()), path("page/<int:pk>", OrderPage.as_view())]
