@@ -17,9 +17,10 @@ use std::sync::Arc;
 
 use super::{
     CausalOrder, ConflictResolution, CrdtState, Dot, Version, VersionVector,
-    conflicts::revision_order, siblings::SiblingSet,
+    conflicts::revision_order,
+    siblings::{SiblingSet, versions_missing_from},
 };
-use crate::base::{SharedSort, WriteId, mix};
+use crate::base::{WriteId, mix};
 
 /// The current versions of one key, at a replica or in a message.
 #[derive(Debug, Default)]
@@ -102,7 +103,11 @@ impl PartialEq for KeyState {
             {
                 false
             }
-            _ => self.ids().eq(other.ids()),
+            _ => {
+                let id = |version: &Arc<Version>| version.id;
+                let own = self.all_versions().iter().map(id);
+                own.eq(other.all_versions().iter().map(id))
+            }
         }
     }
 }
@@ -176,8 +181,25 @@ impl KeyState {
         }
     }
 
-    fn ids(&self) -> impl Iterator<Item = WriteId> {
-        self.all_versions().iter().map(|version| version.id)
+    /// Returns the ids of all versions, shown or hidden, in ascending order.
+    pub fn ids(&self) -> &[WriteId] {
+        match self {
+            Self::Empty => &[],
+            Self::One(version) => std::slice::from_ref(&version.id),
+            Self::Siblings(siblings) => siblings.set.ids(),
+            Self::VectorSiblings(shared) => shared.set.ids(),
+            Self::Crdt(state) => std::slice::from_ref(&state.as_version().id),
+        }
+    }
+
+    /// Returns true if any version, shown or hidden, must wait for other writes.
+    #[inline]
+    pub(crate) fn has_dependencies(&self) -> bool {
+        if let Self::Siblings(siblings) = self {
+            return siblings.set.has_dependencies();
+        }
+        let mut versions = self.versions().iter();
+        versions.any(|version| version.dependencies.is_some())
     }
 
     /// Returns the shown versions: none, one or several. A counter or a set is one version with its
@@ -277,7 +299,7 @@ impl KeyState {
     /// Returns the highest id among the versions.
     #[inline]
     pub fn newest(&self) -> Option<WriteId> {
-        self.single_write().or_else(|| self.ids().max())
+        self.single_write().or_else(|| self.ids().last().copied())
     }
 
     /// Returns the vector that covers the shown versions and all of their ancestors.
@@ -532,44 +554,87 @@ impl KeyState {
         if self.digest() == other.digest() {
             return MergeOutcome::Unchanged;
         }
-        let new = other
-            .all_versions()
-            .iter()
-            .filter(|version| !self.contains(version));
-        let new = SiblingSet::new(new.cloned().collect());
-        if new.versions().is_empty() {
+        let new = versions_missing_from(other.all_versions(), other.ids(), self.ids());
+        if new.is_empty() {
             return MergeOutcome::Unchanged;
         }
+        let new = SiblingSet::new(new);
 
-        // Versions on the same side never descend from each other. `covers` is checked first
-        // because it is quick, and every descendant covers its ancestor.
+        // Versions on the same side never descend from each other, so those that both sides have
+        // can neither replace nor be replaced. `covers` is checked first because it is quick, and
+        // every descendant covers its ancestor.
         let has_descendant = |version: &Version, others: &[Arc<Version>]| {
             others.iter().any(|other| other.descends_from(version))
         };
-        let (replaced, kept): (Vec<_>, Vec<_>) = self
-            .all_versions()
-            .iter()
-            .partition(|held| new.covers(held) && has_descendant(held, new.versions()));
-        let is_replaced = |version: &Version| {
-            self.covers(version) && has_descendant(version, self.all_versions())
-        };
-        let added = new
-            .versions()
-            .iter()
-            .filter(|version| !is_replaced(version));
-
-        let mut all: Vec<Arc<Version>> = kept.into_iter().chain(added).cloned().collect();
-        let mut shown = all.len();
-        if conflicts == ConflictResolution::Winner {
-            all.shared_sort_by(|one, other| revision_order(other, one));
-            shown = 1;
+        let only_here;
+        let own = if matches!(other, Self::One(_)) {
+            self.all_versions()
         } else {
-            Version::sort_by_id(&mut all);
+            only_here = versions_missing_from(self.all_versions(), self.ids(), other.ids());
+            &only_here
+        };
+        let is_replaced =
+            |held: &&Arc<Version>| new.covers(held) && has_descendant(held, new.versions());
+        // A revision continues one branch, which is usually that of the winner.
+        let most_replaced = if conflicts.keeps_revisions() {
+            new.versions().len()
+        } else {
+            own.len()
+        };
+        let replaced = own.iter().filter(is_replaced).take(most_replaced);
+        let replaced: Vec<WriteId> = replaced.map(|held| held.id).collect();
+        let is_outdated = |version: &Version| self.covers(version) && has_descendant(version, own);
+        let mut added = new.versions().to_vec();
+        added.retain(|version| !is_outdated(version));
+
+        let over = replaced.first().map(|write| (*write, CausalOrder::After));
+        let is_overtaken = replaced.len() == own.len() && added.len() == new.versions().len();
+        let merged = if is_overtaken {
+            other.clone()
+        } else {
+            self.with_changes(replaced, added, conflicts)
+        };
+        self.replace(merged, over)
+    }
+
+    /// Returns these siblings without the `removed` versions, and with the `added` ones.
+    fn with_changes(
+        &self,
+        mut removed: Vec<WriteId>,
+        added: Vec<Arc<Version>>,
+        conflicts: ConflictResolution,
+    ) -> Self {
+        let mut versions = self.all_versions().to_vec();
+        let mut ids = self.ids().to_vec();
+        if !removed.is_empty() {
+            removed.sort_unstable();
+            let is_kept = |id: &WriteId| *id < removed[0] || removed.binary_search(id).is_err();
+            versions.retain(|version| is_kept(&version.id));
+            ids.retain(is_kept);
         }
-        let over = replaced
-            .first()
-            .map(|version| (version.id, CausalOrder::After));
-        self.replace(Self::from_versions(all, shown), over)
+
+        let picks_winner = conflicts == ConflictResolution::Winner;
+        for version in added {
+            let comes_before = |held: &Arc<Version>| {
+                if picks_winner {
+                    revision_order(held, &version).is_gt()
+                } else {
+                    held.id < version.id
+                }
+            };
+            let index = versions.partition_point(comes_before);
+            ids.insert(ids.partition_point(|id| *id < version.id), version.id);
+            versions.insert(index, version);
+        }
+
+        match versions.as_slice() {
+            [] => Self::Empty,
+            [one] => Self::One(Arc::clone(one)),
+            all => Self::Siblings(Arc::new(Siblings {
+                shown: if picks_winner { 1 } else { all.len() },
+                set: SiblingSet::with_ids(versions, ids),
+            })),
+        }
     }
 }
 

@@ -135,7 +135,7 @@ pub(super) struct KnownVersion {
 
 const MAX_EVIDENCE: usize = 8;
 const MAX_RECENT: usize = 64;
-pub(super) const MAX_PAST: usize = 64;
+const MAX_PAST: usize = 64;
 /// The maximum number of concurrent versions that are kept for one key. Beyond it, the oldest
 /// version is dropped.
 const MAX_KNOWN: usize = 4_096;
@@ -209,6 +209,21 @@ impl ClientPast {
         }
     }
 
+    /// Puts back the entries of those `versions` that this past has dropped. The newest entries stay
+    /// if there are too many.
+    pub(super) fn restore<'a>(&mut self, versions: impl Iterator<Item = &'a KnownVersion>) {
+        for known in versions {
+            let place = self
+                .entries
+                .binary_search_by_key(&known.number, |entry| entry.number);
+            if let Err(index) = place {
+                self.entries.insert(index, known.entry());
+            }
+        }
+        self.entries
+            .drain(..self.entries.len().saturating_sub(MAX_PAST));
+    }
+
     /// Adds a version to this past and to the known versions of its key.
     pub(super) fn push(
         &mut self,
@@ -249,7 +264,7 @@ impl ClientPast {
 }
 
 impl KnownVersion {
-    pub(super) fn entry(&self) -> PastEntry {
+    fn entry(&self) -> PastEntry {
         let Self {
             version, number, ..
         } = self;

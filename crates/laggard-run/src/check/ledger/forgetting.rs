@@ -3,7 +3,7 @@
 
 use std::cell::Cell;
 
-use laggard_sim::{Simulation, data::KeyState};
+use laggard_sim::Simulation;
 
 use super::{
     key_history::KeyHistory,
@@ -82,8 +82,7 @@ impl KeyHistory {
             None
         } else {
             states()
-                .flat_map(KeyState::all_versions)
-                .map(|version| version.id)
+                .filter_map(|state| state.ids().first().copied())
                 .min()
         };
         let is_held = |write| {

@@ -13,7 +13,7 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    ClientId, KeyId, NodeId, RunPosition, SharedSort, Simulation, WriteId,
+    ClientId, KeyId, NodeId, RunPosition, Simulation, WriteId,
     action::SessionGuarantee,
     data::{KeyState, Version},
     phrase,
@@ -21,7 +21,7 @@ use laggard_sim::{
 
 use super::{
     client_history::{
-        KeySession, KnownVersion, KnownVersions, MAX_PAST, PASTS, PastEntry, PastKind, PastLengths,
+        KeySession, KnownVersion, KnownVersions, PASTS, PastEntry, PastKind, PastLengths,
         RecentOperation, is_known,
     },
     key_history::KeyHistory,
@@ -518,37 +518,21 @@ impl Ledger {
     /// After a loss of data, puts the newest known versions back into the pasts that have dropped them.
     #[inline]
     fn complete_pasts(&mut self) {
-        if self.pasts_are_incomplete {
-            self.pasts_are_incomplete = false;
-            self.restore_pasts();
+        while let Some(key) = self.keys_with_incomplete_pasts.pop() {
+            self.restore_pasts(key);
         }
     }
 
     #[cold]
-    fn restore_pasts(&mut self) {
-        for (history, KeySession { client, known, .. }) in self
-            .keys
-            .iter()
-            .flat_map(|key| key.sessions.iter().map(move |session| (key, session)))
-        {
+    fn restore_pasts(&mut self, key: KeyId) {
+        let history = &self.keys[key.index()];
+        for KeySession { client, known, .. } in &history.sessions {
             for kind in PASTS {
-                let past = &mut self.clients[client.index()].pasts[kind];
-                past.entries.extend(
-                    known[kind]
-                        .iter()
-                        .filter(|known| !history.is_everywhere(known.version.id))
-                        .map(KnownVersion::entry),
-                );
+                let lacked = known[kind]
+                    .iter()
+                    .filter(|known| !history.is_everywhere(known.version.id));
+                self.clients[client.index()].pasts[kind].restore(lacked);
             }
-        }
-        let pasts = self.clients.iter_mut().map(|client| &mut client.pasts);
-        for past in pasts.flat_map(|pasts| [&mut pasts.written, &mut pasts.read]) {
-            let mut entries = Vec::from(std::mem::take(&mut past.entries));
-            entries.shared_sort_by_key(|entry| entry.number);
-            entries.dedup_by_key(|entry| entry.number);
-            past.entries = entries
-                .split_off(entries.len().saturating_sub(MAX_PAST))
-                .into();
         }
     }
 }

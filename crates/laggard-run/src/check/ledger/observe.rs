@@ -13,7 +13,7 @@ use laggard_sim::{
 
 use super::{
     operations::AskedOperation,
-    state::Ledger,
+    state::{DataLoss, Ledger},
     write_record::{DroppedCopy, WriteRecord, WriteStorage},
 };
 use crate::check::{
@@ -318,23 +318,35 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         let ReplicaState { node, key, .. } = state;
+        // A replica that loses many writes at once reports each of them. Whatever depends only on
+        // its new state is done for the first.
+        let loss = DataLoss {
+            position,
+            node,
+            key,
+            digest: state.digest,
+            why,
+        };
+        let is_first = self.latest_data_loss != Some(loss);
         let history = &mut self.keys[key.index()];
-        let kind = discard_after(why);
-        history.note_discards(
-            Discard {
+        if is_first {
+            let discard = Discard {
                 node,
                 position,
-                kind,
-            },
-            state.held,
-        );
-        history.record_gap(node, position, gap_after(why));
-        history.note_dropped_data(node, loss_after(why));
+                kind: discard_after(why),
+            };
+            history.note_discards(discard, state.held);
+            history.record_gap(node, position, gap_after(why));
+            history.note_dropped_data(node, loss_after(why));
+        }
         if loss_after(why) == LossReason::RolledBack
             && let Some(record) = history.record_mut(write)
         {
             record.removal = Some(LossReason::RolledBack);
             history.blame_rollback(write, simulation.held(node, key), simulation);
+        }
+        if !is_first {
+            return;
         }
         if simulation.settings().protocol.has_no_leader() || history.conflicts.is_opaque() {
             // The replica has fallen back to the content of its disk, so it reflects only
@@ -343,6 +355,7 @@ impl Ledger {
         }
         self.disturbed = position.time;
         self.on_data_loss(state, position, simulation);
+        self.latest_data_loss = Some(loss);
     }
 
     pub(super) fn on_new_contact(&mut self, op: OperationId, contact: NodeId) {
@@ -362,7 +375,7 @@ impl Ledger {
         // A hint no longer preserves a write if its target has ceased to be a replica of the key.
         self.suspect_all();
         self.disturbed = at;
-        self.pasts_are_incomplete = true;
+        self.keys_with_incomplete_pasts = self.keys.iter().map(|history| history.key).collect();
         for key in &mut self.keys {
             key.change_owners(
                 OwnerChange { position, kind },
@@ -440,7 +453,9 @@ impl Ledger {
         if history.conflicts.uses_log_order() {
             history.roll_back(node, held);
         }
-        self.pasts_are_incomplete = true;
+        if !self.keys_with_incomplete_pasts.contains(&key) {
+            self.keys_with_incomplete_pasts.push(key);
+        }
         self.suspect_key(key);
         self.on_state(state, at);
         self.judge_order(node, key, held, None, at, simulation);
@@ -485,6 +500,7 @@ impl Ledger {
 
     /// Follows a change of a replica's state.
     fn on_state(&mut self, state: ReplicaState<'_>, at: RunPosition) {
+        self.latest_data_loss = None;
         let history = &mut self.keys[state.key.index()];
         let was_diverged = history.replicas_differ();
         history.store(

@@ -7,6 +7,7 @@ use laggard_sim::{
     SimDuration, SimTime, Simulation, WriteId,
     action::SharedOperation,
     data::{KeyState, Version, VersionName},
+    protocol::primary::DiscardReason,
 };
 
 use super::{
@@ -43,9 +44,12 @@ pub struct Ledger {
     pub(super) last_write: WriteId,
     pub(super) anomalies: Anomalies,
     pub(super) suspects: LossSuspects,
-    /// True once a replica has lost data or gained new keys. That replica may lack versions that
-    /// the ledger has already dropped from its record of what each client wrote and read.
-    pub(super) pasts_are_incomplete: bool,
+    /// The keys of which a replica has lost data, or which have got new replicas. Those replicas may
+    /// lack versions that the ledger has already dropped from its record of what each client wrote
+    /// and read.
+    pub(super) keys_with_incomplete_pasts: Vec<KeyId>,
+    /// The latest loss of data, unless a replica's state has been observed since.
+    pub(super) latest_data_loss: Option<DataLoss>,
     /// For each member that accepted a write while another member of its set was also primary, the
     /// first such write.
     pub(super) rival_writes: Vec<RivalWrite>,
@@ -188,6 +192,16 @@ pub(super) const MAX_TIMES: usize = 4_096;
 pub(super) const MAX_FINISHED: usize = 256;
 pub(super) const MAX_RECENT_NAMES: usize = 16_384;
 
+/// A replica has discarded writes of a key, and now holds the state with this digest.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct DataLoss {
+    pub(super) position: RunPosition,
+    pub(super) node: NodeId,
+    pub(super) key: KeyId,
+    pub(super) digest: u64,
+    pub(super) why: DiscardReason,
+}
+
 impl Ledger {
     /// Creates the ledger for a simulation that has not run yet.
     pub fn new(simulation: &Simulation) -> Self {
@@ -202,7 +216,8 @@ impl Ledger {
             last_write: WriteId(0),
             anomalies: Anomalies::new(simulation.names()),
             suspects: LossSuspects::default(),
-            pasts_are_incomplete: false,
+            keys_with_incomplete_pasts: Vec::new(),
+            latest_data_loss: None,
             rival_writes: Vec::new(),
             retried: None,
             updates: Updates::default(),

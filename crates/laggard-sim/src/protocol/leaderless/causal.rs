@@ -54,12 +54,6 @@ fn has_seen(held: &KeyState, dependency: &Version, settings: &ClusterSettings) -
     is_covered || held.reflects(dependency, settings.conflict_resolution(dependency.key))
 }
 
-pub(super) fn has_no_dependencies(held: &KeyState) -> bool {
-    held.all_versions()
-        .iter()
-        .all(|version| version.dependencies.is_none())
-}
-
 /// Decides which versions a replica may show, by the dependencies that it has now.
 #[derive(Clone, Copy)]
 pub(crate) struct DependencyCheck<'a> {
@@ -119,7 +113,7 @@ impl DependencyCheck<'_> {
     /// Returns the part of `held` that the replica may show at once.
     pub(super) fn deliverable(self, held: &KeyState) -> KeyState {
         match held {
-            _ if has_no_dependencies(held) => held.clone(),
+            _ if !held.has_dependencies() => held.clone(),
             KeyState::Siblings(_) => {
                 held.filtered(|version| self.may_show(&KeyState::One(Arc::clone(version))))
             }
@@ -169,7 +163,7 @@ impl DependencyCheck<'_> {
             .filter(|(key, _)| self.placement.stores(self.store.me, *key))
             .flat_map(|(key, held)| parts(held).into_iter().map(move |part| (key, part)))
             .collect();
-        if parts.iter().all(|(_, part)| has_no_dependencies(part)) {
+        if !parts.iter().any(|(_, part)| part.has_dependencies()) {
             return Vec::new();
         }
         let states: Vec<(KeyId, &KeyState)> =
@@ -342,7 +336,7 @@ impl LeaderlessReplica {
             // The sender gets no acknowledgement, as if the network had lost the rejected versions.
             return false;
         }
-        if self.holds_back() || !has_no_dependencies(held) {
+        if self.holds_back() || held.has_dependencies() {
             return self.apply_causally(key, held, ctx);
         }
         merge_into_store(key, held, ctx);
@@ -428,7 +422,6 @@ fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
 
 /// Returns the newest write of `incoming` that is in `stored` and was not in `before`.
 fn newest_added(incoming: &KeyState, before: &KeyState, stored: &KeyState) -> Option<WriteId> {
-    let ids = incoming.all_versions().iter().map(|version| version.id);
-    ids.filter(|id| !before.contains_id(*id) && stored.contains_id(*id))
-        .max()
+    let mut ids = incoming.ids().iter().copied();
+    ids.rfind(|id| !before.contains_id(*id) && stored.contains_id(*id))
 }

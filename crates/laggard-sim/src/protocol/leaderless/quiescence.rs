@@ -11,9 +11,7 @@ use crate::{
     protocol::{
         ProtocolMessage, Replica,
         leaderless::{
-            LeaderlessMessage as Message,
-            causal::{DependencyCheck, has_no_dependencies},
-            replica::KeptWrite,
+            LeaderlessMessage as Message, causal::DependencyCheck, replica::KeptWrite,
             tombstones::is_purgeable,
         },
     },
@@ -96,7 +94,7 @@ impl Simulation {
     fn are_new_together(&self, node: NodeId, contents: &[(KeyId, KeyState)]) -> bool {
         let replica = self.replica_at(node);
         if !replica.leaderless().holds_back()
-            && contents.iter().all(|(_, held)| has_no_dependencies(held))
+            && !contents.iter().any(|(_, held)| held.has_dependencies())
         {
             return false;
         }
