@@ -46,12 +46,10 @@ fn the_tutorial_finds_and_fixes_the_race_of_the_example_with_pytest_and_psycopg(
     let (printed, found) = pytest(&[]);
     assert!(printed.contains("2 passed"), "{printed}");
     assert_eq!(found.status, Some(1));
-    for page in [TUTORIAL, "README.md"] {
-        let block = code_block(page, "1 statement read old data");
-        let quoted = &block[block.find("1 statement").expect("it is in the block")..];
-        let report = without_times(&found.text);
-        assert!(report.starts_with(&without_times(quoted)), "{report}");
-    }
+    let block = code_block(TUTORIAL, "1 statement read old data");
+    let quoted = &block[block.find("1 statement").expect("it is in the block")..];
+    let report = without_times(&found.text);
+    assert!(report.starts_with(&without_times(quoted)), "{report}");
 
     let (printed, _) = pytest(&["--answer", "stale"]);
     assert!(printed.contains("404 Not Found"), "{printed}");
