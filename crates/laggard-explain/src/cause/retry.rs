@@ -39,10 +39,10 @@ pub(super) fn add_retry(
             capitalize(&drop_clause("a response", lost.partition)),
             mid_sentence(&name)
         ),
-        None => {
-            let name = mid_sentence(&name);
-            format!("After {waited} without an acknowledgement, {name} retried the write of")
-        }
+        None => format!(
+            "After {waited} without an acknowledgement, {} retried the write of",
+            mid_sentence(&name)
+        ),
     };
     let sentence = Sentence::new(opening).write(&attempt.words);
     let entry = draft.add(Role::Decisive, attempt.accepted, sentence);

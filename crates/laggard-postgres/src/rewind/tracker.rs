@@ -376,7 +376,7 @@ impl<'a> Tracker<'a> {
                 lock(&self.shared.findings).add(refused);
             }
             Some(Port::Replica) if is_replica_read => {
-                self.on_read(&mut read, Port::Replica, result)
+                self.on_read(&mut read, Port::Replica, result);
             }
             None if is_read && !is_in_block => self.on_read(&mut read, Port::Primary, result),
             _ => {}
