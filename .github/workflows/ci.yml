@@ -51,7 +51,9 @@ jobs:
       - run: rustup update stable --no-self-update
       - uses: Swatinem/rust-cache@v2
       - run: cargo run --locked -- run favorite-color
-      - run: cargo test --locked --no-fail-fast
+      # The stored output has commands for a POSIX shell, and `PROMPT` would make laggard quote for cmd.
+      - run: env -u PROMPT cargo test --locked --no-fail-fast
+        shell: bash
 
   rust-version:
     runs-on: ubuntu-24.04
