@@ -135,10 +135,10 @@ fn a_handout_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked()
     browser.lose_network(&json!(true));
 
     // Rome has missed Ann's second write.
-    browser.open(&format!("file://{}#t=2s", page.path().display()));
+    browser.open(&format!("file://{}#t=1.2s", page.path().display()));
     browser.wait(&format!("{SEEN}.includes('behind')"));
     // At a question, the drawing does not give the answer away.
-    browser.run("location.hash = '#t=2.5s'");
+    browser.run("location.hash = '#t=1.5s'");
     browser.wait(&format!("!{SEEN}.includes('behind')"));
     browser
         .wait("document.querySelector('#story .now').textContent.includes('What does Cleo read')");
