@@ -3,7 +3,10 @@
 use std::sync::Arc;
 
 use laggard_lab::{Snapshot, paused_snapshot};
-use laggard_sim::{NodeId, RunPosition, SimTime, data::Value};
+use laggard_sim::{
+    NodeId, RunPosition, SimTime,
+    data::{KeyState, Value},
+};
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 use laggard_testkit::sample;
 use laggard_widgets::{absence::absence_word, cluster::ClusterPicture};
@@ -61,15 +64,24 @@ impl<'a> Picture<'a> {
         }
     }
 
+    /// Returns what a replica's card must show, which leaves out the uncommitted writes that the
+    /// replica hides from its readers.
+    fn shown_state(&self, node: NodeId) -> KeyState {
+        let simulation = self.snapshot.run.simulation();
+        let key = self.snapshot.focus;
+        let committed = simulation.committed_state(node, key);
+        committed.unwrap_or_else(|| simulation.held(node, key).clone())
+    }
+
     /// Returns the cards of running replicas that show one value, without their names.
-    fn plain_cards(&self) -> Vec<(NodeId, &Value, Rect)> {
+    fn plain_cards(&self) -> Vec<(NodeId, Value, Rect)> {
         let snapshot = self.snapshot;
         let simulation = snapshot.run.simulation();
         let mut cards = Vec::new();
         for node in simulation.owners(snapshot.focus) {
             let card = self.cards[node.index()];
             let is_shown = snapshot.is_up(node) && snapshot.hidden_replica() != Some(node);
-            if let [version] = simulation.held(node, snapshot.focus).versions()
+            if let [version] = self.shown_state(node).versions()
                 && is_shown
                 && card.height > 1
             {
@@ -84,7 +96,7 @@ impl<'a> Picture<'a> {
                     .find(is_value)
                     .unwrap_or(card.y + 1);
                 let body = Rect::new(card.x, top, card.width, card.bottom() - top);
-                cards.push((node, &version.value, body));
+                cards.push((node, version.value.clone(), body));
             }
         }
         cards
@@ -107,7 +119,7 @@ impl<'a> Picture<'a> {
         let styles = self.ui.styles();
         let mut cards = self.plain_cards();
         cards.retain(|(_, value, _)| !value.is_tombstone() && absence_word(value).is_none());
-        let mut values: Vec<&Value> = cards.iter().map(|(_, value, _)| *value).collect();
+        let mut values: Vec<&Value> = cards.iter().map(|(_, value, _)| value).collect();
         values.sort();
         values.dedup();
         let colour = |area: &Rect| self.buffer[area.as_position()].bg;
@@ -168,9 +180,8 @@ impl<'a> Picture<'a> {
     }
 
     fn check_versions(&self) {
-        let snapshot = self.snapshot;
         for (node, _, area) in self.plain_cards() {
-            let held = snapshot.run.simulation().held(node, snapshot.focus);
+            let held = self.shown_state(node);
             let number = held.versions()[0].number;
             let pattern = match held.as_crdt() {
                 Some(_) => r"has \d+ of \d+|\d+/\d+|v1|version 1".to_owned(),

@@ -36,7 +36,8 @@ fn asked(stage: &mut Stage) -> Question {
 #[track_caller]
 fn assert_shows(stage: &mut Stage, sentence: &str) {
     let text = stage.text(80, 24);
-    assert!(in_one_line(&text).contains(sentence), "{sentence}\n{text}");
+    let is_shown = in_one_line(&text).contains(&in_one_line(sentence));
+    assert!(is_shown, "{sentence}\n{text}");
 }
 
 fn practice(lesson: &str) -> Stage {
@@ -46,16 +47,18 @@ fn practice(lesson: &str) -> Stage {
 }
 
 #[test]
-fn every_lesson_of_the_first_two_parts_has_problems() {
-    for lesson in Part::all()[..2].iter().flat_map(|part| &part.lessons) {
-        let problems = problems_of(&find(lesson).expect("built in")).expect("valid");
-        assert!(!problems.is_empty(), "{lesson}");
+fn every_lesson_has_problems_and_those_of_part_3_have_three() {
+    for (part, fewest) in Part::all().iter().zip([1, 1, 3]) {
+        for lesson in &part.lessons {
+            let problems = problems_of(&find(lesson).expect("built in")).expect("valid");
+            assert!(problems.len() >= fewest, "{lesson}");
+        }
     }
 }
 
 #[test]
 fn each_answer_leads_to_its_own_run_and_the_card_counts_the_right_ones() {
-    for lesson in sample(lesson_names().filter(|name| name != "lesson-gossip"), 7) {
+    for lesson in sample(lesson_names(), 7) {
         let mut stage = Stage::launched(&lesson);
         for round in 0..runs(2, 5) as usize {
             stage.run("practice");
