@@ -66,10 +66,6 @@ script:
     answer: b
   - say: Red and lilac. Green is before lilac, so it is dropped. Red and lilac are concurrent, so both are kept. Such values are called siblings.
     claim: {replica: oslo, key: color, siblings: [red, lilac]}
-  - compare: {set: [cluster.conflicts=last_write_wins], words: timestamps}
-  - say: The simpler design on the right keeps only the latest timestamp. It cannot tell that Ben never saw red, so Cleo's write is lost.
-    claim: {replica: lima, key: color, siblings: [red, lilac]}
-    note: Timestamps put any two writes in an order, and so do Lamport clocks. Only vectors show that neither writer knew of the other.
   - write: {by: ann, key: color, value: plum}
   - write: {by: cleo, key: color, value: ice}
   - predict: Ann has read both siblings and writes plum. Cleo has read only red and writes ice. Which of these two writes is before the other?
@@ -83,5 +79,9 @@ script:
     answer: c
   - say: Neither. Plum has the higher counts for Oslo and Lima, but ice has the higher count for Tokyo. The writes are concurrent, so both are kept.
     claim: {replica: tokyo, key: color, siblings: [plum, ice]}
+  - compare: {set: [cluster.conflicts=last_write_wins], words: timestamps}
+  - say: The simpler design on the right keeps only the write with the latest timestamp. It cannot tell when writes are concurrent, so it loses some.
+    claim: {replica: lima, key: color, siblings: [plum, ice]}
+    note: Timestamps put any two writes in an order, and so do Lamport clocks. Only vectors show that neither writer knew of the other.
 
 expect: [converged, {lost_writes: 0}]

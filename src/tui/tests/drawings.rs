@@ -59,12 +59,12 @@ fn the_lesson_on_clocks_draws_every_number_that_it_names() {
                     "2 siblings",
                 ],
             ),
-            ("simpler design", &["with timestamps", "LOST"]),
             ("these two writes", &["plum v5 2 1 1 ice v6 0 0 2"]),
             (
                 "Neither",
                 &["before v5", "2 higher 1 higher 1 lower concurrent"],
             ),
+            ("simpler design", &["with timestamps", "LOST"]),
         ],
     );
 }
