@@ -35,15 +35,19 @@ pub(super) fn fix_list(report: &FixReport, first_options: &[String]) -> String {
     text
 }
 
-/// Returns `remark` after `label`. If they need two lines, the break comes between the sentences.
+/// Returns `remark` after `label`. The line breaks between the sentences, unless that would take an
+/// extra line.
 fn labelled(label: &str, remark: &FixRemark<'_>) -> String {
-    let whole = format!("{label}: {remark}");
-    match &remark.in_this_run {
-        Some(in_this_run) if INDENT.width() + whole.width() > WIDTH => {
-            let general = format!("{label}: {}", remark.general);
-            wrapped(INDENT, &general, INDENT) + &wrapped(INDENT, in_this_run, INDENT)
-        }
-        _ => wrapped(INDENT, &whole, INDENT),
+    let whole = wrapped(INDENT, &format!("{label}: {remark}"), INDENT);
+    let Some(in_this_run) = &remark.in_this_run else {
+        return whole;
+    };
+    let general = format!("{label}: {}", remark.general);
+    let apart = wrapped(INDENT, &general, INDENT) + &wrapped(INDENT, in_this_run, INDENT);
+    if apart.lines().count() > whole.lines().count() {
+        whole
+    } else {
+        apart
     }
 }
 

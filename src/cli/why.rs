@@ -40,6 +40,8 @@ use json::WhyJson;
 
 /// The columns to which the cause is wrapped.
 const WIDTH: u16 = 80;
+/// A brief answer and the shell's prompt fit a terminal of 24 rows.
+const BRIEF_ROWS: usize = 23;
 /// The columns before the sentence of a step, which its time takes.
 const MARGIN: u16 = 11;
 /// An error names at most this many keys.
@@ -213,14 +215,25 @@ impl WhyAnswer {
             }
             let _ = writeln!(text, "{repair}");
         }
-        let fixes = fix_list(&self.findings.fixes, &[]);
+        let caveat = simulation.scenario().caveat;
+        let caveat = caveat.map_or_else(String::new, |caveat| format!("\n{caveat}\n"));
+        let fixes = self.fixes_within(text.lines().count() + caveat.lines().count());
         if !fixes.is_empty() {
             let _ = write!(text, "\n{fixes}");
         }
-        if let Some(caveat) = simulation.scenario().caveat {
-            let _ = writeln!(text, "\n{caveat}");
+        text + &caveat
+    }
+
+    /// Returns the list of fixes. A brief answer leaves out the third fix if the list, an empty
+    /// line and `other_rows` would not fit the terminal.
+    fn fixes_within(&self, other_rows: usize) -> String {
+        let fixes = fix_list(&self.findings.fixes, &[]);
+        if !self.is_brief || other_rows + 1 + fixes.lines().count() <= BRIEF_ROWS {
+            return fixes;
         }
-        text
+        let mut shorter = self.findings.fixes.clone();
+        shorter.named.truncate(2);
+        fix_list(&shorter, &[])
     }
 }
 

@@ -1,4 +1,4 @@
-# says: Operations fail without a majority. When the run is repeated with this fix, 1 extra operation fails
+# says: Operations fail without a majority. In this run, 1 extra operation fails
 title: The price of a fix names a new error, although the fix removes another
 network: {latency: 20ms}
 script:

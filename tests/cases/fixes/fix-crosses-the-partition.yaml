@@ -1,5 +1,5 @@
 # The clerk is at the branch, so a read that a fix sends to the primary does not get there.
-# says: When the run is repeated with this fix, 1 extra operation fails.
+# says: In this run, 1 extra operation fails.
 # never says: would have to reach
 title: An office is cut off with its standby
 system: postgres

@@ -1,5 +1,5 @@
 # The step puts Ann beside b. A fix that routes her read to the primary leaves her there.
-# says: When the run is repeated with this fix, 1 extra operation fails.
+# says: In this run, 1 extra operation fails.
 # never says: would have to reach
 title: A client that a step has moved stays behind the partition
 system: redis

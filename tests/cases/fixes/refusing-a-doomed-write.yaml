@@ -1,4 +1,4 @@
-# says: Writes fail without a majority. When the run is repeated with this fix, 1 extra operation fails.
+# says: Writes fail without a majority. In this run, 1 extra operation fails.
 # says: --set primary.acks=majority
 title: Refusing a write that would be lost is a fix, and the error is its price
 cluster: {replication: {primary: {}}}

@@ -182,7 +182,7 @@ impl TestedFix {
         let measured = self
             .price
             .text()
-            .map(|text| format!("When the run is repeated with this fix, {text}."));
+            .map(|text| format!("In this run, {text}."));
         FixRemark::new(
             &self.fix.practice.price,
             [measured, self.caveats.crossing_text()],
