@@ -83,7 +83,7 @@ fn check_preset(text: &str) -> Result<usize, String> {
         return Ok(0);
     };
     let why = why_text(&mut run.copy(None), "").map_err(|error| error.to_string())?;
-    let changes = printed_changes(&why);
+    let listed = printed_changes(&why);
     let seeds = SeedRange {
         first: run.seed().0,
         last: run.seed().0,
@@ -91,9 +91,16 @@ fn check_preset(text: &str) -> Result<usize, String> {
     let cures = |scope| cures_text(run.simulation().scenario(), seeds, scope);
     let named = cures(CuresScope::Named);
     // If this run is harmless, `cures` goes on to other runs, with varied delays.
-    let is_harmless = changes.is_empty()
+    let is_harmless = listed.is_empty()
         && (named.contains("No client sees an anomaly") || named.contains("No other anomaly"));
-    if !is_harmless && printed_changes(&named) != changes {
+    let changes = if is_harmless {
+        Vec::new()
+    } else {
+        printed_changes(&named)
+    };
+    let has_no_room = why.lines().count() + rows_of_third_fix(&named) >= 24;
+    let is_shortened = has_no_room && changes.get(..2) == Some(&listed[..]);
+    if listed != changes && !is_shortened {
         return Err(format!("`cures` names other fixes than\n{why}"));
     }
     if why.contains("None of the fixes that were tried helped") {
@@ -125,6 +132,19 @@ fn check_preset(text: &str) -> Result<usize, String> {
         return Err(format!("{failure} {change:?}\n{why}"));
     }
     Ok(changes.len())
+}
+
+/// Returns the rows that the third fix takes in `list`, or 0 if there is none.
+fn rows_of_third_fix(list: &str) -> usize {
+    let rows: Vec<&str> = list.lines().collect();
+    let Some(title) = rows.iter().position(|row| row.starts_with("3. ")) else {
+        return 0;
+    };
+    let has_subheading = !rows[title - 1].starts_with(' ');
+    let details = rows[title + 1..]
+        .iter()
+        .take_while(|row| row.starts_with("   "));
+    usize::from(has_subheading) + 1 + details.count()
 }
 
 fn play(text: &str, change: &[String]) -> RunReport {
