@@ -482,6 +482,9 @@ fn add_region(fields: &mut Fields, view: &RegionView, role: MemberRole, snapshot
         return;
     };
     let takes = match regions.one_log {
+        _ if regions.names.len() == 1 => {
+            "keeps one log, and commits a write once a majority has it".to_owned()
+        }
         None => "takes writes and ships them to the others; the last writer wins".to_owned(),
         Some(log) if *view.name == *regions.names[log.write_region] => {
             "takes all writes; the others apply its log".to_owned()
