@@ -19,10 +19,12 @@ use crate::sentences::{
 
 /// The maximum width of a value in a sentence, in columns.
 const VALUE_WIDTH: usize = 16;
-/// The maximum width of the name of a replica, a client or a key, in columns.
+/// The maximum width of the name of a replica or a client, in columns.
 const NAME_WIDTH: usize = 12;
-/// The maximum width of a key before its value, in columns.
-const KEY_WIDTH: usize = 8;
+/// The maximum width of a key, in columns. Keys often have several parts, as in `user123.profile`.
+const KEY_WIDTH: usize = 16;
+/// The maximum width of a key that shares the width of a value with that value, in columns.
+const KEY_PREFIX_WIDTH: usize = 8;
 /// A step shows at most this many siblings.
 const MAX_CHIPS: usize = 2;
 
@@ -31,7 +33,7 @@ pub fn short_value(value: &str) -> String {
     clip(value, VALUE_WIDTH, "…")
 }
 
-/// Shortens the name of a replica, a client or a key for a sentence.
+/// Shortens the name of a replica or a client for a sentence.
 pub fn short_name(name: &str) -> String {
     clip(name, NAME_WIDTH, "…")
 }
@@ -184,7 +186,7 @@ impl<'a> RunWords<'a> {
     }
 
     pub(super) fn key_name(self, key: KeyId) -> String {
-        short_name(&self.simulation().keys()[key.index()])
+        clip(&self.simulation().keys()[key.index()], KEY_WIDTH, "…")
     }
 
     /// Returns a write of `key` or its initial value, or `None` if the run has forgotten the write.
@@ -364,7 +366,11 @@ impl<'a> RunWords<'a> {
         if key == self.key {
             return short_value(value);
         }
-        let name = clip(&self.simulation().keys()[key.index()], KEY_WIDTH, "…");
+        let name = clip(
+            &self.simulation().keys()[key.index()],
+            KEY_PREFIX_WIDTH,
+            "…",
+        );
         short_value(&format!("{name}={value}"))
     }
 }
