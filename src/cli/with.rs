@@ -23,7 +23,7 @@ use laggard_preset::{
     problem::quoted,
 };
 use laggard_support::encoding::normalize;
-use laggard_term::shell::shell_quote;
+use laggard_term::shell::{shell_join, shell_quote};
 use rustix::process::{Pid, Signal, kill_process};
 use signal_hook::{
     consts::{SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM},
@@ -154,8 +154,8 @@ fn command_line_with_stale_answers(args: &WithArgs) -> String {
     own.retain(|word| word != "--" && !word.starts_with("--answer="));
     format!(
         "{} --answer stale -- {}",
-        shell_words::join(own),
-        shell_words::join(command)
+        shell_join(&own),
+        shell_join(&command)
     )
 }
 

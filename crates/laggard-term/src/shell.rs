@@ -2,7 +2,7 @@
 //!
 //! On Windows, the environment only hints at the shell. So `cmd` and PowerShell both get double
 //! quotes, and a wrong guess matters only for a word with one of the few characters that they treat
-//! differently.
+//! differently. The crate `shlex` quotes for the other shells.
 
 use std::{env, path::Path};
 
@@ -47,15 +47,16 @@ impl Shell {
             Self::Cmd | Self::PowerShell => r"-_./+:=\",
         };
         let is_plain = |c: char| c.is_ascii_alphanumeric() || punctuation.contains(c);
-        if !word.is_empty() && !word.starts_with('-') && word.chars().all(is_plain) {
+        if !word.is_empty() && word.chars().all(is_plain) {
             return word.to_owned();
         }
-        let prefix = if word.starts_with('-') { "./" } else { "" };
-        let word = format!("{prefix}{word}");
         match self {
-            Self::Posix => format!("'{}'", word.replace('\'', r"'\''")),
-            Self::Cmd => format!("\"{}\"", escape_for_cmd(&word)),
-            Self::PowerShell => format!("\"{}\"", escape_for_powershell(&word)),
+            Self::Posix => {
+                let quoted = shlex::Quoter::new().allow_nul(true).quote(word);
+                quoted.expect("only a NUL can be refused").into_owned()
+            }
+            Self::Cmd => format!("\"{}\"", escape_for_cmd(word)),
+            Self::PowerShell => format!("\"{}\"", escape_for_powershell(word)),
         }
     }
 }
@@ -109,7 +110,15 @@ fn escape_for_powershell(word: &str) -> String {
 /// Quotes an argument if the user's shell would split or expand it. A file name that a program would
 /// take for an option gets `./` before it.
 pub fn shell_quote(word: &str) -> String {
-    Shell::current().quote(word)
+    let prefix = if word.starts_with('-') { "./" } else { "" };
+    Shell::current().quote(&format!("{prefix}{word}"))
+}
+
+/// Returns a command line that the user's shell splits into `words`, which may include options.
+pub fn shell_join(words: &[String]) -> String {
+    let shell = Shell::current();
+    let quoted: Vec<String> = words.iter().map(|word| shell.quote(word)).collect();
+    quoted.join(" ")
 }
 
 /// Formats changes of the form `PATH=VALUE` as options, such as `--set levels=all --set 'a=b c'`.
@@ -138,8 +147,14 @@ mod tests {
         let quote = |word| Shell::Posix.quote(word);
         assert_eq!(quote("favorite-color"), "favorite-color");
         assert_eq!(quote("my presets/a b.yaml"), "'my presets/a b.yaml'");
-        assert_eq!(quote("it's"), r"'it'\''s'");
-        assert_eq!(quote("--x.yaml"), "'./--x.yaml'");
+        assert_eq!(quote("it's"), r#""it's""#);
+        assert_eq!(quote("{a,b}.yaml"), "'{a,b}.yaml'");
+    }
+
+    #[test]
+    fn only_a_name_is_kept_from_looking_like_an_option() {
+        assert_eq!(shell_quote("--x.yaml"), "./--x.yaml");
+        assert_eq!(shell_join(&["pytest".into(), "-x".into()]), "pytest -x");
     }
 
     #[test]
