@@ -285,7 +285,7 @@ impl<'a> ConditionJudge<'a> {
     fn judge_converged(&self, within: Option<SimDuration>) -> Verdict {
         let at = self.simulation.position();
         if !self.simulation.converged() {
-            let text = "the replicas do not all hold the same";
+            let text = "the replicas do not all hold the same data";
             return match convergence_blocker(self.simulation) {
                 Some(end) => Verdict::Unknown(format!("{text}: open until {end}")),
                 None => Verdict::from_evidence(Some(text.into()), at),
