@@ -27,7 +27,7 @@ use strum::{Display, VariantArray};
 use self::{
     class_list::{ClassList, Mark},
     files::{SubmissionFiles, SubmissionKind},
-    table::{format_rows, printable},
+    table::{format_rows, printable, table_with_details},
 };
 use super::{
     args::{GradeArgs, GradeFormat},
@@ -67,6 +67,8 @@ enum GradeResult {
 struct Report {
     /// A heading, and then a row for each file.
     rows: Vec<Vec<String>>,
+    /// The number of columns that a table shows side by side. The others follow below each row.
+    table_columns: usize,
     /// The mark of each file.
     marks: Vec<Mark>,
     /// The highest possible number of points.
@@ -141,9 +143,9 @@ impl Report {
 
     /// Passes the report to `out`. With CSV, the notes go to standard error instead.
     fn print(&self, format: GradeFormat, out: fn(&str)) {
-        out(&format_rows(&self.rows, format));
         match format {
             GradeFormat::Table => {
+                out(&table_with_details(&self.rows, self.table_columns));
                 let counts = GradeResult::VARIANTS
                     .iter()
                     .map(|&result| format!("{} {result}", self.count(result)));
@@ -153,6 +155,7 @@ impl Report {
                 }
             }
             GradeFormat::Csv => {
+                out(&format_rows(&self.rows, format));
                 for note in &self.notes {
                     print_error(note);
                 }

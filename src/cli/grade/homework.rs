@@ -77,6 +77,7 @@ pub(super) fn grade(class: Option<&ClassList>, args: &GradeArgs) -> CliResult<Re
     rows.extend(files.iter().map(|file| file.row(name, &files)));
     Ok(Report {
         rows,
+        table_columns: COLUMNS.len(),
         marks: files.iter().map(GradedFile::mark).collect(),
         maximum: syllabus.question_count(),
         notes,

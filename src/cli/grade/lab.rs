@@ -55,6 +55,8 @@ const COLUMNS: [&str; 7] = [
     "first failure",
     "command",
 ];
+/// The first columns fit a terminal together. A failure and its command each need a line.
+const SHORT_COLUMNS: usize = 5;
 
 const NO_SANDBOX: &str = "\
 warning: there is no sandbox, so these programs run with your permissions
@@ -168,6 +170,7 @@ pub(super) fn grade(
     }
     Ok(Report {
         rows,
+        table_columns: SHORT_COLUMNS,
         notes: identical_programs(&paths, &marks),
         marks,
         maximum: stages.len(),

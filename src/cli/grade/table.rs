@@ -33,6 +33,23 @@ pub(super) fn format_rows(rows: &[Vec<String>], format: GradeFormat) -> String {
     }
 }
 
+/// Returns a table of the first `columns` of `rows`, the first of which is the heading. Each further
+/// cell that is not empty follows its row, on an indented line that begins with its column's name.
+pub(super) fn table_with_details(rows: &[Vec<String>], columns: usize) -> String {
+    let short_rows: Vec<Vec<String>> = rows.iter().map(|row| row[..columns].to_vec()).collect();
+    let table = format_rows(&short_rows, GradeFormat::Table);
+    let mut lines = Vec::new();
+    for (index, line) in table.lines().enumerate() {
+        lines.push(line.to_owned());
+        for (name, cell) in rows[0].iter().zip(&rows[index]).skip(columns) {
+            if index > 0 && !cell.is_empty() {
+                lines.push(format!("  {name}: {}", printable(cell)));
+            }
+        }
+    }
+    lines.join("\n") + "\n"
+}
+
 /// Escapes the characters that move the cursor, break a line or change the direction of the text.
 pub(super) fn printable(text: &str) -> String {
     let escape = |c: char| {
