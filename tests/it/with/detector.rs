@@ -286,6 +286,26 @@ fn nothing_between_a_write_and_its_read_hides_the_race_or_the_write() {
 
 #[test]
 #[ignore = "needs PostgreSQL"]
+fn a_read_of_the_clock_is_judged_even_if_both_standbys_show_the_same_time() {
+    let folder = Folder::new();
+    let Some(run) = Run::start(&folder, &[]) else {
+        return;
+    };
+    // The two times are equal only in the first statement of a transaction. So the standbys agree,
+    // as they otherwise do by chance, and each transaction that repeats the read has another answer.
+    run.primary("create view clock as select nullif(now(), statement_timestamp())");
+    run.begin("clock");
+    run.primary(
+        "insert into item values (2)
+         insert into item values (3)",
+    );
+    run.replica("select * from clock");
+    let outcome = run.finish(&folder);
+    assert_eq!(outcome.status, Some(0), "{}", outcome.text);
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
 fn an_answer_that_differs_anyway_is_no_race() {
     let folder = Folder::new();
     let Some(run) = Run::start(&folder, &[]) else {

@@ -51,10 +51,21 @@ pub(super) enum Conclusion {
 }
 
 impl Case {
-    /// Returns true if the standbys disagreed, although no commit has changed the repeated answer.
+    /// Returns true if two answers differ, although no commit has changed the repeated answer.
     pub(super) fn is_unexplained(&self) -> bool {
-        matches!(self.question, Question::Lag { seen: Some(_), .. })
-            && self.trial.changes.is_empty()
+        self.trial.changes.is_empty() && self.disagreement().is_some()
+    }
+
+    /// Returns how the held standby's answer, or else the repeated one, differs from the fresh one.
+    /// Both standbys can read the same time from their clocks, so that only the repetition differs.
+    fn disagreement(&self) -> Option<Difference> {
+        let Question::Lag { fresh, seen } = &self.question else {
+            return None;
+        };
+        seen.or_else(|| {
+            let repeated = self.trial.answer_at(*self.commits.end())?;
+            repeated.difference(fresh, &self.read.execution.statement)
+        })
     }
 
     pub(super) fn conclude(&self, log: &LogState) -> Conclusion {
@@ -83,6 +94,18 @@ impl Case {
                 });
             }
         };
+        let has_same_rows = matches!(
+            self.disagreement(),
+            Some(Difference::OldValues | Difference::OldOrder)
+        );
+        let is_only_noise = self.is_noisy
+            && causes.is_empty()
+            && has_same_rows
+            && repeated.is_some_and(|answer| answer.rows == fresh.rows);
+        if is_only_noise {
+            return fresh_unless_in_doubt;
+        }
+
         let Some(seen) = seen else {
             // The repetitions count only if they end with the answer that the application got.
             if repeated.is_none_or(|answer| answer.difference(fresh, statement).is_some()) {
@@ -96,13 +119,6 @@ impl Case {
         };
 
         if causes.is_empty() && seen != Difference::Error {
-            let has_same_rows = matches!(seen, Difference::OldValues | Difference::OldOrder);
-            if self.is_noisy
-                && has_same_rows
-                && repeated.is_some_and(|answer| answer.rows == fresh.rows)
-            {
-                return fresh_unless_in_doubt;
-            }
             let varies_with_time = has_same_rows && statement.names_clock();
             if self.is_noisy || statement.names_random_function() || varies_with_time {
                 return Conclusion::NotJudged(Reason::VaryingAnswer);
