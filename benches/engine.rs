@@ -15,7 +15,7 @@ mod w1;
 use std::{hint::black_box, sync::Arc, time::Duration};
 
 use clock::{cpu_time, median, wall_time};
-use laggard_lab::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction};
+use laggard_live::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction};
 use laggard_run::Timeline;
 use laggard_sim::{
     EventQueue, Fact, NodeId, Probability, RandomPurpose, RunPosition, Seed, SimDuration, SimTime,

@@ -20,7 +20,7 @@ use laggard::tui::{
     keys::Action,
     state::{Effect, Ui, View},
 };
-use laggard_lab::{
+use laggard_live::{
     ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction, spawn,
 };
 use laggard_sim::{

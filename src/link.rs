@@ -8,12 +8,12 @@
 //! ```
 //!
 //! `TEXT` is YAML in base64url (RFC 4648, section 5). A moment is the last part of a saved session,
-//! which [`laggard_lab::saved`] describes.
+//! which [`laggard_live::saved`] describes.
 
 use std::fmt;
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use laggard_lab::{Snapshot, VERSION, saved};
+use laggard_live::{Snapshot, VERSION, saved};
 use laggard_run::CannotTravel;
 use laggard_sim::{Seed, scenario::Scenario};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};

@@ -6,7 +6,7 @@ use std::{
     path::PathBuf,
 };
 
-use laggard_lab::ServerInfo;
+use laggard_live::ServerInfo;
 use laggard_preset::io::describe_io_error;
 use laggard_support::files::{WriteMode, state_folder, write_whole_file};
 

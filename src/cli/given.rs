@@ -8,7 +8,7 @@ use std::{
 };
 
 use clap::CommandFactory as _;
-use laggard_lab::{JOURNAL_ENDING, JournalReadError, SavedRun};
+use laggard_live::{JOURNAL_ENDING, JournalReadError, SavedRun};
 use laggard_preset::{
     ChangeError, WithChanges as _,
     problem::{nearest, quoted},

@@ -8,7 +8,7 @@ use laggard_explain::{
     diagnosis::DiagnosisSubject,
     sentences::{outdated_entry_text, stranded_text},
 };
-use laggard_lab::TimePrecision;
+use laggard_live::TimePrecision;
 use laggard_practice::ProblemError;
 use laggard_run::{
     ExpectationResult, RunReport, Timeline,
@@ -394,7 +394,7 @@ fn load_for_check(
 fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
     let mut results = Vec::new();
     if let Some(goal) = &scenario.goal {
-        let verdict = laggard_lab::check_goal(scenario, goal, seed);
+        let verdict = laggard_live::check_goal(scenario, goal, seed);
         results.push(ExpectationResult::other(goal.line, "the goal", verdict));
     }
 

@@ -3,7 +3,7 @@
 
 use std::{env, path::PathBuf};
 
-use laggard_lab::VERSION;
+use laggard_live::VERSION;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 
 use super::{

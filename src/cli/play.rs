@@ -3,7 +3,9 @@
 use std::{net::SocketAddr, sync::Arc};
 
 use laggard_game::{GameChoice, GameSession, NamedLevel, solution_text};
-use laggard_lab::{ClockState, LaboratoryOptions, StaleReadAction, class::participants::Classroom};
+use laggard_live::{
+    ClockState, LaboratoryOptions, StaleReadAction, class::participants::Classroom,
+};
 use laggard_preset::problem::{nearest, quoted};
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_term::guard::{EnterError, TerminalGuard};

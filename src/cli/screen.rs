@@ -3,7 +3,7 @@
 use std::{path::Path, sync::Arc};
 
 use clap::Parser as _;
-use laggard_lab::{
+use laggard_live::{
     ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, ServerInfo,
     StaleReadAction, spawn_on_own_thread, spawn_with_journal,
 };

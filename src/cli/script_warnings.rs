@@ -1,7 +1,7 @@
 //! The warnings of `laggard check`: parts of a preset that are valid, but probably not what their
 //! author meant. They do not change the exit status.
 
-use laggard_lab::shortest_round_trip;
+use laggard_live::shortest_round_trip;
 use laggard_run::{RunReport, script::step_command};
 use laggard_sim::{
     Simulation,

@@ -8,7 +8,7 @@ use std::{
     thread,
 };
 
-use laggard_lab::{
+use laggard_live::{
     AccessCodes, ActorHandle, ClockMode, ClockState, EndedSession, JournalFile, JournalFolder,
     JournalReadError, JournalWriter, LaboratoryOptions, LaboratoryRequest, SavedRun, ServerInfo,
     StaleReadAction, StatePart, class::participants::Classroom, spawn_with_journal,

@@ -11,7 +11,7 @@ use std::{
     sync::Arc,
 };
 
-use laggard_lab::{
+use laggard_live::{
     ActorHandle, JournalFolder, LaboratoryOptions, ServerInfo, class::participants::Classroom,
     sentences::Refusal,
 };

@@ -14,7 +14,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use laggard_lab::{ServerInfo, Snapshot};
+use laggard_live::{ServerInfo, Snapshot};
 use laggard_preset::io::describe_io_error;
 use laggard_sim::scenario::{Scenario, ScriptStep};
 use laggard_support::{

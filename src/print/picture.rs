@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use laggard_lab::{Snapshot, paused_snapshot};
+use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::{RunReport, Timeline, script::LessonPrompt};
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
 use laggard_term::theme::{Glyphs, Theme};

@@ -1,7 +1,7 @@
 //! Draws the figures ("plates") of a handout, and describes them in sentences. A plate has no
 //! header, because the page around it shows the title and the time.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::scenario::Drawing;
 use laggard_support::text::join;
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};

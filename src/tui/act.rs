@@ -23,7 +23,7 @@ mod snapshot;
 mod time;
 mod typing;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::action::KeyOperation;
 
 use super::{

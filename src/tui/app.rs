@@ -3,7 +3,7 @@
 
 use std::{io, ops::ControlFlow, sync::Arc, time::Duration};
 
-use laggard_lab::{
+use laggard_live::{
     ActorHandle, JournalFolder, LaboratoryRequest, Snapshot, class::participants::ClassState,
     sentences::Refusal,
 };

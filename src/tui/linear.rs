@@ -21,7 +21,7 @@ mod words;
 
 use std::{ops::ControlFlow, path::Path};
 
-use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Headline};
+use laggard_live::{LaboratoryRequest, Snapshot, sentences::Headline};
 use laggard_preset::problem::quoted;
 use laggard_sim::NodeId;
 use laggard_support::text::pluralize;

@@ -3,7 +3,7 @@
 
 use std::{io, ops::ControlFlow, time::Duration};
 
-use laggard_lab::class::speaker_notes::{NotesRow, speaker_notes};
+use laggard_live::class::speaker_notes::{NotesRow, speaker_notes};
 use laggard_sim::scenario::Scenario;
 use laggard_support::text::clip;
 use laggard_term::{

@@ -17,7 +17,7 @@ pub(super) use design::{ConflictRule, DesignSetting, MAX_REPLICAS, Replication, 
 use dial::rule_state;
 pub(super) use dial::{SettingParser, SettingResult, SettingState, TurnDirection, parse_duration};
 pub(super) use error::{MissingSetting, ValueError};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     SharedSort,
     action::{

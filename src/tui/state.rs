@@ -75,7 +75,7 @@ pub(super) use exercise::{Exercise, Practice, PracticeRecord};
 use explanation_panel::ExplanationPanel;
 pub(super) use filter_list::FilterList;
 pub(super) use footer_height::{FooterHeight, Room};
-use laggard_lab::{
+use laggard_live::{
     KeyAtReplica, LaboratoryRequest, Snapshot, StepFocus, class::participants::Classroom,
     sentences::Refusal,
 };

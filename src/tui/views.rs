@@ -6,7 +6,7 @@ mod events;
 mod join;
 mod timeline;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use ratatui::layout::Position;
 
 use super::{

@@ -6,7 +6,7 @@ use std::{collections::BTreeSet, fmt::Display};
 
 use laggard::cli::{CuresScope, RunText, cures_text, why_text};
 use laggard_explain::{cause::Cause, diagnosis::DiagnosisSubject};
-use laggard_lab::paused_snapshot;
+use laggard_live::paused_snapshot;
 use laggard_run::{
     Timeline,
     check::{AnomalyCount, AnomalyKind},

@@ -6,7 +6,7 @@ use laggard::{
     link::{LinkError, RunLink},
     presets::builtin_presets,
 };
-use laggard_lab::{ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction};
+use laggard_live::{ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction};
 use laggard_sim::{Seed, scenario::Scenario};
 
 fn laggard(arguments: &[&str]) -> Output {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use laggard::presets::builtin_presets;
 use laggard_explain::run;
-use laggard_lab::check_goal;
+use laggard_live::check_goal;
 use laggard_run::{RunReport, check::Verdict};
 use laggard_sim::{Fact, Seed, scenario::Scenario};
 use laggard_testkit::sample;

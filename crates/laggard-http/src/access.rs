@@ -10,7 +10,7 @@ use axum::{
     middleware::Next,
     response::{IntoResponse as _, Response},
 };
-use laggard_lab::{
+use laggard_live::{
     AccessCodes, ServerInfo,
     class::participants::{Classroom, ParticipantStatus},
 };

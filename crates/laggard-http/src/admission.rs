@@ -13,7 +13,7 @@ use axum::{
     response::Response,
 };
 use futures_util::StreamExt as _;
-use laggard_lab::{
+use laggard_live::{
     CallError, ClockMode,
     class::participants::{HttpSession, JoinError, SessionSlot, SlotKind, client_named},
 };
@@ -218,7 +218,7 @@ mod tests {
     use axum::{Router, middleware::from_fn_with_state, routing::get};
     use hyper::service::Service as _;
     use hyper_util::service::TowerToHyperService;
-    use laggard_lab::{ClockState, LaboratoryOptions, StaleReadAction, spawn};
+    use laggard_live::{ClockState, LaboratoryOptions, StaleReadAction, spawn};
 
     use super::*;
     use crate::routes;

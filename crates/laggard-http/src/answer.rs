@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use laggard_explain::sentences::{OutcomeText, outcome_text, unknown_outcome_advice};
-use laggard_lab::{Snapshot, class::participants::NAME_PREFIX, sentences::CallError};
+use laggard_live::{Snapshot, class::participants::NAME_PREFIX, sentences::CallError};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{CommandError, OperationOutcome, action::OperationKind};
 use laggard_support::text::pluralize;

@@ -9,7 +9,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use laggard_export::value_json;
-use laggard_lab::{ClockMode, ClockState, Snapshot};
+use laggard_live::{ClockMode, ClockState, Snapshot};
 use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, check::PropertyVerdict};
 use laggard_sim::{

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use axum::http::{HeaderName, HeaderValue, StatusCode};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{NodeId, action::CausalContext, data::VersionVector};
 use serde_json::Value as Json;

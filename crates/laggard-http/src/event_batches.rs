@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 use axum::body::Bytes;
 use laggard_explain::EventLine;
 use laggard_export::json_line;
-use laggard_lab::{MAX_EVENTS, Snapshot};
+use laggard_live::{MAX_EVENTS, Snapshot};
 use laggard_sim::{RunPosition, SimTime};
 use serde::Serialize;
 use tokio::{sync::watch, time::sleep};

@@ -10,7 +10,7 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use laggard_lab::{ClockState, LaboratoryOptions, StaleReadAction};
+//! use laggard_live::{ClockState, LaboratoryOptions, StaleReadAction};
 //! use tokio::io::{AsyncReadExt, AsyncWriteExt};
 //!
 //! # #[tokio::main(flavor = "current_thread")]
@@ -22,7 +22,7 @@
 //!     first_stale_read: StaleReadAction::Ignore,
 //!     clock: ClockState::Running,
 //! };
-//! let (actor, _task) = laggard_lab::spawn(Arc::new(scenario), options);
+//! let (actor, _task) = laggard_live::spawn(Arc::new(scenario), options);
 //!
 //! let (listener, server) = laggard_http::listen("127.0.0.1:0".parse()?, None, &[])?;
 //! let address = listener.local_addr()?;

@@ -7,7 +7,7 @@ use axum::{
     http::header,
     response::{IntoResponse, Response},
 };
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::check::Tally;
 use laggard_sim::SimTime;
 

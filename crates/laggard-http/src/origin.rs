@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use axum::http::{
     HeaderMap, HeaderName, Method, StatusCode, Uri, header, request::Parts, uri::Authority,
 };
-use laggard_lab::ServerInfo;
+use laggard_live::ServerInfo;
 
 use crate::problem::{HttpError, HttpResult};
 
@@ -118,7 +118,7 @@ fn opens_link(request: &Parts) -> bool {
 #[cfg(test)]
 mod tests {
     use axum::{http::Request, response::IntoResponse as _};
-    use laggard_lab::{AccessCodes, ClockMode};
+    use laggard_live::{AccessCodes, ClockMode};
 
     use super::*;
 

@@ -9,7 +9,7 @@ use axum::{
     http::{HeaderMap, StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
-use laggard_lab::CallError;
+use laggard_live::CallError;
 use laggard_sim::{
     ClusterView, CommandError, KeyId, NodeId, WriteId,
     action::{CausalContext, KeyOperation, WritePrecondition},

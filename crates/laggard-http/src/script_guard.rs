@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use axum::http::StatusCode;
-use laggard_lab::{
+use laggard_live::{
     CallerKind, CopyOperation,
     class::participants::{ClassState, Classroom, looks_like_name},
 };

@@ -10,7 +10,7 @@ use axum::{
     response::Response,
     routing::{MethodRouter, get, post},
 };
-use laggard_lab::{ActorHandle, ServerInfo, class::participants::Classroom};
+use laggard_live::{ActorHandle, ServerInfo, class::participants::Classroom};
 use laggard_sim::action::NodeFault;
 
 use crate::{

@@ -10,7 +10,7 @@ use axum::{
     extract::{Query, State},
     http::{HeaderMap, HeaderName, StatusCode, request::Parts},
 };
-use laggard_lab::{
+use laggard_live::{
     ActorHandle, CallError, CallerKind, ClockMode, CopyCall, ExternalCall, PausedClockPolicy,
     Snapshot,
     class::participants::{Classroom, HttpSession, Participant, ParticipantClients, SlotKind},

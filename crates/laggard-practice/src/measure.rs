@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{
+use laggard_live::{
     ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
     drawings::{ClockedEvent, Exchange, clocked_events},
 };

@@ -50,7 +50,7 @@ mod transfer;
 mod verdict;
 mod zones;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{KeyId, MessageId, NodeId};
 use laggard_term::theme::Styles;
 use ratatui::{

@@ -7,7 +7,7 @@ mod operations;
 mod rounds;
 mod vectors;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     data::{Value, Version},
     scenario::Drawing,

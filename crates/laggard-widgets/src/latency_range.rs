@@ -3,7 +3,7 @@
 use std::fmt;
 
 use laggard_explain::sentences::short_duration_range;
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{SimDuration, net::LatencyDistribution};
 
 /// The usual delays of the fastest and the slowest link.

@@ -1,4 +1,4 @@
-//! The pictures of laggard. Each widget draws a [`laggard_lab::Snapshot`] into a ratatui buffer. It
+//! The pictures of laggard. Each widget draws a [`laggard_live::Snapshot`] into a ratatui buffer. It
 //! knows no keys and no state of the screen, and it gives no verdict of its own.
 //!
 //! | picture | widget |

@@ -1,6 +1,6 @@
 //! The replicas that belong to the cluster, and words for those that join or leave.
 
-use laggard_lab::{Snapshot, sentences::Refusal};
+use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_sim::{
     NodeId, NodeStatus, ReplicaView, TransferKind, action::Membership, scenario::DatabaseSystem,
 };

@@ -13,7 +13,7 @@
 mod chart;
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{SimDuration, percentile};
 use laggard_support::text::pluralize;
 use laggard_term::{

@@ -24,7 +24,7 @@ mod wires;
 use std::ops::Range;
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::{
+use laggard_live::{
     Snapshot,
     chart::{CausalPast, Holding, KeyChart},
 };

@@ -3,7 +3,7 @@
 //! Monitoring figures are shown as an operator would see them, even where they are misleading.
 
 use laggard_explain::sentences::fault_text;
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     MonitoredLag, NodeId, NodeStatus, PatroniStatus, SimDuration, SqlServerView,
     protocol::sql::{

@@ -4,7 +4,9 @@
 use std::{iter::Zip, slice::Iter, sync::Arc};
 
 use laggard_explain::{EventLine, Narrator};
-use laggard_lab::{Snapshot, SnapshotSeries, StepFocus, class::participants::AnswerState, outcome};
+use laggard_live::{
+    Snapshot, SnapshotSeries, StepFocus, class::participants::AnswerState, outcome,
+};
 use laggard_run::{RunReport, script::LessonPrompt};
 use laggard_sim::{
     KeyId, RunPosition, Seed,
@@ -225,8 +227,10 @@ impl HandoutContent {
 
         let mut run = self.report.timeline.restarted();
         run.replay_to(&self.report.timeline, line.position);
-        let mut snapshot = laggard_lab::paused_snapshot(&run, key, None);
-        snapshot.comparison = Some(Arc::new(laggard_lab::paused_comparison(&run, change, key)?));
+        let mut snapshot = laggard_live::paused_snapshot(&run, key, None);
+        snapshot.comparison = Some(Arc::new(laggard_live::paused_comparison(
+            &run, change, key,
+        )?));
         Some(snapshot)
     }
 

@@ -1,7 +1,7 @@
 //! The elements of a sheet, in Markdown and in HTML.
 
 use laggard_explain::EventLine;
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::scenario::PredictionChoice;
 use laggard_support::text::escape_xml;
 use laggard_term::{

@@ -4,7 +4,7 @@
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{RunPosition, SimDuration};
 use laggard_support::text::escape_xml;
 use laggard_term::{

@@ -6,7 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_practice::{Choice, Problem, ProblemError, Question};
 use laggard_sim::{
     RandomPurpose, Seed,

@@ -1,6 +1,6 @@
 //! Operations of clients, and partitions, and faults of replicas and messages.
 
-use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
+use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_sim::{
     MessageId,
     action::{Command, KeyOperation, PromotionMethod},

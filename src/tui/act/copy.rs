@@ -1,6 +1,6 @@
 //! Copies to the clipboard: the selection, or the link or command line that opens the run again.
 
-use laggard_lab::{Snapshot, sentences::Refusal};
+use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_run::CommandSource;
 use laggard_sim::protocol::program::NotForPrograms;
 use laggard_term::shell::{shell_quote, with_program_option};

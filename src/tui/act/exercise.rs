@@ -3,7 +3,7 @@
 
 use std::{mem, sync::Arc};
 
-use laggard_lab::{LaboratoryRequest, Snapshot, class::participants::AnswerState};
+use laggard_live::{LaboratoryRequest, Snapshot, class::participants::AnswerState};
 use laggard_practice::letter;
 use laggard_run::script::is_prompt;
 use laggard_sim::{RandomPurpose, Seed, SimTime, scenario::Scenario};

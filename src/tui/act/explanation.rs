@@ -1,6 +1,6 @@
 //! Keys in the explanation panel, which `e` opens, and in the details panel, which Enter opens.
 
-use laggard_lab::{CompareWith, LaboratoryRequest, PauseKind, Snapshot};
+use laggard_live::{CompareWith, LaboratoryRequest, PauseKind, Snapshot};
 use laggard_sim::protocol::program::NotForPrograms;
 
 use crate::tui::{

@@ -2,7 +2,7 @@
 
 use std::{mem, sync::Arc};
 
-use laggard_lab::{
+use laggard_live::{
     GoalAttempt, GoalProgress, LaboratoryRequest, Snapshot,
     class::participants::{AnswerState, NameVisibility, ScreenSummary},
     outcome,

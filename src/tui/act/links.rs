@@ -8,7 +8,7 @@
 //!       └ picks a link of the selected replica; `l` again and the arrows pick another
 //! ```
 
-use laggard_lab::{Snapshot, sentences::Refusal};
+use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_sim::NodeId;
 use laggard_widgets::members::{numbered_replica, present_replicas};
 

@@ -2,7 +2,7 @@
 
 use std::mem;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_term::theme::Theme;
 use strum::VariantArray;
 

@@ -2,7 +2,7 @@
 //! picks a link or a message, sets or removes a wall, and a drag moves a card to another side. A
 //! click or a drag on the ribbons travels in time. The wheel scrolls.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::NodeId;
 use laggard_term::platform::events::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Position;

@@ -1,6 +1,6 @@
 //! Keys while the settings panel is open.
 
-use laggard_lab::{LaboratoryRequest, Snapshot};
+use laggard_live::{LaboratoryRequest, Snapshot};
 use laggard_widgets::members::staying_replicas;
 
 use crate::tui::{

@@ -1,6 +1,6 @@
 //! Brings the state of the screen up to date with a new snapshot.
 
-use laggard_lab::{Endpoints, Snapshot, StepFocus};
+use laggard_live::{Endpoints, Snapshot, StepFocus};
 use laggard_sim::scenario::Drawing;
 
 use crate::tui::state::{

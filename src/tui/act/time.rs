@@ -1,6 +1,6 @@
 //! Actions that control the clock and the script, and that go to branches and marks.
 
-use laggard_lab::{LaboratoryRequest, Snapshot, Speed, sentences::Refusal};
+use laggard_live::{LaboratoryRequest, Snapshot, Speed, sentences::Refusal};
 use laggard_sim::{RunPosition, SharedSort, action::Condition};
 
 use crate::tui::{

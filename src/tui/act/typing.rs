@@ -2,7 +2,7 @@
 
 use std::mem;
 
-use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
+use laggard_live::{LaboratoryRequest, Snapshot, sentences::Refusal};
 use laggard_sim::{KeyId, action::Command};
 use laggard_term::{guard::MouseCapture, theme::Theme};
 use laggard_widgets::members::numbered_replica;

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{
+use laggard_live::{
     ActorHandle, EndedSession, JournalFolder, SavedRun, Snapshot, StatePart, sentences::Refusal,
 };
 use serde::{Deserialize, Serialize};

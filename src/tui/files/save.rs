@@ -7,7 +7,7 @@ use std::{
     path::Path,
 };
 
-use laggard_lab::{
+use laggard_live::{
     JOURNAL_ENDING, Snapshot, encode_journal, encode_session, saved::EncodeSessionError,
 };
 use laggard_practice::SheetError;

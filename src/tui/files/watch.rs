@@ -12,7 +12,7 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use laggard_lab::{LaboratoryRequest, ReloadReport, Snapshot};
+use laggard_live::{LaboratoryRequest, ReloadReport, Snapshot};
 use laggard_preset::{ReportLine, document::read_bytes};
 use laggard_run::Timeline;
 use laggard_sim::{KeyId, Seed, SimTime, protocol::program::Program, scenario::Scenario};

@@ -6,7 +6,7 @@
 
 use std::slice::from_ref;
 
-use laggard_lab::{
+use laggard_live::{
     GoalAttempt, GoalProgress, PauseKind, Snapshot,
     caption::CaptionKind,
     sentences::{self, Headline, split_first_sentence},

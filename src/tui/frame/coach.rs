@@ -13,7 +13,7 @@ mod replication;
 mod sql;
 
 use laggard_explain::{EventCategory, diagnosis::RepairPlan};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::check::Loss;
 use laggard_sim::{NodeId, action::KeyOperation, data::CrdtUpdate};
 use laggard_support::text::{clip, pluralize};

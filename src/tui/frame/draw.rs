@@ -15,7 +15,7 @@
 
 mod hidden_names;
 
-use laggard_lab::{Snapshot, class::participants::NameVisibility};
+use laggard_live::{Snapshot, class::participants::NameVisibility};
 use laggard_term::{paint::cells, theme::replace_with_ascii};
 use laggard_widgets::{
     cluster::ClusterPicture,

@@ -14,7 +14,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{Snapshot, sentences::split_first_sentence};
+use laggard_live::{Snapshot, sentences::split_first_sentence};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::scenario::Scenario;
 use laggard_term::{paint::cells, theme::Styles};

@@ -8,7 +8,7 @@
 mod rules;
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::{PauseKind, PlayheadCount, Snapshot, Speed};
+use laggard_live::{PauseKind, PlayheadCount, Snapshot, Speed};
 use laggard_sim::{SimDuration, SimTime};
 use laggard_support::text::clip;
 use laggard_term::{

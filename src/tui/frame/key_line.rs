@@ -1,7 +1,7 @@
 //! The bottom row of the screen: up to five keys that are useful at this moment, and the keys
 //! for the other views and for help.
 
-use laggard_lab::{GoalAttempt, GoalProgress, LinkCut, Snapshot, caption::CaptionKind};
+use laggard_live::{GoalAttempt, GoalProgress, LinkCut, Snapshot, caption::CaptionKind};
 use laggard_run::script::LessonPrompt;
 use laggard_term::{
     paint::cells,

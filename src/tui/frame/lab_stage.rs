@@ -1,6 +1,6 @@
 //! What the screen says at the end of a stage of the lab.
 
-use laggard_lab::{ProgramResult, Snapshot, sentences::Headline};
+use laggard_live::{ProgramResult, Snapshot, sentences::Headline};
 
 use crate::presets::{LAB_STAGES, lab_stage_titled};
 

@@ -1,7 +1,7 @@
 //! The notice in the status row: the reason why the last key was refused, or a warning. The response
 //! to a key stands there only while a panel or the text of a script takes the place of the caption.
 
-use laggard_lab::{
+use laggard_live::{
     Snapshot, StatusMessage,
     caption::CaptionKind,
     sentences::{Headline, RUNS_DIFFER},

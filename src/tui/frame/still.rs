@@ -1,6 +1,6 @@
 //! Draws the screen for a file or the clipboard.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},

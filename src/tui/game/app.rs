@@ -2,7 +2,7 @@
 
 use std::{io, ops::ControlFlow, sync::Arc};
 
-use laggard_lab::class::participants::ClassState;
+use laggard_live::class::participants::ClassState;
 use laggard_term::{
     backdrop::BackgroundQuery,
     event_loop::{self, Application, UserInput},

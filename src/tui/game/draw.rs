@@ -1,7 +1,7 @@
 //! One frame of the game. From the top: title, goal, picture, last events, question, choices, keys.
 
 use laggard_game::{GamePage, PageParagraph, TextTone, time_text};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,

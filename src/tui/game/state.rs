@@ -4,7 +4,7 @@
 use std::{ops::ControlFlow, sync::Arc};
 
 use laggard_game::{GameChoice, GamePage, GameSession};
-use laggard_lab::{ServerInfo, Snapshot, SnapshotSeries, class::participants::Classroom};
+use laggard_live::{ServerInfo, Snapshot, SnapshotSeries, class::participants::Classroom};
 use laggard_sim::{KeyId, scenario::PredictionChoice};
 use laggard_term::{
     platform::events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},

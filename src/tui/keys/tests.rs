@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use laggard_lab::sentences::Refusal;
+use laggard_live::sentences::Refusal;
 use laggard_sim::action::{NodeFault, NodeStatus};
 use laggard_term::platform::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 use strum::VariantArray;

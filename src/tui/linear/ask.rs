@@ -10,7 +10,7 @@
 
 use std::{cell::Cell, mem, sync::Arc};
 
-use laggard_lab::{
+use laggard_live::{
     KeyAtReplica, Laboratory, LaboratoryRequest, RequestResult, Snapshot, TimePrecision,
 };
 use laggard_run::{CommandSource, check::Verdict};

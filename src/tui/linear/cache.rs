@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use laggard_explain::sentences::values_text;
-use laggard_lab::{Snapshot, TraceProgress, TraceStep, TraceTarget};
+use laggard_live::{Snapshot, TraceProgress, TraceStep, TraceTarget};
 use laggard_support::text::pluralize;
 
 use super::contents::describe_contents;

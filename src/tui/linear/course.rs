@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{LaboratoryRequest, Snapshot, StepFocus};
+use laggard_live::{LaboratoryRequest, Snapshot, StepFocus};
 use laggard_run::script::{LessonPrompt, is_prompt};
 use laggard_sim::scenario::{Drawing, StepAction};
 use laggard_support::text::join;

@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
 
 use laggard_explain::sentences::{client_cut_clause, list_text};
-use laggard_lab::{
+use laggard_live::{
     ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest, Notification,
     ReplicaFreshness, Snapshot, StaleReadAction,
     sentences::{GOAL_MISSED, goal_reached},

@@ -1,6 +1,6 @@
 //! Parses a typed line.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_preset::problem::{nearest, quoted};
 use laggard_sim::{NodeId, SimDuration, action::Command};
 use strum::VariantArray;

@@ -1,7 +1,7 @@
 //! The details panel, which Enter opens. It shows everything about the selected replica that its
 //! card leaves out.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,

@@ -2,7 +2,7 @@
 //! and then the fixes.
 
 use laggard_explain::cause::{CauseStep, StepKind, StepPart};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},

@@ -2,7 +2,7 @@
 //! details of the chosen one.
 
 use laggard_explain::fixes::{FixReport, SearchState, TestedFix};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
 use laggard_widgets::flow::flow;

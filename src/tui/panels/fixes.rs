@@ -5,7 +5,7 @@ use laggard_explain::{
     fixes::{FixFigures, TestedFix},
     statistics::FigureTable,
 };
-use laggard_lab::{CompareWith, Snapshot};
+use laggard_live::{CompareWith, Snapshot};
 use laggard_sim::units::group_digits;
 use laggard_support::text::clip;
 use laggard_term::{

@@ -1,6 +1,6 @@
 //! A list to choose from: a title, the typed filter, and the entries that match it.
 
-use laggard_lab::{PlayheadCount, Snapshot};
+use laggard_live::{PlayheadCount, Snapshot};
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,

@@ -8,7 +8,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::script::LessonPrompt;
 use laggard_sim::scenario::PredictionChoice;
 use laggard_term::{

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use laggard_explain::sentences::{guarantee_text, short_duration, values_text};
-use laggard_lab::{ReplicaFreshness, Snapshot};
+use laggard_live::{ReplicaFreshness, Snapshot};
 use laggard_sim::{
     ConnectedReplicas, KeyId, NodeId, NodeStatus, RegionView, ReplicaView, SimDuration,
     UpstreamView, WriteId,

@@ -8,7 +8,7 @@
 
 mod meaning;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{NodeId, SimDuration, action::ConsistencyLevel};
 use laggard_support::text::capitalize;
 use laggard_term::{

@@ -1,7 +1,7 @@
 //! The closing card of a lesson, the last page of a course with all its rules, and the last page of
 //! a homework.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_practice::PASS_PERCENT;
 use laggard_sim::scenario::Lesson;
 use laggard_support::text::{join, pluralize};

@@ -1,6 +1,6 @@
 //! The settings that put a cache in front of the store: its strategy and its TTL.
 
-use laggard_lab::{
+use laggard_live::{
     Snapshot,
     sentences::{Setting, cache_strategy_meaning},
 };

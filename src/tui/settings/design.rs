@@ -1,7 +1,7 @@
 //! The settings that make up the design of a cluster. A running simulation cannot change them, so
 //! another value begins a new run.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     action::Protocol,
     data::{ConflictResolution, ValueKind},

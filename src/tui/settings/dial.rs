@@ -1,6 +1,6 @@
 //! The state of a setting, the commands that change it, and the parsers of typed durations.
 
-use laggard_lab::{
+use laggard_live::{
     Snapshot,
     sentences::{Setting, option_meaning, setting_meaning},
 };

@@ -1,6 +1,6 @@
 //! The reasons why a setting is missing, or why a typed value is refused.
 
-use laggard_lab::sentences::{
+use laggard_live::sentences::{
     ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION,
 };
 use laggard_preset::problem::quoted;

@@ -1,6 +1,6 @@
 //! The settings that only a preset sets. A search and `--linear` show them, but no key changes them.
 
-use laggard_lab::{
+use laggard_live::{
     Snapshot,
     sentences::{Setting, clock_setting, failover_setting},
 };

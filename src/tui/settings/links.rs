@@ -1,6 +1,6 @@
 //! The settings that change all links at once. The prompt of `:link-faults` changes a single link.
 
-use laggard_lab::{Snapshot, sentences::Setting};
+use laggard_live::{Snapshot, sentences::Setting};
 use laggard_sim::{
     Probability, SimDuration,
     action::{Command, SettingChange},

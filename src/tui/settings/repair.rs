@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use laggard_lab::{Snapshot, sentences::Setting};
+use laggard_live::{Snapshot, sentences::Setting};
 use laggard_sim::{
     SimDuration,
     action::{

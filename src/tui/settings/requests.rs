@@ -1,7 +1,7 @@
 //! The settings that decide what a request waits for: the consistency levels, the number of copies
 //! and the timeout.
 
-use laggard_lab::{
+use laggard_live::{
     Snapshot,
     sentences::{Setting, level_error_text, level_names, overlap_text},
 };

@@ -6,7 +6,7 @@
 use std::{mem::discriminant, sync::Arc};
 
 use laggard_explain::sentences::setting_text;
-use laggard_lab::{NewRun, Snapshot};
+use laggard_live::{NewRun, Snapshot};
 use laggard_run::CommandSource;
 use laggard_sim::{
     NodeId, SimDuration, Simulation,

@@ -1,6 +1,6 @@
 //! The settings of PostgreSQL, MariaDB and MySQL that can change during a run.
 
-use laggard_lab::{Snapshot, sentences::Setting};
+use laggard_live::{Snapshot, sentences::Setting};
 use laggard_sim::{
     NodeId, SimDuration,
     action::{Command, EnumOption, ReadPreference, SettingChange, SqlPolicy, StandbyNames},

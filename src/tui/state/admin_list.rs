@@ -1,6 +1,6 @@
 //! The tasks that an administrator can perform on the selected SQL server now.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId, SimDuration,
     action::{AdminOrder, AdminTask as Task, Command},

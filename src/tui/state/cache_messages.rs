@@ -1,7 +1,7 @@
 //! The messages of the cache in the list of messages, and what the user can do to one of them.
 
 use laggard_explain::sentences::{cache_message_noun, values_text};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     SimDuration,
     action::{Command, MessageFault},

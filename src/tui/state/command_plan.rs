@@ -1,7 +1,7 @@
 //! Turns actions on the cluster into commands, or refuses them.
 
 use laggard_explain::sentences::ratio;
-use laggard_lab::{
+use laggard_live::{
     Snapshot, next_value,
     sentences::{Refusal, overlap_text},
 };

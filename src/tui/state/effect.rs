@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use laggard_lab::{LaboratoryRequest, sentences::Refusal};
+use laggard_live::{LaboratoryRequest, sentences::Refusal};
 use laggard_run::CommandSource;
 use laggard_sim::action::Command;
 use laggard_term::guard::MouseCapture;

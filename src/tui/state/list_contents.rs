@@ -1,6 +1,6 @@
 //! The entries of the simple lists: presets, branches, help and the palette.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_preset::terms::TERMS;
 use laggard_run::Branch;
 use laggard_sim::{SharedSort, scenario::Scenario};

@@ -1,6 +1,6 @@
 //! A line of a list, and what choosing it means.
 
-use laggard_lab::{CompareWith, sentences::Refusal};
+use laggard_live::{CompareWith, sentences::Refusal};
 use laggard_preset::terms::GlossaryTerm;
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{

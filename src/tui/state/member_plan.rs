@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId,
     action::{Command, MemberChange, Membership, NewReplica},

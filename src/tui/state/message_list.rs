@@ -1,7 +1,7 @@
 //! The list of messages in flight, and what the user can do to one of them. A request or an answer
 //! takes no time, so the list offers to lose the next one instead.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     BlockedBy, ClientId, MessageId, MessageView, SharedSort, SimDuration,
     action::{Command, MessageFault},

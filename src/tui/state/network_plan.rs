@@ -1,7 +1,7 @@
 //! Turns edits of the network into commands: the sides of a partition, and single links.
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::{LinkCut, Snapshot, sentences::Refusal};
+use laggard_live::{LinkCut, Snapshot, sentences::Refusal};
 use laggard_sim::{
     NodeId, SimDuration,
     action::{Command, HealTarget},

@@ -6,7 +6,7 @@ use std::{
     time::Duration,
 };
 
-use laggard_lab::ServerInfo;
+use laggard_live::ServerInfo;
 use laggard_sim::scenario::Scenario;
 use laggard_term::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard::MouseCapture};
 use strum::{IntoStaticStr, VariantArray};

@@ -1,6 +1,6 @@
 //! What the screen remembers about a user's program, and the actions that do not apply to one.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::protocol::program::NotForPrograms;
 
 use super::{ListChoice, ListEntry};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use tui_input::{Input, InputRequest};
 
 use crate::tui::{keys::Action, settings::SettingId};

@@ -10,7 +10,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{LaboratoryRequest, Snapshot};
+use laggard_live::{LaboratoryRequest, Snapshot};
 use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{Command, Condition, KeyOperation, OperationKind, ReplicaCondition},

@@ -3,7 +3,7 @@
 
 use std::{array, mem, sync::Arc};
 
-use laggard_lab::{
+use laggard_live::{
     Snapshot,
     class::participants::{AnswerState, ClassQuestion, ClassState},
     sentences::Refusal,

@@ -1,6 +1,6 @@
 //! The selected replica, client and data key, which key presses act on.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, Command, KeyOperation},

@@ -1,7 +1,7 @@
 //! The session of the selected client: which guarantees it has, by which mechanism, and how its requests find a replica.
 
 use laggard_explain::sentences::{guarantee_text, timeout_handling_text};
-use laggard_lab::{Snapshot, sentences::Refusal};
+use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_run::check::GuaranteeTally;
 use laggard_sim::{
     NodeId,

@@ -1,6 +1,6 @@
 //! The rows of the settings panel, and which of them is chosen.
 
-use laggard_lab::{Snapshot, sentences::Refusal};
+use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_widgets::members::staying_replicas;
 
 use super::refusal;

@@ -4,7 +4,7 @@
 
 use std::iter::once;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     ClientId, NodeId,
     action::{ClientChange, ClientOperation, ClientSpec, Command},

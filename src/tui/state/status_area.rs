@@ -5,7 +5,7 @@ use std::{
     time::Duration,
 };
 
-use laggard_lab::{Notification, PlayheadCount, Snapshot, StatusMessage, sentences::Refusal};
+use laggard_live::{Notification, PlayheadCount, Snapshot, StatusMessage, sentences::Refusal};
 use laggard_sim::RunPosition;
 
 #[derive(Debug, Clone, PartialEq)]

@@ -1,6 +1,6 @@
 //! The list of conditions at which the clock can stop.
 
-use laggard_lab::{LaboratoryRequest, Snapshot};
+use laggard_live::{LaboratoryRequest, Snapshot};
 use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::action::Condition;
 

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::RunPosition;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! The entries by which help and the palette lead to a topic: the settings, the presets, and what
 //! Enter does on a term of the glossary.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_preset::terms::GlossaryTerm;
 
 use super::{ListChoice, ListEntry, SettingRow, refusal};

@@ -1,6 +1,6 @@
 //! Chooses the values that need colours of their own: those that a frame shows.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
     KeyId, SharedSort,

@@ -1,7 +1,7 @@
 //! The list that shows the verdicts, the anomalies so far, and the kinds of anomaly at which the
 //! clock can stop.
 
-use laggard_lab::{Snapshot, sentences::Refusal};
+use laggard_live::{Snapshot, sentences::Refusal};
 use laggard_run::check::{PropertyVerdict, Verdict};
 use laggard_support::text::join;
 use laggard_term::theme::Glyphs;

@@ -2,7 +2,7 @@
 
 use std::{array, sync::Arc};
 
-use laggard_lab::class::participants::{ClassQuestion, ClassState};
+use laggard_live::class::participants::{ClassQuestion, ClassState};
 use laggard_sim::scenario::PredictionChoice;
 use laggard_support::text::{csv_row, without_formulas};
 use serde::{Deserialize, Serialize};
@@ -114,7 +114,7 @@ impl VoteLog {
 
 #[cfg(test)]
 mod tests {
-    use laggard_lab::class::participants::Classroom;
+    use laggard_live::class::participants::Classroom;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! What the screen says about the last save of a watched preset.
 
-use laggard_lab::{ReloadReport, sentences::ReloadProblem};
+use laggard_live::{ReloadReport, sentences::ReloadProblem};
 use laggard_preset::ReportLine;
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::paused_snapshot;
+use laggard_live::paused_snapshot;
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, EventKind, NodeId, SimDuration, Simulation,

@@ -1,6 +1,6 @@
 //! The cache on the screen: its card, its numbered steps, its captions and its settings.
 
-use laggard_lab::{Snapshot, TraceSide};
+use laggard_live::{Snapshot, TraceSide};
 use laggard_sim::{cache::CacheStrategy, scenario::Scenario};
 
 use super::{

@@ -7,7 +7,7 @@ use laggard_explain::{
     cause::{RunWords, short_name},
     sentences::{CopyState, name_list, short_duration, values_text},
 };
-use laggard_lab::{
+use laggard_live::{
     LinkCut, Snapshot,
     caption::{CaptionKind, LaggingReplica, MissedWrite},
 };
@@ -640,7 +640,7 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
     for name in ["mariadb-lost-order", "lesson-quorum", "split-brain"] {
         let mut stage = Stage::built_in(name);
         for press in 0..40 {
-            stage.request(laggard_lab::LaboratoryRequest::NextStep);
+            stage.request(laggard_live::LaboratoryRequest::NextStep);
             stage.wait(500);
             kinds.insert(check(&stage, &format!("{name} after {press} steps")));
         }
@@ -668,7 +668,7 @@ fn every_caption_is_true_and_fits_two_rows_along_the_script_of_each_preset() {
             if script.next == script.steps {
                 break;
             }
-            stage.request(laggard_lab::LaboratoryRequest::NextStep);
+            stage.request(laggard_live::LaboratoryRequest::NextStep);
             stage.wait(500);
             check(
                 &stage,

@@ -2,7 +2,7 @@
 
 use std::{env, fs, path::Path, sync::Arc};
 
-use laggard_lab::{
+use laggard_live::{
     AccessCodes, ClockMode, ServerInfo,
     class::participants::{AnswerState, ClassQuestion, ParticipantStatus},
 };

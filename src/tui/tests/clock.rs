@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{LaboratoryRequest, PauseKind, Snapshot, Speed, StatusMessage, encode_session};
+use laggard_live::{LaboratoryRequest, PauseKind, Snapshot, Speed, StatusMessage, encode_session};
 use laggard_run::{CommandSource, LoggedCommand};
 use laggard_sim::{
     SimDuration, SimTime,

@@ -1,6 +1,6 @@
 //! Comparing two runs side by side.
 
-use laggard_lab::{CompareWith, ComparisonKind, LaboratoryRequest, Snapshot};
+use laggard_live::{CompareWith, ComparisonKind, LaboratoryRequest, Snapshot};
 use laggard_sim::{SimDuration, SimTime, scenario::PresetChange};
 
 use super::stage::Stage;

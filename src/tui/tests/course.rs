@@ -1,6 +1,6 @@
 //! The lessons of the course, played by keys alone.
 
-use laggard_lab::{
+use laggard_live::{
     ClaimResult, GoalProgress, PlayheadCount, Snapshot, StatusMessage, sentences::Refusal,
 };
 use laggard_run::script::LessonPrompt;

@@ -1,6 +1,6 @@
 //! The drawings that a script asks for with `show`, and the lessons that rest on them.
 
-use laggard_lab::drawings::{Exchange, Merge, clocked_events};
+use laggard_live::drawings::{Exchange, Merge, clocked_events};
 use laggard_sim::data::CausalOrder;
 use laggard_term::theme::{ASCII, ColourDepth, ThemeKind};
 

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{LinkCut, Snapshot, encode_session};
+use laggard_live::{LinkCut, Snapshot, encode_session};
 use laggard_sim::{NodeId, OperationOutcome, RunPosition, SimDuration, action::Command};
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
 use proptest::prelude::*;
@@ -357,11 +357,11 @@ fn press_and_check(stage: &mut Stage, key: char) -> Result<(), TestCaseError> {
     if given.is_empty() || after.view.position.time != before.view.position.time {
         return Ok(());
     }
-    stage.request(laggard_lab::LaboratoryRequest::Undo);
+    stage.request(laggard_live::LaboratoryRequest::Undo);
     let undone = stage.snapshot();
     prop_assert_eq!(undone.run.log(), before.run.log());
     prop_assert_eq!(state(&undone), state(&before));
-    stage.request(laggard_lab::LaboratoryRequest::Redo);
+    stage.request(laggard_live::LaboratoryRequest::Redo);
     let redone = stage.snapshot();
     prop_assert_eq!(redone.run.log(), after.run.log());
     prop_assert_eq!(state(&redone), state(&after));
@@ -375,7 +375,7 @@ fn replayed(text: &str, end: RunPosition) -> Snapshot {
     let mut report = laggard_explain::run(&Arc::new(scenario), seed, |_, _| ());
     assert_eq!(report.failed_steps, 0);
     report.timeline.seek(end);
-    laggard_lab::paused_snapshot(&report.timeline, focus, None)
+    laggard_live::paused_snapshot(&report.timeline, focus, None)
 }
 
 proptest! {

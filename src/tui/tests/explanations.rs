@@ -1,7 +1,7 @@
 //! `e` explains the latest anomaly, or the read that was just judged, and its panel fits the screen.
 
 use laggard_explain::diagnosis::DiagnosisSubject;
-use laggard_lab::StatusMessage;
+use laggard_live::StatusMessage;
 use laggard_run::{check::AnomalyKind, script::LessonPrompt};
 use laggard_sim::{
     NodeId, Seed,

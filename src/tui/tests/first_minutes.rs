@@ -2,7 +2,7 @@
 //! advice suggests.
 
 use laggard_explain::EventCategory;
-use laggard_lab::{PauseKind, StatusMessage};
+use laggard_live::{PauseKind, StatusMessage};
 use laggard_sim::{
     Seed, SimDuration,
     net::{LatencyDistribution, LinkProfile, Network},

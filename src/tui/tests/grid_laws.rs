@@ -1,6 +1,6 @@
 //! Laws of the grid, the stack and the picture with a cache, over random keys.
 
-use laggard_lab::{Snapshot, TraceSide, TraceStep};
+use laggard_live::{Snapshot, TraceSide, TraceStep};
 use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::scenario::Scenario;
 use laggard_term::theme::{ColourDepth, ColourRole, ThemeKind};

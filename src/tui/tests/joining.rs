@@ -1,6 +1,6 @@
 //! A client that joins a run is shown like any other.
 
-use laggard_lab::LaboratoryRequest;
+use laggard_live::LaboratoryRequest;
 use laggard_sim::{
     NodeId, SimTime,
     action::{ClientSpec, Command},

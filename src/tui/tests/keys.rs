@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeSet, mem};
 
-use laggard_lab::sentences::Refusal;
+use laggard_live::sentences::Refusal;
 use laggard_sim::action::{NodeStatus, SessionGuarantee};
 use laggard_term::platform::events::{KeyCode, KeyEvent, KeyModifiers};
 use laggard_testkit::{

@@ -1,6 +1,6 @@
 //! The caption names the user's last action, its advice is true, and a wait says how long it takes.
 
-use laggard_lab::caption::CaptionKind;
+use laggard_live::caption::CaptionKind;
 use laggard_testkit::sample;
 
 use super::{captions::caption, stage::Stage};

@@ -8,7 +8,7 @@ mod terminal;
 
 use std::{sync::Arc, time::Duration};
 
-use laggard_lab::{ClockState, LaboratoryOptions, StaleReadAction, spawn};
+use laggard_live::{ClockState, LaboratoryOptions, StaleReadAction, spawn};
 use laggard_sim::scenario::Scenario;
 use laggard_term::{
     backdrop::BackgroundQuery,

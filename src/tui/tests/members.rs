@@ -1,6 +1,6 @@
 //! The ring, and replicas that join and leave.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{NodeId, action::Membership};
 use strum::VariantArray;
 

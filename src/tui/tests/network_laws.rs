@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{MessageView, NodeId, OperationOutcome, net::PartitionShape, scenario::Scenario};
 use laggard_term::{

@@ -2,7 +2,7 @@
 
 use std::{fmt::Write, ops::RangeInclusive, sync::Arc};
 
-use laggard_lab::{Snapshot, paused_snapshot};
+use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::action::KeyOperation;
 use proptest::{collection::vec, prelude::*, sample::select};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{Snapshot, paused_snapshot};
+use laggard_live::{Snapshot, paused_snapshot};
 use laggard_sim::{
     NodeId, RunPosition, SimTime,
     data::{KeyState, Value},

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::LaboratoryRequest;
+use laggard_live::LaboratoryRequest;
 use laggard_sim::{
     SimDuration, SimTime,
     protocol::program::{NotForPrograms, Program},

@@ -1,6 +1,6 @@
 //! Prompts, lists, the mouse and questions to the class.
 
-use laggard_lab::sentences::Refusal;
+use laggard_live::sentences::Refusal;
 use laggard_term::platform::events::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 
 use super::{

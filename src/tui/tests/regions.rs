@@ -1,7 +1,7 @@
 //! Clusters with several regions. Each region has its own leader, and the screen must not call that
 //! split brain.
 
-use laggard_lab::LaboratoryRequest;
+use laggard_live::LaboratoryRequest;
 use laggard_run::CommandSource;
 use laggard_sim::{NodeId, action::Command, net::PartitionShape};
 

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{Snapshot, paused_snapshot};
+use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::Timeline;
 use laggard_sim::{KeyId, RunPosition, Seed, SimTime, action::NodeStatus};
 use laggard_term::{
@@ -285,7 +285,7 @@ fn under_load_a_frame_changes_only_the_newest_columns() {
     let scenario = laggard_preset::parse("busy.yaml", preset.as_bytes()).expect("a preset");
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
-    let mut series = laggard_lab::SnapshotSeries::default();
+    let mut series = laggard_live::SnapshotSeries::default();
     let mut last: Option<Buffer> = None;
     let mut changed = 0;
     for frame in 0..100 {

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{KeyAtReplica, Snapshot};
+use laggard_live::{KeyAtReplica, Snapshot};
 use laggard_run::script::LessonPrompt;
 
 use super::{stage::Stage, truth::text_of};

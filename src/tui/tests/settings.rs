@@ -1,6 +1,6 @@
 //! The settings panel: its rows, its sentences, and the changes that begin a new run.
 
-use laggard_lab::encode_session;
+use laggard_live::encode_session;
 use laggard_run::CommandSource;
 use laggard_sim::{NodeId, SimDuration, action::ConsistencyLevel, data::ConflictResolution};
 

@@ -1,7 +1,7 @@
 //! PostgreSQL and MariaDB on the screen: the card of a standby is accurate, and the keys can carry
 //! out a failover by hand.
 
-use laggard_lab::sentences::Refusal;
+use laggard_live::sentences::Refusal;
 
 use super::{regions::stage, stage::Stage, truth::text_of};
 use crate::{

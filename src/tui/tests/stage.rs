@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use laggard_lab::{
+use laggard_live::{
     ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
     sentences::Refusal, spawn,
 };

@@ -1,7 +1,7 @@
 //! Every topic can be started from the first screen: in the settings, by `:`, and from its term in
 //! help.
 
-use laggard_lab::encode_session;
+use laggard_live::encode_session;
 use laggard_preset::terms::{GlossaryTerm, TERMS};
 use laggard_sim::{
     Probability,
@@ -38,7 +38,7 @@ fn select_term(stage: &mut Stage, term: &GlossaryTerm) -> ListEntry {
 
 #[test]
 fn each_topic_of_a_lecture_takes_at_most_eight_keys() {
-    type IsSetUp = fn(&laggard_lab::Snapshot) -> bool;
+    type IsSetUp = fn(&laggard_live::Snapshot) -> bool;
     let topics: [(&[&str], IsSetUp); 6] = [
         (
             &["K ▼ ► ⎋", ": primary ⏎ ⎋", "? primary ⏎ ⎋"],

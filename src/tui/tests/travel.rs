@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{LaboratoryRequest, sentences::Refusal};
+use laggard_live::{LaboratoryRequest, sentences::Refusal};
 use laggard_run::script::AwaitedEvent;
 use laggard_sim::{KeyId, Probability, SimDuration, SimTime, scenario::WorkloadSpec};
 

@@ -1,7 +1,7 @@
 //! The screen agrees with the state of the cluster. These tests compare it with the snapshot of the
 //! run, and not with a stored frame.
 
-use laggard_lab::ReplicaFreshness;
+use laggard_live::ReplicaFreshness;
 use laggard_sim::{NodeId, NodeStatus};
 use ratatui::{buffer::Buffer, layout::Rect};
 

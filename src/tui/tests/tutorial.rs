@@ -5,7 +5,7 @@ mod reader;
 
 use std::{fs, path::Path};
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 
 use super::stage::{Stage, values};
 use crate::tui::state::Effect;

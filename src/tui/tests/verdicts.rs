@@ -2,7 +2,7 @@
 //! one.
 
 use laggard_explain::EventCategory;
-use laggard_lab::PlayheadCount;
+use laggard_live::PlayheadCount;
 use laggard_term::theme::ASCII;
 
 use super::stage::Stage;

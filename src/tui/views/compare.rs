@@ -6,7 +6,7 @@ use laggard_explain::{
     fixes::{TestedFix, possible_changes},
     sentences::setting_text,
 };
-use laggard_lab::{CompareWith, LaboratoryRequest, Snapshot};
+use laggard_live::{CompareWith, LaboratoryRequest, Snapshot};
 use laggard_preset::WithChanges as _;
 use laggard_sim::{
     ClusterView, LazyValue,

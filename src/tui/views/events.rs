@@ -1,6 +1,6 @@
 //! The keys and the state of the Events tab.
 
-use laggard_lab::{LaboratoryRequest, Snapshot};
+use laggard_live::{LaboratoryRequest, Snapshot};
 use laggard_support::text::join;
 use laggard_widgets::events::RunRows;
 use ratatui::layout::Position;

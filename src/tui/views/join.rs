@@ -1,7 +1,7 @@
 //! The page on which a class joins by phone: the address as a QR code and as text, the
 //! participants, and advice if no phone can connect.
 
-use laggard_lab::{
+use laggard_live::{
     ServerInfo, Snapshot,
     class::participants::{
         ClassState, FEW_SLOTS, NameVisibility, SlotKind, client_named, count_by_address,

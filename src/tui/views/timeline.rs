@@ -1,6 +1,6 @@
 //! The keys of the Timeline tab, and moving the playhead with the mouse.
 
-use laggard_lab::{LaboratoryRequest, Snapshot, chart::ChartEvent};
+use laggard_live::{LaboratoryRequest, Snapshot, chart::ChartEvent};
 use laggard_sim::{RunPosition, SimTime};
 use ratatui::layout::Position;
 

@@ -4,7 +4,7 @@
 use std::{fs, path::Path, process::Stdio};
 
 use laggard::presets::builtin_text;
-use laggard_lab::encode_journal;
+use laggard_live::encode_journal;
 use laggard_sim::{RunPosition, Seed};
 
 use super::{command, errors, file, out};

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use laggard_lab::JOURNAL_ENDING;
+use laggard_live::JOURNAL_ENDING;
 use laggard_program::TEMPLATE;
 
 use super::{Home, shows};

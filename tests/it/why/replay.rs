@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{
+use laggard_live::{
     ClockState, CompareWith, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction,
 };
 use laggard_run::check::run_history::{Point, RunHistory};

@@ -6,7 +6,7 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
-use laggard_lab::class::participants::ClassState;
+use laggard_live::class::participants::ClassState;
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::SimTime;
 

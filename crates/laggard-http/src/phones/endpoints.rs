@@ -10,7 +10,7 @@ use axum::{
         sse::{Event, KeepAlive, Sse},
     },
 };
-use laggard_lab::{class::speaker_notes::speaker_notes, format_typed};
+use laggard_live::{class::speaker_notes::speaker_notes, format_typed};
 use laggard_sim::{action::KeyOperation, data::ValueKind, scenario::PhoneAccess};
 use laggard_support::text::escape_xml;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};

@@ -3,7 +3,7 @@
 
 use std::{borrow::Cow, cmp::Reverse};
 
-use laggard_lab::{
+use laggard_live::{
     Snapshot,
     class::participants::{
         AnswerState, ClassQuestion, ClassState, NameVisibility, Participant, ParticipantStatus,
@@ -333,7 +333,7 @@ fn newest_value(operation: &RunOperation, snapshot: &Snapshot) -> Option<String>
 
 #[cfg(test)]
 mod tests {
-    use laggard_lab::{
+    use laggard_live::{
         ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction,
     };
     use laggard_run::CommandSource;

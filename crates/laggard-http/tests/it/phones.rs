@@ -8,7 +8,7 @@ use std::{
     time::Duration,
 };
 
-use laggard_lab::{
+use laggard_live::{
     AccessCodes, ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, ServerInfo,
     Snapshot, StaleReadAction,
     class::participants::{AnswerState, Classroom, ScreenSummary},

@@ -17,7 +17,7 @@ mod rails;
 mod step_label;
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::{TraceSide, TraceStep};
+use laggard_live::{TraceSide, TraceStep};
 use laggard_sim::{NodeId, cache::CacheEventKind};
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};

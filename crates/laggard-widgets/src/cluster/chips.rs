@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use laggard_lab::{DroppedMessage, Snapshot};
+use laggard_live::{DroppedMessage, Snapshot};
 use laggard_sim::{
     DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, WriteId, data::Value,
     protocol::MessageKind,

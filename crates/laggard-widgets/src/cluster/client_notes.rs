@@ -1,7 +1,7 @@
 //! The words at a client about its place in the network: its cuts, and the losses that the user has
 //! ordered.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     ClientId, ClientView,
     net::{ClientCut, ClientMessage},

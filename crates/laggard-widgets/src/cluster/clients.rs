@@ -1,7 +1,7 @@
 //! The clients above the cards, each with its last operation and the answer.
 
 use laggard_explain::sentences::{is_second_person, short_duration, times_label};
-use laggard_lab::{AnswerCount, Snapshot, sentences::countdown_text};
+use laggard_live::{AnswerCount, Snapshot, sentences::countdown_text};
 use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::{
     ClientId, ClientView, NodeId, OperationId, OperationOutcome, SharedSort, SimTime,

@@ -1,6 +1,6 @@
 //! Names the single links that are cut.
 
-use laggard_lab::LinkCut;
+use laggard_live::LinkCut;
 use laggard_sim::NodeId;
 use laggard_support::text::pluralize;
 use laggard_term::theme::ColourRole;

@@ -14,7 +14,7 @@ mod within;
 use std::collections::BTreeSet;
 
 use laggard_explain::cause::Conflict;
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::check::WriteRecord;
 use laggard_sim::{NodeId, data::Version, scenario::Drawing};
 use laggard_support::text::clip;

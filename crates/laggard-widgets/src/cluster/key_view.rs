@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::{ReplicaFreshness, Snapshot, TraceSide};
+use laggard_live::{ReplicaFreshness, Snapshot, TraceSide};
 use laggard_sim::{
     KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
     action::Membership,

@@ -1,7 +1,7 @@
 //! Short labels for the values of a key. A long value is reduced to the part in which the values
 //! differ.
 
-use laggard_lab::{Snapshot, offers};
+use laggard_live::{Snapshot, offers};
 use laggard_sim::{
     KeyId,
     data::{CrdtUpdate, Value},

@@ -13,7 +13,7 @@ pub(super) mod log_strip;
 mod notes;
 
 use laggard_explain::sentences::possessive;
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{KeyId, NodeId, protocol::LogView};
 use laggard_term::{
     paint::cells,

@@ -1,6 +1,6 @@
 //! Gives each key that is not shown a grey band at the foot of a large card.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::Styles};
 use ratatui::{

@@ -1,7 +1,7 @@
 //! The strip at the bottom of a card, with the last line that the replica's program has printed.
 //! Every card of a program has it, so that no card changes its size when a line is printed.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     KeyId, NodeId, SharedSort, SimDuration,
     net::PartitionShape,

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use laggard_explain::sentences::{possessive, times_label};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
 use laggard_sim::{ClientId, KeyId, NodeId, OperationOutcome, SharedSort, action::quorum};
 

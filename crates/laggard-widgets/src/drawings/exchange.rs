@@ -8,7 +8,7 @@
 //! ·   ·   █   ·   ·   ·   ·   ·   1 key
 //! ```
 
-use laggard_lab::{Snapshot, drawings::Exchange};
+use laggard_live::{Snapshot, drawings::Exchange};
 use laggard_sim::{KeyId, protocol::leaderless::TreeNodes};
 use laggard_support::text::pluralize;
 use laggard_term::theme::{ColourRole, Styles};

@@ -11,7 +11,7 @@
 use std::collections::BTreeSet;
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::{Snapshot, drawings::Merge};
+use laggard_live::{Snapshot, drawings::Merge};
 use laggard_sim::{
     SimTime,
     data::{ConflictResolution, CrdtState, Dot, KeyState, Value, ValueKind},

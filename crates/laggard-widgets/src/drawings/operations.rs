@@ -16,7 +16,7 @@ mod bar;
 mod columns;
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::{check::run_history::RunOperation, script::submitted};
 use laggard_sim::{
     KeyId, SharedSort, SimTime,

@@ -9,7 +9,7 @@
 //!  0  1  2   3   4   5  round
 //! ```
 
-use laggard_lab::{
+use laggard_live::{
     Snapshot,
     drawings::{ClusterRounds, Spread},
 };

@@ -9,7 +9,7 @@
 
 use std::cmp::Ordering;
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::data::{CausalOrder, Version};
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;

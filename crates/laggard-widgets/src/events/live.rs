@@ -9,7 +9,7 @@ use laggard_explain::{
     },
 };
 use laggard_history::HistoryOutcome;
-use laggard_lab::{Snapshot, TimePrecision};
+use laggard_live::{Snapshot, TimePrecision};
 use laggard_run::check::{
     AnomalyKind, WriteOutcome,
     run_history::{AnomaliesByOperation, OperationStatus, RunOperation},

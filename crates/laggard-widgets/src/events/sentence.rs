@@ -2,7 +2,7 @@
 //! the operations stand out.
 
 use laggard_explain::{EventCategory, EventLine};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{ClientId, WriteMention, action::NodeStatus};
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};

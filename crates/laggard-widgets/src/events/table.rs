@@ -9,7 +9,7 @@
 //!          ├───────────►  no end
 //! ```
 
-use laggard_lab::{MAX_EVENTS, Snapshot};
+use laggard_live::{MAX_EVENTS, Snapshot};
 use laggard_sim::SimTime;
 use laggard_support::text::clip;
 use laggard_term::{

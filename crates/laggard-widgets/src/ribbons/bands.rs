@@ -3,7 +3,7 @@
 
 use std::{ops::Range, sync::Arc};
 
-use laggard_lab::chart::Holding;
+use laggard_live::chart::Holding;
 use laggard_sim::{
     action::NodeStatus,
     data::{KeyState, Value, Version},

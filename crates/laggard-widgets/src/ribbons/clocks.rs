@@ -8,7 +8,7 @@
 //! lima   ░░░░░░░░░░░░░░░░░░░░░░░░▓▓▓▓▓▓▓▓▓▓▓▓▒▒▒▒▒▒▒▒▒▒
 //! ```
 
-use laggard_lab::{
+use laggard_live::{
     chart::Wire,
     drawings::{ClockedEvent, EventAction, clocked_events},
 };

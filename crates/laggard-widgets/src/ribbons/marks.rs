@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use laggard_explain::sentences::{possessive, times_label};
-use laggard_lab::chart::{MarkKind, OperationMark};
+use laggard_live::chart::{MarkKind, OperationMark};
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{
     NodeId, RunPosition, SharedSort,

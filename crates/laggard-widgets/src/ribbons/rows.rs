@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use laggard_lab::chart::KeyChart;
+use laggard_live::chart::KeyChart;
 use laggard_sim::NodeId;
 use laggard_term::paint::cells;
 

@@ -1,6 +1,6 @@
 //! The data and the layout that all parts of the timeline share.
 
-use laggard_lab::{
+use laggard_live::{
     Snapshot,
     chart::{CausalPast, KeyChart},
 };

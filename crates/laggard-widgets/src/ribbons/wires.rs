@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use laggard_lab::chart::{Cut, Wire};
+use laggard_live::chart::{Cut, Wire};
 use laggard_sim::{DropReason, NodeId, SharedSort, net::PartitionShape};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{layout::Position, style::Style, text::Span};

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use laggard_lab::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction};
+use laggard_live::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::*;

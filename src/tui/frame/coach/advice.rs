@@ -1,6 +1,6 @@
 //! One piece of advice, and the advice that several topics share.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId, NodeStatus,
     action::{Command, MemberChange, NodeFault},

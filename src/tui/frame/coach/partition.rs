@@ -1,7 +1,7 @@
 //! Advice during a partition: write on each side, then heal. The advice depends only on where
 //! clients have written, so it does not change while messages travel.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::check::run_history::{FaultKind, RunOperation};
 use laggard_sim::{NodeId, OperationOutcome};
 

@@ -2,7 +2,7 @@
 //! says which replica can take writes now, and what a region guarantees to its readers.
 
 use laggard_explain::{EventCategory, diagnosis::RepairPlan};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId,
     action::{

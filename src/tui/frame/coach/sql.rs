@@ -1,7 +1,7 @@
 //! Advice for the SQL databases: a database that is down, a missing primary, a commit that
 //! waits, a standby that follows the wrong server.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId,
     protocol::sql::{

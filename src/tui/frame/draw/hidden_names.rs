@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use laggard_lab::class::participants::{ClassState, NAME_PREFIX, is_name_char};
+use laggard_live::class::participants::{ClassState, NAME_PREFIX, is_name_char};
 use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr;
 

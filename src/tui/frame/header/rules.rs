@@ -1,7 +1,7 @@
 //! The rules of a cluster in one row: its copies, what a write waits for, and who answers a read.
 
 use laggard_explain::sentences::{mid_sentence, possessive, short_duration};
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId, ZoneId,
     action::{

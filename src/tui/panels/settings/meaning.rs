@@ -1,6 +1,6 @@
 //! The sentences that say what the chosen setting means.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     NodeId, SimDuration,
     action::{ClusterSettings, ConsistencyLevel, CountedReplicas, WritePropagation},

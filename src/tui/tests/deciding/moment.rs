@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{Snapshot, paused_snapshot};
+use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{SimDuration, SimTime};
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};

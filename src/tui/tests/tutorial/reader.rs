@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{AccessCodes, ClockMode, ServerInfo};
+use laggard_live::{AccessCodes, ClockMode, ServerInfo};
 
 use crate::tui::{
     state::Effect,

@@ -9,7 +9,7 @@
 //! ```
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::{Comparison, ComparisonKind, Snapshot};
+use laggard_live::{Comparison, ComparisonKind, Snapshot};
 use laggard_sim::{OperationOutcome, SharedSort, SimTime, action::OperationKind};
 use laggard_support::text::{clip, pluralize};
 use laggard_term::{paint::cells, theme::ColourRole};

@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard_lab::{SavedRun, encode_journal, encode_session};
+use laggard_live::{SavedRun, encode_journal, encode_session};
 use laggard_run::Timeline;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Seed, SimDuration,

@@ -5,7 +5,7 @@ use std::{cell::Cell, sync::Arc};
 
 use laggard_explain::run;
 use laggard_export::{ExportFormat, ExportedRun};
-use laggard_lab::encode_session;
+use laggard_live::encode_session;
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     NodeId, NodeStatus, RandomPurpose, RandomStream, Seed, SimDuration, Simulation,

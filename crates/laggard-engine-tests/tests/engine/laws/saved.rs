@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use laggard_explain::run;
-use laggard_lab::{SavedRun, encode_journal, encode_session};
+use laggard_live::{SavedRun, encode_journal, encode_session};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     ClientId, Fact, KeyId, NodeId, RunPosition, Seed, SimDuration, WriteId,

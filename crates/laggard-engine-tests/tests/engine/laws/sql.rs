@@ -5,7 +5,7 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard_lab::encode_session;
+use laggard_live::encode_session;
 use laggard_run::{CommandSource, Timeline, check::run_history::RunOperation};
 use laggard_sim::{
     ClientId, KeyId, NodeId, OperationOutcome, Seed, SimDuration, Simulation,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::encode_session;
+use laggard_live::encode_session;
 use laggard_run::Timeline;
 use laggard_sim::scenario::Scenario;
 

@@ -79,7 +79,7 @@ fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
     {
         let timeline = &report.timeline;
         let seed = report.timeline.seed();
-        let saved = laggard_lab::encode_session(
+        let saved = laggard_live::encode_session(
             timeline.simulation().scenario(),
             seed,
             timeline.log(),

@@ -2,7 +2,7 @@
 //! steps, in the order of their numbers. A step at the cache has a wire inwards. The wire of the step
 //! at the store leaves outwards and runs down a *rail*, so that it crosses no later step.
 
-use laggard_lab::{TraceProgress, TraceSide, TraceStep, TraceTarget};
+use laggard_live::{TraceProgress, TraceSide, TraceStep, TraceTarget};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,

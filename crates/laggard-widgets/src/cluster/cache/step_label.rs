@@ -1,6 +1,6 @@
 //! The text of one numbered step, such as `5 fill 10 v1 held`.
 
-use laggard_lab::{Snapshot, TraceSide, TraceStep, TraceTarget};
+use laggard_live::{Snapshot, TraceSide, TraceStep, TraceTarget};
 use laggard_sim::data::KeyState;
 use laggard_support::text::clip;
 use laggard_term::theme::ColourRole;

@@ -1,7 +1,7 @@
 //! Plots how many replicas had the newest write at each time since it was made.
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{SimDuration, action::WritePropagation};
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{

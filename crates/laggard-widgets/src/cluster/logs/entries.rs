@@ -1,6 +1,6 @@
 //! The entries of a log as a row of chips, and the discarded entries that branch off it.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     KeyId, NodeId, SimDuration,
     data::{ConflictResolution, Version},

@@ -2,7 +2,7 @@
 //! believes.
 
 use laggard_explain::sentences::short_duration;
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_sim::{
     KeyId, MessageView, NodeId, NodeStatus, PatroniStatus, WriteId,
     action::{ConsistencyLevel, ReadConsistency, SessionGuarantee, SessionMechanism},

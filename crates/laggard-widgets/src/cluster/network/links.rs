@@ -1,6 +1,6 @@
 //! The links between the replicas that have cards, and what is notable about each.
 
-use laggard_lab::{LinkCut, Snapshot};
+use laggard_live::{LinkCut, Snapshot};
 use laggard_sim::{NodeId, Probability, SimDuration, ZoneId, protocol::ReplicaRole};
 
 use crate::{cluster::scene::Scene, latency_range::LatencyRange};

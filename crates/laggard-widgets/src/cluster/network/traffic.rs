@@ -6,7 +6,7 @@
 
 use std::cmp::Reverse;
 
-use laggard_lab::DroppedMessage;
+use laggard_live::DroppedMessage;
 use laggard_sim::{DropReason, NodeId, NodeStatus, SharedSort};
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{

@@ -1,6 +1,6 @@
 //! The texts on and above the bar of one operation.
 
-use laggard_lab::Snapshot;
+use laggard_live::Snapshot;
 use laggard_run::{
     check::run_history::{Point, RunOperation},
     script::LessonPrompt,

@@ -3,7 +3,7 @@
 use std::{sync::Arc, time::Duration};
 
 use laggard_explain::EventLine;
-use laggard_lab::{
+use laggard_live::{
     ActorHandle, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest,
     Snapshot, StaleReadAction, class::participants::Classroom, spawn, spawn_with_journal,
 };

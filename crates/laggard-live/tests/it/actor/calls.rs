@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, thread};
 
-use laggard_lab::{
+use laggard_live::{
     CallError, CallerKind, ClockState, ExternalCall, LaboratoryOptions, LaboratoryRequest,
     PausedClockPolicy, StaleReadAction, class::participants::ParticipantClients, spawn,
 };

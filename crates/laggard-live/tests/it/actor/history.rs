@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{
+use laggard_live::{
     ClockState, KeyAtReplica, LaboratoryRequest, Playhead, PlayheadCount, Snapshot, Speed,
     StaleReadAction, StatusMessage,
 };

@@ -10,7 +10,7 @@ macro_rules! assert_status {
         let snapshot = &$snapshot;
         let message = &snapshot.notification.message;
         assert!(matches!(message, Some($expected)), "{message:?}");
-        $(assert_eq!(snapshot.clock, laggard_lab::ClockState::$clock);)?
+        $(assert_eq!(snapshot.clock, laggard_live::ClockState::$clock);)?
     }};
 }
 

@@ -1,7 +1,7 @@
 //! Running until a condition holds. The condition is reached, times out, holds already, or can
 //! never hold.
 
-use laggard_lab::{
+use laggard_live::{
     ClockState, LaboratoryRequest, Playhead, Snapshot, StaleReadAction, StatusMessage,
 };
 use laggard_sim::{

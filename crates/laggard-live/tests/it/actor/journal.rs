@@ -8,7 +8,7 @@ use std::{
     sync::Arc,
 };
 
-use laggard_lab::{
+use laggard_live::{
     CallError, CallerKind, ExternalCall, GoalAttempt, JournalFolder, LaboratoryRequest as Request,
     PausedClockPolicy, Snapshot, StatusMessage, class::participants::Classroom, encode_session,
 };

@@ -1,6 +1,6 @@
 //! How virtual time follows wall time: arrivals, changed settings, pausing and speed.
 
-use laggard_lab::{ClockState, LaboratoryRequest, Speed};
+use laggard_live::{ClockState, LaboratoryRequest, Speed};
 use laggard_sim::{
     NodeId, SimDuration,
     action::Command,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{
+use laggard_live::{
     ClaimResult, ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, PlayheadCount,
     Snapshot, Speed, StaleReadAction, StatusMessage,
 };

@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use laggard_lab::{ClockState, KeyAtReplica, LaboratoryRequest, Speed};
+use laggard_live::{ClockState, KeyAtReplica, LaboratoryRequest, Speed};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     KeyId, NodeId, Probability, Seed, SimDuration,

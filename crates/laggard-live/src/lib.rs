@@ -21,7 +21,7 @@
 //! ```
 //! use std::sync::Arc;
 //!
-//! use laggard_lab::{
+//! use laggard_live::{
 //!     ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction,
 //! };
 //! use laggard_sim::SimDuration;
@@ -48,7 +48,7 @@
 //! laboratory.handle(LaboratoryRequest::Wait(SimDuration::secs(1)))?;
 //! laboratory.run_to_completion(1_000, 100_000, |_| ())?;
 //! assert!(laboratory.snapshot().convergence.converged());
-//! # Ok::<(), laggard_lab::StatusMessage>(())
+//! # Ok::<(), laggard_live::StatusMessage>(())
 //! ```
 //!
 //! # Terms

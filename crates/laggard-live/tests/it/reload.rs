@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{
+use laggard_live::{
     ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest as Request,
     Snapshot, Speed, StaleReadAction, encode_session, sentences::ReloadProblem,
 };

@@ -6,7 +6,7 @@
 use std::{sync::Arc, time::Duration};
 
 use allocation_counter::{AllocationInfo, measure};
-use laggard_lab::{
+use laggard_live::{
     CallerKind, ClockState, ExternalCall, LaboratoryOptions, PausedClockPolicy, StaleReadAction,
     spawn,
 };

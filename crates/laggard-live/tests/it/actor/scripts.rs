@@ -1,6 +1,6 @@
 //! Durations and answers of a script, as the screen shows them to a class.
 
-use laggard_lab::{LaboratoryRequest, class::participants::AnswerState, outcome};
+use laggard_live::{LaboratoryRequest, class::participants::AnswerState, outcome};
 use laggard_run::CommandSource;
 use laggard_sim::{
     SimDuration,
