@@ -4,13 +4,20 @@
 pub mod keys;
 mod missing;
 mod presets;
+#[cfg(feature = "engine")]
 pub mod programs;
+mod random;
 mod random_preset;
 mod runs;
+#[cfg(feature = "engine")]
+mod scenarios;
 mod workload;
 
 pub use missing::missing;
 pub use presets::{lesson_names, preset_names, preset_text, repository};
+pub use random::{TestRng, expect_at_least, for_draws, proptest_config, rng, seeds};
 pub use random_preset::random_preset;
 pub use runs::{runs, sample};
+#[cfg(feature = "engine")]
+pub use scenarios::{built_in, play, scenario};
 pub use workload::{W1_KEYS, w1_preset};
