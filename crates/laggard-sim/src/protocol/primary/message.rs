@@ -57,6 +57,9 @@ pub enum ReplicaSetMessage {
     Psync {
         session: ConnectionId,
         data: DataSetInfo,
+        /// True if the sender has stepped down in favour of the receiver, which may not know that yet
+        /// (Redis: `PSYNC … FAILOVER`).
+        hands_over: bool,
     },
     /// The primary brings the replica up to date.
     Resync {
@@ -135,10 +138,10 @@ pub enum ReplicaSetMessage {
     /// The primary shuts down, so the receiver may stand for election at once. This message travels
     /// behind all writes, so the receiver has them.
     StepUp { term: u64 },
-    /// A step of a planned handover. When sent to the primary of `term`, it says that an
-    /// administrator wants the sender to take over. When sent by the primary, it says that the
-    /// receiver has every write and may lead in `term`.
+    /// An administrator wants the sender to take over from the primary of `term`.
     TakeOver { term: u64 },
+    /// The primary has stepped down. The receiver has every write, and may lead in `term`.
+    HandOver { term: u64 },
     /// A monitor orders a member to become primary in `term`.
     Promote { term: u64 },
     /// A monitor orders a member to follow `primary`, the primary since `term`.
@@ -217,7 +220,7 @@ impl MessageInfo for ReplicaSetMessage {
                 (channel::ELECTIONS, Kind::Vote, Some(from.seed_key(*term)))
             }
             Self::StepUp { term } => (channel::REPLICATION, Kind::FailoverCommand, Some(*term)),
-            Self::Promote { term } | Self::TakeOver { term } => {
+            Self::Promote { term } | Self::TakeOver { term } | Self::HandOver { term } => {
                 (channel::ELECTIONS, Kind::FailoverCommand, Some(*term))
             }
             Self::Follow { round, .. } => (channel::ELECTIONS, Kind::FailoverCommand, Some(*round)),

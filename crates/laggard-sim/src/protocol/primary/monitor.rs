@@ -75,6 +75,8 @@ struct MonitoredMember {
     node: NodeId,
     last_heard: SimTime,
     report: Option<MemberReport>,
+    /// True if this is the primary, and its last report said that it is a replica.
+    has_abdicated: bool,
     opinion: Liveness,
     /// When the monitor last checked the member's role, or `None` if it has not since the last
     /// change of primary.
@@ -211,11 +213,17 @@ impl Monitor {
             return;
         };
         let member = &mut self.members[index];
-        member.last_heard = ctx.now();
         member.report = Some(report);
-        if member.opinion == Liveness::Down {
-            member.opinion = Liveness::Up;
-            ctx.emit(ReplicationEvent::Trusted { node: from });
+        // A primary that has stepped down without a known successor is as useless as a silent one.
+        member.has_abdicated = from == self.primary
+            && report.role != MemberRole::Primary
+            && report.term <= self.config_epoch;
+        if !member.has_abdicated {
+            member.last_heard = ctx.now();
+            if member.opinion == Liveness::Down {
+                member.opinion = Liveness::Up;
+                ctx.emit(ReplicationEvent::Trusted { node: from });
+            }
         }
 
         if report.term > self.config_epoch
@@ -303,7 +311,8 @@ impl Monitor {
 
         for member in &mut self.members {
             let is_silent = now.since(member.last_heard) >= monitors.down_after;
-            if member.node != ctx.me && member.opinion == Liveness::Up && is_silent {
+            let can_be_down = member.node != ctx.me || member.has_abdicated;
+            if can_be_down && member.opinion == Liveness::Up && is_silent {
                 member.opinion = Liveness::Down;
                 ctx.emit(ReplicationEvent::Suspected { node: member.node });
             }

@@ -55,19 +55,29 @@ impl ReplicaSetMember {
         }
     }
 
-    /// Handles both steps of a planned handover. A primary pauses new writes until the sender has
-    /// acknowledged the whole log. A replica that receives its primary's permission becomes
-    /// primary.
-    pub(super) fn on_take_over(&mut self, from: NodeId, term: u64, ctx: &mut MemberContext) {
-        if self.follows(from) && term > self.term {
-            self.become_primary(term, PromotionCause::TookOver, ctx);
-        } else if self.is_primary() && self.handover.is_none() {
+    /// Begins a planned handover to `from`. The primary pauses new writes until that replica has
+    /// acknowledged the whole log.
+    pub(super) fn on_take_over(&mut self, from: NodeId, ctx: &mut MemberContext) {
+        if self.is_primary() && self.handover.is_none() {
             self.handover = Some(Box::new(Handover {
                 to: from,
                 paused: Vec::new(),
             }));
             self.finish_handover(ctx);
         }
+    }
+
+    /// Becomes primary in `term`, if `from` is this replica's primary and has stepped down for it.
+    pub(super) fn succeed(&mut self, from: NodeId, term: u64, ctx: &mut MemberContext) {
+        if self.follows(from) && term > self.term {
+            self.become_primary(term, PromotionCause::TookOver, ctx);
+        }
+    }
+
+    /// Returns the term that this member reports to monitors. The term of a successor that has not
+    /// answered may never have begun.
+    pub(super) fn confirmed_term(&self) -> u64 {
+        self.term - u64::from(self.awaits_successor)
     }
 
     /// Ends the handover once the successor has the whole log, or has disconnected. The writes that
@@ -82,8 +92,10 @@ impl ReplicaSetMember {
                 return;
             }
             let term = self.term + 1;
-            ctx.send(to, ReplicaSetMessage::TakeOver { term });
+            ctx.send(to, ReplicaSetMessage::HandOver { term });
             self.follow(Some(to), term, ctx);
+            // That message may be dropped, so each later attempt to connect repeats it.
+            self.awaits_successor = true;
         }
 
         let Some(handover) = self.handover.take() else {

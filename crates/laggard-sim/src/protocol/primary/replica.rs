@@ -71,6 +71,9 @@ pub(crate) struct ReplicaSetMember {
     pub(super) running_resyncs: Vec<RunningResync>,
     pub(super) incoming_copy: Option<IncomingCopy>,
     pub(super) handover: Option<Box<Handover>>,
+    /// True from the moment at which this member steps down in a handover, until it is in sync with
+    /// its successor (Redis: `failover-in-progress`).
+    pub(super) awaits_successor: bool,
     /// The replicas that lagged when this primary was told to stop. Only Redis waits for them.
     pub(super) awaited_at_exit: Option<Vec<NodeId>>,
     /// When the last message came from each member, in the order of `group`.
@@ -205,6 +208,7 @@ impl ReplicaSetMember {
             running_resyncs: Vec::new(),
             incoming_copy: None,
             handover: None,
+            awaits_successor: false,
             awaited_at_exit: None,
             last_heard: vec![SimTime::ZERO; members.len()],
             mongo: MongoState::new(),
@@ -278,7 +282,7 @@ impl ReplicaSetMember {
         self.start(ctx);
         if let FailoverMode::Members { .. } = ctx.policy.failover {
             self.role = MemberRole::Replica { of: None };
-        } else if self.is_primary() {
+        } else if self.is_primary() || self.awaits_successor {
             self.become_primary(self.term, PromotionCause::Restarted, ctx);
         } else {
             // Redis restores its replication id and offset from a snapshot, but not if there is an
@@ -313,7 +317,16 @@ impl ReplicaSetMember {
             session,
         };
         match message {
-            Message::Psync { session, data } => self.on_psync(link(session), data, ctx),
+            Message::Psync {
+                session,
+                data,
+                hands_over,
+            } => {
+                if *hands_over {
+                    self.succeed(from, data.term, ctx);
+                }
+                self.on_psync(link(session), data, ctx);
+            }
             Message::Resync { session, answer } => {
                 self.on_resync_answer(link(session), answer, ctx);
                 self.commit_received_writes(ctx);
@@ -364,7 +377,7 @@ impl ReplicaSetMember {
             Message::Probe { round } => {
                 let report = MemberReport {
                     role: self.role,
-                    term: self.term,
+                    term: self.confirmed_term(),
                     offset: self.log.end(),
                     run_id: self.run_id,
                 };
@@ -373,7 +386,8 @@ impl ReplicaSetMember {
             }
             Message::Promote { term } => self.on_promote(*term, ctx),
             Message::Follow { term, primary, .. } => self.on_follow(*term, *primary, ctx),
-            Message::TakeOver { term } => self.on_take_over(from, *term, ctx),
+            Message::TakeOver { .. } => self.on_take_over(from, ctx),
+            Message::HandOver { term } => self.succeed(from, *term, ctx),
             Message::RequestVote {
                 from: ElectionKind::Monitor,
                 ..
@@ -425,6 +439,7 @@ impl ReplicaSetMember {
             start: offset,
         });
         self.role = MemberRole::Primary;
+        self.awaits_successor = false;
         if how != PromotionCause::Restarted {
             self.promoted_at = Some(ctx.now());
         }
@@ -450,6 +465,7 @@ impl ReplicaSetMember {
             self.interrupt_reads(ctx);
         }
         self.role = MemberRole::Replica { of };
+        self.awaits_successor = false;
         self.stop_leading_region();
         self.disconnect_waiting(ctx);
         self.disconnect();

@@ -153,6 +153,7 @@ impl ReplicaSetMember {
         let message = Message::Psync {
             session,
             data: self.data_set(),
+            hands_over: self.awaits_successor,
         };
         ctx.send(primary, message);
     }
@@ -342,6 +343,7 @@ impl ReplicaSetMember {
         }
 
         self.upstream = ConnectionState::Up { session };
+        self.awaits_successor = false;
         let replid = self.identity.replid;
         let offset = self.log.end();
         ctx.emit(ReplicationEvent::Resynced {
