@@ -1,6 +1,8 @@
 //! Helpers for the tests of several crates: the number of random cases, the presets of the
 //! repository, the table of keys, programs for replicas, and the workload of the benchmarks.
 
+#[cfg(feature = "engine")]
+pub mod generate;
 pub mod keys;
 mod missing;
 mod presets;
@@ -17,7 +19,7 @@ pub use missing::missing;
 pub use presets::{lesson_names, preset_names, preset_text, repository};
 pub use random::{TestRng, expect_at_least, for_draws, proptest_config, rng, seeds};
 pub use random_preset::random_preset;
-pub use runs::{runs, sample};
+pub use runs::{runs, sample, sampled};
 #[cfg(feature = "engine")]
 pub use scenarios::{built_in, play, scenario};
 pub use workload::{W1_KEYS, w1_preset};

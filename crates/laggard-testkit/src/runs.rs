@@ -19,6 +19,11 @@ pub fn runs(few: u32, all: u32) -> u32 {
     }
 }
 
+/// Returns the number of cases to try: a sixth of `all` by default, and otherwise like [`runs`].
+pub fn sampled(all: u32) -> u32 {
+    runs(all.div_ceil(6), all)
+}
+
 /// Returns the first item and then every `nth`, or all items if `RUNS` is set.
 ///
 /// # Panics

@@ -142,6 +142,7 @@
 
 mod alarms;
 mod anomalies;
+mod assumptions;
 mod bounded;
 mod caches;
 mod causes;
@@ -153,7 +154,6 @@ mod crdt;
 mod digests;
 mod experiments;
 mod expiry;
-mod generate;
 mod going_back;
 mod honesty;
 mod instants;
@@ -178,6 +178,7 @@ mod revisions;
 mod saved;
 mod schedule;
 mod sessions;
+mod settled;
 mod sql;
 mod unchanged;
 mod verdicts;

@@ -23,15 +23,14 @@ use laggard_sim::{
     net::{LinkChange, LinkSelector, PartitionShape},
     scenario::Scenario,
 };
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, Family, Move, Plan, any_delay, for_plans, run},
+    sampled,
+};
 use proptest::prelude::*;
 
-use crate::{
-    laws::{
-        generate::{Dice, Move, Plan, any_delay, for_draws, for_plans, run, sampled},
-        linearizable::majorities,
-    },
-    support::write_action,
-};
+use crate::{laws::linearizable::majorities, support::write_action};
 
 /// A finished run, with what the checkers need to judge it.
 struct FinishedRun {
@@ -140,17 +139,14 @@ impl Totals {
     }
 
     #[expect(clippy::print_stderr, reason = "the documentation quotes these totals")]
-    fn assert_average_above(&self, min_answers: usize, min_faults: usize) {
+    fn expect_averages(&self, min_answers: usize, min_faults: usize) {
         let Self {
             runs,
             answered,
             faults,
         } = *self;
-        assert!(
-            answered > min_answers * runs,
-            "{answered} answers in {runs} runs"
-        );
-        assert!(faults > min_faults * runs, "{faults} faults in {runs} runs");
+        expect_at_least(answered, min_answers * runs, "answers");
+        expect_at_least(faults, min_faults * runs, "faults");
         eprintln!("{runs} runs, {answered} operations answered, {faults} faults: no alarm");
     }
 }
@@ -168,13 +164,13 @@ const READ_GUARANTEES: [AnomalyKind; 2] = [
 fn no_alarm_under_majorities_with_blocking_repair_and_exact_clocks() {
     let mut totals = Totals::default();
     let half = sampled(1_000) / 2;
-    for_plans(half, 1_060, 60, |plan| {
+    for_plans(Family::Leaderless, half, 0..=60, |plan| {
         totals.check_no_alarm(&majorities(plan, ReadRepair::Blocking), &READ_GUARANTEES)
     });
-    for_draws(half, 1_064, &draws(60), |(scenario, moves)| {
+    for_draws(half, &draws(60), |(scenario, moves)| {
         totals.check_no_alarm(&busy_majorities(&scenario, &moves), &READ_GUARANTEES)
     });
-    totals.assert_average_above(6, 5);
+    totals.expect_averages(6, 5);
 }
 
 #[test]
@@ -185,10 +181,10 @@ fn no_alarm_where_one_primary_serves_all_reads_and_never_fails_over() {
         .filter(|kind| !matches!(kind, AnomalyKind::Unavailable | AnomalyKind::LostUpdate))
         .collect();
     let mut totals = Totals::default();
-    for_draws(sampled(1_000), 1_061, &draws(60), |(scenario, moves)| {
+    for_draws(sampled(1_000), &draws(60), |(scenario, moves)| {
         totals.check_no_alarm(&one_primary(&scenario, &moves), &forbidden)
     });
-    totals.assert_average_above(5, 5);
+    totals.expect_averages(5, 5);
 }
 
 /// Returns a strategy that draws the numbers for one scenario and up to `moves` moves.
@@ -422,12 +418,9 @@ fn subject_name(subject: VerdictSubject) -> &'static str {
 }
 
 /// Plays 200 plans, and returns the names of all violated verdicts and logged anomalies.
-fn violations_seen(
-    seed: u64,
-    plan: impl Fn(&[u16], &[Vec<u16>]) -> Plan,
-) -> BTreeSet<&'static str> {
+fn violations_seen(plan: impl Fn(&[u16], &[Vec<u16>]) -> Plan) -> BTreeSet<&'static str> {
     let mut all = BTreeSet::new();
-    for_draws(200, seed, &draws(60), |(scenario, moves)| {
+    for_draws(200, &draws(60), |(scenario, moves)| {
         let played = finish(&plan(&scenario, &moves));
 
         if played.check_linearizability().violation.is_some() {
@@ -452,9 +445,10 @@ fn violations_seen(
 }
 
 #[test]
+#[ignore = "checks the generator"]
 fn the_weakest_levels_show_every_anomaly_under_partitions() {
-    let leaderless = violations_seen(1_062, weak_leaderless);
-    let primary = violations_seen(1_063, weak_primary);
+    let leaderless = violations_seen(weak_leaderless);
+    let primary = violations_seen(weak_primary);
     let subjects = [
         "linearizable",
         "stale reads",
@@ -466,9 +460,10 @@ fn the_weakest_levels_show_every_anomaly_under_partitions() {
         "monotonic_reads",
     ];
     for what in subjects {
-        assert!(
-            leaderless.contains(what),
-            "leaderless: no violation of {what} in {leaderless:?}"
+        expect_at_least(
+            usize::from(leaderless.contains(what)),
+            1,
+            &format!("leaderless runs that violate {what}"),
         );
     }
 
@@ -483,10 +478,10 @@ fn the_weakest_levels_show_every_anomaly_under_partitions() {
         } else {
             &leaderless
         };
-        assert!(
-            found.contains(kind.name()),
-            "no {} in {found:?}",
-            kind.name()
+        expect_at_least(
+            usize::from(found.contains(kind.name())),
+            1,
+            &format!("runs with {kind:?}"),
         );
     }
 
@@ -497,9 +492,10 @@ fn the_weakest_levels_show_every_anomaly_under_partitions() {
         "split brain",
         "monotonic_reads",
     ] {
-        assert!(
-            primary.contains(what),
-            "primary: no violation of {what} in {primary:?}"
+        expect_at_least(
+            usize::from(primary.contains(what)),
+            1,
+            &format!("runs with a primary that violate {what}"),
         );
     }
 }

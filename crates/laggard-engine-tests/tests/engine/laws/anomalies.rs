@@ -15,12 +15,16 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
-use laggard_testkit::runs;
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, for_plans, racing_updates},
+    runs, sampled,
+};
 use proptest::prelude::*;
 
 use crate::laws::{
+    assumptions::{durable, quiesce_with_gossip},
     checked_run::{self, Observer},
-    generate::{Move, coverage, durable, for_plans, min_coverage, quiesce_with_gossip, sampled},
     schedule::{crash, leaderless_policy, owners, plan_of, restart, wait_ms, write},
 };
 
@@ -240,8 +244,11 @@ fn holds_initial_value(simulation: &Simulation, write: WriteId) -> bool {
 #[test]
 fn what_is_in_the_log_happened_and_a_lost_write_never_comes_back() {
     let mut seen = BTreeMap::<AnomalyKind, u64>::new();
-    for_plans(sampled(300), 91, 70, |plan| {
-        let plan = durable(plan);
+    for_plans(Family::Leaderless, sampled(300), 0..=70, |plan| {
+        let mut plan = durable(plan);
+        let middle = plan.moves.len() / 2;
+        plan.moves
+            .splice(middle..middle, racing_updates(&plan.scenario, 1_000));
         let mut checked = CheckedRun::new(&plan);
         checked.play(&plan.moves);
         prop_assert!(checked.mistakes.is_empty(), "{:#?}", checked.mistakes);
@@ -260,10 +267,10 @@ fn what_is_in_the_log_happened_and_a_lost_write_never_comes_back() {
     // A split brain needs a primary, and these plans are leaderless.
     // A double count needs a client that repeats writes, and these plans have none.
     seen.remove(&AnomalyKind::CountedTwice);
-    let all = seen
-        .iter()
-        .all(|(kind, count)| *count > 0 || *kind == AnomalyKind::SplitBrain);
-    assert!(all, "some kind never occurred: {seen:?}");
+    seen.remove(&AnomalyKind::SplitBrain);
+    for (kind, count) in seen {
+        expect_at_least(count, 3, kind.name());
+    }
 }
 
 /// A message that the user holds may still be delivered, so the write that it carries is not lost.
@@ -274,7 +281,7 @@ fn a_held_message_loses_no_write_and_waits_until_it_is_released() {
     let mut quiet = 0_u32;
     let cases = runs(15, 200);
 
-    for_plans(cases, 417, 50, |plan| {
+    for_plans(Family::Leaderless, cases, 0..=50, |plan| {
         let plan = durable(plan);
         let mut checked = CheckedRun::new(&plan);
         for (index, step) in plan.moves.iter().enumerate() {
@@ -337,10 +344,8 @@ fn a_held_message_loses_no_write_and_waits_until_it_is_released() {
         Ok(())
     });
 
-    assert!(
-        held > coverage(5 * cases) && quiet >= coverage(11),
-        "held {held:?}, quiet with something held {quiet:?}"
-    );
+    expect_at_least(held, 5 * cases, "moments with a held message");
+    expect_at_least(quiet, 11, "settled moments with a held message");
 }
 
 /// No replica holds the first write any more, but its coordinator still retransmits it to a replica
@@ -450,7 +455,7 @@ fn what_only_an_expired_hint_had_is_lost() {
 
 #[test]
 fn every_stale_read_and_every_broken_guarantee_is_logged_once() {
-    for_plans(sampled(200), 92, 70, |plan| {
+    for_plans(Family::Leaderless, sampled(200), 0..=70, |plan| {
         let mut checked = CheckedRun::new(&plan);
         checked.play(&plan.moves);
         let log = checked.ledger.anomalies();
@@ -499,7 +504,7 @@ fn every_stale_read_and_every_broken_guarantee_is_logged_once() {
 #[test]
 fn every_write_that_is_lost_when_all_is_quiet_is_in_the_log() {
     let mut known = 0;
-    for_plans(sampled(150), 93, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(150), 0..=60, |plan| {
         let mut checked = CheckedRun::new(&plan);
         checked.play(&plan.moves);
         let gossip = AntiEntropy {
@@ -523,13 +528,13 @@ fn every_write_that_is_lost_when_all_is_quiet_is_in_the_log() {
         }
         Ok(())
     });
-    assert!(known > coverage(min_coverage(30, 10)), "{known}");
+    expect_at_least(known, 30, "lost writes");
 }
 
 #[test]
 fn the_reported_k_never_exceeds_that_of_a_naive_observer() {
     let mut larger = 0;
-    for_plans(sampled(240), 94, 70, |plan| {
+    for_plans(Family::Leaderless, sampled(240), 0..=70, |plan| {
         // After a purge, an empty result could stand for a delete or for no write at all. The naive
         // observer cannot tell which, so these plans purge nothing.
         let plan = durable(plan);
@@ -556,5 +561,5 @@ fn the_reported_k_never_exceeds_that_of_a_naive_observer() {
         }
         Ok(())
     });
-    assert!(larger > coverage(min_coverage(20, 5)), "{larger}");
+    expect_at_least(larger, 20, "reads that are two versions behind");
 }

@@ -9,11 +9,10 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind},
 };
 use laggard_sim::KeyId;
-use laggard_testkit::{random_preset, runs};
+use laggard_testkit::{expect_at_least, random_preset, runs, seeds};
 
 fn play(text: &str) -> Timeline {
-    let scenario = laggard_preset::parse("random", text.as_bytes()).expect(text);
-    let scenario = Arc::new(scenario);
+    let scenario = Arc::new(laggard_testkit::scenario(text));
     laggard_explain::run(&scenario, scenario.seed, |_, _| {}).timeline
 }
 
@@ -93,8 +92,8 @@ fn without(text: &str, run: &Timeline, anomaly: &Anomaly, cause: &Cause) -> Stri
 #[test]
 fn every_anomaly_has_a_cause_and_is_gone_without_the_faults_that_it_names() {
     let mut tested = 0;
-    for seed in 0..runs(32, 400) {
-        let text = random_preset(seed.into());
+    for seed in seeds(runs(32, 400)) {
+        let text = random_preset(seed);
         let run = play(&text);
         for anomaly in run.ledger().anomalies().iter() {
             let mut then = run.copy(None);
@@ -122,8 +121,5 @@ fn every_anomaly_has_a_cause_and_is_gone_without_the_faults_that_it_names() {
             tested += 1;
         }
     }
-    assert!(
-        tested >= runs(32, 400) / 2,
-        "only {tested} causes name a fault"
-    );
+    expect_at_least(tested, 200, "causes that name a fault");
 }

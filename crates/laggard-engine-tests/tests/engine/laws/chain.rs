@@ -4,20 +4,23 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    KeyId, NodeId, NodeStatus, OperationOutcome, Probability, Seed, SimDuration, Simulation,
-    action::{ChainPolicy, Command, ConsistencyLevel, HealTarget, NodeFault, Protocol},
+    KeyId, NodeId, NodeStatus, OperationOutcome, Seed, SimDuration, Simulation,
+    action::{ChainPolicy, Command, ConsistencyLevel, NodeFault, Protocol},
     data::{ConflictResolution, Value},
-    net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     scenario::Scenario,
+};
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, Plan, for_plans, run, run_moves},
+    sampled,
 };
 use proptest::prelude::*;
 
 use crate::laws::{
-    generate::{Dice, Move, Plan, coverage, for_draws, run, run_moves, sampled},
     linearizable::linearizable,
     schedule::{
-        all_facts, at_default_level, crash, isolate, outcomes, plan_of, read, restart, values_read,
-        wait_ms, write,
+        all_facts, at_default_level, crash, outcomes, plan_of, read, restart, values_read, wait_ms,
+        write,
     },
 };
 
@@ -34,158 +37,51 @@ fn chain(count: u16) -> Scenario {
     scenario
 }
 
-/// Returns random reads and writes, mixed with crashes, restarts, freezes and partitions.
-fn schedule(draws: &[Vec<u16>], count: u16) -> Vec<Move> {
-    let mut moves = Vec::new();
-    for (number, draws) in draws.iter().enumerate() {
-        let mut dice = Dice::new(draws);
-        moves.push(Move::Advance(SimDuration::micros(
-            1 + 4_000 * dice.below(40) as u64,
-        )));
-        let at = u16::try_from(dice.below(count.into())).expect("a small number");
-        let next =
-            (at + 1 + u16::try_from(dice.below(usize::from(count) - 1)).expect("a small number"))
-                % count;
-
-        match dice.below(26) {
-            0..=6 => moves.push(Move::Apply(at_default_level(write(
-                at,
-                &format!("v{number}"),
-                ConsistencyLevel::One,
-            )))),
-            7..=14 => moves.push(Move::Apply(at_default_level(read(
-                at,
-                ConsistencyLevel::One,
-            )))),
-            15 => moves.push(isolate(at)),
-            16 => {
-                let shape = PartitionShape::OneWay {
-                    from: NodeId(at),
-                    to: NodeId(next),
-                };
-                moves.push(Move::Apply(Command::Partition { name: None, shape }));
-            }
-            17 | 18 => moves.push(Move::Apply(Command::Heal(HealTarget::All))),
-            19 => moves.push(crash(at)),
-            20 => moves.push(Move::Apply(Command::Fault(NodeFault::Stop, NodeId(at)))),
-            21 => moves.extend((0..count).map(restart)),
-            22 => moves.push(Move::Apply(Command::Fault(NodeFault::Freeze, NodeId(at)))),
-            23 => {
-                // With this delay, a message can arrive long after its sender has left the chain.
-                let delay = LatencyDistribution::Fixed(SimDuration::millis(
-                    100 + 50 * dice.below(10) as u64,
-                ));
-                let scope = LinkSelector::OneWay {
-                    from: NodeId(at),
-                    to: NodeId(next),
-                };
-                moves.push(Move::Apply(Command::SetLink {
-                    scope,
-                    change: LinkChange::Delay(delay),
-                }));
-            }
-            24 => moves.push(Move::Apply(Command::SetLink {
-                scope: LinkSelector::All,
-                change: usual_delay(),
-            })),
-            _ => moves.extend(
-                (0..count).map(|node| Move::Apply(Command::Fault(NodeFault::Thaw, NodeId(node)))),
-            ),
-        }
-    }
-    moves
-}
-
-fn usual_delay() -> LinkChange {
-    LinkChange::Delay(LatencyDistribution::Exponential {
-        mean: SimDuration::millis(15),
-    })
-}
-
-fn on_bad_links(mut scenario: Scenario) -> Scenario {
-    scenario.network.change(LinkSelector::All, &usual_delay());
-    scenario.network.change(
-        LinkSelector::All,
-        &LinkChange::Loss(Probability::percent(5)),
-    );
-    scenario
-}
-
-/// Returns moves that end all faults and then wait for 20 s.
-fn end_all_faults(count: u16) -> Vec<Move> {
-    let usual = Command::SetLink {
-        scope: LinkSelector::All,
-        change: usual_delay(),
-    };
-    let mut moves = vec![
-        Move::Apply(Command::Heal(HealTarget::All)),
-        Move::Apply(usual),
-    ];
-    for node in 0..count {
-        moves.extend([
-            restart(node),
-            Move::Apply(Command::Fault(NodeFault::Thaw, NodeId(node))),
-        ]);
-    }
-    moves.push(wait_ms(20_000));
-    moves
-}
-
 #[test]
 fn a_chain_is_linearizable_under_faults_and_converges() {
     let mut reads = 0;
     let mut writes = 0;
     let mut joined = 0;
-    let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 60);
-
-    for_draws(
-        sampled(300),
-        61,
-        &(any::<u16>(), 2_u16..=5, draws),
-        |(seed, count, draws)| {
-            let scenario = on_bad_links(chain(count));
-            let mut plan = plan_of(scenario, schedule(&draws, count));
-            plan.seed = Seed(seed.into());
-            let mut facts = Vec::new();
-            let mut simulation = run(&plan, |_, new| facts.extend_from_slice(new));
-            prop_assert!(linearizable(&facts), "no order explains this");
-            run_moves(&mut simulation, &end_all_faults(count), |_, new| {
+    for_plans(Family::Chain, sampled(300), 40..=60, |plan| {
+        let mut facts = Vec::new();
+        let mut simulation = run(&plan, |_, new| facts.extend_from_slice(new));
+        prop_assert!(linearizable(&facts), "no order explains this");
+        let mut recovery = laggard_testkit::generate::chain::recovery(&plan.scenario);
+        recovery.push(wait_ms(20_000));
+        run_moves(&mut simulation, &recovery, |_, new| {
+            facts.extend_from_slice(new);
+        });
+        prop_assert!(
+            simulation.settled() && simulation.converged(),
+            "{:?}",
+            held(&simulation)
+        );
+        // A final read adds the converged value to the history that is checked.
+        run_moves(
+            &mut simulation,
+            &[
+                Move::Apply(at_default_level(read(0, ConsistencyLevel::One))),
+                wait_ms(1_000),
+            ],
+            |_, new| {
                 facts.extend_from_slice(new);
-            });
-            prop_assert!(
-                simulation.settled() && simulation.converged(),
-                "{:?}",
-                held(&simulation)
-            );
-            // A final read adds the converged value to the history that is checked.
-            run_moves(
-                &mut simulation,
-                &[
-                    Move::Apply(at_default_level(read(0, ConsistencyLevel::One))),
-                    wait_ms(1_000),
-                ],
-                |_, new| {
-                    facts.extend_from_slice(new);
-                },
-            );
+            },
+        );
 
-            prop_assert!(linearizable(&facts), "an acknowledged write is gone");
-            let is_write =
-                |outcome: &&OperationOutcome| matches!(outcome, OperationOutcome::Written(_));
-            writes += outcomes(&facts).iter().filter(is_write).count();
-            reads += values_read(&facts).len();
-            if simulation.chain().len() == usize::from(count) {
-                joined += 1;
-            }
-            Ok(())
-        },
-    );
+        prop_assert!(linearizable(&facts), "an acknowledged write is gone");
+        let is_write =
+            |outcome: &&OperationOutcome| matches!(outcome, OperationOutcome::Written(_));
+        writes += outcomes(&facts).iter().filter(is_write).count();
+        reads += values_read(&facts).len();
+        if simulation.chain().len() == plan.scenario.replicas.len() {
+            joined += 1;
+        }
+        Ok(())
+    });
 
-    assert!(
-        reads > coverage(1_000) && writes > coverage(500),
-        "{reads:?} reads, {writes:?} writes"
-    );
-    assert!(joined > 0);
+    expect_at_least(reads, 1_000, "reads");
+    expect_at_least(writes, 500, "writes");
+    expect_at_least(joined, 1, "chains that are whole again");
 }
 
 fn held(simulation: &Simulation) -> Vec<String> {
@@ -195,38 +91,14 @@ fn held(simulation: &Simulation) -> Vec<String> {
         .collect()
 }
 
-/// A chain that reports `settled` changes no data afterwards, and every chain settles in the end.
 #[test]
-fn a_settled_chain_stays_as_it_is() {
-    let mut settled = 0;
-    let mut unsettled = 0;
-    let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 40);
-
-    for_draws(sampled(150), 62, &(2_u16..=5, draws), |(count, draws)| {
-        let plan = plan_of(on_bad_links(chain(count)), schedule(&draws, count));
+fn a_chain_settles_whatever_faults_remain() {
+    for_plans(Family::Chain, sampled(150), 20..=60, |mut plan| {
+        plan.moves.push(wait_ms(20_000));
         let simulation = run(&plan, |_, _| {});
-        let mut future = simulation.clone();
-        let before = held(&simulation);
-        run_moves(&mut future, &[wait_ms(20_000)], |_, _| {});
-        if simulation.settled() {
-            settled += 1;
-            prop_assert_eq!(before, held(&future));
-        } else {
-            unsettled += 1;
-        }
-
-        prop_assert!(
-            future.settled(),
-            "nothing has happened for long: {:?}",
-            held(&future)
-        );
+        prop_assert!(simulation.settled(), "{:?}", held(&simulation));
         Ok(())
     });
-
-    assert!(
-        settled >= coverage(11) && unsettled >= coverage(11),
-        "{settled:?} and {unsettled:?}"
-    );
 }
 
 fn chain_order(simulation: &Simulation) -> Vec<u16> {

@@ -9,9 +9,8 @@ use laggard_sim::{
     net::{LinkChange, LinkSelector},
     scenario::Scenario,
 };
+use laggard_testkit::generate::{Move, Plan, run_moves};
 use proptest::{prelude::*, test_runner::TestCaseError};
-
-use crate::laws::generate::{Move, Plan, run_moves};
 
 /// Checks a law after every step of a run.
 pub(crate) trait Observer {
@@ -62,12 +61,11 @@ impl<O: Observer> CheckedRun<O> {
         });
     }
 
-    /// Applies each command after its pause.
-    pub(crate) fn play_with_pauses(&mut self, commands: &[(SimDuration, Command)]) {
-        for (pause, command) in commands {
-            self.advance(*pause);
-            self.apply(command);
-        }
+    /// Starts the plan's cluster, and plays its moves.
+    pub(crate) fn played(plan: &Plan) -> Self {
+        let mut run = Self::new(plan);
+        run.play(&plan.moves);
+        run
     }
 
     pub(crate) fn advance(&mut self, span: SimDuration) {

@@ -9,8 +9,10 @@ use laggard_run::Timeline;
 use laggard_sim::{
     ClientId, EventKind, Fact, NodeId, OperationId, OperationOutcome,
     action::Command,
+    cache::{CacheEvent, CacheEventKind},
     net::{ClientCut, ClientMessage, PartitionShape},
 };
+use laggard_testkit::expect_at_least;
 
 use super::random_presets::random_scenarios;
 
@@ -25,6 +27,10 @@ struct Attempt {
 }
 
 impl Attempt {
+    fn can_be_answered(self, run: &Timeline) -> bool {
+        !self.is_cut_off && !self.is_cut(ClientMessage::Answer, run)
+    }
+
     fn is_cut(self, message: ClientMessage, run: &Timeline) -> bool {
         let partitions = run.simulation().partitions().active();
         partitions
@@ -56,6 +62,7 @@ impl Attempt {
 struct Observer {
     attempts: BTreeMap<OperationId, Attempt>,
     cut_requests: usize,
+    cut_loads: usize,
 }
 
 impl Observer {
@@ -87,12 +94,35 @@ impl Observer {
                     );
                 }
             }
+            EventKind::Cache(ref event) => return self.allows_at_cache(event, run),
             EventKind::Answered { op, ref outcome } => {
                 let Some(attempt) = self.attempts.remove(&op) else {
                     return true;
                 };
-                let is_cut = attempt.is_cut_off || attempt.is_cut(ClientMessage::Answer, run);
-                return !(is_cut && is_from_replica(outcome));
+                return attempt.can_be_answered(run) || !is_from_replica(outcome);
+            }
+            _ => {}
+        }
+        true
+    }
+
+    /// Every client reaches the cache, so only a load or a commit can meet a cut.
+    fn allows_at_cache(&mut self, event: &CacheEvent, run: &Timeline) -> bool {
+        let Some(op) = event.op else { return true };
+        let Some(&attempt) = self.attempts.get(&op) else {
+            return true;
+        };
+        match event.kind {
+            CacheEventKind::AskedStore { node, is_read } => {
+                self.send(op, Attempt { node, ..attempt }, run);
+                self.cut_loads += usize::from(is_read && self.attempts[&op].is_cut_off);
+            }
+            CacheEventKind::Hit(_) | CacheEventKind::SharedLoad(_) => {
+                self.attempts.remove(&op);
+            }
+            CacheEventKind::Loaded { .. } | CacheEventKind::Committed { .. } => {
+                self.attempts.remove(&op);
+                return attempt.can_be_answered(run);
             }
             _ => {}
         }
@@ -134,16 +164,15 @@ fn is_from_replica(outcome: &OperationOutcome) -> bool {
 #[test]
 fn no_message_of_a_client_crosses_a_cut() {
     let mut cut_requests = 0;
+    let mut cut_loads = 0;
     for (scenario, text) in random_scenarios() {
-        // Every client reaches the cache, which answers after the store has.
-        if scenario.settings.cache.is_some() {
-            continue;
-        }
         let mut observer = Observer::default();
         laggard_explain::run(&scenario, scenario.seed, |run, fact| {
             assert!(observer.allows(fact, run), "{fact:?}\n{text}");
         });
         cut_requests += observer.cut_requests;
+        cut_loads += observer.cut_loads;
     }
-    assert!(cut_requests > 0, "no random preset has cut a client off");
+    expect_at_least(cut_requests, 100, "requests behind a cut");
+    expect_at_least(cut_loads, 5, "loads behind a cut");
 }

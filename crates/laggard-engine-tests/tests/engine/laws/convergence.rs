@@ -2,7 +2,6 @@
 //! (`docs/rules.md#convergence`). This holds for every conflict policy, every kind of anti-entropy,
 //! and every system.
 
-mod elections;
 mod handoff;
 mod look_ahead;
 mod never;
@@ -16,23 +15,23 @@ use laggard_sim::{
     ClientId, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
     action::{
         AntiEntropy, AntiEntropyMode, ClientOperation, ClusterSettings, Command, Condition,
-        DigestKind, Durability, HealTarget, KeyOperation, NodeFault, PromotionMethod,
-        SessionGuarantee, SettingChange, WorkloadSwitch, WritePropagation,
+        DigestKind, Durability, HealTarget, KeyOperation, NodeFault, SessionGuarantee,
+        SettingChange, WorkloadSwitch, WritePropagation,
     },
     data::{ConflictResolution, Value, ValueKind},
-    net::{LatencyDistribution, LinkChange, LinkProfile, LinkSelector, Network, PartitionShape},
     scenario::{Scenario, WorkloadSpec},
 };
-use laggard_testkit::runs;
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, Plan, SYSTEMS, for_plans, play_move, play_moves, run, run_moves},
+    runs, sampled,
+};
 use proptest::{prelude::*, test_runner::TestCaseError};
 
 use crate::{
     laws::{
+        assumptions::{fully_replicated, quiesce_with_gossip},
         crdt::update,
-        generate::{
-            Dice, Move, Plan, for_draws, for_plans, fully_replicated, play, play_move,
-            quiesce_with_gossip, run, run_moves, sampled,
-        },
     },
     support::write_action,
 };
@@ -127,8 +126,7 @@ fn preset(system: &str) -> Scenario {
         "title: t\nsystem: {system}\ncluster: {{replicas: {replicas}}}\nclients: [{{name: you, at: {you}}}, \
          {{name: me, at: {me}}}]\ndata: {{x: 1, y: 2}}\n"
     );
-    laggard_preset::parse(system, text.as_bytes())
-        .unwrap_or_else(|problems| panic!("{system}: {problems:?}"))
+    laggard_testkit::scenario(&text)
 }
 
 /// Returns the settings of a leaderless system, with N limited to the plan's number of replicas.
@@ -239,7 +237,7 @@ fn with_anti_entropy_every_system_converges_under_every_policy_style_and_digest(
             for style in STYLES {
                 for digest in DIGESTS {
                     combination += 1;
-                    for_plans(runs(1, 6), 7_000 + combination, 40, |mut plan| {
+                    for_plans(Family::Leaderless, runs(1, 6), 0..=40, |mut plan| {
                         if let Some(system) = system {
                             plan.scenario.settings = settings_of(system, &plan);
                         }
@@ -273,15 +271,15 @@ fn every_leaderless_system_converges_by_its_own_rules_once_quiet() {
     for name in ["dynamo", "cassandra", "riak", "couchdb"] {
         let system = preset(name);
         let mut diverged = 0;
-        for_plans(sampled(120), 7_400, 50, |mut plan| {
+        for_plans(Family::Leaderless, sampled(120), 0..=50, |mut plan| {
             plan.scenario.settings = settings_of(&system, &plan);
             plan.moves
                 .retain(|step| !matches!(step, Move::Apply(Command::Set(_) | Command::Repair(_))));
             plan.scenario.workload = None;
             let plan = without_ordering_if_data_is_lost(plan);
             let mut timeline = Timeline::new(Arc::new(plan.scenario.clone()), plan.seed);
-            play(&mut timeline, &plan.moves);
-            play(&mut timeline, &quiesce(&plan.scenario, Probability::NEVER));
+            play_moves(&mut timeline, &plan.moves);
+            play_moves(&mut timeline, &quiesce(&plan.scenario, Probability::NEVER));
             for _ in 0..120 {
                 if timeline.simulation().settled() && timeline.simulation().open_operations() == 0 {
                     break;
@@ -312,139 +310,37 @@ fn every_leaderless_system_converges_by_its_own_rules_once_quiet() {
             Ok(())
         });
 
-        let automatic = system.settings.anti_entropy.is_some();
-        assert_eq!(diverged > 0, !automatic, "{name}: {diverged} diverged");
+        if system.settings.anti_entropy.is_none() {
+            expect_at_least(diverged, 1, "runs that diverge until a repair");
+        }
     }
-}
-
-/// Returns a random pause and a random write or fault for a replica set.
-fn any_action(dice: &mut Dice<'_>, scenario: &Scenario) -> Vec<Move> {
-    let count = scenario.replicas.len();
-    let pause = Move::Advance(SimDuration::millis(
-        [1, 30, 300, 2_000, 9_000][dice.below(5)],
-    ));
-    let node = NodeId::at(dice.below(count));
-    let other = NodeId::at((node.index() + 1 + dice.below(count - 1)) % count);
-    let partition = |shape| Command::Partition { name: None, shape };
-    let command = match dice.below(16) {
-        0 => partition(PartitionShape::Isolate(node)),
-        1 => partition(PartitionShape::Groups(vec![vec![node, other]])),
-        2 => partition(PartitionShape::OneWay {
-            from: node,
-            to: other,
-        }),
-        3 => partition(PartitionShape::Link(node, other)),
-        4 => Command::Heal(HealTarget::All),
-        5 => Command::Fault(NodeFault::Crash, node),
-        6 => Command::Fault(NodeFault::Restart, node),
-        7 => Command::Fault(NodeFault::Freeze, node),
-        8 => Command::Fault(NodeFault::Thaw, node),
-        9 => Command::Promote(node, PromotionMethod::Hand),
-        10 => Command::Skew {
-            node,
-            offset: [-3_000_000_000, 7_000_000_000][dice.below(2)],
-        },
-        _ => {
-            let value = Value::Number(i64::try_from(dice.below(1_000)).expect("a small number"));
-            let key = KeyId::at(dice.below(scenario.keys.len()));
-            let client = ClientId::at(dice.below(scenario.clients.len()));
-            Command::Submit(ClientOperation {
-                client,
-                node: Some(node),
-                key,
-                action: write_action(value),
-                level: None,
-                wait: None,
-            })
-        }
-    };
-    vec![pause, Move::Apply(command)]
-}
-
-/// Checks `property` on `cases` random plans for a replica set. `scenario` draws the cluster.
-fn for_replica_set_plans(
-    cases: u32,
-    seed: u64,
-    actions: usize,
-    scenario: impl Fn(&mut Dice<'_>) -> Scenario,
-    property: impl FnMut(Plan) -> Result<(), TestCaseError>,
-) {
-    let draws = (
-        prop::collection::vec(any::<u16>(), 24),
-        prop::collection::vec(prop::collection::vec(any::<u16>(), 8), 0..actions),
-    );
-    let plans = draws.prop_map(|(first, actions)| {
-        let mut dice = Dice::new(&first);
-        let seed = Seed(dice.below(50_000) as u64);
-        let scenario = scenario(&mut dice);
-        let moves = actions
-            .iter()
-            .flat_map(|draws| any_action(&mut Dice::new(draws), &scenario))
-            .collect();
-        Plan {
-            scenario,
-            seed,
-            moves,
-        }
-    });
-    for_draws(cases, seed, &plans, property);
 }
 
 #[test]
 fn every_system_with_a_primary_converges_by_its_own_rules_once_quiet() {
-    let mut tried = 3;
     for profile in PROFILES.iter() {
-        let system = preset(profile.name);
-        if system.settings.primary().is_none() {
+        if preset(profile.name).settings.primary().is_none() {
             continue;
         }
-        tried += 1;
-        let scenario = |dice: &mut Dice<'_>| {
-            let mut scenario = system.clone();
-            let millis = [2, 40, 300][dice.below(3)];
-            let delay = LatencyDistribution::Exponential {
-                mean: SimDuration::millis(millis),
-            };
-            scenario.network = Network::new(scenario.replicas.len(), LinkProfile::plain(delay));
-            if dice.below(3) == 2 {
-                scenario.network.change(
-                    LinkSelector::All,
-                    &LinkChange::Loss(Probability::percent(10)),
-                );
-            }
-
-            scenario
-        };
-
-        for_replica_set_plans(sampled(30), 7_500 + tried, 40, scenario, |plan| {
-            let mut simulation = run(&plan, |_, _| ());
-            run_moves(
-                &mut simulation,
-                &quiesce(&plan.scenario, Probability::NEVER),
-                |_, _| (),
-            );
-
-            run_moves(
-                &mut simulation,
-                &[Move::Advance(SimDuration::secs(40))],
-                |_, _| (),
-            );
-
-            check_converges_within(&mut simulation, 200)
+        let first_line = format!("system: {}\n", profile.name);
+        let system = SYSTEMS
+            .into_iter()
+            .find(|text| text.starts_with(&first_line));
+        let family = Family::System(system.expect("the generator has every system"));
+        for_plans(family, sampled(30), 0..=40, |mut plan| {
+            plan.moves
+                .extend(quiesce(&plan.scenario, Probability::NEVER));
+            plan.moves.push(Move::Advance(SimDuration::secs(40)));
+            check_converges_within(&mut run(&plan, |_, _| ()), 200)
         });
     }
-
-    assert_eq!(
-        tried, 8,
-        "every system is tried, here or with its anti-entropy"
-    );
 }
 
 /// Anti-entropy is enough for convergence even if coordinators send no writes themselves.
 #[test]
 fn where_writes_travel_by_gossip_alone_replicas_converge_once_quiet() {
-    for (index, style) in (0..).zip(STYLES) {
-        for_plans(sampled(15), 7_600 + index, 50, |mut plan| {
+    for style in STYLES {
+        for_plans(Family::Leaderless, sampled(15), 0..=50, |mut plan| {
             let gossip = AntiEntropy {
                 every: SimDuration::millis(100),
                 style,

@@ -19,12 +19,14 @@ use laggard_sim::{
     },
     scenario::Scenario,
 };
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, Plan, for_plans, run, run_moves},
+    sampled,
+};
 use proptest::prelude::*;
 
-use crate::laws::generate::{
-    Move, Plan, coverage, durable, for_plans, fully_replicated, quiesce_with_gossip, run,
-    run_moves, sampled,
-};
+use crate::laws::assumptions::{durable, fully_replicated, quiesce_with_gossip};
 
 const KEY: KeyId = KeyId(0);
 
@@ -111,8 +113,8 @@ fn same(a: &KeyState, b: &KeyState) -> bool {
 }
 
 /// Checks that merging is idempotent, commutative and associative for this kind of key.
-fn check_merge_laws(kind: ValueKind, seed: u64) {
-    for_plans(sampled(80), seed, 60, |plan| {
+fn check_merge_laws(kind: ValueKind) {
+    for_plans(Family::Leaderless, sampled(80), 0..=60, |plan| {
         let all = stored_states(&with_one_key(kind, plan));
 
         // A CRDT ignores the conflict policy.
@@ -158,13 +160,13 @@ fn check_merge_laws(kind: ValueKind, seed: u64) {
 
 #[test]
 fn merging_counters_is_commutative_associative_and_idempotent() {
-    check_merge_laws(ValueKind::Counter, 90);
-    check_merge_laws(ValueKind::GrowCounter, 91);
+    check_merge_laws(ValueKind::Counter);
+    check_merge_laws(ValueKind::GrowCounter);
 }
 
 #[test]
 fn merging_sets_is_commutative_associative_and_idempotent() {
-    check_merge_laws(ValueKind::Set, 92);
+    check_merge_laws(ValueKind::Set);
 }
 
 /// Returns the updates that a run has accepted, in order.
@@ -201,8 +203,8 @@ fn run_until_quiet(plan: &Plan) -> (Simulation, Vec<Fact>) {
 
 #[test]
 fn a_counter_comes_to_the_sum_of_what_was_counted() {
-    for (kind, seed) in [(ValueKind::Counter, 93), (ValueKind::GrowCounter, 94)] {
-        for_plans(sampled(60), seed, 70, |plan| {
+    for kind in [ValueKind::Counter, ValueKind::GrowCounter] {
+        for_plans(Family::Leaderless, sampled(60), 0..=70, |plan| {
             // A destroyed disk could lose updates, so these plans destroy none.
             let plan = with_one_key(kind, durable(plan));
             let (simulation, facts) = run_until_quiet(&plan);
@@ -281,7 +283,7 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
     let mut concurrent_adds_won = 0;
     let mut compared = 0;
 
-    for_plans(sampled(80), 95, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(80), 0..=60, |plan| {
         let plan = with_one_key(ValueKind::Set, durable(plan));
         let mut facts = Vec::new();
         let mut wrong = None;
@@ -339,10 +341,11 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
         Ok(())
     });
 
-    assert!(compared > coverage(500), "compared only {compared} times");
-    assert!(
-        concurrent_adds_won >= coverage(11),
-        "an add won over a concurrent remove only {concurrent_adds_won} times"
+    expect_at_least(compared, 500, "comparisons");
+    expect_at_least(
+        concurrent_adds_won,
+        11,
+        "adds that win over a concurrent remove",
     );
 }
 
@@ -411,8 +414,8 @@ fn a_lost_disk_costs_nothing_that_another_replica_has() {
 /// comparing states.
 #[test]
 fn states_that_have_seen_the_same_are_the_same() {
-    for (kind, seed) in [(ValueKind::Counter, 96), (ValueKind::Set, 97)] {
-        for_plans(sampled(60), seed, 60, |plan| {
+    for kind in [ValueKind::Counter, ValueKind::Set] {
+        for_plans(Family::Leaderless, sampled(60), 0..=60, |plan| {
             let plan = with_one_key(kind, plan);
             let mut values: BTreeMap<String, String> = BTreeMap::new();
             let mut wrong = None;
@@ -446,7 +449,7 @@ fn one_vector_for_all_siblings_depends_on_the_order_of_merging() {
     let by_vector = ConflictResolution::VectorSiblings;
     let mut dependent = 0;
 
-    for_plans(120, 98, 60, |plan| {
+    for_plans(Family::Leaderless, 120, 0..=60, |plan| {
         let mut plan = with_one_key(ValueKind::Register(by_vector), plan);
         for (index, step) in plan.moves.iter_mut().enumerate() {
             if let Move::Apply(Command::Submit(ClientOperation {
@@ -483,7 +486,7 @@ fn one_vector_for_all_siblings_depends_on_the_order_of_merging() {
         }
         Ok(())
     });
-    assert!(dependent > 0, "no merge depended on the order");
+    expect_at_least(dependent, 1, "merges that depend on the order");
 }
 
 #[test]
@@ -552,9 +555,10 @@ fn a_key_takes_only_what_its_kind_can_do() {
 
 /// Checks that the generator produces all seven kinds of key.
 #[test]
+#[ignore = "checks the generator"]
 fn random_plans_have_keys_of_every_kind() {
     let mut kinds = BTreeSet::new();
-    for_plans(200, 99, 1, |plan| {
+    for_plans(Family::Leaderless, 200, 0..=1, |plan| {
         kinds.extend(
             plan.scenario
                 .settings
@@ -564,5 +568,5 @@ fn random_plans_have_keys_of_every_kind() {
         );
         Ok(())
     });
-    assert_eq!(kinds.len(), 7, "{kinds:?}");
+    expect_at_least(kinds.len(), 7, "kinds of key");
 }

@@ -4,11 +4,14 @@ use laggard_sim::{
     KeyId, NodeId, Probability, SimDuration, Simulation,
     action::{AntiEntropy, AntiEntropyMode, Command, DigestKind, SettingChange, WritePropagation},
 };
+use laggard_testkit::{
+    generate::{Family, Move, for_plans, run, run_moves},
+    sampled,
+};
 use proptest::prelude::*;
 
 use crate::laws::{
-    convergence::without_ordering_if_data_is_lost,
-    generate::{Move, for_plans, quiesce_with_gossip, run, run_moves, sampled},
+    assumptions::quiesce_with_gossip, convergence::without_ordering_if_data_is_lost,
 };
 
 /// Returns the digest of each key at each of its replicas.
@@ -27,7 +30,7 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
         AntiEntropyMode::Pull,
         AntiEntropyMode::PushPull,
     ] {
-        for_plans(sampled(30), 77, 60, |mut plan| {
+        for_plans(Family::Leaderless, sampled(30), 0..=60, |mut plan| {
             let settings = &mut plan.scenario.settings;
             settings.propagation = WritePropagation::Direct;
             settings.anti_entropy = None;
@@ -89,7 +92,7 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
 #[test]
 fn gossip_between_equal_replicas_is_not_shown() {
     for digest in [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle] {
-        for_plans(sampled(15), 78, 40, |plan| {
+        for_plans(Family::Leaderless, sampled(15), 0..=40, |plan| {
             let gossip = AntiEntropy {
                 every: SimDuration::millis(100),
                 style: AntiEntropyMode::PushPull,

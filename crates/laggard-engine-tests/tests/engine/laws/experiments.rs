@@ -28,15 +28,16 @@ use laggard_sim::{
     net::{LinkChange, LinkSelector, PartitionShape},
     scenario::{PresetChange, Scenario},
 };
-use laggard_testkit::runs;
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, Family, Move, any_move, any_value, for_plans, node, play_move, play_moves},
+    runs,
+};
 use proptest::prelude::*;
 
 use crate::{
     laws::{
-        generate::{
-            Dice, Move, any_move, any_value, coverage, durable, for_draws, for_plans, min_coverage,
-            node, play, play_move,
-        },
+        assumptions::durable,
         schedule::{isolate, wait_ms, write},
     },
     support::{built_in_preset, write_action},
@@ -178,12 +179,12 @@ fn is_right_about_conflict(timeline: &Timeline, a: NodeId, b: NodeId, plan: &Rep
 #[test]
 fn a_suggested_repair_is_sufficient_and_necessary() {
     let mut advice_counts: BTreeMap<&str, u32> = BTreeMap::new();
-    for_plans(runs(60, 1_000), 7_830, 40, |plan| {
+    for_plans(Family::Leaderless, runs(60, 1_000), 0..=40, |plan| {
         let mut plan = durable(plan);
         plan.scenario.workload = None;
         let mut timeline = Timeline::new(Arc::new(plan.scenario), plan.seed);
         for moves in plan.moves.chunks(20) {
-            play(&mut timeline, moves);
+            play_moves(&mut timeline, moves);
             for node in timeline.simulation().owners(KEY).collect::<Vec<_>>() {
                 let findings =
                     Diagnosis::new(&timeline, &DiagnosisSubject::Replica(node, KEY)).finish();
@@ -242,11 +243,8 @@ fn a_suggested_repair_is_sufficient_and_necessary() {
         Ok(())
     });
 
-    assert!(
-        advice_counts.len() >= min_coverage(2, 2)
-            && advice_counts.values().sum::<u32>() > coverage(50),
-        "{advice_counts:#?}"
-    );
+    expect_at_least(advice_counts.len(), 2, "kinds of advice");
+    expect_at_least(advice_counts.values().sum::<u32>(), 50, "pieces of advice");
 }
 
 #[test]
@@ -256,7 +254,7 @@ title: Round a partition
 cluster: {replication: {leaderless: {anti_entropy: {every: 500ms}}}}
 data: {x: 0}
 ";
-    let scenario = Arc::new(laggard_preset::parse("test", text.as_bytes()).expect("a preset"));
+    let scenario = Arc::new(laggard_testkit::scenario(&text));
     let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(1));
     let shape = PartitionShape::Link(NodeId(0), NodeId(2));
     let one = ConsistencyLevel::One;
@@ -265,14 +263,14 @@ data: {x: 0}
         Move::Apply(write(0, "jam", one)),
         wait_ms(1),
     ];
-    play(&mut timeline, &moves);
+    play_moves(&mut timeline, &moves);
     assert!(matches!(
         remedy(&timeline, NodeId(2)),
         Some(RepairPlan::ByItself(_))
     ));
 
     let mut timeline = Timeline::new(scenario, Seed(1));
-    play(
+    play_moves(
         &mut timeline,
         &[
             isolate(2),
@@ -503,7 +501,7 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
         if scenario.workload.is_some() || scenario.replicas.len() > 9 {
             continue;
         }
-        for_draws(4, 41, &draws, |(seed, moves)| {
+        for_draws(4, &draws, |(seed, moves)| {
             let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(seed.into()));
             for draws in &moves {
                 let mut dice = Dice::new(draws);
@@ -579,8 +577,7 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
         });
     }
 
-    assert!(
-        unchanged > 10 && prevented > 10 && refused > 10,
-        "{unchanged} unchanged, {prevented} prevented, {refused} refused"
-    );
+    expect_at_least(unchanged, 10, "fixes without an effect");
+    expect_at_least(prevented, 10, "fixes that prevent the anomaly");
+    expect_at_least(refused, 10, "fixes that give an error instead");
 }

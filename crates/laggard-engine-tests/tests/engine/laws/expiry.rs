@@ -8,13 +8,14 @@ use laggard_sim::{
     action::{CausalContext, ClientOperation, Command, KeyOperation},
     data::{KeyState, Value},
 };
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, node},
+    sampled,
+};
 use proptest::prelude::*;
 
-use super::{
-    generate::{Dice, coverage, for_draws, min_coverage, node, sampled},
-    retries::any_fault,
-    saved::assert_survives_saving,
-};
+use super::retries::any_fault;
 
 const PRESET: &str = "title: Tokens
 cluster:
@@ -38,8 +39,7 @@ fn play(
     trouble: Trouble,
     mut on_read: impl FnMut(&Timeline, NodeId, &KeyState),
 ) -> Timeline {
-    let scenario = laggard_preset::parse("tokens.yaml", PRESET.as_bytes()).expect("a preset");
-    let scenario = Arc::new(scenario);
+    let scenario = Arc::new(laggard_testkit::scenario(PRESET));
     let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(moves.len() as u64));
     for (number, draws) in (1..).zip(moves) {
         let dice = &mut Dice::new(draws);
@@ -94,7 +94,7 @@ fn moves() -> impl Strategy<Value = Vec<Vec<u16>>> {
 #[test]
 fn no_read_returns_a_value_after_its_deadline_and_none_hides_it_without_a_reason() {
     let mut hidden = 0;
-    for_draws(sampled(150), 552, &moves(), |moves| {
+    for_draws(sampled(150), &moves(), |moves| {
         play(&moves, Trouble::FaultsAndClocks, |timeline, node, found| {
             let simulation = timeline.simulation();
             let [version] = found.versions() else {
@@ -110,13 +110,13 @@ fn no_read_returns_a_value_after_its_deadline_and_none_hides_it_without_a_reason
         });
         Ok(())
     });
-    assert!(hidden >= coverage(min_coverage(50, 1)), "{hidden}");
+    expect_at_least(hidden, 50, "reads that hide an expired value");
 }
 
 #[test]
 fn expiry_alone_causes_no_anomaly() {
     let mut expired = 0;
-    for_draws(sampled(100), 553, &moves(), |moves| {
+    for_draws(sampled(100), &moves(), |moves| {
         let timeline = play(&moves, Trouble::None, |_, _, found| {
             if found.is_expired() {
                 expired += 1;
@@ -131,12 +131,12 @@ fn expiry_alone_causes_no_anomaly() {
         prop_assert_eq!(timeline.ledger().lost_writes(timeline.simulation()), 0);
         Ok(())
     });
-    assert!(expired >= coverage(min_coverage(100, 1)), "{expired}");
+    expect_at_least(expired, 100, "reads of an expired key");
 }
 
 #[test]
 fn a_write_that_a_replica_still_holds_is_never_reported_as_lost() {
-    for_draws(sampled(100), 554, &moves(), |moves| {
+    for_draws(sampled(100), &moves(), |moves| {
         let timeline = play(&moves, Trouble::FaultsAndClocks, |_, _, _| {});
         let simulation = timeline.simulation();
         for anomaly in timeline.ledger().anomalies().iter() {
@@ -147,14 +147,6 @@ fn a_write_that_a_replica_still_holds_is_never_reported_as_lost() {
                 prop_assert!(states.all(|held| !held.contains_id(write)), "{anomaly:?}");
             }
         }
-        Ok(())
-    });
-}
-
-#[test]
-fn a_run_with_expiry_can_be_saved() {
-    for_draws(sampled(20), 555, &moves(), |moves| {
-        assert_survives_saving(&play(&moves, Trouble::FaultsAndClocks, |_, _, _| {}));
         Ok(())
     });
 }

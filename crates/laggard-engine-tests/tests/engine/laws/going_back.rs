@@ -16,11 +16,16 @@ use laggard_sim::{
     protocol::MessageKind as Kind,
     scenario::Scenario,
 };
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, Plan, for_plans, run},
+    sampled,
+};
 use proptest::prelude::*;
 
 use crate::{
     laws::{
-        generate::{Move, Plan, coverage, durable, for_plans, min_coverage, run, sampled},
+        assumptions::durable,
         schedule::{
             all_facts, crash, isolate, leaderless_policy, plan_of, read, restart, submit, wait_ms,
         },
@@ -98,7 +103,7 @@ fn count_storing_message(facts: &[Fact], counts: &mut BTreeMap<Kind, u32>) {
 #[test]
 fn what_a_replica_holds_never_becomes_older() {
     let mut counts = BTreeMap::new();
-    for_plans(sampled(220), 23, 70, |plan| {
+    for_plans(Family::Leaderless, sampled(220), 0..=70, |plan| {
         let plan = durable(plan);
         let steps = steps_back(&plan, |facts| count_storing_message(facts, &mut counts));
         prop_assert!(steps.is_empty(), "{}", steps[0].description);
@@ -112,9 +117,10 @@ fn what_a_replica_holds_never_becomes_older() {
         Kind::Sync,
         Kind::SyncReply,
     ] {
-        assert!(
-            counts.get(&kind).copied().unwrap_or(0) >= min_coverage(coverage(3), 0),
-            "{kind:?}: {counts:?}"
+        expect_at_least(
+            counts.get(&kind).copied().unwrap_or(0),
+            3,
+            &format!("writes stored from a {kind:?}"),
         );
     }
 }
@@ -151,7 +157,7 @@ fn a_replica_goes_back_only_with_a_reported_loss_of_data() {
     let mut crashes = 0;
     let mut disks = 0;
 
-    for_plans(250, 28, 70, |plan| {
+    for_plans(Family::Leaderless, 250, 0..=70, |plan| {
         for StepBack {
             node,
             key,
@@ -169,13 +175,9 @@ fn a_replica_goes_back_only_with_a_reported_loss_of_data() {
         Ok(())
     });
 
-    for (times, what) in [
-        (purges, "purges"),
-        (crashes, "crashes that forget"),
-        (disks, "lost disks"),
-    ] {
-        assert!(times >= min_coverage(1, 0), "no {what}");
-    }
+    expect_at_least(purges, 1, "purges");
+    expect_at_least(crashes, 1, "crashes that forget");
+    expect_at_least(disks, 1, "lost disks");
 }
 
 /// Lets replica 2 miss a delete, heals the partition, and returns the final value of each replica.

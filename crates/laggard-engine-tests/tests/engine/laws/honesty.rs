@@ -1,33 +1,33 @@
-//! Compares the ledger and `settled` with an oracle that keeps every fact and inspects every
+//! Compares the ledger with an oracle that keeps every fact and inspects every
 //! replica after every step.
 
 use std::sync::Arc;
 
 use laggard_run::check::{Ledger, Verdict};
 use laggard_sim::{
-    ClientId, DropReason, EventKind, Fact, KeyId, NodeId, Probability, Seed, SimDuration,
-    Simulation,
+    ClientId, Fact, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientPolicy, Command,
         ConsistencyLevel, DigestKind, KeyOperation, SessionGuarantee,
     },
     data::{ConflictResolution, KeyState, Value, Version},
     net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
-    protocol::MessageKind,
     scenario::Scenario,
 };
-use laggard_testkit::runs;
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, Plan, for_plans},
+    runs, sampled,
+};
 use oracle::{GuaranteeCounts, JudgedRead, Oracle, Staleness};
 use proptest::prelude::*;
 
 use crate::laws::{
+    assumptions::{durable, quiesce_with_gossip, with_exact_clocks},
     checked_run::{self, Observer},
-    generate::{
-        Move, Plan, coverage, durable, for_plans, min_coverage, quiesce_with_gossip, run_moves,
-        sampled, with_exact_clocks,
-    },
 };
 
+mod failovers;
 mod members;
 mod oracle;
 
@@ -90,7 +90,7 @@ fn all_replicas_equal(simulation: &Simulation) -> bool {
 
 #[test]
 fn the_ledger_counts_stale_reads_as_the_oracle_does() {
-    for_plans(sampled(200), 60, 70, |plan| {
+    for_plans(Family::Leaderless, sampled(200), 0..=70, |plan| {
         let mut checked = CheckedRun::new(&plan);
         checked.play(&plan.moves);
         prop_assert!(checked.mistakes.is_empty(), "{:#?}", checked.mistakes);
@@ -115,7 +115,7 @@ fn the_ledger_counts_stale_reads_as_the_oracle_does() {
 #[test]
 fn nobody_is_stale_in_a_converged_cluster_unless_something_still_keeps_what_is_missing() {
     let mut converged = 0;
-    for_plans(sampled(200), 64, 70, |plan| {
+    for_plans(Family::Leaderless, sampled(200), 0..=70, |plan| {
         let mut checked = CheckedRun::new(&plan);
         for step in &plan.moves {
             checked.play(std::slice::from_ref(step));
@@ -149,12 +149,12 @@ fn nobody_is_stale_in_a_converged_cluster_unless_something_still_keeps_what_is_m
         }
         Ok(())
     });
-    assert!(converged > coverage(min_coverage(100, 10)), "{converged}");
+    expect_at_least(converged, 100, "converged keys");
 }
 
 #[test]
 fn the_ledger_measures_times_to_consistency_as_the_oracle_does() {
-    for_plans(sampled(120), 61, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(120), 0..=60, |plan| {
         let mut checked = CheckedRun::new(&plan);
         checked.play(&plan.moves);
         let mut reported: Vec<SimDuration> = checked.ledger.times_to_consistency().collect();
@@ -168,7 +168,7 @@ fn the_ledger_measures_times_to_consistency_as_the_oracle_does() {
 
 #[test]
 fn the_ledger_counts_lost_writes_as_the_oracle_does() {
-    for_plans(runs(10, 120), 62, 60, |mut plan| {
+    for_plans(Family::Leaderless, runs(10, 120), 0..=60, |mut plan| {
         // Exclude purged tombstones, which do not count as losses, and destroyed disks, which the
         // scenario tests of hints cover.
         plan = durable(plan);
@@ -222,7 +222,7 @@ fn the_ledger_counts_lost_writes_as_the_oracle_does() {
 
 #[test]
 fn the_ledger_judges_sessions_as_the_oracle_does() {
-    for_plans(sampled(200), 63, 70, |mut plan| {
+    for_plans(Family::Leaderless, sampled(200), 0..=70, |mut plan| {
         // The oracle relies on the version vectors, so they must not be truncated.
         plan.scenario.settings.truncate_at = None;
         let mut checked = CheckedRun::new(&plan);
@@ -280,7 +280,7 @@ fn the_ledger_judges_sessions_as_the_oracle_does() {
 #[test]
 fn no_answer_breaks_a_guarantee_that_is_enforced() {
     let mut refused = 0;
-    for_plans(sampled(150), 64, 70, |plan| {
+    for_plans(Family::Leaderless, sampled(150), 0..=70, |plan| {
         let mut plan = with_exact_clocks(plan);
 
         // The oracle relies on the version vectors, so they must not be truncated.
@@ -307,94 +307,7 @@ fn no_answer_breaks_a_guarantee_that_is_enforced() {
         refused += checked.ledger.tally.refused;
         Ok(())
     });
-    assert!(refused > coverage(50));
-}
-
-/// Runs a copy of the simulation without commands, for `span` or until it stores a write.
-fn run_idle(simulation: &Simulation, span: SimDuration) -> IdleOutcome {
-    let mut copy = simulation.clone();
-    let end = copy.position().time + span;
-    let mut facts = Vec::new();
-    let mut stored = false;
-    let mut lost = false;
-    while !stored && copy.next_at().is_some_and(|at| at <= end) {
-        copy.step(&mut facts);
-        for fact in facts.drain(..) {
-            stored |= matches!(fact.kind, EventKind::Stored { .. });
-            // A forwarded request may be refused by its receiver, which has the same effect as a
-            // loss.
-            lost |= matches!(
-                fact.kind,
-                EventKind::Delivered {
-                    kind: MessageKind::Forward,
-                    ..
-                }
-            );
-            lost |= matches!(
-                fact.kind,
-                EventKind::Dropped {
-                    reason: DropReason::Lost,
-                    ..
-                }
-            );
-        }
-    }
-    IdleOutcome { stored, lost }
-}
-
-/// What happened in a simulation that ran without commands.
-struct IdleOutcome {
-    /// A replica stored a write.
-    stored: bool,
-    /// A message was lost, or may have been refused.
-    lost: bool,
-}
-
-#[test]
-#[ignore = "slow"]
-fn settled_means_that_nothing_changes_by_itself_and_unsettled_that_something_does() {
-    let mut settled = 0;
-    let mut unsettled = 0;
-
-    for_plans(200, 65, 40, |mut plan| {
-        plan.scenario.workload = None;
-        let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
-        for (i, step) in plan.moves.iter().enumerate() {
-            run_moves(&mut simulation, std::slice::from_ref(step), |_, _| ());
-            if i % 4 != 3 && i + 1 != plan.moves.len() {
-                continue;
-            }
-            if simulation.settled() {
-                settled += 1;
-                let stored = run_idle(&simulation, SimDuration::secs(300)).stored;
-                prop_assert!(
-                    !stored,
-                    "settled at {}, yet something changed",
-                    simulation.position()
-                );
-            } else {
-                unsettled += 1;
-                let IdleOutcome { stored, lost } = run_idle(&simulation, SimDuration::secs(600));
-                // A pending hint or retransmission may end without a change if tombstones are
-                // purged meanwhile.
-                let forgets = simulation.settings().leaderless().is_some_and(|rules| {
-                    rules.tombstones.is_some()
-                        && (rules.retransmit.is_some() || rules.hints.is_some())
-                });
-                prop_assert!(
-                    stored || lost || forgets,
-                    "unsettled at {}, yet nothing changed",
-                    simulation.position()
-                );
-            }
-        }
-        Ok(())
-    });
-
-    assert!(
-        settled > 100 && unsettled > 100,
-        "{settled} settled, {unsettled} unsettled"
-    );
+    expect_at_least(refused, 50, "refused requests");
 }
 
 /// Returns a write of `value`, or a read if `value` is `None`.

@@ -5,9 +5,8 @@ use std::sync::Arc;
 
 use laggard_run::check::{ConsistencyChecker, Verdict, VerdictSubject};
 use laggard_sim::{OperationOutcome, Seed};
+use laggard_testkit::{expect_at_least, for_draws, sampled};
 use proptest::prelude::*;
-
-use crate::laws::generate::{coverage, for_draws, min_coverage, sampled};
 
 /// An operation of a script. It takes no time.
 #[derive(Debug, Clone, Copy)]
@@ -47,7 +46,6 @@ fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_i
 
     for_draws(
         sampled(1_500),
-        94,
         &prop::collection::vec((0..3_u16, 0..3_u8, 0..4_u8), 3..8),
         |draws| {
             let mut all = Vec::new();
@@ -79,7 +77,7 @@ fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_i
                 "title: T\nclients: [{{name: c0, at: a}}, {{name: c1, at: b}}, {{name: c2, at: c}}]\ndata: {{x: 0}}\nscript: [{}]",
                 script.join(", ")
             );
-            let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
+            let scenario = laggard_testkit::scenario(&yaml);
             let run = laggard_explain::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
             for (scripted, recorded) in all.iter_mut().zip(run.history().operations.iter()) {
                 if let Some(OperationOutcome::Found(held)) = &recorded.answer {
@@ -122,11 +120,11 @@ fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_i
         },
     );
 
-    let counts = [violated, holds, holds_by_concurrency];
-    assert!(
-        counts
-            .iter()
-            .all(|count| *count >= coverage(min_coverage(20, 1))),
-        "{counts:?}"
+    expect_at_least(violated, 20, "violations");
+    expect_at_least(holds, 20, "linearizable histories");
+    expect_at_least(
+        holds_by_concurrency,
+        20,
+        "histories that need the concurrency",
     );
 }

@@ -2,9 +2,12 @@
 //! events, or any random draw.
 
 use laggard_sim::{EventKind, Fact, SimTime, action::Command};
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, Family, Move, Plan, any_guest, plans, run},
+    sampled,
+};
 use proptest::prelude::*;
-
-use crate::laws::generate::{Dice, Move, Plan, any_guest, coverage, for_plans, run, sampled};
 
 /// Plays the plan. Returns all events except joins with their times, and the number of joins. Step
 /// numbers are left out, because a join takes a step.
@@ -27,16 +30,15 @@ fn happened(plan: &Plan) -> (Vec<(SimTime, EventKind)>, usize) {
 #[test]
 fn a_joining_client_changes_nothing_for_the_others() {
     let mut joined = 0;
-    for_plans(sampled(150), 16, 40, |plan| {
+    let guests = prop::collection::vec(any::<[u16; 12]>(), 8);
+    let draws = (plans(Family::Leaderless.into(), 0..=40), guests);
+    for_draws(sampled(150), &draws, |(plan, guests)| {
         let mut with_guests = plan.clone();
         with_guests.moves.clear();
         for (turn, step) in plan.moves.iter().enumerate() {
             if turn % 5 == 0 {
-                let draws = [u16::try_from(turn)
-                    .expect("a small number")
-                    .wrapping_mul(9_973); 12];
                 with_guests.moves.push(Move::Apply(Command::Join(any_guest(
-                    &mut Dice::new(&draws),
+                    &mut Dice::new(&guests[turn / 5]),
                     &plan.scenario,
                 ))));
             }
@@ -50,5 +52,5 @@ fn a_joining_client_changes_nothing_for_the_others() {
         prop_assert_eq!(alone, together);
         Ok(())
     });
-    assert!(joined > coverage(100), "only {joined} joined");
+    expect_at_least(joined, 100, "clients that join");
 }

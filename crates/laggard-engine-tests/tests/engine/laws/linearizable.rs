@@ -17,10 +17,15 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkChange, LinkSelector},
     scenario::Scenario,
 };
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, Family, Move, Plan, for_plans},
+    sampled,
+};
 use proptest::prelude::*;
 
 use crate::laws::{
-    generate::{Dice, Move, Plan, coverage, durable, for_draws, for_plans, min_coverage, sampled},
+    assumptions::durable,
     overlap::with_strict_quorums_and_exact_clocks,
     schedule::{
         Operation, all_facts, at_default_level, crash, isolate, leaderless_policy, operations,
@@ -253,7 +258,7 @@ fn search_for_violation(scenario: &Scenario, promotions: Promotions, cases: u32)
     );
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 50);
 
-    for_draws(cases, 41, &draws, |draws| {
+    for_draws(cases, &draws, |draws| {
         if wrong > 0 {
             return Ok(());
         }
@@ -281,7 +286,7 @@ fn majorities_with_blocking_repair_and_exact_clocks_are_explained_by_some_order(
         Promotions::None,
         sampled(200),
     );
-    assert!(reads > coverage(1_000), "{reads} reads");
+    expect_at_least(reads, 1_000, "reads");
     assert_eq!(wrong, 0);
 }
 
@@ -292,14 +297,14 @@ fn one_primary_that_serves_all_reads_and_never_fails_over_is_linearizable() {
         scenario.settings.write_level = written;
         let SearchResult { reads, wrong } =
             search_for_violation(&scenario, Promotions::None, sampled(120));
-        assert!(reads > coverage(400), "{reads} reads");
+        expect_at_least(reads, 400, "reads");
         assert_eq!(wrong, 0, "{written:?}");
     }
 }
 
 /// Drops one premise at a time, and plays the same schedules.
 #[test]
-#[ignore = "slow"]
+#[ignore = "checks the generator"]
 fn without_any_one_premise_some_history_is_explained_by_no_order() {
     let with = |mut scenario: Scenario, change: &dyn Fn(&mut Scenario)| {
         change(&mut scenario);
@@ -365,9 +370,10 @@ fn without_any_one_premise_some_history_is_explained_by_no_order() {
         assert!(rules_are_strict(&scenario));
 
         let SearchResult { reads, wrong } = search_for_violation(&scenario, promotions, 3_000);
-        assert!(
-            wrong >= min_coverage(1, 0),
-            "{what}: every history of {reads} reads has an order"
+        expect_at_least(
+            wrong,
+            1,
+            &format!("violations in {reads} reads with {what}"),
         );
     }
 }
@@ -389,7 +395,7 @@ fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
     policy(&mut scenario).reads_from = ReadPreference::Any;
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 8), 50);
 
-    for_draws(sampled(150), 42, &draws, |draws| {
+    for_draws(sampled(150), &draws, |draws| {
         let facts = all_facts(&plan_of(
             scenario.clone(),
             schedule(&draws, Promotions::None),
@@ -411,7 +417,8 @@ fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
         }
         Ok(())
     });
-    assert!(both > 0 && only_inside > 0, "{both:?} and {only_inside:?}");
+    expect_at_least(both, 1, "violations in both views");
+    expect_at_least(only_inside, 1, "violations that only the simulation sees");
 }
 
 /// One read returns a partial write, and the next read asks a majority that lacks this write. If
@@ -628,12 +635,12 @@ fn misordered_pairs(facts: &[Fact]) -> Vec<(Operation, Operation)> {
 #[test]
 fn majorities_with_blocking_repair_and_exact_clocks_are_linearizable() {
     let mut answered = 0;
-    for_plans(sampled(250), 30, 80, |plan| {
+    for_plans(Family::Leaderless, sampled(250), 0..=80, |plan| {
         let facts = all_facts(&majorities(plan, ReadRepair::Blocking));
         answered += values_read(&facts).len();
         let wrong = misordered_pairs(&facts);
         prop_assert!(wrong.is_empty(), "{:#?}", wrong[0]);
         Ok(())
     });
-    assert!(answered > coverage(200), "{answered} reads");
+    expect_at_least(answered, 200, "reads");
 }

@@ -4,10 +4,12 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_run::{Timeline, check::AnomalyKind};
 use laggard_sim::{ClientId, KeyId, Seed, SimDuration, action::Command, data::Value};
-use laggard_testkit::runs;
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, Move, play_move, play_moves},
+    runs,
+};
 use proptest::prelude::*;
-
-use super::generate::{Dice, Move, for_draws, play, play_move};
 
 /// Stores in which every acknowledged write replaces the one before it.
 const STORES: [&str; 6] = [
@@ -26,12 +28,12 @@ fn start(store: &str, rest: &str) -> Timeline {
         "title: Updates\n{store}\nnetwork: {{latency: 5ms}}\n\
          clients: [{{name: ann}}, {{name: ben}}, {{name: cat}}]\ndata: {{x: 0}}\n{rest}"
     );
-    let scenario = laggard_preset::parse("updates", text.as_bytes()).expect("a valid preset");
+    let scenario = laggard_testkit::scenario(&text);
     Timeline::new(Arc::new(scenario), Seed(1))
 }
 
 fn perform(timeline: &mut Timeline, command: Command) {
-    play(
+    play_moves(
         timeline,
         &[
             Move::Apply(command),
@@ -52,7 +54,7 @@ fn an_update_is_lost_exactly_if_the_key_has_changed_since_its_read() {
     let moves = prop::collection::vec(prop::collection::vec(any::<u16>(), 2), 10..=30);
     let mut all_lost = 0;
     for store in STORES {
-        for_draws(runs(3, 60), 661, &moves, |moves| {
+        for_draws(runs(3, 60), &moves, |moves| {
             let mut timeline = start(store, "");
             let mut current = 0;
             let mut last_reads = BTreeMap::new();
@@ -82,7 +84,7 @@ fn an_update_is_lost_exactly_if_the_key_has_changed_since_its_read() {
             Ok(())
         });
     }
-    assert!(all_lost > 0);
+    expect_at_least(all_lost, 100, "lost updates");
 }
 
 #[test]

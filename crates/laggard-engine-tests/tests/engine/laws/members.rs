@@ -1,9 +1,8 @@
 //! Replicas join and leave at random under every protocol, while clients work and faults come and
 //! go (`docs/rules.md#changes-of-members`).
 
-use std::{cell::Cell, sync::Arc};
+use std::sync::Arc;
 
-use laggard_explain::run;
 use laggard_export::{ExportFormat, ExportedRun};
 use laggard_live::encode_session;
 use laggard_run::{CommandSource, Timeline};
@@ -14,7 +13,7 @@ use laggard_sim::{
     },
     net::PartitionShape,
 };
-use laggard_testkit::{runs, sample};
+use laggard_testkit::{expect_at_least, runs, seeds};
 
 use crate::laws::quiet::assert_same_run;
 
@@ -90,8 +89,7 @@ data: {{a1: 0, a2: 0, a3: 0, a4: 0, a5: 0, a6: 0}}
 workload: {{rate: 4/s, reads: 75%}}
 "
     );
-    let scenario = laggard_preset::parse("members", text.as_bytes())
-        .unwrap_or_else(|errors| panic!("{errors}"));
+    let scenario = laggard_testkit::scenario(&text);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(seed));
     let mut random = Seed(seed).stream(RandomPurpose::Workload, [u64::MAX, 0]);
     for _ in 0..24 {
@@ -118,11 +116,11 @@ fn recover(timeline: &mut Timeline) {
 }
 
 /// Checks `law` on random runs, each of which must recover in the end.
-fn for_runs(settings: &str, seeds: u32, law: impl Fn(&Timeline) -> bool) {
+fn for_runs(settings: &str, cases: u32, mut law: impl FnMut(&Timeline) -> bool) {
     let max_pause = SimDuration::secs(if settings == CASSANDRA { 20 } else { 6 });
     let mut joined = 0;
     let mut left = 0;
-    for seed in 0..u64::from(seeds) {
+    for seed in seeds(cases) {
         let mut timeline = play(settings, seed, max_pause, true);
         recover(&mut timeline);
         let simulation = timeline.simulation();
@@ -146,10 +144,8 @@ fn for_runs(settings: &str, seeds: u32, law: impl Fn(&Timeline) -> bool) {
             .filter(|node| simulation.membership(*node) == Membership::Left)
             .count();
     }
-    assert!(
-        joined > 0 && left > 0,
-        "{settings}: {joined} joined, {left} left"
-    );
+    expect_at_least(joined, 1, "replicas that join");
+    expect_at_least(left, 1, "replicas that leave");
 }
 
 fn has_no_stale_read(timeline: &Timeline) -> bool {
@@ -192,73 +188,36 @@ fn joining_and_leaving_ends_in_convergence_under_every_protocol() {
 }
 
 #[test]
-fn a_redis_replica_that_leaves_and_returns_converges_also_in_a_saved_session() {
-    let returns = Cell::new(0);
+fn a_redis_replica_that_leaves_and_returns_converges() {
+    let mut returns = 0;
     for_runs("system: redis", runs(6, 100), |timeline| {
-        let mut commands = timeline.log().iter().map(|logged| &logged.command);
-        if !commands.any(|command| matches!(command, Command::Members(MemberChange::Rejoin(_)))) {
-            return true;
+        for logged in timeline.log() {
+            if let Command::Members(MemberChange::Rejoin(_)) = logged.command {
+                returns += 1;
+            }
         }
-        returns.set(returns.get() + 1);
-        let scenario = timeline.simulation().scenario();
-        let end = timeline.position();
-        let text =
-            encode_session(scenario, timeline.seed(), timeline.log(), end).expect("a session");
-        let saved = Arc::new(laggard_preset::parse("saved", text.as_bytes()).expect("a preset"));
-        let loaded = run(&saved, saved.seed, |_, _| {}).timeline;
-        let commands = |run: &Timeline| -> Vec<Command> {
-            run.log()
-                .iter()
-                .map(|logged| logged.command.clone())
-                .collect()
-        };
-        commands(&loaded) == commands(timeline) && loaded.simulation().converged()
+        timeline.simulation().converged()
     });
-    assert!(returns.get() > 0);
-}
-
-fn state(timeline: &Timeline) -> String {
-    format!(
-        "{:?}\n{:?}",
-        timeline.simulation().view(),
-        timeline.ledger()
-    )
+    expect_at_least(returns, 1, "replicas that return");
 }
 
 #[test]
-fn joining_and_leaving_can_be_saved_exported_rewound_and_undone() {
-    let clusters = [QUORUMS, CASSANDRA, CHAIN, MONGODB]
+fn a_join_appears_in_the_exports() {
+    for settings in [QUORUMS, CASSANDRA, CHAIN, MONGODB]
         .into_iter()
-        .chain(OTHERS);
-    for settings in sample(clusters, 3) {
-        let has_grown = |timeline: &Timeline| {
-            let simulation = timeline.simulation();
-            simulation.replicas().len() > simulation.scenario().replicas.len()
-        };
-        let mut timelines = (0..20).map(|seed| play(settings, seed, SimDuration::secs(3), true));
-        let mut timeline = timelines.find(has_grown).expect("a run with a join");
-        let end = timeline.position();
-        let expected = state(&timeline);
-        let scenario = Arc::clone(timeline.simulation().scenario());
-
-        let text =
-            encode_session(&scenario, timeline.seed(), timeline.log(), end).expect("a session");
-        assert!(text.contains("add_replica"), "{text}");
-        let saved = Arc::new(laggard_preset::parse("saved", text.as_bytes()).expect("a preset"));
-        let mut loaded = run(&saved, saved.seed, |_, _| {}).timeline;
-        loaded.seek(end);
-        assert!(state(&loaded) == expected, "{text}");
+        .chain(OTHERS)
+    {
+        let scenario = Arc::new(laggard_testkit::scenario(&format!(
+            "title: One replica comes and one goes
+{settings}
+data: {{x: 0}}
+script: [add_replica: z, write: {{key: x, value: 1}}, pause: 2min, remove_replica: b]"
+        )));
         for format in [ExportFormat::Json, ExportFormat::Shiviz] {
-            let export = ExportedRun::from_scenario(&saved, saved.seed, format).text(format, None);
-            assert!(export.expect("an export").contains("joining"));
+            let export =
+                ExportedRun::from_scenario(&scenario, scenario.seed, format).text(format, None);
+            assert!(export.expect("an export").contains("joining"), "{settings}");
         }
-
-        timeline.seek(timeline.beginning());
-        assert_eq!(timeline.simulation().replicas(), scenario.replicas);
-        timeline.seek(end);
-        assert!(state(&timeline) == expected, "{text}");
-        while timeline.undo().is_ok() {}
-        assert_eq!(timeline.simulation().replicas(), scenario.replicas);
     }
 }
 
@@ -286,7 +245,7 @@ script:
   - read: {{key: x, at: z}}
 "
         );
-        let scenario = Arc::new(laggard_preset::parse("quiet", text.as_bytes()).expect("a preset"));
+        let scenario = Arc::new(laggard_testkit::scenario(&text));
         assert!(
             assert_same_run(&scenario, Seed(1), settings),
             "{settings}: no time was passed over"

@@ -15,11 +15,14 @@ use laggard_sim::{
         Value, Version, VersionVector,
     },
 };
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, Family, Plan, any_value, for_plans, run},
+    sampled,
+};
 use proptest::prelude::*;
 
-use crate::laws::generate::{
-    Dice, Plan, any_value, coverage, for_draws, for_plans, fully_replicated, run, sampled,
-};
+use crate::laws::assumptions::fully_replicated;
 
 fn merged(a: &KeyState, b: &KeyState, conflicts: ConflictResolution) -> KeyState {
     let mut a = a.clone();
@@ -60,8 +63,8 @@ fn conflicting(plan: Plan, conflicts: ConflictResolution) -> Plan {
     plan
 }
 
-fn check_merge_laws(conflicts: ConflictResolution, seed: u64) {
-    for_plans(sampled(60), seed, 60, |plan| {
+fn check_merge_laws(conflicts: ConflictResolution) {
+    for_plans(Family::Leaderless, sampled(60), 0..=60, |plan| {
         let (holdings, _) = histories(&conflicting(plan, conflicts));
         for held in holdings.iter().map(|all| &all[..all.len().min(24)]) {
             for a in held {
@@ -95,17 +98,17 @@ fn check_merge_laws(conflicts: ConflictResolution, seed: u64) {
 
 #[test]
 fn merging_siblings_is_commutative_associative_and_idempotent() {
-    check_merge_laws(ConflictResolution::Siblings, 40);
+    check_merge_laws(ConflictResolution::Siblings);
 }
 
 #[test]
 fn merging_by_last_write_wins_is_commutative_associative_and_idempotent() {
-    check_merge_laws(ConflictResolution::LastWriteWins, 41);
+    check_merge_laws(ConflictResolution::LastWriteWins);
 }
 
 #[test]
 fn merging_winners_is_commutative_associative_and_idempotent() {
-    check_merge_laws(ConflictResolution::Winner, 44);
+    check_merge_laws(ConflictResolution::Winner);
 }
 
 /// The writes form a tree, in which the parent of a write is the version that its coordinator
@@ -114,7 +117,7 @@ fn merging_winners_is_commutative_associative_and_idempotent() {
 #[test]
 fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
     let mut losers = 0;
-    for_plans(sampled(80), 45, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(80), 0..=60, |plan| {
         let mut plan = conflicting(plan, ConflictResolution::Winner);
 
         // Without session guarantees no write is deferred. A deferred write could be accepted in
@@ -183,12 +186,12 @@ fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
         }
         Ok(())
     });
-    assert!(losers > coverage(100), "only {losers} losers");
+    expect_at_least(losers, 100, "losing revisions");
 }
 
 #[test]
 fn no_sibling_descends_from_another() {
-    for_plans(sampled(60), 42, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(60), 0..=60, |plan| {
         let (holdings, _) = histories(&conflicting(plan, ConflictResolution::Siblings));
         for held in holdings.iter().flatten() {
             for a in held.versions() {
@@ -203,7 +206,7 @@ fn no_sibling_descends_from_another() {
 
 #[test]
 fn last_write_wins_in_whatever_order_the_versions_arrive() {
-    for_plans(sampled(60), 43, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(60), 0..=60, |plan| {
         let (_, versions) = histories(&conflicting(plan, ConflictResolution::LastWriteWins));
         for all in versions.iter().filter(|all| !all.is_empty()) {
             let fold = |order: &mut dyn Iterator<Item = &Arc<Version>>| {
@@ -262,7 +265,6 @@ fn tied(id: u16, value: Value) -> Arc<Version> {
 fn equal_stamps_are_decided_by_a_total_order_of_values() {
     for_draws(
         sampled(3_000),
-        44,
         &prop::collection::vec(any::<u16>(), 6),
         |draws| {
             let mut dice = Dice::new(&draws);

@@ -15,11 +15,15 @@ use laggard_sim::{
     protocol::MessageKind,
     scenario::Scenario,
 };
+use laggard_testkit::{
+    for_draws,
+    generate::{Dice, Family, Move, Plan, any_leaderless_cluster, for_plans, run, run_moves},
+    sampled,
+};
 use proptest::prelude::*;
 
 use crate::{
     laws::{
-        generate::{Dice, Move, Plan, any_scenario, for_draws, for_plans, run, run_moves, sampled},
         randomness::{random_links, twenty_writes},
         schedule::{all_facts, plan_of, wait_ms, write},
     },
@@ -28,7 +32,7 @@ use crate::{
 
 #[test]
 fn on_a_link_in_order_no_message_overtakes_another() {
-    for_plans(sampled(60), 25, 50, |mut plan| {
+    for_plans(Family::Leaderless, sampled(60), 0..=50, |mut plan| {
         let delay = LatencyDistribution::Exponential {
             mean: SimDuration::millis(80),
         };
@@ -79,11 +83,10 @@ fn on_a_link_in_order_no_message_overtakes_another() {
 fn a_write_supersedes_only_what_its_client_has_seen() {
     for_draws(
         sampled(200),
-        26,
         &prop::collection::vec(any::<u16>(), 200),
         |draws| {
             let mut dice = Dice::new(&draws);
-            let mut scenario = any_scenario(&mut dice);
+            let mut scenario = any_leaderless_cluster(&mut dice);
             scenario.settings.conflicts = ConflictResolution::Siblings;
             scenario.settings.set_copies(&ReplicationFactor::InAll(2));
             let one = ConsistencyLevel::One;
@@ -194,7 +197,7 @@ fn repeated_changes_of_a_link_do_not_grow_the_network() {
 /// A `Stored` fact names the write that is new at the replica, and not others in the same message.
 #[test]
 fn a_stored_fact_names_a_write_that_is_new_at_the_replica() {
-    for_plans(sampled(120), 27, 70, |plan| {
+    for_plans(Family::Leaderless, sampled(120), 0..=70, |plan| {
         let mut before: BTreeMap<(NodeId, KeyId), KeyState> = BTreeMap::new();
         let mut dots: BTreeMap<WriteId, Dot> = BTreeMap::new();
         let mut wrong = None;

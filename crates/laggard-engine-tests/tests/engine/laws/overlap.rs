@@ -11,11 +11,15 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
     scenario::Scenario,
 };
+use laggard_testkit::{
+    generate::{Family, Move, Plan, for_plans},
+    sampled,
+};
 use proptest::prelude::*;
 
 use crate::{
     laws::{
-        generate::{Move, Plan, durable, for_plans, sampled},
+        assumptions::durable,
         schedule::{
             Operation, all_facts, at_default_level, crash, isolate, leaderless_policy, operations,
             operations_of, outcomes, owners, plan_of, read, restart, submit, two_zones,
@@ -142,7 +146,7 @@ pub(crate) fn with_strict_quorums_and_exact_clocks(mut plan: Plan) -> Plan {
 
 #[test]
 fn where_read_and_write_sets_overlap_no_read_misses_an_acknowledged_write() {
-    for_plans(sampled(300), 20, 80, |plan| {
+    for_plans(Family::Leaderless, sampled(300), 0..=80, |plan| {
         let plan = with_strict_quorums_and_exact_clocks(durable(plan));
         let missed = misses(&all_facts(&plan), &plan.scenario);
         prop_assert!(missed.is_empty(), "{:?}", missed[0]);
@@ -406,7 +410,7 @@ fn a_preset_says_whether_a_crash_forgets() {
         let text = format!(
             "{{title: T, cluster: {{replication: {{leaderless: {{durability: {durability}}}}}}}}}"
         );
-        let scenario = laggard_preset::parse("test", text.as_bytes()).expect("a preset");
+        let scenario = laggard_testkit::scenario(&text);
         scenario
             .settings
             .leaderless()

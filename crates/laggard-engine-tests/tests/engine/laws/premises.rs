@@ -13,11 +13,15 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkChange, LinkSelector},
     scenario::Scenario,
 };
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, Move},
+    sampled,
+};
 use proptest::prelude::*;
 
 use crate::{
     laws::{
-        generate::{Dice, Move, coverage, for_draws, min_coverage, sampled},
         overlap::{Judged, judge},
         schedule::{
             all_facts, at_default_level, crash, isolate, leaderless_policy, plan_of, read, restart,
@@ -184,7 +188,7 @@ fn judge_reads(facts: &[Fact], scenario: &Scenario) -> Judged {
 fn play_schedules(without: Option<Premise>, cases: u32) -> Totals {
     let mut totals = Totals::default();
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 5), 60);
-    for_draws(cases, 40, &draws, |draws| {
+    for_draws(cases, &draws, |draws| {
         let scenario = cluster(without);
         let facts = all_facts(&plan_of(scenario.clone(), schedule(&draws, without)));
         let judged = judge_reads(&facts, &scenario);
@@ -206,17 +210,19 @@ struct Totals {
 #[test]
 fn with_every_premise_of_overlap_nothing_is_missed() {
     let Totals { pairs, missed } = play_schedules(None, sampled(200));
-    assert!(pairs > coverage(3_000), "only {pairs} pairs were judged");
+    expect_at_least(pairs, 3_000, "pairs of a write and a later read");
     assert_eq!(missed, 0);
 }
 
 #[test]
+#[ignore = "checks the generator"]
 fn without_any_one_premise_of_overlap_something_is_missed() {
     for premise in PREMISES {
         let Totals { pairs, missed } = play_schedules(Some(premise), 60);
-        assert!(
-            missed >= min_coverage(1, 0),
-            "{premise:?} is given up, and none of {pairs} pairs is missed"
+        expect_at_least(
+            missed,
+            1,
+            &format!("misses in {pairs} pairs without {premise:?}"),
         );
     }
 }

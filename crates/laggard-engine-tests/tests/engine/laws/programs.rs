@@ -14,8 +14,9 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_testkit::{
+    expect_at_least,
     programs::{Faulty, Gossip, Ranking, Sending, Tampered, Template, with_program},
-    runs,
+    runs, seeds,
 };
 
 const REPLICAS: [&str; 4] = ["a", "b", "c", "d"];
@@ -36,8 +37,8 @@ fn pick(dice: &mut RandomStream, items: &[&'static str]) -> &'static str {
     items[dice.index(items.len())]
 }
 
-fn random_preset(seed: u32, conditions: Conditions) -> String {
-    let dice = &mut Seed(seed.into()).stream(RandomPurpose::Workload, [0, 0]);
+fn random_preset(seed: u64, conditions: Conditions) -> String {
+    let dice = &mut Seed(seed).stream(RandomPurpose::Workload, [0, 0]);
     let skew = pick(dice, &["0s", "0s", "+700500us"]);
     let network = if conditions == Conditions::Comparable {
         "{latency: 300300us, links: [{between: [a, b], latency: 900900us}]}"
@@ -96,20 +97,16 @@ fn random_operation(dice: &mut RandomStream, value: &str, conditions: Conditions
     }
 }
 
-fn parse(text: &str) -> Scenario {
-    laggard_preset::parse("test", text.as_bytes()).expect(text)
-}
-
 fn play(scenario: &Arc<Scenario>) -> Timeline {
     laggard_explain::run(scenario, scenario.seed, |_, _| {}).timeline
 }
 
 fn play_with(text: &str, program: impl Program + 'static) -> Timeline {
-    play(&with_program(parse(text), program))
+    play(&with_program(laggard_testkit::scenario(text), program))
 }
 
 fn for_scripts(conditions: Conditions, mut check: impl FnMut(&str)) {
-    for seed in 0..runs(12, 300) {
+    for seed in seeds(runs(12, 300)) {
         check(&random_preset(seed, conditions));
     }
 }
@@ -133,7 +130,7 @@ fn gossip(ranking: Ranking, sending: Sending) -> Gossip {
 fn a_program_like_the_leaderless_protocol_converges_alike_and_gets_no_other_verdict() {
     let mut verdict_count = 0;
     for_scripts(Conditions::Comparable, |text| {
-        let built_in = play(&Arc::new(parse(text)));
+        let built_in = play(&Arc::new(laggard_testkit::scenario(text)));
         let own = play_with(text, gossip(Ranking::Timestamps, Sending::Once));
         let has_converged = |run: &Timeline| run.simulation().converged();
         assert_eq!(has_converged(&own), has_converged(&built_in), "{text}");
@@ -143,7 +140,7 @@ fn a_program_like_the_leaderless_protocol_converges_alike_and_gets_no_other_verd
         assert!(invented.is_empty(), "{invented:?}\n{text}");
         verdict_count += own.len();
     });
-    assert!(verdict_count > 0);
+    expect_at_least(verdict_count, 1, "anomalies");
 }
 
 #[test]
@@ -164,7 +161,7 @@ fn a_write_that_was_called_lost_is_never_shown_again() {
     let mut losses = 0;
     for_scripts(Conditions::Hostile, |text| {
         let program = gossip(Ranking::Counters, Sending::InBatches);
-        let scenario = with_program(parse(text), program);
+        let scenario = with_program(laggard_testkit::scenario(text), program);
         let run = laggard_explain::run(&scenario, scenario.seed, |run, _| {
             let simulation = run.simulation();
             let anomalies = run.ledger().anomalies().iter();
@@ -177,7 +174,7 @@ fn a_write_that_was_called_lost_is_never_shown_again() {
         let run = run.timeline;
         losses += run.ledger().lost_writes(run.simulation());
     });
-    assert!(losses > 0);
+    expect_at_least(losses, 1, "lost writes");
 }
 
 fn state_text(run: &Timeline) -> String {
@@ -216,7 +213,7 @@ fn a_branch_after_rewinding_knows_nothing_of_the_abandoned_future() {
     for_scripts(Conditions::Hostile, |text| {
         let mut rewound = play_with(text, Gossip::default());
         let fork = rewound.log()[rewound.log().len() / 2].position;
-        let scenario = with_program(parse(text), Gossip::default());
+        let scenario = with_program(laggard_testkit::scenario(text), Gossip::default());
         let mut fresh = Timeline::new(Arc::clone(&scenario), scenario.seed);
         while fresh.replay_step(rewound.log(), fork) == Ok(true) {}
 
@@ -262,7 +259,7 @@ script: [{write: {key: x, value: green}}, {pause: 5s}, {read: {at: b, key: x}}]
 expect: [converged]";
 
 fn failure_of(program: impl Program + 'static) -> String {
-    let scenario = with_program(parse(ONE_WRITE), program);
+    let scenario = with_program(laggard_testkit::scenario(ONE_WRITE), program);
     let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
     let failure = report.timeline.simulation().program_failure();
     let failure = failure.expect("a failure").to_string();
@@ -353,7 +350,7 @@ fn what_does_not_apply_to_a_program_is_refused_with_its_reason() {
         ("script: [{repair: all}]", Orders),
         ("script: [{add_replica: e}]", Members),
     ] {
-        let scenario = parse(&format!("title: Unsuitable\n{preset}"));
+        let scenario = laggard_testkit::scenario(&format!("title: Unsuitable\n{preset}"));
         let refusal = scenario.with_program(Arc::new(Template)).err();
         assert_eq!(refusal, Some(reason), "{preset}");
     }

@@ -9,73 +9,19 @@ use laggard_sim::{
     net::{LinkChange, LinkSelector},
     scenario::Scenario,
 };
-use laggard_testkit::runs;
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, Move, Protocols, SYSTEMS, cache, for_plans, run, run_moves},
+    runs,
+};
 use proptest::prelude::*;
 
-use super::generate::{Dice, Move, coverage, for_draws, for_plans, min_coverage, run, run_moves};
 use crate::support::built_in_preset;
 
-const THREE: &str = "replicas: [a, b, c]";
-const TWO_REGIONS: &str = "replicas: [{name: a, zone: us}, {name: b, zone: us}, \
-    {name: c, zone: us}, {name: d, zone: eu}, {name: e, zone: eu}, {name: f, zone: eu}]";
-
-/// The parts of a preset that describe its cluster.
-#[derive(Debug)]
-pub(super) struct ClusterText {
-    /// The line `system`, or nothing.
-    pub(super) system: String,
-    /// The contents of `cluster`.
-    pub(super) cluster: String,
-}
-
-impl ClusterText {
-    pub(super) fn new(system: &str, cluster: &str) -> Self {
-        Self {
-            system: system.to_owned(),
-            cluster: cluster.to_owned(),
-        }
-    }
-}
-
-/// Every system, and the protocols that no system uses.
-pub(super) fn clusters() -> Vec<ClusterText> {
-    let mut clusters = Vec::new();
-    let of_three = "cassandra couchdb dynamo dynamodb mariadb mongodb mysql postgres redis riak";
-    for system in of_three.split(' ') {
-        clusters.push(ClusterText::new(&format!("system: {system}"), THREE));
-    }
-    for system in ["cosmos", "dynamodb-global"] {
-        clusters.push(ClusterText::new(&format!("system: {system}"), TWO_REGIONS));
-    }
-    for (system, replication) in [
-        ("system: postgres", "postgres: {failover: patroni}"),
-        (
-            "system: cassandra",
-            "leaderless: {anti_entropy: {every: 2s}}",
-        ),
-        (
-            "system: cassandra",
-            "leaderless: {tombstones: {gc_grace: 7min, compact_every: 70s}}",
-        ),
-        ("", "chain: {}"),
-        ("", "primary: {}"),
-    ] {
-        let cluster = format!("{THREE}, replication: {{{replication}}}");
-        clusters.push(ClusterText::new(system, &cluster));
-    }
-    clusters
-}
-
-fn preset(cluster: &ClusterText, latency: &str, script: &str) -> Arc<Scenario> {
-    let ClusterText { system, cluster } = cluster;
-    let text = format!(
-        "title: Quiet\n{system}\ncluster: {{{cluster}}}\nnetwork: {{latency: {latency}}}\n\
-         data: {{x: 0}}\nscript:\n{script}"
-    );
-    match laggard_preset::parse("quiet", text.as_bytes()) {
-        Ok(scenario) => Arc::new(scenario),
-        Err(error) => panic!("{error}\n{text}"),
-    }
+fn preset(cluster: &str, latency: &str, script: &str) -> Arc<Scenario> {
+    Arc::new(laggard_testkit::scenario(&format!(
+        "title: Quiet\n{cluster}\nnetwork: {{latency: {latency}}}\ndata: {{x: 0}}\nscript:\n{script}"
+    )))
 }
 
 fn play(scenario: &Arc<Scenario>, seed: Seed, detail: RunDetail) -> (RunReport, Vec<Fact>) {
@@ -144,7 +90,7 @@ pub(super) fn assert_same_run(scenario: &Arc<Scenario>, seed: Seed, name: &str) 
     simulation.performed_steps() < simulation.position().step
 }
 
-pub(super) fn any_script(dice: &mut Dice<'_>) -> String {
+fn any_script(dice: &mut Dice<'_>) -> String {
     let mut script = String::new();
     for value in 1..=8 {
         let node = dice.pick(&["a", "b", "c"]);
@@ -179,24 +125,25 @@ fn passing_over_quiet_time_changes_no_read_verdict_or_time_in_any_system() {
         "{uniform: {min: 5ms, max: 3s}}",
         "{exponential: {mean: 2ms}}",
     ];
-    let clusters = clusters();
-    let mut passed = vec![0; clusters.len()];
-    let mut case = 0;
+    let mut passed = 0;
     let draws = prop::collection::vec(any::<u16>(), 40);
-    for_draws(runs(12, 400), 53, &draws, |draws| {
+    for_draws(runs(18, 600), &draws, |draws| {
         let mut dice = Dice::new(&draws);
-        let index = case % clusters.len();
-        case += 1;
+        let mut cluster = dice.pick(&SYSTEMS).to_owned();
         let latency = dice.pick(&latencies);
         let seed = Seed(dice.below(1_000) as u64);
-        let script = any_script(&mut dice);
-        let scenario = preset(&clusters[index], latency, &script);
-        let name = format!("{:?} {latency} {seed:?}\n{script}", clusters[index]);
-        passed[index] += u32::from(assert_same_run(&scenario, seed, &name));
+        let mut first_steps = "";
+        if dice.one_in(3) {
+            cluster = format!("{cluster}\ncache: {{{}}}", dice.pick(&cache::POLICIES));
+            first_steps = "  - cache: {do: delay, message: fill, by: 200s}\n  - read: {key: x}\n";
+        }
+        let script = format!("{first_steps}{}", any_script(&mut dice));
+        let scenario = preset(&cluster, latency, &script);
+        let name = format!("seed: {}\n{}", seed.0, scenario.text);
+        passed += u32::from(assert_same_run(&scenario, seed, &name));
         Ok(())
     });
-    let total: u32 = passed.iter().sum();
-    assert!(total >= coverage(min_coverage(28, 20)), "{passed:?}");
+    expect_at_least(passed, 36, "runs that pass over quiet time");
 }
 
 /// Asserts that two simulations do the same in the next ten seconds.
@@ -213,7 +160,7 @@ fn assert_same_future(one: &mut Simulation, other: &mut Simulation) {
 #[test]
 fn passing_over_quiet_time_leads_to_the_same_state_under_any_settings() {
     let mut passed = 0;
-    for_plans(runs(25, 1_000), 53, 12, |plan| {
+    for_plans(Protocols::Any, runs(25, 1_000), 0..=12, |plan| {
         let mut whole = run(&plan, |_, _| ());
         let reliable = |change| Command::SetLink {
             scope: LinkSelector::All,
@@ -243,13 +190,13 @@ fn passing_over_quiet_time_leads_to_the_same_state_under_any_settings() {
         assert_same_future(&mut short, &mut whole);
         Ok(())
     });
-    assert!(passed >= coverage(min_coverage(25, 15)), "{passed}");
+    expect_at_least(passed, 25, "runs that pass over quiet time");
 }
 
 #[test]
 fn a_hundred_idle_hours_take_hardly_more_steps_than_one_in_any_system() {
     let mut slow = Vec::new();
-    for cluster in clusters() {
+    for cluster in SYSTEMS {
         for latency in ["80ms", "1300ms", "{uniform: {min: 5ms, max: 90ms}}"] {
             let steps = |pause: &str| {
                 let script = format!("  - write: {{key: x, value: 1}}\n  - pause: {pause}\n");
@@ -258,7 +205,7 @@ fn a_hundred_idle_hours_take_hardly_more_steps_than_one_in_any_system() {
                     detail: RunDetail::Figures,
                     ..RunOptions::default()
                 };
-                let scenario = preset(&cluster, latency, &script);
+                let scenario = preset(cluster, latency, &script);
                 let report = run_with(&scenario, Seed(1), options, |_, _| ());
                 report.timeline.simulation().performed_steps()
             };
@@ -285,8 +232,8 @@ fn the_hours_of_cassandras_hint_window_are_passed_over() {
 #[test]
 fn the_first_requests_to_connect_are_not_taken_for_periodic_work() {
     // They come once a second, and later ones at longer and longer intervals.
-    let mariadb = ClusterText::new("system: mariadb", THREE);
-    let scenario = preset(&mariadb, "80ms", "  - isolate: a\n  - pause: 1s\n");
+    let mariadb = "system: mariadb";
+    let scenario = preset(mariadb, "80ms", "  - isolate: a\n  - pause: 1s\n");
     let mut whole = run_with(&scenario, Seed(1), RunOptions::default(), |_, _| ())
         .timeline
         .simulation()
@@ -308,18 +255,18 @@ fn the_first_requests_to_connect_are_not_taken_for_periodic_work() {
 #[test]
 fn timers_of_one_instant_keep_their_order() {
     // All snapshots are due after an hour. Only that of the crashed replica is not a chore.
-    let redis = ClusterText::new("system: redis", THREE);
+    let redis = "system: redis";
     let script = "  - write: {key: x, value: 1}\n  - crash: c\n  - pause: 10min\n  \
         - write: {key: x, value: 2}\n  - pause: 1h\n";
     assert!(assert_same_run(
-        &preset(&redis, "20ms", script),
+        &preset(redis, "20ms", script),
         Seed(1),
         "redis"
     ));
     let script = "  - crash: c\n  - pause: 10min\n  - write: {key: x, value: 2}\n  \
         - pause: 1h\n";
     assert!(assert_same_run(
-        &preset(&redis, "20ms", script),
+        &preset(redis, "20ms", script),
         Seed(1),
         "redis"
     ));
@@ -327,36 +274,31 @@ fn timers_of_one_instant_keep_their_order() {
 
 #[test]
 fn a_long_wait_for_a_condition_ends_at_the_same_time() {
-    let cluster = format!(
-        "{THREE}, replication: {{leaderless: {{anti_entropy: {{every: 3h}}, hints: off}}}}"
-    );
-    let cassandra = ClusterText::new("system: cassandra", &cluster);
+    let cluster = "cluster: {replication: {leaderless: {anti_entropy: {every: 3h}, hints: off}}}";
+    let cassandra = &format!("system: cassandra\n{cluster}");
     let script = "  - crash: c\n  - write: {key: x, value: 1}\n  - pause: 1s\n  - restart: c\n  \
         - until: converged\n    within: 12h\n";
-    let scenario = preset(&cassandra, "20ms", script);
+    let scenario = preset(cassandra, "20ms", script);
     assert!(assert_same_run(&scenario, Seed(1), "until"));
 }
 
 #[test]
 fn chores_with_different_intervals_keep_their_order() {
     // The compaction that purges the tombstone is due at the same instant as a snapshot.
-    let cluster = format!(
-        "{THREE}, replication: {{leaderless: {{durability: {{snapshot: 2min}}, \
-         tombstones: {{gc_grace: 19min, compact_every: 10min}}}}}}"
-    );
+    let cluster = "cluster: {replication: {leaderless: {durability: {snapshot: 2min}, \
+         tombstones: {gc_grace: 19min, compact_every: 10min}}}}";
     let script = "  - delete: {key: x}\n  - pause: 1h\n";
-    let scenario = preset(&ClusterText::new("", &cluster), "20ms", script);
+    let scenario = preset(cluster, "20ms", script);
     assert!(assert_same_run(&scenario, Seed(1), "chores"));
 }
 
 #[test]
 fn a_write_is_found_lost_when_the_last_gossip_with_it_is_dropped() {
-    let cluster = format!(
-        "{THREE}, replication: {{leaderless: {{replicate: gossip, anti_entropy: {{every: 1s}}}}}}"
-    );
+    let cluster =
+        "cluster: {replication: {leaderless: {replicate: gossip, anti_entropy: {every: 1s}}}}";
     let script = "  - write: {key: x, value: 1}\n  - pause: 2s\n  - destroy: a\n  \
         - crash: b\n  - crash: c\n  - pause: 1h\n";
-    let scenario = preset(&ClusterText::new("", &cluster), "40s", script);
+    let scenario = preset(cluster, "40s", script);
     let found_at = |detail| {
         let (report, _) = play(&scenario, Seed(1), detail);
         let losses = report
@@ -373,9 +315,9 @@ fn a_write_is_found_lost_when_the_last_gossip_with_it_is_dropped() {
 #[test]
 fn a_period_in_which_heartbeats_came_unevenly_is_not_taken_for_the_rule() {
     // Counters that went on growing at that period's pace would make a healthy peer look dead.
-    let cassandra = ClusterText::new("system: cassandra", THREE);
+    let cassandra = "system: cassandra";
     let script = "  - pause: 200s\n  - stop: a\n  - pause: 100s\n";
-    let scenario = preset(&cassandra, "{uniform: {min: 5ms, max: 3s}}", script);
+    let scenario = preset(cassandra, "{uniform: {min: 5ms, max: 3s}}", script);
     for seed in 1..=20 {
         assert_same_run(&scenario, Seed(seed), &format!("seed {seed}"));
     }

@@ -8,13 +8,14 @@ use laggard_sim::{
     data::Value,
     scenario::Scenario,
 };
+use laggard_testkit::{
+    generate::{Move, Protocols, for_plans},
+    sampled,
+};
 use proptest::prelude::*;
 
-use crate::laws::{
-    generate::{Move, for_plans, sampled},
-    schedule::{
-        all_facts, crash, isolate, leaderless_policy, plan_of, read, values_read, wait_ms, write,
-    },
+use crate::laws::schedule::{
+    all_facts, crash, isolate, leaderless_policy, plan_of, read, values_read, wait_ms, write,
 };
 
 /// Leaves a partial write at replica 0 and reads it there. Then crashes that replica and reads at
@@ -54,7 +55,7 @@ fn blocking_repair_keeps_quorum_reads_from_going_back_and_without_they_do() {
 
 #[test]
 fn no_operation_is_answered_twice() {
-    for_plans(sampled(150), 31, 60, |plan| {
+    for_plans(Protocols::Any, sampled(150), 0..=60, |plan| {
         let mut answers: BTreeMap<_, u32> = BTreeMap::new();
         for fact in all_facts(&plan) {
             if let EventKind::Answered { op, .. } = fact.kind {

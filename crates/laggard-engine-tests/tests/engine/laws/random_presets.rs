@@ -12,16 +12,15 @@ use laggard_sim::{
     data::ConflictResolution,
     scenario::Scenario,
 };
-use laggard_testkit::{random_preset, runs};
+use laggard_testkit::{random_preset, runs, seeds};
 
 use super::verdicts::is_violated_by_values;
 
 /// Returns random scenarios, each with the text of its preset.
 pub(super) fn random_scenarios() -> impl Iterator<Item = (Arc<Scenario>, String)> {
-    (0..runs(48, 2_000)).map(|seed| {
-        let text = random_preset(seed.into());
-        let scenario = laggard_preset::parse("random", text.as_bytes()).expect("a valid preset");
-        (Arc::new(scenario), text)
+    seeds(runs(48, 2_000)).map(|seed| {
+        let text = random_preset(seed);
+        (Arc::new(laggard_testkit::scenario(&text)), text)
     })
 }
 

@@ -19,17 +19,21 @@ use laggard_sim::{
     protocol::MessageKind as Kind,
     scenario::{Scenario, WorkloadSpec},
 };
+use laggard_testkit::{
+    for_draws,
+    generate::{Dice, Move, any_delay, run},
+    sampled,
+};
 use proptest::prelude::*;
 
-use crate::laws::{
-    generate::{Dice, Move, any_delay, for_draws, run, sampled},
-    schedule::{crash, leaderless_policy, owners, plan_of, restart, submit, wait_ms, write},
+use crate::laws::schedule::{
+    crash, leaderless_policy, owners, plan_of, restart, submit, wait_ms, write,
 };
 
 #[test]
 fn the_delivery_of_a_message_depends_only_on_its_seed_key() {
     let draws = prop::collection::vec(any::<u16>(), 16);
-    for_draws(sampled(300), 24, &draws, |draws| {
+    for_draws(sampled(300), &draws, |draws| {
         let mut dice = Dice::new(&draws);
         let mut profile = LinkProfile::plain(any_delay(&mut dice));
         let name = MessageSeedKey {

@@ -5,207 +5,31 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_run::check::Ledger;
 use laggard_sim::{
-    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, Probability, Seed,
-    SimDuration, Simulation, WriteId,
-    action::{
-        CausalContext, ClientOperation, ClientSpec, Command, ConsistencyLevel, FailoverMode,
-        HealTarget, KeyOperation, NodeFault, PrimaryPolicy, Protocol, ReadConsistency,
-        RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound, WritePrecondition,
-    },
-    data::{ConflictResolution, KeyState, Value, Version},
-    net::{LinkChange, LinkSelector, PartitionShape},
-    scenario::Scenario,
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, Simulation, WriteId,
+    action::{ConsistencyLevel, KeyOperation, ReadConsistency},
+    data::{ConflictResolution, KeyState, Version},
+};
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, MAX_VERSIONS_BEHIND, Plan, RegionFaults, for_plans},
+    sampled,
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use crate::laws::{
-    checked_run::{self, Observer},
-    generate::{Dice, any_delay, coverage, for_draws, min_coverage, sampled},
-};
-
-/// Which faults a plan has.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Faults {
-    /// Partitions, crashes and freezes of any node.
-    All,
-    /// Only partitions between regions, so that no region elects another leader.
-    Partitions,
-}
-
-#[derive(Debug)]
-struct Plan {
-    scenario: Scenario,
-    seed: Seed,
-    moves: Vec<(SimDuration, Command)>,
-}
+use crate::laws::checked_run::{self, Observer};
 
 const KEYS: u32 = 2;
-const BOUND: StalenessBound = StalenessBound {
-    versions: 4,
-    time: SimDuration::secs(5),
-};
-
-/// Returns one to three random regions. With a `level` they share one log, and without one they
-/// merge by last-write-wins.
-fn any_table(dice: &mut Dice<'_>, level: Option<ReadConsistency>) -> Scenario {
-    let regions = 1 + dice.below(3);
-    let members = [3, 4, 1, 2][dice.below(4)];
-    let count = regions * members;
-    let mut scenario = Scenario::with_replicas(count);
-    let group = |region: usize| {
-        let members: Vec<NodeId> = (0..members)
-            .map(|i| NodeId::at(region * members + i))
-            .collect();
-        ReplicaSet {
-            initial_primary: members[0],
-            members,
-        }
-    };
-
-    let mut policy = PrimaryPolicy::of(count);
-    policy.groups = (0..regions).map(group).collect();
-    policy.failover = FailoverMode::Members {
-        timeout: SimDuration::millis([10_000, 2_000][dice.below(2)]),
-    };
-    policy.backlog = [1 << 20, 300][dice.below(2)];
-    let writes = dice.below(regions);
-    let one_log = level.map(|level| SingleWriteRegion {
-        write_region: writes,
-        level,
-        bound: BOUND,
-    });
-    let names = (0..regions)
-        .map(|region| format!("r{region}").into())
-        .collect();
-    policy.regions = Some(RegionPolicy { names, one_log });
-    scenario.settings.conflicts = if level.is_some() {
-        ConflictResolution::LogOrder
-    } else {
-        ConflictResolution::LastWriteWins
-    };
-    scenario.settings.protocol = Protocol::Primary(Box::new(policy));
-    scenario.keys = (0..KEYS).map(|i| format!("k{i}").into()).collect();
-    scenario.initial = vec![(KeyId(0), Value::Number(0))];
-    scenario.clients = vec![
-        ClientSpec::new("you", NodeId(0)),
-        ClientSpec::new("me", NodeId(0)),
-    ];
-    scenario
-        .network
-        .change(LinkSelector::All, &LinkChange::Delay(any_delay(dice)));
-    for replica in &mut scenario.replicas {
-        replica.skew = [0, 0, 3_000_000_000, -3_000_000_000][dice.below(4)];
-    }
-    if dice.below(3) == 2 {
-        scenario.network.change(
-            LinkSelector::All,
-            &LinkChange::Loss(Probability::percent(10)),
-        );
-    }
-    scenario
-}
-
-fn any_move(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> (SimDuration, Command) {
-    let policy = scenario.settings.primary().expect("regions");
-    let regions = policy.regions.as_ref().expect("regions");
-    let count = scenario.replicas.len();
-    let pause = SimDuration::millis([1, 30, 300, 2_000, 9_000][dice.below(5)]);
-    let node = NodeId::at(dice.below(count));
-    let other = NodeId::at(dice.below(count));
-    let key = KeyId::at(dice.below(KEYS as usize));
-    let client = ClientId::at(dice.below(2));
-    let value = Value::Number(i64::try_from(dice.below(1_000)).expect("a small number"));
-    let offered: Vec<ReadConsistency> = ReadConsistency::ALL
-        .into_iter()
-        .filter(|level| regions.allows(*level))
-        .collect();
-    let level = Some(ConsistencyLevel::Fresh(offered[dice.below(offered.len())]));
-    let group = policy.groups[dice.below(policy.groups.len())]
-        .members
-        .clone();
-    let submit = |action, level| {
-        Command::Submit(ClientOperation {
-            client,
-            node: Some(node),
-            key,
-            action,
-            level,
-            wait: None,
-        })
-    };
-
-    let write = |context| {
-        submit(
-            KeyOperation::Write {
-                value: value.clone(),
-                context,
-                stamp: None,
-                ttl: None,
-            },
-            None,
-        )
-    };
-
-    let partition = Command::Partition {
-        name: None,
-        shape: PartitionShape::Groups(vec![group]),
-    };
-    let command = match (dice.below(20), faults) {
-        (0 | 1, _) => partition,
-        (2 | 3, _) => Command::Heal(HealTarget::All),
-        (4..=9, _) => submit(KeyOperation::Read, level),
-        (10, _) => write(CausalContext::Conditional(WritePrecondition::Absent)),
-        (11, _) => write(CausalContext::Conditional(WritePrecondition::LastRead)),
-        (12, Faults::All) => Command::Partition {
-            name: None,
-            shape: PartitionShape::Isolate(node),
-        },
-        (13, Faults::All) => Command::Fault(NodeFault::Crash, node),
-        (14, Faults::All) => Command::Fault(NodeFault::Restart, node),
-        (15, Faults::All) => Command::Fault(NodeFault::Freeze, node),
-        (16, Faults::All) => Command::Fault(NodeFault::Thaw, node),
-        (17, Faults::All) => Command::Partition {
-            name: None,
-            shape: PartitionShape::OneWay {
-                from: node,
-                to: other,
-            },
-        },
-        _ => write(CausalContext::Last),
-    };
-    (pause, command)
-}
 
 /// Plays `cases` random plans, checks every read, and then checks `property`.
 fn for_tables(
     cases: u32,
-    seed: u64,
+
     level: Option<ReadConsistency>,
-    faults: Faults,
+    faults: RegionFaults,
     mut property: impl FnMut(&mut CheckedRun, &Plan) -> Result<(), TestCaseError>,
 ) {
-    let draws = (
-        prop::collection::vec(any::<u16>(), 32),
-        prop::collection::vec(prop::collection::vec(any::<u16>(), 12), 0..40),
-    );
-    let plans = draws.prop_map(move |(scenario, moves)| {
-        let mut dice = Dice::new(&scenario);
-        let seed = Seed(dice.below(50_000) as u64);
-        let scenario = any_table(&mut dice, level);
-        let moves = moves
-            .iter()
-            .map(|draws| any_move(&mut Dice::new(draws), &scenario, faults))
-            .collect();
-        Plan {
-            scenario,
-            seed,
-            moves,
-        }
-    });
-
-    for_draws(cases, seed, &plans, |plan| {
-        let mut checked = CheckedRun::start(&plan.scenario, plan.seed);
-        checked.play_with_pauses(&plan.moves);
+    for_plans(Family::Regions(level, faults), cases, 0..=40, |plan| {
+        let mut checked = CheckedRun::played(&plan);
         checked.check_no_mistakes()?;
         property(&mut checked, &plan)
     });
@@ -384,7 +208,7 @@ impl ReadObserver {
         *self.judged.entry(read.level.name()).or_default() += 1;
         let broken = match read.level {
             ReadConsistency::Strong => !missed.is_empty(),
-            ReadConsistency::Bounded => missed.len() as u64 > BOUND.versions,
+            ReadConsistency::Bounded => missed.len() as u64 > MAX_VERSIONS_BEHIND,
             ReadConsistency::Session => !own.is_empty(),
             ReadConsistency::Prefix | ReadConsistency::Eventual => false,
         };
@@ -444,34 +268,28 @@ fn levels() -> impl Iterator<Item = Option<ReadConsistency>> {
 /// write of its own session.
 #[test]
 fn regions_converge_once_quiet_and_reads_keep_their_guarantees() {
-    for (index, level) in (0..).zip(levels()) {
-        for_tables(
-            sampled(30),
-            600 + index,
-            level,
-            Faults::All,
-            |checked, _| {
-                checked.quiesce();
-                checked.check_no_mistakes()?;
-                let simulation = &checked.simulation;
-                let members: Vec<_> = simulation
-                    .view()
-                    .replicas
-                    .iter()
-                    .map(|replica| replica.member.clone())
-                    .collect();
-                prop_assert!(simulation.converged(), "{level:?}: {members:#?}");
-                prop_assert!(simulation.settled());
-                for version in &checked.observer.returned {
-                    let held = simulation.held(NodeId(0), version.key);
-                    prop_assert!(
-                        held.reflects(version, conflicts(simulation)),
-                        "{version:?} was read, and then undone"
-                    );
-                }
-                Ok(())
-            },
-        );
+    for level in levels() {
+        for_tables(sampled(30), level, RegionFaults::All, |checked, _| {
+            checked.quiesce();
+            checked.check_no_mistakes()?;
+            let simulation = &checked.simulation;
+            let members: Vec<_> = simulation
+                .view()
+                .replicas
+                .iter()
+                .map(|replica| replica.member.clone())
+                .collect();
+            prop_assert!(simulation.converged(), "{level:?}: {members:#?}");
+            prop_assert!(simulation.settled());
+            for version in &checked.observer.returned {
+                let held = simulation.held(NodeId(0), version.key);
+                prop_assert!(
+                    held.reflects(version, conflicts(simulation)),
+                    "{version:?} was read, and then undone"
+                );
+            }
+            Ok(())
+        });
     }
 }
 
@@ -480,14 +298,12 @@ fn regions_converge_once_quiet_and_reads_keep_their_guarantees() {
 fn a_replica_shows_a_prefix_of_the_one_log() {
     for_tables(
         sampled(60),
-        611,
         Some(ReadConsistency::Eventual),
-        Faults::Partitions,
+        RegionFaults::Partitions,
         |checked, plan| {
             let mut again = CheckedRun::start(&plan.scenario, plan.seed);
-            for (pause, command) in &plan.moves {
-                again.advance(*pause);
-                again.apply(command);
+            for step in &plan.moves {
+                again.play(std::slice::from_ref(step));
                 for index in 0..plan.scenario.replicas.len() {
                     prop_assert!(again.shows_a_prefix(NodeId::at(index)), "replica {index}");
                 }
@@ -506,9 +322,8 @@ fn weak_reads_miss_what_strong_ones_may_not() {
 
     for_tables(
         sampled(60),
-        612,
         Some(ReadConsistency::Strong),
-        Faults::Partitions,
+        RegionFaults::Partitions,
         |checked, _| {
             strong += checked.observer.judged.get("strong").copied().unwrap_or(0);
             Ok(())
@@ -517,41 +332,14 @@ fn weak_reads_miss_what_strong_ones_may_not() {
 
     for_tables(
         sampled(60),
-        613,
         Some(ReadConsistency::Prefix),
-        Faults::Partitions,
+        RegionFaults::Partitions,
         |checked, _| {
             missing += checked.ledger.tally.stale_reads;
             Ok(())
         },
     );
 
-    assert!(
-        missing > coverage(min_coverage(20, 5)) && strong > coverage(min_coverage(20, 5)),
-        "{missing:?} stale, {strong:?} strong"
-    );
-}
-
-/// After `settled`, no data changes without a command.
-#[test]
-fn settled_regions_change_no_data_by_themselves() {
-    for (index, level) in (0..).zip([None, Some(ReadConsistency::Session)]) {
-        for_tables(
-            sampled(25),
-            620 + index,
-            level,
-            Faults::All,
-            |checked, _| {
-                if !checked.simulation.settled() {
-                    return Ok(());
-                }
-                let mut facts = Vec::new();
-                let until = checked.simulation.position().time + SimDuration::secs(200);
-                checked.simulation.advance_to(until, &mut facts);
-                let changed = facts.iter().find(|fact| fact.kind.changes_data());
-                prop_assert!(changed.is_none(), "settled, but {changed:?}");
-                Ok(())
-            },
-        );
-    }
+    expect_at_least(missing, 20, "stale reads at a weak level");
+    expect_at_least(strong, 20, "strong reads");
 }

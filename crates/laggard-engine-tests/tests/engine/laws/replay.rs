@@ -7,34 +7,24 @@ use laggard_run::{CommandSource, LoggedCommand, Timeline};
 use laggard_sim::{
     ClientId, Fact, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, DigestKind,
-        KeyOperation, NodeFault, WorkloadSwitch,
+        AntiEntropy, AntiEntropyMode, Command, DigestKind, NodeFault, SettingChange, WorkloadSwitch,
     },
     data::Value,
     scenario::{Scenario, WorkloadSpec},
 };
+use laggard_testkit::{
+    for_draws,
+    generate::{Dice, Move, Protocols, for_plans, plans, play_move},
+    runs, sampled,
+};
 use proptest::prelude::*;
 
-use crate::laws::generate::{
-    Dice, Move, Plan, any_command, for_draws, for_plans, play, play_move, sampled,
-};
-
-fn start(plan: &Plan) -> Timeline {
-    Timeline::new(Arc::new(plan.scenario.clone()), plan.seed)
-}
-
-fn played(plan: &Plan) -> Timeline {
-    let mut timeline = start(plan);
-    play(&mut timeline, &plan.moves);
-    timeline
-}
-
-fn facts(timeline: &Timeline) -> Vec<Fact> {
+pub(super) fn facts(timeline: &Timeline) -> Vec<Fact> {
     timeline.fact_log().facts().cloned().collect()
 }
 
 /// Returns the state at the playhead as text, without the journal.
-fn visible_state(timeline: &Timeline) -> String {
+pub(super) fn visible_state(timeline: &Timeline) -> String {
     format!(
         "{:?}\n{:?}\n{:?}",
         timeline.simulation().view(),
@@ -49,6 +39,17 @@ fn same_facts(a: &[Fact], b: &[Fact]) -> Result<(), TestCaseError> {
     let shared = a.len().min(b.len());
     prop_assert_eq!(&a[a.len() - shared..], &b[b.len() - shared..]);
     Ok(())
+}
+
+/// Applies a write, or changes the latency if the run refuses the write.
+fn apply_something(timeline: &mut Timeline) {
+    let write = Command::write(ClientId(0), KeyId(0), Value::text("elsewhere"));
+    if timeline.apply(write, CommandSource::Program).is_err() {
+        let slower = Command::Set(SettingChange::LatencyPercent(450));
+        timeline
+            .apply(slower, CommandSource::Program)
+            .expect("every run has a latency");
+    }
 }
 
 /// Replays `log` up to `end` in a new timeline.
@@ -82,8 +83,8 @@ fn replay_from_start(
 
 #[test]
 fn the_log_replayed_in_a_fresh_timeline_is_the_same_run() {
-    for_plans(sampled(150), 1, 80, |plan| {
-        let live = played(&plan);
+    for_plans(Protocols::Any, runs(35, 600), 0..=80, |plan| {
+        let live = plan.play();
         let replay = replay_from_start(&plan.scenario, plan.seed, live.log(), live.position());
         prop_assert_eq!(facts(&replay), facts(&live));
         prop_assert_eq!(visible_state(&replay), visible_state(&live));
@@ -93,9 +94,9 @@ fn the_log_replayed_in_a_fresh_timeline_is_the_same_run() {
 
 #[test]
 fn a_replay_passes_every_moment_of_the_run_and_knows_no_later_command() {
-    for_plans(sampled(60), 11, 60, |plan| {
-        let mut live = start(&plan);
-        let whole = played(&plan);
+    for_plans(Protocols::Any, sampled(60), 0..=60, |plan| {
+        let mut live = plan.start();
+        let whole = plan.play();
         let mut replay = whole.restarted();
         for step in &plan.moves {
             play_move(&mut live, step);
@@ -141,8 +142,8 @@ fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
 
 #[test]
 fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
-    for_plans(sampled(60), 2, 60, |plan| {
-        let mut timeline = start(&plan);
+    for_plans(Protocols::Any, runs(15, 300), 0..=60, |plan| {
+        let mut timeline = plan.start();
         let mut seen = vec![(timeline.position(), visible_state(&timeline), 0)];
         for step in &plan.moves {
             play_move(&mut timeline, step);
@@ -177,8 +178,8 @@ fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
 
 #[test]
 fn stepping_back_and_forth_loses_nothing() {
-    for_plans(sampled(60), 3, 50, |plan| {
-        let mut timeline = played(&plan);
+    for_plans(Protocols::Any, sampled(60), 0..=50, |plan| {
+        let mut timeline = plan.play();
         let end = timeline.position();
         let shown = visible_state(&timeline);
         let all = facts(&timeline);
@@ -209,8 +210,8 @@ fn stepping_back_and_forth_loses_nothing() {
 
 #[test]
 fn going_to_another_branch_and_back_restores_both() {
-    for_plans(sampled(60), 4, 50, |plan| {
-        let mut timeline = played(&plan);
+    for_plans(Protocols::Any, sampled(60), 0..=50, |plan| {
+        let mut timeline = plan.play();
         let end = timeline.position();
         let shown = visible_state(&timeline);
         let all = facts(&timeline);
@@ -219,22 +220,7 @@ fn going_to_another_branch_and_back_restores_both() {
             .get(timeline.log().len() / 2)
             .map_or(RunPosition::default(), |c| c.position);
         timeline.seek(half);
-        let other = Command::Submit(ClientOperation {
-            client: ClientId(0),
-            node: Some(NodeId(1)),
-            key: KeyId(0),
-            action: KeyOperation::Write {
-                value: Value::text("elsewhere"),
-                context: CausalContext::None,
-                stamp: None,
-                ttl: None,
-            },
-            level: None,
-            wait: None,
-        });
-        timeline
-            .apply(other, CommandSource::Program)
-            .expect("always possible");
+        apply_something(&mut timeline);
         timeline.advance_to(half.time + SimDuration::millis(700));
         let other_end = timeline.position();
         let other_shown = visible_state(&timeline);
@@ -257,15 +243,14 @@ fn going_to_another_branch_and_back_restores_both() {
     });
 }
 
-/// Applies the commands 35 ms apart, and waits 300 ms. Returns how many were accepted.
-fn apply_spaced(timeline: &mut Timeline, commands: &[Command]) -> usize {
+/// Applies the commands of `moves` 35 ms apart, and waits 300 ms. Returns how many were accepted.
+fn apply_spaced(timeline: &mut Timeline, moves: &[Move]) -> usize {
     let mut applied = 0;
-    for command in commands {
+    for step in moves {
         let now = timeline.position().time + SimDuration::millis(35);
         timeline.advance_to(now);
-        if timeline
-            .apply(command.clone(), CommandSource::Program)
-            .is_ok()
+        if let Some(command) = step.command(timeline.simulation())
+            && timeline.apply(command, CommandSource::Program).is_ok()
         {
             applied += 1;
         }
@@ -277,22 +262,14 @@ fn apply_spaced(timeline: &mut Timeline, commands: &[Command]) -> usize {
 
 #[test]
 fn undo_equals_a_run_without_the_command_and_redo_restores_it() {
-    for_plans(sampled(100), 5, 40, |mut plan| {
+    for_plans(Protocols::Any, sampled(100), 0..=40, |mut plan| {
         let last = plan
             .moves
             .split_off(plan.moves.len() - plan.moves.len().min(10));
-        let command = |step| {
-            if let Move::Apply(command) = step {
-                Some(command)
-            } else {
-                None
-            }
-        };
 
-        let commands: Vec<Command> = last.into_iter().filter_map(command).collect();
-        let mut timeline = played(&plan);
-        let mut without = played(&plan);
-        let applied = apply_spaced(&mut timeline, &commands);
+        let mut timeline = plan.play();
+        let mut without = plan.play();
+        let applied = apply_spaced(&mut timeline, &last);
         without.advance_to(timeline.position().time);
         let shown = visible_state(&timeline);
         let all = facts(&timeline);
@@ -318,16 +295,13 @@ fn undo_equals_a_run_without_the_command_and_redo_restores_it() {
 
 #[test]
 fn undoing_at_once_restores_the_very_step_even_amid_an_instant() {
-    for_plans(sampled(100), 6, 40, |plan| {
-        let mut timeline = played(&plan);
+    for_plans(Protocols::Any, sampled(100), 0..=40, |plan| {
+        let mut timeline = plan.play();
         play_move(&mut timeline, &Move::Steps(7));
         let position = timeline.position();
         let shown = visible_state(&timeline);
         let all = facts(&timeline);
-        let write = any_command(&mut Dice::new(&[0, 1, 0, 0, 0, 0]), &plan.scenario);
-        timeline
-            .apply(write, CommandSource::Program)
-            .expect("a write is always taken");
+        apply_something(&mut timeline);
         let after = (timeline.position(), visible_state(&timeline));
         timeline.undo().expect("it was given");
         prop_assert_eq!(timeline.position(), position);
@@ -347,19 +321,22 @@ fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
         prop::collection::vec((0..8_usize, prop::collection::vec(any::<u16>(), 14)), 0..40);
     for_draws(
         sampled(150),
-        7,
-        &(prop::collection::vec(any::<u16>(), 64), choices),
-        |(draws, choices)| {
-            let mut scenario = crate::laws::generate::any_scenario(&mut Dice::new(&draws));
-            scenario.workload = None;
-            let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(3));
+        &(plans(Protocols::Any, 20..=20), choices),
+        |(mut plan, choices)| {
+            plan.scenario.workload = None;
+            let mut timeline = plan.start();
+            let mut moves = plan.moves.iter();
             for (choice, draws) in choices {
                 let mut dice = Dice::new(&draws);
                 let branches = timeline.branches().len();
                 match choice {
-                    0 | 1 => drop(
-                        timeline.apply(any_command(&mut dice, &scenario), CommandSource::Program),
-                    ),
+                    0 | 1 => {
+                        if let Some(command) =
+                            moves.find_map(|step| step.command(timeline.simulation()))
+                        {
+                            drop(timeline.apply(command, CommandSource::Program));
+                        }
+                    }
                     2 => play_move(
                         &mut timeline,
                         &Move::Advance(SimDuration::millis(dice.below(800) as u64)),
@@ -375,8 +352,12 @@ fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
                 }
                 let position = timeline.position();
                 let applied = timeline.applied_commands();
-                let replay =
-                    replay_from_start(&scenario, Seed(3), &timeline.log()[..applied], position);
+                let replay = replay_from_start(
+                    &plan.scenario,
+                    plan.seed,
+                    &timeline.log()[..applied],
+                    position,
+                );
                 prop_assert_eq!(
                     visible_state(&replay),
                     visible_state(&timeline),
@@ -400,7 +381,7 @@ fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
                 log.len(),
                 "the whole log lies before the head"
             );
-            replay_from_start(&scenario, Seed(3), &log, head);
+            replay_from_start(&plan.scenario, plan.seed, &log, head);
             Ok(())
         },
     );

@@ -3,215 +3,44 @@
 mod majority_reads;
 mod mongodb;
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::collections::BTreeMap;
 
 use laggard_run::check::Ledger;
 use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, Probability, Seed,
     SimDuration, SimTime, Simulation, WriteId,
     action::{
-        ClientOperation, ClientSpec, Command, ConsistencyLevel, Durability, FailoverMode,
-        HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites, PrimaryPolicy,
-        PromotionMethod, Protocol, ReadPreference, ReplicaWait, SettingChange,
+        ClientOperation, Command, ConsistencyLevel, FailoverMode, NodeFault, PrimaryPolicy,
+        PromotionMethod, Protocol,
     },
     data::{ConflictResolution, Value},
-    net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
+    net::{LinkChange, LinkSelector, PartitionShape},
     protocol::primary::{DiscardReason, MemberRole, ReplicationId},
     scenario::Scenario,
 };
-use laggard_testkit::runs;
+use laggard_testkit::{
+    for_draws,
+    generate::{Dice, FailoverKind, Family, Plan, any_delay, for_plans},
+    runs, sampled,
+};
 use proptest::{prelude::*, test_runner::TestCaseError};
 
 use crate::{
-    laws::{
-        checked_run::{self, Observer},
-        generate::{Dice, any_delay, for_draws, sampled},
-    },
+    laws::checked_run::{self, Observer},
     support::write_action,
 };
 
-const PROMOTION_METHODS: [PromotionMethod; 3] = [
-    PromotionMethod::Hand,
-    PromotionMethod::Sentinel,
-    PromotionMethod::Failover,
-];
-
-/// How a replica set replaces its primary.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum FailoverKind {
-    Manual,
-    Monitors,
-    Members,
-}
-
-/// A replica set, and the commands to apply to it, each after a pause.
-#[derive(Debug)]
-struct Plan {
-    scenario: Scenario,
-    seed: Seed,
-    moves: Vec<(SimDuration, Command)>,
-}
-
 const KEYS: u32 = 2;
-
-fn any_replica_set(dice: &mut Dice<'_>, kind: FailoverKind) -> Scenario {
-    let count = 2 + dice.below(4);
-    let mut scenario = Scenario::with_replicas(count);
-    let mut policy = PrimaryPolicy::of(count);
-    policy.backlog = [1 << 20, 1_000, 300][dice.below(3)];
-    policy.ack_every = SimDuration::millis([1_000, 200, 500][dice.below(3)]);
-    policy.reads_from = [ReadPreference::Any, ReadPreference::Primary][dice.below(2)];
-    policy.writes_elsewhere = [NonPrimaryWrites::Redirect, NonPrimaryWrites::Refuse][dice.below(2)];
-    policy.min_replicas = u16::from(dice.below(4) == 3);
-    policy.failover = match kind {
-        FailoverKind::Manual => FailoverMode::Manual,
-        FailoverKind::Monitors => {
-            let after = SimDuration::millis([3_000, 5_000][dice.below(2)]);
-            let quorum = u16::try_from(count / 2 + 1).expect("a small number");
-            FailoverMode::Monitors(MonitorRules {
-                down_after: after,
-                quorum,
-                nodes: (0..count).map(NodeId::at).collect(),
-            })
-        }
-        FailoverKind::Members => FailoverMode::Members {
-            timeout: SimDuration::millis([10_000, 4_000][dice.below(2)]),
-        },
-    };
-    if kind != FailoverKind::Members && dice.below(3) == 2 {
-        policy.durability = Durability::Snapshot {
-            every: SimDuration::secs(20),
-        };
-    }
-
-    scenario.settings.protocol = Protocol::Primary(Box::new(policy));
-    scenario.settings.conflicts = ConflictResolution::LogOrder;
-    scenario.keys = (0..KEYS).map(|i| format!("k{i}").into()).collect();
-    scenario.initial = vec![(KeyId(0), Value::Number(0))];
-    scenario.clients = vec![
-        ClientSpec::new("you", NodeId(0)),
-        ClientSpec::new("me", NodeId(1)),
-    ];
-    let delay = match any_delay(dice) {
-        // A Pareto delay sometimes reaches a minute, so live members would be suspected again and
-        // again.
-        LatencyDistribution::Pareto { .. } => LatencyDistribution::Fixed(SimDuration::millis(30)),
-        delay => delay,
-    };
-    scenario
-        .network
-        .change(LinkSelector::All, &LinkChange::Delay(delay));
-    if dice.below(3) == 2 {
-        scenario.network.change(
-            LinkSelector::All,
-            &LinkChange::Loss(Probability::percent(10)),
-        );
-    }
-    scenario
-}
-
-fn any_move(dice: &mut Dice<'_>, count: usize, kind: FailoverKind) -> (SimDuration, Command) {
-    let pause = SimDuration::millis([1, 30, 300, 2_000, 9_000][dice.below(5)]);
-    let node = NodeId::at(dice.below(count));
-    let other = NodeId::at((node.index() + 1 + dice.below(count - 1)) % count);
-    let key = KeyId::at(dice.below(KEYS as usize));
-    let client = ClientId::at(dice.below(2));
-    let value = Value::Number(i64::try_from(dice.below(1_000)).expect("a small number"));
-    let copies = u16::try_from(count).expect("a small number");
-    let write = |level, wait| {
-        let action = write_action(value.clone());
-        Command::Submit(ClientOperation {
-            client,
-            node: Some(node),
-            key,
-            action,
-            level,
-            wait,
-        })
-    };
-
-    let command = match dice.below(20) {
-        0 | 1 => Command::Submit(ClientOperation {
-            client,
-            node: Some(node),
-            key,
-            action: KeyOperation::Read,
-            level: None,
-            wait: None,
-        }),
-        2 => Command::Partition {
-            name: None,
-            shape: PartitionShape::Isolate(node),
-        },
-        3 => Command::Partition {
-            name: None,
-            shape: PartitionShape::OneWay {
-                from: node,
-                to: other,
-            },
-        },
-        4 => Command::Partition {
-            name: None,
-            shape: PartitionShape::Groups(vec![vec![node, other]]),
-        },
-        5 | 6 => Command::Heal(HealTarget::All),
-        7 => Command::Fault(NodeFault::Crash, node),
-        8 => Command::Fault(NodeFault::Restart, node),
-        9 => Command::Fault(NodeFault::Freeze, node),
-        10 => Command::Fault(NodeFault::Thaw, node),
-        11 if kind != FailoverKind::Members => {
-            Command::Promote(node, PROMOTION_METHODS[dice.below(3)])
-        }
-        12 => Command::Set(SettingChange::MinReplicas(u16::from(dice.below(2) == 1))),
-        13 => Command::Set(SettingChange::MaxLag(SimDuration::secs(5))),
-        14 => Command::Set(ReadPreference::Primary.into()),
-        15 => write(
-            None,
-            Some(ReplicaWait {
-                replicas: 1,
-                timeout: SimDuration::millis(700),
-            }),
-        ),
-        16 | 17 => write(Some(ConsistencyLevel::Quorum), None),
-        18 => write(
-            Some(ConsistencyLevel::Exactly(
-                1 + u16::try_from(dice.below(count)).expect("a small number") % copies,
-            )),
-            None,
-        ),
-        _ => write(None, None),
-    };
-    (pause, command)
-}
 
 /// Checks `property` on random replica sets. Each plan is slow, so it plays only a few of `cases`
 /// by default, and all of them with `RUNS=all`.
 fn for_replica_sets(
     cases: u32,
-    seed: u64,
     kind: FailoverKind,
     property: impl Fn(Plan) -> Result<(), TestCaseError>,
 ) {
-    let draws = (
-        prop::collection::vec(any::<u16>(), 24),
-        prop::collection::vec(prop::collection::vec(any::<u16>(), 9), 0..40),
-    );
-    let plans = draws.prop_map(move |(scenario, moves)| {
-        let mut dice = Dice::new(&scenario);
-        let seed = Seed(dice.below(50_000) as u64);
-        let scenario = any_replica_set(&mut dice, kind);
-        let count = scenario.replicas.len();
-        let moves = moves
-            .iter()
-            .map(|draws| any_move(&mut Dice::new(draws), count, kind))
-            .collect();
-        Plan {
-            scenario,
-            seed,
-            moves,
-        }
-    });
-    for_draws(runs(cases.div_ceil(18), cases), seed, &plans, property);
+    let cases = runs(cases.div_ceil(18), cases);
+    for_plans(Family::ReplicaSet(kind), cases, 0..=40, property);
 }
 
 fn nodes(simulation: &Simulation) -> impl Iterator<Item = NodeId> + use<> {
@@ -352,8 +181,7 @@ impl CheckedRun {
 /// Checks that the members end with one primary and equal data, and that the ledger lists exactly
 /// the lost writes.
 fn converges(plan: &Plan) -> Result<(), TestCaseError> {
-    let mut checked = CheckedRun::start(&plan.scenario, plan.seed);
-    checked.play_with_pauses(&plan.moves);
+    let mut checked = CheckedRun::played(plan);
     checked.quiesce();
     checked.check_no_mistakes()?;
     let simulation = &checked.simulation;
@@ -386,26 +214,25 @@ fn converges(plan: &Plan) -> Result<(), TestCaseError> {
 
 #[test]
 fn members_under_an_administrator_converge_once_quiet() {
-    for_replica_sets(60, 501, FailoverKind::Manual, |plan| converges(&plan));
+    for_replica_sets(60, FailoverKind::Manual, |plan| converges(&plan));
 }
 
 #[test]
 fn members_under_monitors_converge_once_quiet() {
-    for_replica_sets(60, 502, FailoverKind::Monitors, |plan| converges(&plan));
+    for_replica_sets(60, FailoverKind::Monitors, |plan| converges(&plan));
 }
 
 #[test]
 fn members_that_elect_their_primary_converge_once_quiet() {
-    for_replica_sets(60, 503, FailoverKind::Members, |plan| converges(&plan));
+    for_replica_sets(60, FailoverKind::Members, |plan| converges(&plan));
 }
 
 /// A write that a majority has acknowledged survives any number of partitions, freezes and crashes,
 /// because the members keep a journal.
 #[test]
 fn what_a_majority_acknowledged_survives_every_election() {
-    for_replica_sets(150, 504, FailoverKind::Members, |plan| {
-        let mut checked = CheckedRun::start(&plan.scenario, plan.seed);
-        checked.play_with_pauses(&plan.moves);
+    for_replica_sets(150, FailoverKind::Members, |plan| {
+        let mut checked = CheckedRun::played(&plan);
         checked.quiesce();
         let lost = checked.lost();
         for AcknowledgedWrite { id, request } in &checked.observer.acknowledged {
@@ -531,67 +358,6 @@ fn after_two_promotions_in_one_term_all_follow_the_same_primary() {
     assert!(checked.simulation.converged() && checked.simulation.settled());
 }
 
-/// After `settled`, no data changes without a command.
-#[test]
-fn a_settled_replica_set_changes_no_data_by_itself() {
-    for kind in [
-        FailoverKind::Manual,
-        FailoverKind::Monitors,
-        FailoverKind::Members,
-    ] {
-        for_replica_sets(40, 505, kind, |plan| {
-            let mut checked = CheckedRun::start(&plan.scenario, plan.seed);
-            for (pause, command) in &plan.moves {
-                checked.advance(*pause);
-                checked.apply(command);
-                if !checked.simulation.settled() {
-                    continue;
-                }
-                let mut future = checked.simulation.clone();
-                let before = contents(&future);
-                let until = future.position().time + SimDuration::secs(200);
-                let mut facts = Vec::new();
-                future.advance_to(until, &mut facts);
-                let changed = facts.iter().find(|fact| fact.kind.changes_data());
-                prop_assert!(
-                    changed.is_none(),
-                    "{kind:?} settled at {:?}, but {changed:?}",
-                    checked.simulation.position()
-                );
-                prop_assert_eq!(before, contents(&future));
-            }
-            Ok(())
-        });
-    }
-}
-
-#[test]
-fn the_same_replica_set_does_the_same_twice() {
-    for kind in [
-        FailoverKind::Manual,
-        FailoverKind::Monitors,
-        FailoverKind::Members,
-    ] {
-        for_replica_sets(10, 506, kind, |plan| {
-            let run = || {
-                let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
-                let mut facts = Vec::new();
-                for (pause, command) in &plan.moves {
-                    simulation.advance_to(simulation.position().time + *pause, &mut facts);
-                    let _ = simulation.apply(command, &mut facts);
-                }
-                simulation.advance_to(
-                    simulation.position().time + SimDuration::secs(20),
-                    &mut facts,
-                );
-                facts
-            };
-            prop_assert!(run() == run());
-            Ok(())
-        });
-    }
-}
-
 /// A stream keeps its order and has no duplicates, even on a link that reorders and duplicates
 /// other messages.
 #[test]
@@ -599,7 +365,6 @@ fn a_stream_delivers_in_order_and_once() {
     use laggard_sim::net::MessageSeedKey;
     for_draws(
         sampled(100),
-        507,
         &prop::collection::vec(any::<u16>(), 40),
         |draws| {
             let mut dice = Dice::new(&draws);

@@ -19,14 +19,14 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
-use laggard_testkit::runs;
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, node},
+    runs,
+};
 use proptest::prelude::*;
 
-use super::{
-    generate::{Dice, coverage, for_draws, min_coverage, node},
-    saved::assert_survives_saving,
-    verdicts::is_violated_by_values,
-};
+use super::verdicts::is_violated_by_values;
 
 /// One more than the largest number of attempts of a write.
 const BASE: u32 = 5;
@@ -56,8 +56,7 @@ clients:
   - {{name: cleo, at: c, timeout: 300ms, route: nearest}}
 data: {{likes: {{counter: 0}}, price: 0}}"
     );
-    let scenario = laggard_preset::parse("retries.yaml", text.as_bytes());
-    Arc::new(scenario.unwrap_or_else(|problems| panic!("{replication}: {problems}")))
+    Arc::new(laggard_testkit::scenario(&text))
 }
 
 /// Returns a random fault, or the end of one.
@@ -253,7 +252,7 @@ fn for_runs(
     };
     let mut repeated = 0;
     let mut doubled = 0;
-    for_draws(runs(10, 30), 551, &moves, |moves| {
+    for_draws(runs(10, 30), &moves, |moves| {
         let run = WatchedRun::play(&scenario, TimeoutHandling::Retry(retries), &moves);
         repeated += run.repeated_writes();
         doubled += run.doubled.len();
@@ -263,10 +262,7 @@ fn for_runs(
             .and_then(|()| property(&run));
         checked.map_err(|failure| TestCaseError::fail(format!("{replication}: {failure}")))
     });
-    assert!(
-        repeated >= coverage(min_coverage(10, 1)),
-        "{replication}: {repeated}"
-    );
+    expect_at_least(repeated, 10, "repeated writes");
     doubled
 }
 
@@ -279,7 +275,7 @@ fn reports_exactly_the_double_counts(run: &WatchedRun) -> Result<(), TestCaseErr
 fn a_double_count_is_reported_exactly_if_a_replica_shows_one() {
     for replication in ONE_LOG.into_iter().chain([LEADERLESS]) {
         let doubled = for_runs(replication, false, reports_exactly_the_double_counts);
-        assert!(doubled >= min_coverage(1, 0), "{replication}");
+        expect_at_least(doubled, 1, "double counts");
     }
 }
 
@@ -298,8 +294,8 @@ fn with_a_key_one_log_counts_nothing_twice() {
 fn with_a_key_replicas_without_a_leader_count_twice_less_often() {
     let with_key = for_runs(LEADERLESS, true, reports_exactly_the_double_counts);
     let without_key = for_runs(LEADERLESS, false, reports_exactly_the_double_counts);
-    assert!(with_key >= min_coverage(1, 0));
-    assert!(with_key < without_key, "{with_key} and {without_key}");
+    expect_at_least(with_key, 1, "double counts despite a key");
+    expect_at_least(without_key, with_key + 1, "double counts without a key");
 }
 
 #[test]
@@ -313,7 +309,7 @@ fn the_attempts_of_a_driver_are_one_write_in_the_run_and_in_its_export() {
     let scenario = Arc::new(scenario);
     let moves = prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 60..=100);
     let mut repeated = 0;
-    for_draws(runs(20, 300), 552, &moves, |moves| {
+    for_draws(runs(20, 300), &moves, |moves| {
         let run = WatchedRun::play(&scenario, TimeoutHandling::default(), &moves);
         let operations = run.timeline.history().operations.iter();
         repeated += operations
@@ -321,20 +317,5 @@ fn the_attempts_of_a_driver_are_one_write_in_the_run_and_in_its_export() {
             .count();
         run.check_linearizability()
     });
-    assert!(repeated >= min_coverage(10, 1), "{repeated}");
-}
-
-#[test]
-fn a_run_with_retries_can_be_saved_and_rewound() {
-    for replication in [LEADERLESS, ONE_LOG[1]] {
-        for_runs(replication, true, |run| {
-            assert_survives_saving(&run.timeline);
-            let mut copy = run.timeline.copy(None);
-            let first = copy.log()[0].position;
-            copy.seek(first);
-            copy.seek(run.timeline.position());
-            prop_assert_eq!(copy.history(), run.timeline.history());
-            Ok(())
-        });
-    }
+    expect_at_least(repeated, 10, "writes that a driver repeats");
 }

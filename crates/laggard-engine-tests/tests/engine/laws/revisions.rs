@@ -4,9 +4,8 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_sim::{KeyId, NodeId, Seed};
+use laggard_testkit::{for_draws, sampled};
 use proptest::prelude::*;
-
-use crate::laws::generate::{for_draws, sampled};
 
 const DELETED: &str = "(deleted)";
 
@@ -34,7 +33,6 @@ fn best_leaves(tree: &RevisionTree) -> Vec<Vec<&'static str>> {
 fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
     for_draws(
         sampled(400),
-        46,
         &prop::collection::vec((0..2_usize, 0..12_u8), 1..12),
         |draws| {
             let mut trees: [RevisionTree; 2] = [0, 1].map(|_| [vec!["milk"]].into());
@@ -73,7 +71,7 @@ fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
              script: [{}, heal: all, until: converged]",
                 script.join(", ")
             );
-            let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
+            let scenario = laggard_testkit::scenario(&yaml);
             let run = laggard_explain::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
             let tree = &trees[0] | &trees[1];
             let held = run.simulation().held(NodeId(0), KeyId(0));

@@ -13,11 +13,9 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
+use laggard_testkit::generate::{Move, Plan, run};
 
-use crate::{
-    laws::generate::{Move, Plan, run},
-    support::write_action,
-};
+use crate::support::write_action;
 
 /// One operation, reconstructed from the facts. Its times are step numbers.
 #[derive(Debug, Clone)]

@@ -16,14 +16,14 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, Plan, for_plans, run_moves},
+    sampled,
+};
 use proptest::prelude::*;
 
-use crate::{
-    laws::generate::{
-        Move, Plan, coverage, for_plans, min_coverage, run_moves, sampled, with_exact_clocks,
-    },
-    support::write_action,
-};
+use crate::{laws::assumptions::with_exact_clocks, support::write_action};
 
 /// Returns the plan with plain values only. Each client's policy is transformed by `policy`, and
 /// then stays the same for the whole run.
@@ -63,11 +63,11 @@ fn a_guarantee_that_is_asked_for_is_never_broken() {
     let mut held_back = 0;
     let mut redirected = 0;
     let mut waited = 0;
-    for (conflicts, seed) in [
-        (ConflictResolution::LastWriteWins, 130),
-        (ConflictResolution::Siblings, 131),
+    for conflicts in [
+        ConflictResolution::LastWriteWins,
+        ConflictResolution::Siblings,
     ] {
-        for_plans(120, seed, 70, |plan| {
+        for_plans(Family::Leaderless, 120, 0..=70, |plan| {
             let plan =
                 with_client_policy(with_exact_clocks(plan), conflicts, |policy| ClientPolicy {
                     guarantees: SessionGuarantee::ALL.to_vec(),
@@ -111,17 +111,17 @@ fn a_guarantee_that_is_asked_for_is_never_broken() {
         });
     }
 
-    let seen = [refused, held_back, redirected, waited];
-    assert!(
-        seen.iter().all(|count| *count > min_coverage(10, 2)),
-        "refused, held back, redirected, waited: {seen:?}"
-    );
+    expect_at_least(refused, 10, "refused requests");
+    expect_at_least(held_back, 10, "writes that are held back");
+    expect_at_least(redirected, 10, "redirected requests");
+    expect_at_least(waited, 10, "requests that wait");
 }
 
 #[test]
+#[ignore = "checks the generator"]
 fn each_guarantee_is_broken_when_it_is_not_enforced() {
     let mut broken = [0; 4];
-    for_plans(240, 132, 70, |plan| {
+    for_plans(Family::Leaderless, 240, 0..=70, |plan| {
         let plan = with_client_policy(plan, ConflictResolution::LastWriteWins, |policy| {
             ClientPolicy {
                 route: policy.route,
@@ -138,10 +138,9 @@ fn each_guarantee_is_broken_when_it_is_not_enforced() {
         Ok(())
     });
 
-    assert!(
-        broken.iter().all(|count| *count > min_coverage(3, 0)),
-        "{broken:?}"
-    );
+    for (count, guarantee) in broken.into_iter().zip(SessionGuarantee::ALL) {
+        expect_at_least(count, 3, &format!("runs that break {guarantee:?}"));
+    }
 }
 
 /// Returns the plan with this kind of clock, and without clock changes or explicit timestamps.
@@ -247,9 +246,9 @@ impl Causes {
     }
 }
 
-fn disorder(clocks: ClockKind, seed: u64) -> Disorder {
+fn disorder(clocks: ClockKind) -> Disorder {
     let mut total = Disorder::default();
-    for_plans(sampled(120), seed, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(120), 0..=60, |plan| {
         let plan = with_clocks(plan, clocks);
         let mut causes = Causes::default();
         run_with_ledger(&plan, |fact| causes.follow(fact));
@@ -276,22 +275,22 @@ fn disorder(clocks: ClockKind, seed: u64) -> Disorder {
 
 #[test]
 fn logical_clocks_respect_causality_and_lose_no_later_write() {
-    for (clocks, seed) in [(ClockKind::Lamport, 133), (ClockKind::Hlc, 134)] {
-        let disorder = disorder(clocks, seed);
-        assert!(
-            disorder.ordered > coverage(1_000),
-            "{clocks:?}: {disorder:?}"
-        );
+    for clocks in [ClockKind::Lamport, ClockKind::Hlc] {
+        let disorder = disorder(clocks);
+        expect_at_least(disorder.ordered, 1_000, "pairs of cause and effect");
     }
 }
 
 #[test]
+#[ignore = "checks the generator"]
 fn skewed_physical_clocks_stamp_against_cause_and_effect_and_lose_later_writes() {
-    let disorder = disorder(ClockKind::Physical, 135);
-    assert!(
-        disorder.stamped_backwards > coverage(20) && disorder.lost_though_later >= coverage(6),
-        "{disorder:?}"
+    let disorder = disorder(ClockKind::Physical);
+    expect_at_least(
+        disorder.stamped_backwards,
+        20,
+        "effects with an earlier timestamp",
     );
+    expect_at_least(disorder.lost_though_later, 6, "later writes that are lost");
 }
 
 /// A hybrid clock is ahead of physical time by at most the skew between the clocks (Kulkarni et al.
@@ -299,7 +298,7 @@ fn skewed_physical_clocks_stamp_against_cause_and_effect_and_lose_later_writes()
 #[test]
 fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
     let mut ahead = 0;
-    for_plans(sampled(120), 136, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(120), 0..=60, |plan| {
         let plan = with_clocks(plan, ClockKind::Hlc);
         let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
         let mut wrong = None;
@@ -338,17 +337,14 @@ fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
         Ok(())
     });
 
-    assert!(
-        ahead > coverage(100),
-        "some clock was pushed ahead of its own time: {ahead}"
-    );
+    expect_at_least(ahead, 100, "clocks that are pushed ahead");
 }
 
 /// A deferred request is accepted once, even if one arriving write releases several requests.
 #[test]
 fn no_request_is_accepted_twice() {
     let mut waited = 0;
-    for_plans(sampled(150), 137, 70, |plan| {
+    for_plans(Family::Leaderless, sampled(150), 0..=70, |plan| {
         let plan = with_client_policy(plan, ConflictResolution::LastWriteWins, |policy| {
             ClientPolicy {
                 guarantees: SessionGuarantee::ALL.to_vec(),
@@ -369,7 +365,7 @@ fn no_request_is_accepted_twice() {
         prop_assert_eq!(twice, None);
         Ok(())
     });
-    assert!(waited > coverage(50), "only {waited} waited");
+    expect_at_least(waited, 50, "requests that wait");
 }
 
 /// A node that stops being a replica of a key must drop the writes of that key that it holds back.

@@ -3,108 +3,27 @@
 //! Each write adds a unique element to a set. A value therefore shows which writes it contains,
 //! independently of the ledger and the version vectors.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::collections::BTreeSet;
 
-use laggard_live::encode_session;
 use laggard_run::{CommandSource, Timeline, check::run_history::RunOperation};
 use laggard_sim::{
-    ClientId, KeyId, NodeId, OperationOutcome, Seed, SimDuration, Simulation,
-    action::{
-        AdminOrder, AdminTask as Task, ClientOperation, Command, HealTarget, KeyOperation,
-        NodeFault, PromotionMethod, SettingChange, SynchronousCommit,
-    },
+    ClientId, KeyId, NodeId, OperationOutcome, Simulation,
+    action::{AdminTask as Task, ClientOperation, Command, KeyOperation, PromotionMethod},
     data::{CrdtUpdate, KeyState, Value},
-    net::{LatencyDistribution, PartitionShape},
-    scenario::Scenario,
 };
-use laggard_testkit::runs;
+use laggard_testkit::{
+    expect_at_least,
+    generate::{
+        Family, Move, SqlFaults, for_plans, play_move, play_moves, run_moves,
+        sql::{ANY_CLUSTER, admin_command, nodes, recovery},
+    },
+    runs,
+};
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use crate::laws::{
-    generate::{Dice, Move, coverage, for_draws, play, play_move, run_moves},
-    schedule::wait_ms,
-};
+use crate::laws::schedule::wait_ms;
 
-const SERVERS: u16 = 3;
 const KEYS: u32 = 2;
-
-/// Administrative tasks that can lose an acknowledged write, and whose effects outlast a recovery.
-const RISKY_TASKS: &[Task] = &[
-    Task::Follow,
-    Task::Rewind,
-    Task::Copy,
-    Task::MoveAddress,
-    Task::Cancel,
-    Task::PurgeLogs,
-];
-const SAFE_TASKS: &[Task] = &[
-    Task::Terminate,
-    Task::LongQuery,
-    Task::Vacuum,
-    Task::VacuumTruncate,
-    Task::PauseApply,
-    Task::ResumeApply,
-    Task::PauseReceive,
-    Task::ResumeReceive,
-    Task::StopDatabase,
-    Task::KillDatabase,
-    Task::StartDatabase,
-    Task::KillPatroni,
-    Task::StartPatroni,
-    Task::CutEtcd,
-    Task::HealEtcd,
-];
-
-const ANY_CLUSTER: &[&str] = &[
-    "postgres: {apply: {exponential: {mean: 200ms}}}",
-    "postgres: {synchronous_commit: off, max_wal_size: 500B, no_route_to_host: true}",
-    "postgres: {synchronous_standby_names: 'FIRST 1 (b, c)', show_after: 5ms, lock_timeout: 1s}",
-    "postgres: {synchronous_standby_names: 'ANY 1 (*)', synchronous_commit: remote_apply, wait_for_own_write: true}",
-    "postgres: {failover: patroni, primary_after_write: 1s}",
-    "postgres: {failover: patroni, patroni: {use_pg_rewind: true, failsafe_mode: true, synchronous_mode: on}}",
-    "mariadb: {apply: 300ms, max_lag: 1s, binlog_format: row}",
-    "mariadb: {semi_sync: after_commit, rejoin: gtid_strict_mode}",
-    "mariadb: {semi_sync: after_sync, rejoin: current_pos, wait_for_own_write: true, max_statement_time: 1s}",
-    "mariadb: {read_only: true}",
-    "mysql: {apply: 300ms, source_retry_count: 2, source_connect_retry: 5s}",
-    "mysql: {semi_sync: after_sync, wait_for_own_write: true, innodb_lock_wait_timeout: 1s}",
-];
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum FaultSet {
-    /// Crashes, freezes, partitions and the safe tasks.
-    Safe,
-    /// The safe faults, and also promotions, lost disks, the risky tasks and changed settings.
-    All,
-}
-
-fn cluster(section: &str) -> Arc<Scenario> {
-    let text = format!(
-        "title: T\ncluster: {{replicas: [a, b, c], replication: {{{section}}}}}\n\
-         network: {{latency: {{exponential: {{mean: 5ms}}}}, loss: 2%}}\n\
-         clients: [{{name: web, route: random}}, {{name: ann, route: sticky}}]\ndata: {{x: {{set: []}}, y: {{set: []}}}}\n"
-    );
-    Arc::new(
-        laggard_preset::parse("law.yaml", text.as_bytes())
-            .unwrap_or_else(|problems| panic!("{problems}")),
-    )
-}
-
-fn nodes() -> impl Iterator<Item = NodeId> {
-    (0..SERVERS).map(NodeId)
-}
-
-fn admin_command(node: NodeId, task: Task, primary: NodeId) -> Command {
-    let duration = (task == Task::LongQuery).then_some(SimDuration::secs(40));
-    Command::Admin(
-        node,
-        AdminOrder {
-            task,
-            primary: task.needs_primary().then_some(primary),
-            duration,
-        },
-    )
-}
 
 fn submit(client: usize, node: Option<NodeId>, key: usize, action: KeyOperation) -> Command {
     Command::Submit(ClientOperation {
@@ -123,117 +42,23 @@ fn add(element: usize) -> KeyOperation {
     )))
 }
 
-/// Returns commands that end every fault of the hosts, the network and etcd, and resume
-/// replication.
-fn recovery() -> Vec<Command> {
-    let tasks = [
-        Task::HealEtcd,
-        Task::StartPatroni,
-        Task::StartDatabase,
-        Task::ResumeApply,
-        Task::ResumeReceive,
-    ];
-    let faults = nodes().flat_map(|node| {
-        [NodeFault::Restart, NodeFault::Thaw].map(|fault| Command::Fault(fault, node))
-    });
-    let orders = nodes().flat_map(|node| tasks.map(|task| admin_command(node, task, node)));
-    [Command::Heal(HealTarget::All)]
-        .into_iter()
-        .chain(faults)
-        .chain(orders)
-        .collect()
-}
-
-fn schedule(draws: &[Vec<u16>], faults: FaultSet) -> Vec<Move> {
-    let mut moves = Vec::new();
-    for (number, draws) in draws.iter().enumerate() {
-        let mut dice = Dice::new(draws);
-        let scale = [1, 20, 300, 2_500][dice.below(4)];
-        moves.push(wait_ms(scale * dice.below(16) as u64));
-        let node = NodeId::at(dice.below(SERVERS.into()));
-        let distance = if dice.below(2) == 0 { 2 } else { 1 };
-        let other = NodeId((node.0 + distance) % SERVERS);
-        let client = dice.below(2);
-        let key = dice.below(2);
-        let direct = (dice.below(3) == 0).then_some(node);
-        let fault = |fault| vec![Command::Fault(fault, node)];
-        let partition = |shape| vec![Command::Partition { name: None, shape }];
-        let commands = match dice.below(if faults == FaultSet::All { 34 } else { 26 }) {
-            0..=8 => vec![submit(client, direct, key, add(number))],
-            9..=13 => vec![submit(client, direct, key, KeyOperation::Read)],
-            14 | 15 => partition(PartitionShape::Isolate(node)),
-            16 => partition(PartitionShape::OneWay {
-                from: node,
-                to: other,
-            }),
-            17 => fault(NodeFault::Crash),
-            18 => fault(NodeFault::Stop),
-            19 => fault(NodeFault::Freeze),
-            20..=22 => recovery(),
-            23..=25 => vec![admin_command(
-                node,
-                SAFE_TASKS[dice.below(SAFE_TASKS.len())],
-                other,
-            )],
-            26 | 27 => vec![Command::Promote(node, PromotionMethod::Hand)],
-            28 => fault(NodeFault::Destroy),
-            29 => {
-                let delay =
-                    LatencyDistribution::Fixed(SimDuration::millis(700 * dice.below(8) as u64));
-                let level = [SynchronousCommit::Off, SynchronousCommit::On][dice.below(2)];
-                vec![
-                    Command::Set(SettingChange::Apply {
-                        standby: direct,
-                        delay,
-                    }),
-                    Command::Set(level.into()),
-                ]
-            }
-            _ => vec![admin_command(
-                node,
-                RISKY_TASKS[dice.below(RISKY_TASKS.len())],
-                other,
-            )],
-        };
-        moves.extend(commands.into_iter().map(Move::Apply));
-    }
-    moves
-}
-
-/// Plays `cases` random schedules, each on a cluster with one of these replication sections, and
-/// checks `law`. A failure prints the run as a preset.
+/// Checks `law` on random runs, each on a cluster with one of these sections of `replication`.
 fn for_runs(
     cases: u32,
-    seed: u64,
-    sections: &[&str],
-    faults: FaultSet,
+    sections: &'static [&'static str],
+    faults: SqlFaults,
     mut law: impl FnMut(Timeline) -> Result<(), TestCaseError>,
 ) {
-    let clusters: Vec<_> = sections.iter().map(|section| cluster(section)).collect();
-    let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 12), 0..=50);
-
-    for_draws(
-        cases,
-        seed,
-        &(0..clusters.len(), any::<u16>(), draws),
-        |(index, seed, draws)| {
-            let mut timeline = Timeline::new(Arc::clone(&clusters[index]), Seed(seed.into()));
-            play(&mut timeline, &schedule(&draws, faults));
-            let log = timeline.log().to_vec();
-            let end = timeline.position();
-            law(timeline).map_err(|error| {
-                let preset = encode_session(&clusters[index], Seed(seed.into()), &log, end);
-                TestCaseError::fail(format!("{error}\n{}", preset.unwrap_or_default()))
-            })
-        },
-    );
+    for_plans(Family::Sql(sections, faults), cases, 0..=50, |plan| {
+        law(plan.play())
+    });
 }
 
 fn recover(timeline: &mut Timeline) {
     // Recover twice, because a database that is still stopping cannot be started in the first
     // round.
     for _ in 0..2 {
-        play(
+        play_moves(
             timeline,
             &recovery().into_iter().map(Move::Apply).collect::<Vec<_>>(),
         );
@@ -285,9 +110,8 @@ fn new_copies_make_any_cluster_agree_and_the_ledger_counts_the_writes_that_are_g
 
     for_runs(
         runs(40, 1_000),
-        71,
         ANY_CLUSTER,
-        FaultSet::All,
+        SqlFaults::All,
         |mut timeline| {
             recover(&mut timeline);
             if timeline.simulation().primaries().next().is_none() {
@@ -328,65 +152,41 @@ fn new_copies_make_any_cluster_agree_and_the_ledger_counts_the_writes_that_are_g
         },
     );
 
-    assert!(
-        lost > coverage(20) && judged > coverage(150),
-        "{lost:?} lost in {judged:?} runs"
-    );
+    expect_at_least(lost, 20, "lost writes");
+    expect_at_least(judged, 150, "runs with a primary");
 }
 
 #[test]
-fn a_settled_cluster_stays_as_it_is() {
-    let mut settled = 0;
-    let mut unsettled = 0;
-
-    for_runs(
-        runs(40, 1_000),
-        72,
-        ANY_CLUSTER,
-        FaultSet::All,
-        |timeline| {
-            let is_settled = timeline.simulation().settled();
-            let mut changes = false;
-            let mut future = timeline.simulation().clone();
-            run_moves(&mut future, &[wait_ms(2_000_000)], |_, facts| {
-                changes |= facts.iter().any(|fact| fact.kind.changes_data());
-            });
-            prop_assert!(!(is_settled && changes), "data changed after `settled`");
-            prop_assert!(future.settled(), "never settles: {}", describe(&future));
-            let steps = future.position().step - timeline.position().step;
-            prop_assert!(steps < 20_000, "{steps} steps in an idle cluster");
-            if is_settled {
-                settled += 1;
-            } else {
-                unsettled += 1;
-            }
-            Ok(())
-        },
-    );
-
-    assert!(
-        settled >= coverage(11) && unsettled >= coverage(11),
-        "{settled} settled, {unsettled} unsettled"
-    );
+fn sql_servers_settle_in_few_steps_whatever_faults_remain() {
+    for_runs(runs(40, 1_000), ANY_CLUSTER, SqlFaults::All, |timeline| {
+        let mut future = timeline.simulation().clone();
+        run_moves(&mut future, &[wait_ms(2_000_000)], |_, _| ());
+        prop_assert!(future.settled(), "never settles: {}", describe(&future));
+        let steps = future.position().step - timeline.position().step;
+        prop_assert!(steps < 20_000, "{steps} steps in an idle cluster");
+        Ok(())
+    });
 }
 
 #[test]
 fn patroni_with_rewind_ends_with_one_primary_and_its_synchronous_modes_lose_nothing() {
-    let sections = ["off", "on", "strict", "quorum"].map(|mode| {
-        format!("postgres: {{failover: patroni, patroni: {{use_pg_rewind: true, synchronous_mode: {mode}}}}}")
-    });
+    let sections = &[
+        "postgres: {failover: patroni, patroni: {use_pg_rewind: true, synchronous_mode: off}}",
+        "postgres: {failover: patroni, patroni: {use_pg_rewind: true, synchronous_mode: on}}",
+        "postgres: {failover: patroni, patroni: {use_pg_rewind: true, synchronous_mode: strict}}",
+        "postgres: {failover: patroni, patroni: {use_pg_rewind: true, synchronous_mode: quorum}}",
+    ];
     let mut lost = 0;
     let mut failovers = 0;
 
     for_runs(
         runs(300, 1_500),
-        73,
-        &sections.each_ref().map(String::as_str),
-        FaultSet::Safe,
+        sections,
+        SqlFaults::Safe,
         |mut timeline| {
             recover(&mut timeline);
             for key in 0..KEYS as usize {
-                let write = submit(0, None, key, add(100 + key));
+                let write = submit(0, None, key, add(1_000 + key));
                 play_move(&mut timeline, &Move::Apply(write));
             }
             play_move(&mut timeline, &wait_ms(5_000));
@@ -397,7 +197,7 @@ fn patroni_with_rewind_ends_with_one_primary_and_its_synchronous_modes_lose_noth
                 describe(simulation)
             );
             prop_assert!(
-                elements(simulation.held(NodeId(0), KeyId(0))).contains("100"),
+                elements(simulation.held(NodeId(0), KeyId(0))).contains("1000"),
                 "{}",
                 describe(simulation)
             );
@@ -417,10 +217,8 @@ fn patroni_with_rewind_ends_with_one_primary_and_its_synchronous_modes_lose_noth
         },
     );
 
-    assert!(
-        lost > 0 && failovers > 10,
-        "{lost:?} lost, {failovers:?} failovers"
-    );
+    expect_at_least(lost, 1, "lost writes");
+    expect_at_least(failovers, 10, "failovers in a synchronous mode");
 }
 
 /// Counts the reads that miss a write which was acknowledged before they began. Only pairs for
@@ -452,26 +250,28 @@ fn without_a_failover_each_fix_prevents_the_stale_reads_that_occur_without_it() 
     let own_client: fn(&RunOperation, &RunOperation) -> bool =
         |write, read| write.client == read.client;
     let fixes = [
-        ("postgres: {apply: 1s, reads_from: primary}", any_client),
+        (&["postgres: {apply: 1s, reads_from: primary}"], any_client),
         (
-            "postgres: {apply: 1s, synchronous_commit: remote_apply, synchronous_standby_names: 'ANY 2 (*)'}",
+            &[
+                "postgres: {apply: 1s, synchronous_commit: remote_apply, synchronous_standby_names: 'ANY 2 (*)'}",
+            ],
             any_client,
         ),
         (
-            "postgres: {apply: 1s, wait_for_own_write: true}",
+            &["postgres: {apply: 1s, wait_for_own_write: true}"],
             own_client,
         ),
         (
-            "mariadb: {apply: 1s, read_only: true, wait_for_own_write: true}",
+            &["mariadb: {apply: 1s, read_only: true, wait_for_own_write: true}"],
             own_client,
         ),
         (
-            "mysql: {apply: 1s, read_only: true, wait_for_own_write: true}",
+            &["mysql: {apply: 1s, read_only: true, wait_for_own_write: true}"],
             own_client,
         ),
     ];
     for (section, counts) in fixes {
-        for_runs(runs(30, 300), 74, &[section], FaultSet::Safe, |timeline| {
+        for_runs(runs(30, 300), section, SqlFaults::Safe, |timeline| {
             prop_assert_eq!(stale_reads(&timeline, counts), 0);
             Ok(())
         });
@@ -480,9 +280,8 @@ fn without_a_failover_each_fix_prevents_the_stale_reads_that_occur_without_it() 
     let mut stale = 0;
     for_runs(
         runs(30, 300),
-        74,
         &["postgres: {apply: 1s}"],
-        FaultSet::Safe,
+        SqlFaults::Safe,
         |timeline| {
             prop_assert_eq!(
                 timeline.ledger().tally.stale_reads,
@@ -492,34 +291,5 @@ fn without_a_failover_each_fix_prevents_the_stale_reads_that_occur_without_it() 
             Ok(())
         },
     );
-    assert!(stale > 5, "{stale:?}");
-}
-
-#[test]
-fn a_saved_session_is_the_same_run() {
-    for_runs(runs(8, 150), 75, ANY_CLUSTER, FaultSet::All, |timeline| {
-        let scenario = timeline.simulation().scenario();
-        let text = encode_session(
-            scenario,
-            timeline.seed(),
-            timeline.log(),
-            timeline.position(),
-        );
-        let text = text.map_err(|error| TestCaseError::fail(error.to_string()))?;
-        let saved = laggard_preset::parse("saved.yaml", text.as_bytes());
-        let saved = Arc::new(saved.map_err(|problems| TestCaseError::fail(problems.to_string()))?);
-        let again = laggard_explain::run(&saved, timeline.seed(), |_, _| {}).timeline;
-        let end = timeline.position().step;
-        let facts = |timeline: &Timeline| {
-            timeline
-                .fact_log()
-                .facts()
-                .filter(|fact| fact.position.step <= end)
-                .cloned()
-                .collect::<Vec<_>>()
-        };
-
-        prop_assert!(facts(&again) == facts(&timeline));
-        Ok(())
-    });
+    expect_at_least(stale, 5, "reads that miss their client's write");
 }

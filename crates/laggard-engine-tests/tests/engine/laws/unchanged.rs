@@ -9,11 +9,13 @@ use std::{fmt::Write as _, hash::Hasher, sync::Arc};
 
 use fnv::FnvHasher;
 use laggard_run::Timeline;
-
-use crate::{
-    laws::generate::{for_plans, play_move},
-    support::built_in_preset,
+use laggard_testkit::generate::{Protocols, plans, play_move};
+use proptest::{
+    strategy::Strategy,
+    test_runner::{Config, RngSeed, TestRunner},
 };
+
+use crate::support::built_in_preset;
 
 /// A 64-bit FNV-1a hash, which is the same on every machine and with every compiler.
 struct Digest(FnvHasher);
@@ -95,21 +97,23 @@ fn presets_and_random_sessions_go_as_they_went_before() {
         record(name, &simulated, &judged);
     }
 
-    let mut number = 0;
-    for_plans(100, 15, 60, |plan| {
-        let mut timeline = Timeline::new(Arc::new(plan.scenario), plan.seed);
+    // These sessions are stored output, so `LAWS_SEED` does not change them.
+    let mut runner = TestRunner::new(Config {
+        rng_seed: RngSeed::Fixed(15),
+        ..Config::default()
+    });
+    let sessions = plans(Protocols::Any, 0..=60);
+    for number in 1..=100 {
+        let plan = sessions.new_tree(&mut runner).expect("a plan").current();
+        let mut timeline = plan.start();
         let mut simulated = Digest::new();
         let mut judged = Digest::new();
         for step in &plan.moves {
             play_move(&mut timeline, step);
             add_state(&mut simulated, &mut judged, &timeline);
         }
-        number += 1;
-        record(&format!("session {number}"), &simulated, &judged);
-        Ok(())
-    });
 
-    if std::env::var_os("LAWS_SEED").is_none() {
-        insta::assert_snapshot!(digests);
+        record(&format!("session {number}"), &simulated, &judged);
     }
+    insta::assert_snapshot!(digests);
 }

@@ -19,10 +19,13 @@ use laggard_sim::{
     data::{CausalOrder, ConflictResolution, Value, Version},
     protocol::primary::DiscardReason,
 };
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, Protocols, for_plans, play_move},
+    sampled,
+};
 use proptest::prelude::*;
 use strum::VariantArray;
-
-use crate::laws::generate::{Move, coverage, for_plans, min_coverage, play_move, sampled};
 
 fn verdicts(judge: &mut ConsistencyChecker, timeline: &Timeline) -> Vec<PropertyVerdict> {
     let history = timeline.history();
@@ -129,7 +132,7 @@ fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_hi
     let mut violated = 0;
     let mut not_violated = 0;
 
-    for_plans(sampled(1_000), 92, 60, |mut plan| {
+    for_plans(Family::Leaderless, sampled(1_000), 0..=60, |mut plan| {
         plan.scenario.workload = None;
         for (number, step) in (1_000..).zip(&mut plan.moves) {
             if let Move::Apply(Command::Submit(ClientOperation {
@@ -175,16 +178,14 @@ fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_hi
         Ok(())
     });
 
-    assert!(
-        violated >= min_coverage(coverage(10), 0) && not_violated >= min_coverage(coverage(10), 0),
-        "{violated} violated, {not_violated} not"
-    );
+    expect_at_least(violated, 10, "violations");
+    expect_at_least(not_violated, 10, "runs without a violation");
 }
 
 #[test]
 fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker() {
     let mut broken = [0; 4];
-    for_plans(sampled(200), 91, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(200), 0..=60, |plan| {
         let mut timeline = Timeline::new(Arc::new(plan.scenario.clone()), plan.seed);
         let mut judge = ConsistencyChecker::default();
         for step in &plan.moves {
@@ -265,15 +266,13 @@ fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker
         Ok(())
     });
 
-    assert!(
-        broken[0] >= min_coverage(coverage(2), 0) && broken[3] >= min_coverage(coverage(10), 1),
-        "{broken:?}"
-    );
+    expect_at_least(broken[0], 2, "violations of PRAM");
+    expect_at_least(broken[3], 10, "violations of linearizability");
 }
 
 #[test]
 fn going_back_before_a_violation_there_is_none_and_going_forth_it_is_there_again() {
-    for_plans(sampled(60), 92, 60, |plan| {
+    for_plans(Protocols::Any, sampled(60), 0..=60, |plan| {
         let mut timeline = Timeline::new(Arc::new(plan.scenario.clone()), plan.seed);
         let mut judge = ConsistencyChecker::default();
         let mut seen = Vec::new();
@@ -409,7 +408,7 @@ fn count_outcome(outcome: WriteOutcome, met: &mut WriteOutcomeCounts) {
 #[test]
 fn every_acknowledged_write_has_one_outcome_that_matches_the_replicas() {
     let mut met = WriteOutcomeCounts::default();
-    for_plans(sampled(200), 93, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(200), 0..=60, |plan| {
         let mut timeline = Timeline::new(Arc::new(plan.scenario.clone()), plan.seed);
 
         for step in plan.moves.iter().chain(&[Move::Steps(200)]) {
@@ -420,14 +419,17 @@ fn every_acknowledged_write_has_one_outcome_that_matches_the_replicas() {
     });
 
     // The random plans have no failover. The next test covers rollbacks with presets.
-    let mut expected_outcomes = WriteOutcome::VARIANTS
+    let expected_outcomes = WriteOutcome::VARIANTS
         .iter()
         .copied()
         .filter(|outcome| *outcome != WriteOutcome::RolledBack);
-    assert!(
-        expected_outcomes.all(|outcome| met.of(outcome) >= min_coverage(1_u64, 0)),
-        "{met:?}"
-    );
+    for outcome in expected_outcomes {
+        expect_at_least(
+            met.of(outcome),
+            1,
+            &format!("writes that end as {outcome:?}"),
+        );
+    }
 }
 
 #[test]

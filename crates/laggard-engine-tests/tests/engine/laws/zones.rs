@@ -10,10 +10,13 @@ use laggard_sim::{
     data::{ConflictResolution, Value},
     net::{LinkChange, LinkSelector, PartitionShape},
 };
+use laggard_testkit::{
+    expect_at_least, for_draws,
+    generate::{Dice, Move, any_delay},
+};
 use proptest::prelude::*;
 
 use crate::laws::{
-    generate::{Dice, Move, any_delay, for_draws},
     overlap::judge,
     schedule::{
         all_facts, crash, isolate, outcomes, plan_of, read, restart, two_zones, values_read,
@@ -155,7 +158,6 @@ fn play_schedules(
     write_level: ConsistencyLevel,
     read_level: ConsistencyLevel,
     reader: Reader,
-    seed: u64,
 ) -> Totals {
     let mut totals = Totals {
         pairs: 0,
@@ -163,60 +165,55 @@ fn play_schedules(
         all_overlap: true,
     };
 
-    for_draws(
-        40,
-        seed,
-        &prop::collection::vec(any::<u16>(), 160),
-        |draws| {
-            let mut dice = Dice::new(&draws);
-            let mut scenario = two_zones();
-            scenario.settings.conflicts = [
-                ConflictResolution::LastWriteWins,
-                ConflictResolution::Siblings,
-            ][dice.below(2)];
-            scenario.settings.timeout = SimDuration::millis(400);
-            scenario.initial = vec![(KeyId(0), Value::text("old"))];
-            scenario
-                .network
-                .change(LinkSelector::All, &LinkChange::Delay(any_delay(&mut dice)));
-            let mut moves = Vec::new();
-            for number in 0..30 {
-                moves.push(Move::Advance(SimDuration::micros(
-                    1 + 1_000 * dice.below(300) as u64,
-                )));
-                let writer = EAST[dice.below(3)];
-                let east = EAST[dice.below(3)];
-                let west = WEST[dice.below(3)];
-                let either = [east, west][dice.below(2)];
-                let reader = match reader {
-                    Reader::InTheEast => east,
-                    Reader::InTheWest => west,
-                    Reader::Anywhere => either,
-                };
-                moves.push(match dice.below(12) {
-                    0..=2 => Move::Apply(write(writer, &format!("v{number}"), write_level)),
-                    3..=5 => Move::Apply(read(reader, read_level)),
-                    6 => partition(),
-                    7 => crash(either),
-                    8 => restart(either),
-                    9 | 10 => isolate(either),
-                    _ => Move::Apply(Command::Heal(HealTarget::All)),
-                });
-            }
-
-            moves.push(wait_ms(2_000));
-            let facts = all_facts(&plan_of(scenario.clone(), moves));
-            let judged = judge(&facts, &scenario, |write, read| {
-                totals.all_overlap &= scenario
-                    .settings
-                    .quorums_overlap(write.block_for, read.block_for);
-                true
+    for_draws(40, &prop::collection::vec(any::<u16>(), 160), |draws| {
+        let mut dice = Dice::new(&draws);
+        let mut scenario = two_zones();
+        scenario.settings.conflicts = [
+            ConflictResolution::LastWriteWins,
+            ConflictResolution::Siblings,
+        ][dice.below(2)];
+        scenario.settings.timeout = SimDuration::millis(400);
+        scenario.initial = vec![(KeyId(0), Value::text("old"))];
+        scenario
+            .network
+            .change(LinkSelector::All, &LinkChange::Delay(any_delay(&mut dice)));
+        let mut moves = Vec::new();
+        for number in 0..30 {
+            moves.push(Move::Advance(SimDuration::micros(
+                1 + 1_000 * dice.below(300) as u64,
+            )));
+            let writer = EAST[dice.below(3)];
+            let east = EAST[dice.below(3)];
+            let west = WEST[dice.below(3)];
+            let either = [east, west][dice.below(2)];
+            let reader = match reader {
+                Reader::InTheEast => east,
+                Reader::InTheWest => west,
+                Reader::Anywhere => either,
+            };
+            moves.push(match dice.below(12) {
+                0..=2 => Move::Apply(write(writer, &format!("v{number}"), write_level)),
+                3..=5 => Move::Apply(read(reader, read_level)),
+                6 => partition(),
+                7 => crash(either),
+                8 => restart(either),
+                9 | 10 => isolate(either),
+                _ => Move::Apply(Command::Heal(HealTarget::All)),
             });
-            totals.pairs += judged.pairs;
-            totals.missed += judged.missed.len();
-            Ok(())
-        },
-    );
+        }
+
+        moves.push(wait_ms(2_000));
+        let facts = all_facts(&plan_of(scenario.clone(), moves));
+        let judged = judge(&facts, &scenario, |write, read| {
+            totals.all_overlap &= scenario
+                .settings
+                .quorums_overlap(write.block_for, read.block_for);
+            true
+        });
+        totals.pairs += judged.pairs;
+        totals.missed += judged.missed.len();
+        Ok(())
+    });
     totals
 }
 
@@ -233,7 +230,7 @@ struct Totals {
 #[test]
 fn levels_that_overlap_over_zones_miss_nothing() {
     use ConsistencyLevel::{All, EachQuorum, LocalOne, LocalQuorum, Quorum};
-    for (seed, (write_level, read_level, reader)) in (300..).zip([
+    for (write_level, read_level, reader) in [
         (LocalQuorum, LocalQuorum, Reader::InTheEast),
         (EachQuorum, LocalQuorum, Reader::Anywhere),
         (LocalQuorum, EachQuorum, Reader::Anywhere),
@@ -241,10 +238,11 @@ fn levels_that_overlap_over_zones_miss_nothing() {
         (Quorum, Quorum, Reader::Anywhere),
         (EachQuorum, Quorum, Reader::Anywhere),
         (All, LocalOne, Reader::Anywhere),
-    ]) {
-        let totals = play_schedules(write_level, read_level, reader, seed);
+    ] {
+        let totals = play_schedules(write_level, read_level, reader);
         let case = format!("write {write_level:?}, read {read_level:?} {reader:?}: {totals:?}");
-        assert!(totals.all_overlap && totals.pairs > 20, "{case}");
+        assert!(totals.all_overlap, "{case}");
+        expect_at_least(totals.pairs, 20, "pairs of a write and a later read");
         assert_eq!(totals.missed, 0, "{case}");
     }
 }
@@ -252,14 +250,14 @@ fn levels_that_overlap_over_zones_miss_nothing() {
 #[test]
 fn levels_that_do_not_overlap_over_zones_miss_something() {
     use ConsistencyLevel::{EachQuorum, LocalOne, LocalQuorum};
-    for (seed, (write_level, read_level, reader)) in (320..).zip([
+    for (write_level, read_level, reader) in [
         (LocalQuorum, LocalQuorum, Reader::InTheWest),
         (EachQuorum, LocalOne, Reader::Anywhere),
         (LocalOne, LocalQuorum, Reader::InTheEast),
-    ]) {
-        let totals = play_schedules(write_level, read_level, reader, seed);
+    ] {
+        let totals = play_schedules(write_level, read_level, reader);
         let case = format!("write {write_level:?}, read {read_level:?} {reader:?}: {totals:?}");
-        assert!(!totals.all_overlap && totals.pairs > 20, "{case}");
-        assert!(totals.missed > 0, "{case}");
+        assert!(!totals.all_overlap || totals.missed == 0, "{case}");
+        expect_at_least(totals.missed, 1, &format!("misses with {case}"));
     }
 }

@@ -16,16 +16,18 @@ use laggard_sim::{
     protocol::primary::DiscardReason,
     scenario::Scenario,
 };
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, Plan, for_plans, play_move, play_moves, run, run_moves},
+    sampled,
+};
 use proptest::prelude::*;
 
 use super::{
     CONVERGED, MergePolicy, POLICIES, all_hold_the_same, check_converges_within,
     never::suggested_commands, quiesce, remove_repair_commands, with_policy,
 };
-use crate::laws::{
-    generate::{Move, Plan, coverage, for_plans, play, play_move, run, run_moves, sampled},
-    schedule::{crash, isolate, leaderless_policy, restart, wait_ms, write},
-};
+use crate::laws::schedule::{crash, isolate, leaderless_policy, restart, wait_ms, write};
 
 /// Returns the plan with direct replication, no repair of any kind, no crashes, and a fixed N.
 fn without_repair(mut plan: Plan) -> Plan {
@@ -48,20 +50,20 @@ fn without_repair(mut plan: Plan) -> Plan {
     plan
 }
 
-/// Returns the policies whose result does not depend on the order of merging, each with its index.
+/// Returns the policies whose result does not depend on the order of merging.
 /// That excludes `VectorSiblings`, which keeps one version vector for all siblings.
-fn order_independent_policies() -> impl Iterator<Item = (u64, MergePolicy)> {
-    (0..)
-        .zip(POLICIES)
-        .filter(|(_, policy)| policy.conflicts != ConflictResolution::VectorSiblings)
+fn order_independent_policies() -> impl Iterator<Item = MergePolicy> {
+    POLICIES
+        .into_iter()
+        .filter(|policy| policy.conflicts != ConflictResolution::VectorSiblings)
 }
 
 /// The coordinator resends a write until every replica has it. That is enough for convergence
 /// unless the coordinator crashes.
 #[test]
 fn retransmission_alone_converges_where_no_coordinator_goes_down() {
-    for (index, policy) in order_independent_policies() {
-        for_plans(sampled(40), 7_700 + index, 50, |plan| {
+    for policy in order_independent_policies() {
+        for_plans(Family::Leaderless, sampled(40), 0..=50, |plan| {
             let mut plan = with_policy(policy, without_repair(plan));
             leaderless_policy(&mut plan.scenario).retransmit = Some(SimDuration::millis(500));
             let mut simulation = run(&plan, |_, _| ());
@@ -84,8 +86,8 @@ const HINTS: HintRules = HintRules {
 /// The coordinator keeps a hint for each replica that has not answered when the write times out.
 #[test]
 fn hints_alone_converge_where_no_coordinator_goes_down() {
-    for (index, policy) in order_independent_policies() {
-        for_plans(sampled(40), 7_720 + index, 50, |plan| {
+    for policy in order_independent_policies() {
+        for_plans(Family::Leaderless, sampled(40), 0..=50, |plan| {
             let mut plan = with_policy(policy, without_repair(plan));
             leaderless_policy(&mut plan.scenario).hints = Some(HINTS);
             let mut simulation = run(&plan, |_, _| ());
@@ -104,8 +106,8 @@ fn hints_alone_converge_where_no_coordinator_goes_down() {
 #[test]
 fn every_hint_is_delivered_unless_a_disk_is_destroyed() {
     let mut kept = 0;
-    for (index, policy) in order_independent_policies() {
-        for_plans(sampled(50), 7_740 + index, 60, |mut plan| {
+    for policy in order_independent_policies() {
+        for_plans(Family::Leaderless, sampled(50), 0..=60, |mut plan| {
             let moves = std::mem::take(&mut plan.moves);
             let mut plan = with_policy(
                 policy,
@@ -193,7 +195,7 @@ fn every_hint_is_delivered_unless_a_disk_is_destroyed() {
             Ok(())
         });
     }
-    assert!(kept > coverage(100), "only {kept} hints were kept");
+    expect_at_least(kept, 100, "hints");
 }
 
 /// Plays `moves` and ends all faults. Asserts that the replicas still differ an hour later, and
@@ -201,8 +203,8 @@ fn every_hint_is_delivered_unless_a_disk_is_destroyed() {
 fn assert_never_converges(scenario: Scenario, moves: &[Move]) {
     let recovery = quiesce(&scenario, Probability::NEVER);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(5));
-    play(&mut timeline, moves);
-    play(&mut timeline, &recovery);
+    play_moves(&mut timeline, moves);
+    play_moves(&mut timeline, &recovery);
     play_move(&mut timeline, &Move::Advance(SimDuration::secs(30)));
     assert!(
         matches!(&suggested_commands(&timeline)[..], [Command::Repair(_)]),
@@ -329,7 +331,7 @@ fn retransmission_does_not_survive_a_crash_of_the_coordinator() {
 fn the_diagnosis_names_the_fault_that_blocks_the_repair() {
     let check_suggestion = |scenario: &Scenario, moves: &[Move], undo: Command| {
         let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(5));
-        play(&mut timeline, moves);
+        play_moves(&mut timeline, moves);
         play_move(&mut timeline, &wait_ms(5_000));
         let [suggestion] = &suggested_commands(&timeline)[..] else {
             panic!("{:?}", suggested_commands(&timeline))
@@ -460,7 +462,7 @@ fn read_repair_alone_converges_only_after_a_read() {
 #[test]
 fn a_clean_shutdown_loses_nothing() {
     let mut stops = 0;
-    for_plans(sampled(300), 7_830, 40, |mut plan| {
+    for_plans(Family::Leaderless, sampled(300), 0..=40, |mut plan| {
         for step in &mut plan.moves {
             if let Move::Apply(Command::Fault(fault @ (NodeFault::Crash | NodeFault::Destroy), _)) =
                 step
@@ -470,7 +472,7 @@ fn a_clean_shutdown_loses_nothing() {
         }
 
         let mut timeline = Timeline::new(Arc::new(plan.scenario), plan.seed);
-        play(&mut timeline, &plan.moves);
+        play_moves(&mut timeline, &plan.moves);
         for fact in timeline.fact_log().facts() {
             let lost = matches!(
                 fact.kind,
@@ -493,5 +495,5 @@ fn a_clean_shutdown_loses_nothing() {
         }
         Ok(())
     });
-    assert!(stops > coverage(100), "{stops}");
+    expect_at_least(stops, 100, "shutdowns");
 }

@@ -12,13 +12,15 @@ use laggard_sim::{
     net::{LinkChange, LinkSelector, PartitionShape},
     scenario::Scenario,
 };
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, for_plans, run, run_moves},
+    sampled,
+};
 use proptest::prelude::*;
 
 use crate::{
-    laws::{
-        generate::{Move, coverage, for_plans, run, run_moves, sampled},
-        schedule::{isolate, plan_of, wait_ms, write},
-    },
+    laws::schedule::{isolate, plan_of, wait_ms, write},
     support::write_action,
 };
 
@@ -50,7 +52,7 @@ fn missed_write() -> Vec<Move> {
 /// which has cached them.
 #[test]
 fn earlier_questions_do_not_change_the_answer() {
-    for_plans(sampled(60), 7_950, 25, |mut plan| {
+    for_plans(Family::Leaderless, sampled(60), 0..=25, |mut plan| {
         plan.scenario.workload = None;
         let answers =
             |simulation: &Simulation| (simulation.settled(), simulation.status_may_change());
@@ -73,7 +75,7 @@ fn hints_stay_as_they_are_once_no_status_may_change() {
     let mut unstable_runs = 0;
     let mut stable_runs = 0;
 
-    for_plans(sampled(600), 7_951, 40, |mut plan| {
+    for_plans(Family::Leaderless, sampled(600), 0..=40, |mut plan| {
         plan.scenario.workload = None;
         let mut simulation = run(&plan, |_, _| ());
         let rules = &simulation.settings().protocol;
@@ -102,10 +104,8 @@ fn hints_stay_as_they_are_once_no_status_may_change() {
         Ok(())
     });
 
-    assert!(
-        unstable_runs >= coverage(11) && stable_runs >= coverage(11),
-        "{unstable_runs} unstable, {stable_runs} stable"
-    );
+    expect_at_least(unstable_runs, 11, "runs whose status may change");
+    expect_at_least(stable_runs, 11, "runs whose status stays");
 }
 
 #[test]

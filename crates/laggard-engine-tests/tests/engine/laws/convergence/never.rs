@@ -11,21 +11,25 @@ use laggard_run::Timeline;
 use laggard_sim::{
     ClientId, KeyId, NodeId, Seed, SimDuration, Simulation,
     action::{
-        ClientOperation, Command, ConsistencyLevel, Durability, FailoverMode, HealTarget,
-        MonitorRules, NodeFault, PrimaryPolicy, Protocol, SettingChange, TombstoneRules,
-        WritePropagation,
+        ClientOperation, Command, ConsistencyLevel, FailoverMode, HealTarget, NodeFault,
+        PrimaryPolicy, Protocol, SettingChange, TombstoneRules, WritePropagation,
     },
     data::{ConflictResolution, Value},
-    net::{LinkChange, LinkSelector, PartitionShape},
+    net::PartitionShape,
     scenario::Scenario,
+};
+use laggard_testkit::{
+    expect_at_least,
+    generate::{FailoverKind, Family, Move, Plan, for_plans, play_move},
+    sampled,
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use super::{CONVERGED, for_replica_set_plans};
+use super::CONVERGED;
 use crate::{
     laws::{
+        assumptions::durable,
         experiments::all_fixes,
-        generate::{Dice, Move, Plan, any_delay, coverage, durable, for_plans, play_move, sampled},
         schedule::{isolate, wait_ms, write},
     },
     support::write_action,
@@ -124,13 +128,13 @@ fn check_along_plan(
 #[test]
 fn never_converges_is_true_of_leaderless_clusters_and_the_suggested_fix_works() {
     let mut suggestions = BTreeMap::new();
-    for_plans(sampled(300), 7_800, 40, |mut plan| {
+    for_plans(Family::Leaderless, sampled(300), 0..=40, |mut plan| {
         plan.scenario.workload = None;
         check_along_plan(&plan, 8, SimDuration::secs(120), &mut suggestions)
     });
 
     // These plans have no anti-entropy. Some of them have retransmission, hints or read repair.
-    for_plans(sampled(300), 7_801, 40, |mut plan| {
+    for_plans(Family::Leaderless, sampled(300), 0..=40, |mut plan| {
         plan.scenario.workload = None;
         plan.scenario.settings.propagation = WritePropagation::Direct;
         plan.scenario.settings.anti_entropy = None;
@@ -143,64 +147,23 @@ fn never_converges_is_true_of_leaderless_clusters_and_the_suggested_fix_works() 
         check_along_plan(&durable(plan), 8, SimDuration::secs(120), &mut suggestions)
     });
 
-    assert!(
-        suggestions.len() >= 8 && suggestions.values().sum::<u32>() > coverage(150),
-        "{suggestions:#?}"
-    );
-}
-
-fn any_replica_set(dice: &mut Dice<'_>, failover: fn(usize) -> FailoverMode) -> Scenario {
-    let count = 2 + dice.below(4);
-    let mut scenario = Scenario::with_replicas(count);
-    let mut policy = PrimaryPolicy::of(count);
-    policy.backlog = [1 << 20, 300][dice.below(2)];
-    policy.failover = failover(count);
-    if dice.below(4) == 3 {
-        policy.priorities[count - 1] = 0;
-    }
-    if matches!(policy.failover, FailoverMode::Manual) && dice.below(3) == 2 {
-        policy.durability = Durability::Snapshot {
-            every: SimDuration::secs(20),
-        };
-    }
-    scenario.settings.protocol = Protocol::Primary(Box::new(policy));
-    scenario.settings.conflicts = ConflictResolution::LogOrder;
-    let delay = any_delay(dice);
-    scenario
-        .network
-        .change(LinkSelector::All, &LinkChange::Delay(delay));
-    scenario
+    expect_at_least(suggestions.len(), 8, "kinds of suggestion");
+    expect_at_least(suggestions.values().sum::<u32>(), 150, "suggestions");
 }
 
 #[test]
 fn never_converges_is_true_of_replica_sets_and_the_suggested_fix_works() {
-    let manual: fn(usize) -> FailoverMode = |_| FailoverMode::Manual;
-    let members: fn(usize) -> FailoverMode = |_| FailoverMode::Members {
-        timeout: SimDuration::secs(2),
-    };
-    let monitors: fn(usize) -> FailoverMode = |count| {
-        let quorum = u16::try_from(count / 2 + 1).expect("a small number");
-        FailoverMode::Monitors(MonitorRules {
-            down_after: SimDuration::secs(3),
-            quorum,
-            nodes: (0..count).map(NodeId::at).collect(),
-        })
-    };
-
-    for (index, failover, min_distinct) in [(0, manual, 3), (1, monitors, 2), (2, members, 3)] {
+    for kind in [
+        FailoverKind::Manual,
+        FailoverKind::Monitors,
+        FailoverKind::Members,
+    ] {
         let mut suggestions = BTreeMap::new();
-        for_replica_set_plans(
-            sampled(40),
-            7_810 + index,
-            30,
-            |dice| any_replica_set(dice, failover),
-            |plan| check_along_plan(&plan, 16, SimDuration::secs(600), &mut suggestions),
-        );
-
-        assert!(
-            suggestions.len() >= min_distinct && suggestions.values().sum::<u32>() > coverage(15),
-            "{suggestions:#?}"
-        );
+        for_plans(Family::ReplicaSet(kind), sampled(60), 0..=30, |plan| {
+            check_along_plan(&plan, 16, SimDuration::secs(600), &mut suggestions)
+        });
+        expect_at_least(suggestions.len(), 3, "kinds of suggestion");
+        expect_at_least(suggestions.values().sum::<u32>(), 15, "suggestions");
     }
 }
 

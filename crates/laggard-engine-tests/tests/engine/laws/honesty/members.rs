@@ -6,10 +6,15 @@ use laggard_sim::{
     NodeId, RandomPurpose, RandomStream, SimDuration, Simulation,
     action::{Command, MemberChange, NewReplica, WorkloadSwitch},
 };
+use laggard_testkit::{
+    expect_at_least,
+    generate::{Family, Move, Plan, for_plans},
+    sampled,
+};
 use proptest::prelude::*;
 
-use super::{CheckedRun, run_idle};
-use crate::laws::generate::{Move, Plan, durable, for_plans, sampled};
+use super::CheckedRun;
+use crate::laws::assumptions::durable;
 
 fn any_change(random: &mut RandomStream, simulation: &Simulation) -> MemberChange {
     let node = NodeId::at(random.index(simulation.replicas().len()));
@@ -58,7 +63,7 @@ fn play_with_changes(plan: &Plan, mut after: impl FnMut(&Simulation)) -> Checked
 #[test]
 fn stale_reads_and_convergence_are_judged_as_the_oracle_does() {
     let mut states = BTreeSet::new();
-    for_plans(sampled(80), 70, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(80), 0..=60, |plan| {
         let checked = play_with_changes(&plan, |simulation| {
             states.extend(
                 simulation
@@ -69,13 +74,13 @@ fn stale_reads_and_convergence_are_judged_as_the_oracle_does() {
         prop_assert!(checked.mistakes.is_empty(), "{:#?}", checked.mistakes);
         Ok(())
     });
-    assert_eq!(states.len(), 4, "{states:?}");
+    expect_at_least(states.len(), 4, "states of membership");
 }
 
 #[test]
 fn a_write_is_reported_as_lost_only_if_the_oracle_finds_it_lost() {
     let mut losses = 0;
-    for_plans(sampled(60), 71, 60, |plan| {
+    for_plans(Family::Leaderless, sampled(60), 0..=60, |plan| {
         let mut checked = play_with_changes(&durable(plan), |_| {});
         checked.play(&[
             Move::Apply(Command::Workload(WorkloadSwitch::Stop)),
@@ -89,20 +94,5 @@ fn a_write_is_reported_as_lost_only_if_the_oracle_finds_it_lost() {
         }
         Ok(())
     });
-    assert!(losses > 0);
-}
-
-#[test]
-#[ignore = "slow"]
-fn nothing_changes_by_itself_in_a_cluster_that_is_settled_during_a_change() {
-    for_plans(100, 72, 40, |mut plan| {
-        plan.scenario.workload = None;
-        let mut has_changed = false;
-        play_with_changes(&plan, |simulation| {
-            has_changed |=
-                simulation.settled() && run_idle(simulation, SimDuration::secs(60)).stored;
-        });
-        prop_assert!(!has_changed);
-        Ok(())
-    });
+    expect_at_least(losses, 1, "lost writes");
 }

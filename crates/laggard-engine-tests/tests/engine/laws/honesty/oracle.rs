@@ -11,7 +11,7 @@ use laggard_sim::{
     SimDuration, SimTime, Simulation, WriteId,
     action::{KeyOperation, NodeFault, SessionGuarantee},
     data::{ConflictResolution, KeyState, Version},
-    protocol::MemberNews,
+    protocol::{MemberNews, primary::DiscardReason},
 };
 
 #[derive(Debug)]
@@ -43,6 +43,10 @@ pub(super) struct Write {
     pub(super) doubtful: bool,
     /// The first step after which the write was acknowledged, and no replica, message or hint had it.
     gone_since: Option<u64>,
+    /// The replicas whose log had the write after the last step.
+    holders: Vec<NodeId>,
+    /// For each time that a log has lost the write, whether that was a rollback.
+    removals: Vec<bool>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -152,14 +156,34 @@ pub(super) fn supersedes(held: &KeyState, write: &Version, conflicts: ConflictRe
     })
 }
 
-/// Returns true if any replica holds `version`.
-pub(super) fn is_held(simulation: &Simulation, version: &Version) -> bool {
-    let holds = |held: &KeyState| match held.as_crdt() {
+fn has_log(simulation: &Simulation, key: KeyId) -> bool {
+    simulation.settings().conflict_resolution(key) == ConflictResolution::LogOrder
+}
+
+/// Returns true if `node` holds `version`. A log also holds all the writes before its newest one.
+fn holds(simulation: &Simulation, node: NodeId, version: &Version) -> bool {
+    let held = simulation.held(node, version.key);
+    if has_log(simulation, version.key) {
+        return supersedes(held, version, ConflictResolution::LogOrder);
+    }
+    match held.as_crdt() {
         Some(state) => state.seen().covers(version.dot),
         None => held.versions().iter().any(|other| other.id == version.id),
-    };
-    let mut nodes = simulation.node_ids();
-    nodes.any(|node| holds(simulation.held(node, version.key)))
+    }
+}
+
+/// Returns true if any replica holds `version`.
+fn is_held(simulation: &Simulation, version: &Version) -> bool {
+    simulation
+        .node_ids()
+        .any(|node| holds(simulation, node, version))
+}
+
+/// Returns true if a message, a hint or a log that is not applied yet has `version`.
+fn is_in_flight(simulation: &Simulation, version: &Version) -> bool {
+    simulation.may_still_spread(version)
+        || simulation.is_hinted(version)
+        || simulation.is_only_logged(version)
 }
 
 /// Returns true if a replica holds `version` back until its dependencies arrive.
@@ -275,7 +299,8 @@ impl Oracle {
                     self.record_write(*op, version, fact.position, simulation);
                 }
                 EventKind::Answered {
-                    outcome: OperationOutcome::Written(write),
+                    outcome:
+                        OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. },
                     ..
                 } => {
                     let write = self
@@ -332,9 +357,39 @@ impl Oracle {
         }
 
         self.update_spread(simulation);
+        self.note_removals(simulation, new);
         self.note_gone_writes(simulation);
         self.note_lost_initial_values(simulation);
         judged
+    }
+
+    /// Records the writes that a log has lost in this step.
+    fn note_removals(&mut self, simulation: &Simulation, new: &[Fact]) {
+        let has_rolled_back = |holder: NodeId| {
+            new.iter().any(|fact| matches!(fact.kind,
+        EventKind::Discarded { node, why: DiscardReason::Resynced | DiscardReason::RolledBack, .. } if node == holder))
+        };
+        for write in &mut self.writes {
+            if !has_log(simulation, write.version.key) {
+                continue;
+            }
+            let holders: Vec<NodeId> = simulation
+                .node_ids()
+                .filter(|node| holds(simulation, *node, &write.version))
+                .collect();
+            for former in &write.holders {
+                if !holders.contains(former) {
+                    write.removals.push(has_rolled_back(*former));
+                }
+            }
+            write.holders = holders;
+        }
+    }
+
+    /// Returns whether the logs lost `write` in rollbacks, or `None` unless all lost it in one way.
+    pub(super) fn was_rolled_back(&self, write: WriteId) -> Option<bool> {
+        let (first, others) = self.write(write)?.removals.split_first()?;
+        others.iter().all(|other| other == first).then_some(*first)
     }
 
     /// Records the acknowledged writes of which nothing is left.
@@ -345,8 +400,7 @@ impl Oracle {
                 && write.superseded.is_none()
                 && write.gone_since.is_none()
                 && !is_held(simulation, version)
-                && !simulation.may_still_spread(version)
-                && !simulation.is_hinted(version)
+                && !is_in_flight(simulation, version)
             {
                 write.gone_since = Some(simulation.position().step);
             }
@@ -368,13 +422,11 @@ impl Oracle {
                 continue;
             }
             let written = self.writes.iter().map(|write| &write.version);
-            let is_in_flight = written
+            let can_arrive = written
                 .chain([initial])
                 .filter(|version| version.key == *key)
-                .any(|version| {
-                    simulation.may_still_spread(version) || simulation.is_hinted(version)
-                });
-            if !is_in_flight {
+                .any(|version| is_in_flight(simulation, version));
+            if !can_arrive {
                 self.lost_initial.insert(initial.id);
             }
         }
@@ -430,6 +482,8 @@ impl Oracle {
             superseded: None,
             doubtful: false,
             gone_since: None,
+            holders: Vec::new(),
+            removals: Vec::new(),
         });
     }
 
@@ -667,6 +721,10 @@ impl Oracle {
             let Some(other) = self.write(shown.id) else {
                 return true;
             };
+            // The attempts of one write have the same value.
+            if other.op == write.op {
+                return false;
+            }
             let overlap = !write.follows(other) && !other.follows(write);
             let wins = match conflicts {
                 ConflictResolution::Opaque => unreachable!("see `programs`"),
@@ -682,9 +740,7 @@ impl Oracle {
         };
 
         let kept = |write: &Write| {
-            is_held(simulation, &write.version)
-                || simulation.may_still_spread(&write.version)
-                || simulation.is_hinted(&write.version)
+            is_held(simulation, &write.version) || is_in_flight(simulation, &write.version)
         };
         let can_arrive = |write: &Write| {
             let successor = |successor: &&Write| {
@@ -765,22 +821,26 @@ impl Oracle {
             .iter()
             .map(|write| &write.version)
             .filter(|version| version.key == key);
-        let is_in_flight = |version: &Arc<Version>| {
-            simulation.may_still_spread(version) || simulation.is_hinted(version)
-        };
+        let can_arrive = |version: &Arc<Version>| is_in_flight(simulation, version);
         let is_kept = simulation
             .node_ids()
             .any(|node| has(simulation.held(node, key)))
-            || !simulation.settings().is_crdt(key) && writes.chain([initial]).any(is_in_flight);
+            || !simulation.settings().is_crdt(key) && writes.chain([initial]).any(can_arrive);
         !has(held) && is_kept
     }
 
-    /// Returns the acknowledged writes that no replica has and that no other write has superseded.
+    /// Returns the acknowledged writes that are lost.
     pub(super) fn lost(&self, simulation: &Simulation) -> Vec<WriteId> {
         let lost = |write: &&Write| {
             let version = &write.version;
-            let gone = !is_held(simulation, version) && !is_held_back(simulation, version);
-            write.acked.is_some() && write.superseded.is_none() && gone
+            if write.acked.is_none() || is_held(simulation, version) {
+                return false;
+            }
+            if has_log(simulation, version.key) {
+                // A log loses a write together with the writes that superseded it.
+                return !is_in_flight(simulation, version);
+            }
+            write.superseded.is_none() && !is_held_back(simulation, version)
         };
         self.writes
             .iter()

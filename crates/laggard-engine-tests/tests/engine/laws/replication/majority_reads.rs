@@ -7,9 +7,10 @@ use laggard_sim::{
     action::{ClientOperation, Command, ConsistencyLevel, KeyOperation, MessageFault, Protocol},
     data::{ConflictResolution, Version},
 };
+use laggard_testkit::generate::FailoverKind;
 use proptest::prelude::*;
 
-use super::{CheckedRun, FailoverKind, KEYS, for_replica_sets, nodes};
+use super::{CheckedRun, KEYS, for_replica_sets, nodes};
 
 /// Returns the version that a majority read at `node` would return at once, if there is one.
 pub(super) fn majority_read(
@@ -41,7 +42,7 @@ pub(super) fn majority_read(
 
 #[test]
 fn no_election_rolls_back_what_a_majority_read_returned() {
-    for_replica_sets(150, 505, FailoverKind::Members, |mut plan| {
+    for_replica_sets(150, FailoverKind::Members, |mut plan| {
         if let Protocol::Primary(policy) = &mut plan.scenario.settings.protocol {
             policy.pre_vote = plan.seed.0 % 2 == 0;
             policy.sync_duration = SimDuration::secs(plan.seed.0 % 3 * 4);
@@ -55,9 +56,8 @@ fn no_election_rolls_back_what_a_majority_read_returned() {
             MessageFault::Drop,
             MessageFault::Deliver,
         ];
-        for ((pause, command), fault) in plan.moves.iter().zip(faults.into_iter().cycle()) {
-            checked.advance(*pause);
-            checked.apply(command);
+        for (moves, fault) in plan.moves.chunks(2).zip(faults.into_iter().cycle()) {
+            checked.play(moves);
             if let Some(id) = checked
                 .simulation
                 .messages()

@@ -1,4 +1,4 @@
-//! Generators of random leaderless scenarios.
+//! Random leaderless clusters, with their settings and clients.
 
 use std::sync::Arc;
 
@@ -12,14 +12,13 @@ use laggard_sim::{
         SessionMechanism, SpeculationDelay, TombstoneRules, WritePropagation,
     },
     data::{ClockKind, ConflictResolution, Value, ValueKind},
-    net::{DeliveryOrder, LatencyDistribution, LinkProfile, Network},
+    net::{DeliveryOrder, LinkProfile, Network},
     scenario::{Scenario, WorkloadSpec},
 };
 
 use super::{
-    Dice,
-    command::{any_link_change, any_scope},
-    node,
+    dice::{Dice, node},
+    network::{any_delay, any_link_change, any_scope},
 };
 
 /// Returns a random level that is valid for `operation` under these settings.
@@ -55,7 +54,7 @@ pub(super) fn any_level(
         | ConsistencyLevel::LocalQuorum
         | ConsistencyLevel::EachQuorum
         | ConsistencyLevel::Exactly(_) => {}
-        ConsistencyLevel::Fresh(_) => unreachable!("for regions, which have laws of their own"),
+        ConsistencyLevel::Fresh(_) => unreachable!("see `regions`"),
         ConsistencyLevel::Majority => {
             unreachable!("as `Quorum` here; under a primary see `majority_reads`")
         }
@@ -89,79 +88,6 @@ pub(super) fn any_copies(dice: &mut Dice<'_>, scenario: &Scenario) -> Replicatio
     ReplicationFactor::PerZone(zones)
 }
 
-pub(crate) fn any_delay(dice: &mut Dice<'_>) -> LatencyDistribution {
-    let kind = dice.below(9);
-    let delay = delay_of_kind(kind, dice);
-    assert_eq!(delay_kind(&delay), kind, "every delay is generated");
-    delay
-}
-
-fn delay_of_kind(kind: usize, dice: &mut Dice<'_>) -> LatencyDistribution {
-    let mut any_millis = |bound: u64| SimDuration::millis(1 + dice.below_u64(bound));
-    match kind {
-        0 => LatencyDistribution::Fixed(any_millis(100)),
-        1 => {
-            let min = any_millis(50);
-            LatencyDistribution::Uniform {
-                min,
-                max: SimDuration(min.0 + any_millis(100).0),
-            }
-        }
-        2 => LatencyDistribution::Exponential {
-            mean: any_millis(60),
-        },
-        3 => LatencyDistribution::Normal {
-            mean: any_millis(60),
-            deviation: any_millis(60),
-        },
-        4 => LatencyDistribution::Lognormal {
-            median: any_millis(40),
-            sigma: 0.7,
-        },
-        5 => LatencyDistribution::Pareto {
-            scale: any_millis(20),
-            shape: 1.5,
-        },
-        6 => LatencyDistribution::Mixture(
-            [
-                (
-                    Probability::percent(80),
-                    LatencyDistribution::Fixed(any_millis(20)),
-                ),
-                (
-                    Probability::percent(20),
-                    LatencyDistribution::Fixed(any_millis(400)),
-                ),
-            ]
-            .into(),
-        ),
-        7 => {
-            LatencyDistribution::Empirical([any_millis(10), any_millis(50), any_millis(300)].into())
-        }
-        _ => LatencyDistribution::Quantiles(
-            [
-                (Probability::NEVER, SimDuration::ZERO),
-                (Probability::ALWAYS, any_millis(200)),
-            ]
-            .into(),
-        ),
-    }
-}
-
-fn delay_kind(delay: &LatencyDistribution) -> usize {
-    match delay {
-        LatencyDistribution::Fixed(_) => 0,
-        LatencyDistribution::Uniform { .. } => 1,
-        LatencyDistribution::Exponential { .. } => 2,
-        LatencyDistribution::Normal { .. } => 3,
-        LatencyDistribution::Lognormal { .. } => 4,
-        LatencyDistribution::Pareto { .. } => 5,
-        LatencyDistribution::Mixture(_) => 6,
-        LatencyDistribution::Empirical(_) => 7,
-        LatencyDistribution::Quantiles(_) => 8,
-    }
-}
-
 fn some_loss(dice: &mut Dice<'_>) -> Probability {
     if dice.one_in(2) {
         Probability::percent(u32::from(dice.small(60)))
@@ -190,7 +116,9 @@ pub(super) fn some_anti_entropy(dice: &mut Dice<'_>) -> AntiEntropy {
     }
 }
 
-pub(crate) fn any_scenario(dice: &mut Dice<'_>) -> Scenario {
+/// Returns a cluster of 3 to 6 replicas. It is built in code, so it may combine settings that a
+/// preset would reject.
+pub fn any_leaderless_cluster(dice: &mut Dice<'_>) -> Scenario {
     let count = 3 + dice.below(4);
     let mut scenario = Scenario::with_replicas(count);
     scenario.network = Network::new(
@@ -361,88 +289,6 @@ pub(super) fn some_hints(dice: &mut Dice<'_>) -> HintRules {
     }
 }
 
-fn any_client(dice: &mut Dice<'_>, index: usize, scenario: &Scenario) -> ClientSpec {
-    let settings = &scenario.settings;
-    let mut client = ClientSpec::new(&format!("client {index}"), node(dice, scenario));
-    client.write_level = dice
-        .one_in(4)
-        .then(|| any_level(dice, settings, OperationKind::Write));
-    client.read_level = dice
-        .one_in(4)
-        .then(|| any_level(dice, settings, OperationKind::Read));
-    client.timeout = dice
-        .one_in(4)
-        .then(|| SimDuration::millis(1 + dice.below_u64(900)));
-    client.policy.guarantees = some_guarantees(dice, 4);
-    if dice.one_in(3) {
-        client.policy.mechanism = any_mechanism(dice);
-        client.policy.when_unable = any_fallback(dice);
-        client.policy.route = dice.pick(&RoutingPolicy::ALL);
-    }
-    client
-}
-
-/// Returns a client that may join a run. Its name may already be taken.
-pub(crate) fn any_guest(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientSpec {
-    let mut guest = ClientSpec::new(&format!("guest {}", dice.below(4)), node(dice, scenario));
-    guest.policy.guarantees = some_guarantees(dice, 3);
-    if !guest.policy.guarantees.is_empty() {
-        guest.policy.when_unable = any_fallback(dice);
-    }
-    guest.timeout = dice
-        .one_in(4)
-        .then(|| SimDuration::millis(1 + dice.below_u64(900)));
-    guest
-}
-
-/// Picks each session guarantee with a probability of 1 in `one_in`.
-fn some_guarantees(dice: &mut Dice<'_>, one_in: usize) -> Vec<SessionGuarantee> {
-    let mut guarantees = Vec::new();
-    for guarantee in SessionGuarantee::ALL {
-        if dice.one_in(one_in) {
-            guarantees.push(guarantee);
-        }
-    }
-    guarantees
-}
-
-fn any_mechanism(dice: &mut Dice<'_>) -> SessionMechanism {
-    let mechanism = dice.pick(&[
-        SessionMechanism::Token,
-        SessionMechanism::Sticky,
-        SessionMechanism::Quorum,
-    ]);
-    match mechanism {
-        SessionMechanism::Token | SessionMechanism::Sticky | SessionMechanism::Quorum => mechanism,
-    }
-}
-
-pub(crate) fn any_fallback(dice: &mut Dice<'_>) -> GuaranteeFallback {
-    let fallback = dice.pick(&[
-        GuaranteeFallback::Fail,
-        GuaranteeFallback::Redirect,
-        GuaranteeFallback::Wait,
-    ]);
-    match fallback {
-        GuaranteeFallback::Fail | GuaranteeFallback::Redirect | GuaranteeFallback::Wait => fallback,
-    }
-}
-
-pub(super) fn any_client_id(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientId {
-    ClientId(dice.small(u16::try_from(scenario.clients.len()).expect("a small number")))
-}
-
-pub(super) fn any_client_change(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientChange {
-    ClientChange {
-        guarantees: dice.one_in(2).then(|| some_guarantees(dice, 2)),
-        mechanism: dice.one_in(2).then(|| any_mechanism(dice)),
-        when_unable: dice.one_in(2).then(|| any_fallback(dice)),
-        route: dice.one_in(2).then(|| dice.pick(&RoutingPolicy::ALL)),
-        node: dice.one_in(4).then(|| node(dice, scenario)),
-        on_timeout: None,
-    }
-}
-
 fn any_workload(dice: &mut Dice<'_>, keys: usize) -> WorkloadSpec {
     WorkloadSpec {
         max_operations: None,
@@ -496,4 +342,85 @@ fn any_kind(dice: &mut Dice<'_>) -> ValueKind {
     };
     assert_eq!(number, generated, "every kind is generated");
     kind
+}
+fn any_client(dice: &mut Dice<'_>, index: usize, scenario: &Scenario) -> ClientSpec {
+    let settings = &scenario.settings;
+    let mut client = ClientSpec::new(&format!("client {index}"), node(dice, scenario));
+    client.write_level = dice
+        .one_in(4)
+        .then(|| any_level(dice, settings, OperationKind::Write));
+    client.read_level = dice
+        .one_in(4)
+        .then(|| any_level(dice, settings, OperationKind::Read));
+    client.timeout = dice
+        .one_in(4)
+        .then(|| SimDuration::millis(1 + dice.below_u64(900)));
+    client.policy.guarantees = some_guarantees(dice, 4);
+    if dice.one_in(3) {
+        client.policy.mechanism = any_mechanism(dice);
+        client.policy.when_unable = any_fallback(dice);
+        client.policy.route = dice.pick(&RoutingPolicy::ALL);
+    }
+    client
+}
+
+/// Returns a client that may join a run. Its name may already be taken.
+pub fn any_guest(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientSpec {
+    let mut guest = ClientSpec::new(&format!("guest {}", dice.below(4)), node(dice, scenario));
+    guest.policy.guarantees = some_guarantees(dice, 3);
+    if !guest.policy.guarantees.is_empty() {
+        guest.policy.when_unable = any_fallback(dice);
+    }
+    guest.timeout = dice
+        .one_in(4)
+        .then(|| SimDuration::millis(1 + dice.below_u64(900)));
+    guest
+}
+
+/// Picks each session guarantee with a probability of 1 in `one_in`.
+fn some_guarantees(dice: &mut Dice<'_>, one_in: usize) -> Vec<SessionGuarantee> {
+    let mut guarantees = Vec::new();
+    for guarantee in SessionGuarantee::ALL {
+        if dice.one_in(one_in) {
+            guarantees.push(guarantee);
+        }
+    }
+    guarantees
+}
+
+fn any_mechanism(dice: &mut Dice<'_>) -> SessionMechanism {
+    let mechanism = dice.pick(&[
+        SessionMechanism::Token,
+        SessionMechanism::Sticky,
+        SessionMechanism::Quorum,
+    ]);
+    match mechanism {
+        SessionMechanism::Token | SessionMechanism::Sticky | SessionMechanism::Quorum => mechanism,
+    }
+}
+
+fn any_fallback(dice: &mut Dice<'_>) -> GuaranteeFallback {
+    let fallback = dice.pick(&[
+        GuaranteeFallback::Fail,
+        GuaranteeFallback::Redirect,
+        GuaranteeFallback::Wait,
+    ]);
+    match fallback {
+        GuaranteeFallback::Fail | GuaranteeFallback::Redirect | GuaranteeFallback::Wait => fallback,
+    }
+}
+
+pub(super) fn any_client_id(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientId {
+    ClientId(dice.small(u16::try_from(scenario.clients.len()).expect("a small number")))
+}
+
+pub(super) fn any_client_change(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientChange {
+    ClientChange {
+        guarantees: dice.one_in(2).then(|| some_guarantees(dice, 2)),
+        mechanism: dice.one_in(2).then(|| any_mechanism(dice)),
+        when_unable: dice.one_in(2).then(|| any_fallback(dice)),
+        route: dice.one_in(2).then(|| dice.pick(&RoutingPolicy::ALL)),
+        node: dice.one_in(4).then(|| node(dice, scenario)),
+        on_timeout: None,
+    }
 }

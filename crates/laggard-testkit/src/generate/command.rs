@@ -1,29 +1,30 @@
-//! Generators of random moves and commands.
+//! Random commands that need no particular protocol, and the settings of a leaderless cluster.
 
 use std::sync::Arc;
 
 use laggard_sim::{
-    KeyId, NodeId, PartitionId, Probability, SimDuration,
+    KeyId, NodeId, PartitionId, SimDuration,
     action::{
         CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
         OperationKind, SettingChange, WorkloadSwitch,
     },
     data::{CrdtUpdate, Timestamp, Value},
-    net::{DeliveryOrder, LinkChange, LinkSelector, PartitionShape},
+    net::PartitionShape,
     scenario::Scenario,
 };
 
 use super::{
-    Dice, Move, node,
-    scenario::{
-        any_client_change, any_client_id, any_copies, any_delay, any_level, any_read_repair,
+    dice::{Dice, node, two_nodes},
+    leaderless::{
+        any_client_change, any_client_id, any_copies, any_level, any_read_repair,
         some_anti_entropy, some_hints,
     },
-    two_nodes,
+    network::{any_link_change, any_scope},
+    plan::Move,
 };
 
 /// Returns a random move. Half of the moves are commands, and the others let events happen.
-pub(crate) fn any_move(dice: &mut Dice<'_>, scenario: &Scenario) -> Move {
+pub fn any_move(dice: &mut Dice<'_>, scenario: &Scenario) -> Move {
     match dice.below(6) {
         0 | 1 => Move::Advance(SimDuration::micros(1 + dice.below_u64(65_000) * 10)),
         2 => Move::Steps(dice.below_u64(12)),
@@ -32,16 +33,19 @@ pub(crate) fn any_move(dice: &mut Dice<'_>, scenario: &Scenario) -> Move {
 }
 
 /// The number of kinds of command that [`command_of_kind`] generates.
-pub(crate) const COMMAND_KINDS: usize = 15;
+const COMMAND_KINDS: usize = 15;
 
 /// Returns a random command. More than half of them are reads and writes.
-pub(crate) fn any_command(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
+pub fn any_command(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
     let kind = dice.below(COMMAND_KINDS * 2);
-    command_of_kind(if kind < COMMAND_KINDS { kind } else { 0 }, dice, scenario)
+    let kind = if kind < COMMAND_KINDS { kind } else { 0 };
+    let command = command_of_kind(kind, dice, scenario);
+    assert_eq!(command_kind(&command), kind, "every command is generated");
+    command
 }
 
 /// Returns the number under which [`command_of_kind`] generates this command.
-pub(crate) fn command_kind(command: &Command) -> usize {
+fn command_kind(command: &Command) -> usize {
     match command {
         Command::Submit(_) => 0,
         Command::AddKey(_) => 1,
@@ -59,19 +63,18 @@ pub(crate) fn command_kind(command: &Command) -> usize {
         Command::Fault(NodeFault::Destroy, _) => 12,
         Command::Repair(_) => 13,
         Command::SetClient { .. } => 14,
-        Command::Message { .. } => {
-            unreachable!("which messages there are depends on the run: see its own tests")
-        }
-        Command::Members(_) | Command::Join(_) | Command::Leave(_) | Command::DropNext(..) => {
-            unreachable!("see `joining` and `saved`: who is there depends on the run")
-        }
-        Command::Cache(_) => unreachable!("only some runs have a cache: see `caches`"),
+        Command::Message { .. }
+        | Command::Members(_)
+        | Command::Join(_)
+        | Command::Leave(_)
+        | Command::DropNext(..) => unreachable!("see `run_dependent`"),
+        Command::Cache(_) => unreachable!("only some runs have a cache: see `cache`"),
         Command::Admin(..) => unreachable!("only SQL servers take orders: see `sql`"),
-        Command::Promote(..) => unreachable!("only a replica set has a primary: see `replication`"),
+        Command::Promote(..) => unreachable!("only a replica set has a primary: see `replica_set`"),
     }
 }
 
-pub(crate) fn command_of_kind(kind: usize, dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
+fn command_of_kind(kind: usize, dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
     match kind {
         0 => Command::Submit(any_operation(dice, scenario)),
         1 => Command::AddKey(format!("k{}", dice.below(8)).into()),
@@ -149,7 +152,8 @@ fn operation_with(
     }
 }
 
-pub(crate) fn any_value(dice: &mut Dice<'_>) -> Value {
+/// Returns a number, a text or a tombstone.
+pub fn any_value(dice: &mut Dice<'_>) -> Value {
     let kind = dice.below(4);
     let value = match kind {
         0 => Value::Number(i64::from(dice.small(120)) - 10),
@@ -218,7 +222,7 @@ fn any_partition_shape(dice: &mut Dice<'_>, scenario: &Scenario) -> PartitionSha
         PartitionShape::Link(..) => 2,
         PartitionShape::OneWay { .. } => 3,
         PartitionShape::GroupsWithClients { .. } | PartitionShape::Clients(_) => {
-            unreachable!("who is there depends on the run: see `saved` and `client_network`")
+            unreachable!("who is there depends on the run: see `run_dependent`")
         }
     };
     assert_eq!(kind, generated, "every shape is generated");
@@ -239,41 +243,6 @@ fn any_heal_target(dice: &mut Dice<'_>) -> HealTarget {
     };
     assert_eq!(kind, generated, "every heal target is generated");
     target
-}
-
-pub(super) fn any_scope(dice: &mut Dice<'_>, scenario: &Scenario) -> LinkSelector {
-    let kind = dice.below(3);
-    let (a, b) = two_nodes(dice, scenario);
-    let scope = match kind {
-        0 => LinkSelector::All,
-        1 => LinkSelector::Between(a, b),
-        _ => LinkSelector::OneWay { from: a, to: b },
-    };
-    let generated = match scope {
-        LinkSelector::All => 0,
-        LinkSelector::Between(..) => 1,
-        LinkSelector::OneWay { .. } => 2,
-    };
-    assert_eq!(kind, generated, "every scope is generated");
-    scope
-}
-
-pub(super) fn any_link_change(dice: &mut Dice<'_>) -> LinkChange {
-    let kind = dice.below(4);
-    let change = match kind {
-        0 => LinkChange::Delay(any_delay(dice)),
-        1 => LinkChange::Loss(Probability::percent(u32::from(dice.small(101)))),
-        2 => LinkChange::Duplicate(Probability::percent(u32::from(dice.small(101)))),
-        _ => LinkChange::Order(dice.pick(&[DeliveryOrder::Fifo, DeliveryOrder::Unordered])),
-    };
-    let generated = match &change {
-        LinkChange::Delay(_) => 0,
-        LinkChange::Loss(_) => 1,
-        LinkChange::Duplicate(_) => 2,
-        LinkChange::Order(DeliveryOrder::Fifo | DeliveryOrder::Unordered) => 3,
-    };
-    assert_eq!(kind, generated, "every change is generated");
-    change
 }
 
 fn any_setting(dice: &mut Dice<'_>, scenario: &Scenario) -> SettingChange {
@@ -299,23 +268,61 @@ fn any_setting(dice: &mut Dice<'_>, scenario: &Scenario) -> SettingChange {
         SettingChange::Hints(_) => 6,
         SettingChange::Protocol(_) => 7,
         SettingChange::MinReplicas(_) | SettingChange::MaxLag(_) => {
-            unreachable!("only a replica set has a primary: see `replication`")
+            unreachable!("only a replica set has a primary: see `replica_set`")
         }
-        SettingChange::Cache(_) => unreachable!("see `caches`"),
+        SettingChange::Cache(_) => unreachable!("see `cache`"),
         SettingChange::Apply { .. } | SettingChange::StandbyNames(_) => unreachable!("see `sql`"),
     };
     assert_eq!(kind, generated, "every setting is generated");
     setting
 }
 
-#[test]
-fn every_kind_of_command_is_generated() {
-    let scenario = Scenario::with_replicas(4);
-    for kind in 0..COMMAND_KINDS {
-        let draws = [1; 14];
-        assert_eq!(
-            command_kind(&command_of_kind(kind, &mut Dice::new(&draws), &scenario)),
-            kind
-        );
+/// Returns a read of any key by any client, at `node`.
+pub(super) fn any_read(dice: &mut Dice<'_>, scenario: &Scenario, node: NodeId) -> ClientOperation {
+    let key = KeyId::at(dice.below(scenario.keys.len()));
+    ClientOperation {
+        node: Some(node),
+        ..ClientOperation::new(any_client_id(dice, scenario), key, KeyOperation::Read)
+    }
+}
+
+/// Returns a write of `number` to any key by any client, at `node`. A set gets it as an element.
+pub(super) fn any_write(
+    dice: &mut Dice<'_>,
+    scenario: &Scenario,
+    node: NodeId,
+    number: i64,
+) -> ClientOperation {
+    let read = any_read(dice, scenario, node);
+    let value = Value::Number(number);
+    let action = if scenario.settings.is_crdt(read.key) {
+        KeyOperation::Update(CrdtUpdate::Add(value))
+    } else {
+        KeyOperation::Write {
+            value,
+            context: CausalContext::Last,
+            stamp: None,
+            ttl: None,
+        }
+    };
+    ClientOperation { action, ..read }
+}
+
+/// Returns a partition, a crash or a freeze, or the end of one.
+pub(super) fn any_fault(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
+    let (node, other) = two_nodes(dice, scenario);
+    match dice.below(10) {
+        0 | 1 => Command::Heal(HealTarget::All),
+        2 => Command::partition(PartitionShape::Isolate(node)),
+        3 => Command::partition(PartitionShape::OneWay {
+            from: node,
+            to: other,
+        }),
+        4 => Command::partition(PartitionShape::Groups(vec![vec![node, other]])),
+        5 => Command::partition(PartitionShape::Link(node, other)),
+        6 => Command::Fault(NodeFault::Crash, node),
+        7 => Command::Fault(NodeFault::Restart, node),
+        8 => Command::Fault(NodeFault::Freeze, node),
+        _ => Command::Fault(NodeFault::Thaw, node),
     }
 }

@@ -1,0 +1,167 @@
+//! A run as data, and the functions that play it.
+
+use std::{
+    fmt,
+    panic::{self, AssertUnwindSafe},
+    sync::Arc,
+};
+
+use laggard_live::encode_session;
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{Fact, Seed, SimDuration, Simulation, action::Command, scenario::Scenario};
+
+use super::{dice::Dice, run_dependent};
+
+/// [`Move::Steps`] performs no event that is further ahead than this.
+const STEP_HORIZON: SimDuration = SimDuration::secs(5);
+
+/// One action of a test on a simulation.
+#[derive(Debug, Clone)]
+pub enum Move {
+    /// Lets this much virtual time pass.
+    Advance(SimDuration),
+    /// Performs this many single events, so that a command can come between two events of one
+    /// instant.
+    Steps(u64),
+    /// Applies a command, which may be refused.
+    Apply(Command),
+    /// Applies a command about a message, a client or a member that exists at that moment. These
+    /// numbers choose it.
+    Choose(Vec<u16>),
+}
+
+impl Move {
+    /// Returns the command that this move would apply to `simulation`, if any.
+    pub fn command(&self, simulation: &Simulation) -> Option<Command> {
+        match self {
+            Self::Advance(_) | Self::Steps(_) => None,
+            Self::Apply(command) => Some(command.clone()),
+            Self::Choose(draws) => run_dependent::any_command(&mut Dice::new(draws), simulation),
+        }
+    }
+}
+
+/// A complete test run. When a law fails, it is printed as a preset if one can express it.
+#[derive(Clone)]
+pub struct Plan {
+    /// The cluster. Its `text` is empty if it was built in code.
+    pub scenario: Scenario,
+    /// The seed of the simulation.
+    pub seed: Seed,
+    /// The moves, in order.
+    pub moves: Vec<Move>,
+}
+
+impl Plan {
+    /// Starts the cluster, without playing the moves.
+    pub fn start(&self) -> Timeline {
+        Timeline::new(Arc::new(self.scenario.clone()), self.seed)
+    }
+
+    /// Plays the moves on a new timeline.
+    pub fn play(&self) -> Timeline {
+        let mut timeline = self.start();
+        play_moves(&mut timeline, &self.moves);
+        timeline
+    }
+
+    fn to_preset(&self) -> Option<String> {
+        // The plan may be printed because it makes the simulation panic.
+        let run = panic::catch_unwind(AssertUnwindSafe(|| self.play())).ok()?;
+        encode_session(&self.scenario, self.seed, run.log(), run.position()).ok()
+    }
+}
+
+impl fmt::Debug for Plan {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(preset) = self.to_preset() {
+            return write!(f, "\n{preset}");
+        }
+        if self.scenario.text.is_empty() {
+            writeln!(f, "{:?}\n{:?}", self.seed, self.scenario)?;
+        } else {
+            writeln!(f, "{:?}\n{}", self.seed, self.scenario.text)?;
+        }
+        for step in &self.moves {
+            writeln!(f, "  {step:?}")?;
+        }
+        Ok(())
+    }
+}
+
+/// Plays the moves on a timeline. Refused commands are skipped.
+pub fn play_moves(timeline: &mut Timeline, moves: &[Move]) {
+    for step in moves {
+        play_move(timeline, step);
+    }
+}
+
+/// Plays one move on a timeline, and asserts that a refused command takes no step.
+pub fn play_move(timeline: &mut Timeline, step: &Move) {
+    let before = timeline.position();
+    match step {
+        Move::Advance(span) => {
+            timeline.advance_to(before.time + *span);
+        }
+        Move::Steps(count) => {
+            for _ in 0..*count {
+                timeline.step_within(before.time + STEP_HORIZON);
+            }
+        }
+        Move::Apply(_) | Move::Choose(_) => {
+            if let Some(command) = step.command(timeline.simulation())
+                && timeline.apply(command, CommandSource::Program).is_err()
+            {
+                assert_eq!(timeline.position(), before, "a refused command took a step");
+            }
+        }
+    }
+}
+
+/// Plays the plan on a new simulation. `after` receives the simulation and the new facts after
+/// every step.
+pub fn run(plan: &Plan, after: impl FnMut(&Simulation, &[Fact])) -> Simulation {
+    let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
+    run_moves(&mut simulation, &plan.moves, after);
+    simulation
+}
+
+/// Plays more moves on an existing simulation, like [`run`].
+pub fn run_moves(
+    simulation: &mut Simulation,
+    moves: &[Move],
+    mut after: impl FnMut(&Simulation, &[Fact]),
+) {
+    let mut facts = Vec::new();
+    for step in moves {
+        let now = simulation.position().time;
+        let (limit, mut left) = match step {
+            Move::Advance(span) => (now + *span, u64::MAX),
+            Move::Steps(count) => (now + STEP_HORIZON, *count),
+            Move::Apply(_) | Move::Choose(_) => {
+                if let Some(command) = step.command(simulation)
+                    && simulation.apply(&command, &mut facts).is_ok()
+                {
+                    after(simulation, &facts);
+                    facts.clear();
+                }
+                continue;
+            }
+        };
+        while left > 0 && simulation.next_at().is_some_and(|at| at <= limit) {
+            simulation.step(&mut facts);
+            after(simulation, &facts);
+            facts.clear();
+            left -= 1;
+        }
+
+        if matches!(step, Move::Advance(_)) {
+            simulation.advance_clock(limit);
+        }
+    }
+}
+
+/// Returns a pause that lies anywhere between a message's delay and a failure's detection.
+pub(super) fn any_pause(dice: &mut Dice<'_>) -> Move {
+    Move::Advance(SimDuration::millis(dice.pick(&[1, 30, 300, 2_000, 9_000])))
+}
