@@ -142,11 +142,12 @@ pub(super) fn absence_cause(
     }
 
     let settings = simulation.settings();
-    let is_leaderless = settings.leaderless().is_some();
+    let is_leaderless = settings.protocol.has_no_leader();
     let was_down = ledger
         .last_outage(node)
         .is_some_and(|outage| !is_later(outage.began) && outage.ended.is_none_or(is_later));
-    let is_only_primary = simulation.is_primary(node) && settings.regions().is_none();
+    let is_only_primary =
+        simulation.is_primary(node) && !settings.protocol.has_primary_per_region();
     let cause = if is_leaderless && simulation.has_hint_for(node, version.id) {
         AbsenceCause::Hinted
     } else if simulation.is_primary(node) && simulation.promoted_after(node).is_some() {
@@ -180,7 +181,7 @@ fn cause_in_log(
     let has_write = |other: NodeId| {
         holders.contains(&other) || simulation.hiding(version).any(|hiding| hiding == other)
     };
-    if settings.regions().is_some()
+    if settings.protocol.has_primary_per_region()
         && let Some(region) = settings.protocol.group_of(node)
         && !region.members.iter().copied().any(has_write)
     {

@@ -110,8 +110,9 @@ pub fn trace_write(
     let version = record.map(|record| &*record.version).or(initial)?;
     // A SQL standby may have the write in its log, and its messages are labelled with their newest write only.
     let is_received = simulation.hiding(version).any(|other| other == node);
+    let protocol = &simulation.settings().protocol;
     let in_batch = |id: MessageId| {
-        simulation.settings().sql().is_some() && simulation.message_carries(id, version)
+        protocol.labels_batches_by_newest_write() && simulation.message_carries(id, version)
     };
 
     let is_down = simulation.status(node) == NodeStatus::Crashed;
@@ -136,7 +137,7 @@ pub fn trace_write(
             let link = simulation.network().profile(message.from, message.to);
             let is_overdue = message.arrives.since(message.sent) > link.delay.tail_latency();
             let mut arrives = message.arrives;
-            if is_overdue && obstacle.is_none() && simulation.settings().leaderless().is_none() {
+            if is_overdue && obstacle.is_none() && !protocol.has_no_leader() {
                 arrives = first_arrival(version, node, simulation).unwrap_or(arrives);
             }
             (message.id, arrives, obstacle)

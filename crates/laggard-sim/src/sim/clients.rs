@@ -223,7 +223,7 @@ impl Simulation {
 
     /// Returns the replica that gets `request`, or `None` if a load balancer offers no server.
     fn choose_coordinator(&mut self, request: &ClientOperation) -> Option<NodeId> {
-        if self.settings.sql().is_some() {
+        if self.settings.protocol.has_load_balancer() {
             balancer::choose_server(self, request)
         } else if request.node.is_some() {
             request.node
@@ -672,7 +672,7 @@ impl Simulation {
         if let Some(drawn) = self.draw_workload_operation() {
             let count = self.workload.submitted;
             let mut request = drawn.request(self.settings.kind(drawn.key), count);
-            if self.settings.leaderless().is_none() {
+            if !self.settings.protocol.has_no_leader() {
                 request.node = self.workload_node(&request);
             }
             let source = OperationSource::Workload { drawn: drawn.node };
@@ -714,7 +714,10 @@ impl Simulation {
     fn workload_node(&self, request: &ClientOperation) -> Option<NodeId> {
         let mut node = request.node;
         let kind = request.action.kind();
-        if self.settings.sql().is_some() && node.is_some() && kind == OperationKind::Write {
+        if self.settings.protocol.has_load_balancer()
+            && node.is_some()
+            && kind == OperationKind::Write
+        {
             node = self.offered(ServerPool::Primary).first().copied();
         }
         let asked = node.unwrap_or(self.clients[request.client.index()].node);

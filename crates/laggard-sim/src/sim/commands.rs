@@ -167,7 +167,7 @@ impl Simulation {
         }
 
         for node in self.node_ids() {
-            if self.settings.sql().is_some() && self.is_up(node) {
+            if self.settings.protocol.reloads_settings() && self.is_up(node) {
                 self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Reload));
             }
         }

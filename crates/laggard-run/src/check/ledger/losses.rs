@@ -94,7 +94,8 @@ impl KeyHistory {
         held: &KeyState,
         simulation: &Simulation,
     ) {
-        if simulation.settings().sql().is_none() {
+        let protocol = &simulation.settings().protocol;
+        if protocol.reports_every_discarded_write() {
             return;
         }
         let Some(gone) = self.record(write).map(|record| Arc::clone(&record.version)) else {

@@ -369,7 +369,7 @@ impl Ledger {
         self.tally.reads += 1;
         let cached = self.cached_read(op, staleness.as_deref());
         if cached.is_none()
-            && simulation.settings().leaderless().is_none()
+            && !simulation.settings().protocol.has_no_leader()
             && simulation.is_primary(node)
         {
             self.tally.primary_reads += 1;

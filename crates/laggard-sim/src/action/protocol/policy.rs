@@ -126,6 +126,66 @@ pub trait ProtocolPolicy {
         self.has_primary()
     }
 
+    /// Returns true if a load balancer chooses the server for a client, and decides which server
+    /// counts as the primary.
+    fn has_load_balancer(&self) -> bool {
+        false
+    }
+
+    /// Returns true if a replica ends a waiting request by its own time limits, so that the request
+    /// goes on after its client has given up.
+    fn has_statement_limits(&self) -> bool {
+        false
+    }
+
+    /// Returns true if running replicas must reload their configuration after a setting has changed.
+    fn reloads_settings(&self) -> bool {
+        false
+    }
+
+    /// Returns true if a write may ask to wait for a number of replicas, as with `WAIT` in Redis.
+    fn accepts_replica_wait(&self) -> bool {
+        true
+    }
+
+    /// Returns true if a rollback reports each write that it discards, and not only the last one.
+    fn reports_every_discarded_write(&self) -> bool {
+        true
+    }
+
+    /// Returns true if the label of a message names only the newest of the writes that it carries.
+    fn labels_batches_by_newest_write(&self) -> bool {
+        false
+    }
+
+    /// Returns true if a client can send a read to the leader. Otherwise it must ask for a strong
+    /// read, which the service passes on to the leader.
+    fn has_addressable_leader(&self) -> bool {
+        true
+    }
+
+    /// Returns true if each region has its own primary, which gets writes from the other regions.
+    fn has_primary_per_region(&self) -> bool {
+        false
+    }
+
+    /// Returns true if the provider chooses the members and the leaders, so that the user cannot.
+    fn is_managed_service(&self) -> bool {
+        false
+    }
+
+    /// Returns true if replicas have roles, beliefs about each other or hints, which can change
+    /// while their data does not.
+    fn has_replica_status(&self) -> bool {
+        true
+    }
+
+    /// Returns true if replicas may answer every message with another, so that no time would pass
+    /// on a network without delays.
+    fn may_exchange_messages_endlessly(&self) -> bool {
+        false
+    }
+
     /// Returns which of a replica's data survives a crash.
     fn durability(&self) -> Durability {
         Durability::Journal

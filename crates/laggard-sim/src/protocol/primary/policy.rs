@@ -497,6 +497,18 @@ impl ProtocolPolicy for PrimaryPolicy {
         };
         failover + self.ack_every * periods
     }
+
+    fn has_addressable_leader(&self) -> bool {
+        self.regions.is_none()
+    }
+
+    fn has_primary_per_region(&self) -> bool {
+        self.regions.is_some()
+    }
+
+    fn is_managed_service(&self) -> bool {
+        self.regions.is_some()
+    }
 }
 
 impl MonitorRules {

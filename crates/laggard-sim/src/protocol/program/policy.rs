@@ -89,4 +89,12 @@ impl ProtocolPolicy for ProgramPolicy {
     fn idle_rhythm(&self, _others: u64) -> Option<IdleRhythm> {
         None
     }
+
+    fn has_replica_status(&self) -> bool {
+        false
+    }
+
+    fn may_exchange_messages_endlessly(&self) -> bool {
+        true
+    }
 }

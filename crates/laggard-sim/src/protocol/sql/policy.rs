@@ -454,6 +454,30 @@ impl ProtocolPolicy for SqlPolicy {
             None => reconnect,
         }
     }
+
+    fn has_load_balancer(&self) -> bool {
+        true
+    }
+
+    fn has_statement_limits(&self) -> bool {
+        true
+    }
+
+    fn reloads_settings(&self) -> bool {
+        true
+    }
+
+    fn accepts_replica_wait(&self) -> bool {
+        false
+    }
+
+    fn reports_every_discarded_write(&self) -> bool {
+        false
+    }
+
+    fn labels_batches_by_newest_write(&self) -> bool {
+        true
+    }
 }
 
 /// Returns the sum of `spans`, or the longest duration if that overflows.

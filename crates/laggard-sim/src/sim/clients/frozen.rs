@@ -92,7 +92,7 @@ impl Simulation {
 
         // No timeout will end the wait for acknowledgements. A SQL server has its own limits, and
         // may not have begun the write yet, because an earlier attempt holds the row's lock.
-        if self.settings.sql().is_none() {
+        if !self.settings.protocol.has_statement_limits() {
             let placement = Placement::new(&self.topology, &self.settings);
             self.nodes[node.index()]
                 .replica

@@ -51,7 +51,7 @@ impl Simulation {
         let Some(&OpenOperation { node, level, .. }) = self.open.get(op) else {
             return false;
         };
-        if self.settings.regions().is_some() {
+        if !self.settings.protocol.has_addressable_leader() {
             // A client cannot address the leader of a region, but a strong read goes there.
             let strong = ConsistencyLevel::Fresh(ReadConsistency::Strong);
             if level == strong {
@@ -64,7 +64,7 @@ impl Simulation {
             return true;
         }
 
-        let primary = if self.settings.sql().is_some() {
+        let primary = if self.settings.protocol.has_load_balancer() {
             self.offered(ServerPool::Primary).first().copied()
         } else if self.is_primary(source) {
             None

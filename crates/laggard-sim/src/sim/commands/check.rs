@@ -211,7 +211,7 @@ impl<'a> CommandChecker<'a> {
             return Err(LevelError::WritesByMajority.into());
         }
         ensure(
-            request.wait.is_none() || self.simulation.settings.sql().is_none(),
+            request.wait.is_none() || self.simulation.settings.protocol.accepts_replica_wait(),
             CommandError::NoSuchSetting,
         )?;
         self.check_nodes(request.node)
@@ -498,7 +498,7 @@ impl<'a> CommandChecker<'a> {
             .member(node)
             .ok_or(CommandError::NoPrimary)?;
         ensure(
-            self.simulation.settings.regions().is_none(),
+            !self.simulation.settings.protocol.is_managed_service(),
             CommandError::LeaderElected,
         )?;
         ensure(

@@ -69,8 +69,7 @@ impl AwaitedChange {
             Self::Data => {
                 simulation.program_failure().is_some() || simulation.has_no_data_to_move()
             }
-            // The replicas of a program have no roles, beliefs or hints.
-            Self::Status => simulation.settings.program().is_some(),
+            Self::Status => !simulation.settings.protocol.has_replica_status(),
         }
     }
 }
@@ -163,7 +162,7 @@ impl LookAhead {
     fn finds_later_change(mut self) -> bool {
         let is_data = self.awaited == AwaitedChange::Data;
         let settings = &self.copy.settings;
-        let has_leader = !settings.protocol.has_no_leader() && settings.program().is_none();
+        let has_leader = settings.protocol.leader_role().is_some();
         let budget = if is_data && has_leader {
             STEP_BUDGET_WITH_LEADER
         } else {
@@ -219,8 +218,12 @@ impl LookAhead {
 
     /// Runs the rounds in which everything that replicas retry succeeds.
     fn ideal_rounds_find_change(mut self, last_step: u64) -> bool {
-        // Without delays, a program that answers every message would never let time pass.
-        if self.copy.settings.program().is_none() {
+        if !self
+            .copy
+            .settings
+            .protocol
+            .may_exchange_messages_endlessly()
+        {
             self.copy.network.remove_chance();
         }
         self.copy.spread_heartbeats();

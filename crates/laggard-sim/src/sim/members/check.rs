@@ -69,7 +69,7 @@ impl Simulation {
         &self,
         change: &MemberChange,
     ) -> Result<(), CommandError> {
-        if self.settings.regions().is_some() {
+        if self.settings.protocol.is_managed_service() {
             return Err(MemberError::ManagedRegions.into());
         }
         match *change {

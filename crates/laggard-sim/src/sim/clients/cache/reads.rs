@@ -97,7 +97,7 @@ impl Simulation {
             LoadSource::Route => {}
             LoadSource::Replica(node) => request.node = Some(node),
             // A client cannot address the leader of a region, but a strong read goes there.
-            LoadSource::Primary if self.settings.regions().is_some() => {
+            LoadSource::Primary if !self.settings.protocol.has_addressable_leader() => {
                 request.level = Some(ConsistencyLevel::Fresh(ReadConsistency::Strong));
             }
             LoadSource::Primary => request.node = self.primary_for_load().or(request.node),
@@ -105,7 +105,7 @@ impl Simulation {
     }
 
     fn primary_for_load(&self) -> Option<NodeId> {
-        if self.settings.sql().is_some() {
+        if self.settings.protocol.has_load_balancer() {
             self.offered(ServerPool::Primary).first().copied()
         } else {
             self.newest_running_primary()
