@@ -4,8 +4,12 @@ use std::sync::Arc;
 
 use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, Seed, SimDuration, Simulation,
-    action::{AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, KeyOperation},
+    action::{
+        AntiEntropy, CausalContext, ClientOperation, Command, DigestKind, KeyOperation,
+        WritePropagation,
+    },
     data::Value,
+    net::{LatencyDistribution, LinkProfile, Network},
     scenario::Scenario,
 };
 
@@ -51,7 +55,7 @@ impl ScalingCache {
 
 impl Gossip {
     fn measure(self, replicas: usize) -> Option<ClusterRounds> {
-        let scenario = Arc::new(self.scenario(replicas)?);
+        let scenario = Arc::new(self.scenario(replicas));
         let mut total = 0;
         for seed in 0..SCALING_RUNS {
             let simulation = Simulation::new(Arc::clone(&scenario), Seed(seed.into()));
@@ -64,22 +68,19 @@ impl Gossip {
     }
 
     /// Returns a cluster without faults in which only gossip spreads a write.
-    fn scenario(self, replicas: usize) -> Option<Scenario> {
-        let style = match self.settings.style {
-            AntiEntropyMode::Push => "push",
-            AntiEntropyMode::Pull => "pull",
-            AntiEntropyMode::PushPull => "push_pull",
-        };
-        let every = self.settings.every.as_nanos();
-        let fan_out = usize::from(self.settings.fan_out).min(replicas - 1);
-        let latency = self.latency.as_nanos();
-        let text = format!(
-            "{{title: Gossip, data: {{x: 0}}, network: {{latency: {latency}ns}}, \
-             cluster: {{replicas: {replicas}, replication: {{leaderless: \
-             {{n: all, write: one, replicate: gossip, \
-             anti_entropy: {{every: {every}ns, style: {style}, fan_out: {fan_out}}}}}}}}}}}"
-        );
-        laggard_preset::parse("gossip", text.as_bytes()).ok()
+    fn scenario(self, replicas: usize) -> Scenario {
+        let mut scenario = Scenario::with_replicas(replicas);
+        let link = LinkProfile::plain(LatencyDistribution::Fixed(self.latency));
+        scenario.network = Network::new(replicas, link);
+        scenario.initial = vec![(KeyId(0), Value::Number(0))];
+        let peers = scenario.settings.copies - 1;
+        scenario.settings.propagation = WritePropagation::Gossip;
+        scenario.settings.anti_entropy = Some(AntiEntropy {
+            fan_out: self.settings.fan_out.min(peers),
+            digest: DigestKind::Full,
+            ..self.settings
+        });
+        scenario
     }
 
     /// Writes once, and returns the round in which the last replica stores the write.
