@@ -16,6 +16,7 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use laggard_live::{Snapshot, VERSION, saved};
 use laggard_run::CannotTravel;
 use laggard_sim::{Seed, scenario::Scenario};
+use laggard_support::text::is_unsafe_to_show;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use thiserror::Error;
 
@@ -78,7 +79,7 @@ impl RunLink {
                 Some(("preset", text)) => parsed.preset = Some(decode_field("preset", text)?),
                 Some(("moment", text)) => parsed.moment = Some(decode_field("moment", text)?),
                 Some(("v", version)) => {
-                    parsed.version = Some(version.replace(char::is_control, ""));
+                    parsed.version = Some(version.replace(is_unsafe_to_show, ""));
                 }
                 Some((name, _)) if name.chars().all(|c| c.is_ascii_lowercase()) => {}
                 _ => parsed

@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
+use laggard_explain::sentences::{config_text, partition_name, partition_text};
 use laggard_history::HistoryOutcome;
 use laggard_run::check::run_history::{FaultKind, RunHistory, RunOperation};
 use laggard_sim::{ClientId, DisplayNames, KeyId, action::Command, data::VersionVector};
-
-use laggard_explain::sentences::{config_text, partition_name, partition_text};
+use laggard_support::text::is_unsafe_to_show;
 
 /// Returns a unique name for a client. The second client called `ann` is `ann#2`.
 pub(crate) fn client_name(client: ClientId, names: &DisplayNames) -> String {
@@ -72,7 +72,7 @@ pub(crate) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'stati
 pub(crate) fn one_line(text: &str) -> String {
     let mut line = String::with_capacity(text.len());
     for c in text.chars() {
-        if c.is_control() || matches!(c, '\u{2028}' | '\u{2029}') {
+        if is_unsafe_to_show(c) {
             let _ = write!(line, "{}", c.escape_unicode());
         } else {
             line.push(c);

@@ -27,6 +27,19 @@ pub fn pluralize(count: u64, noun: &str) -> String {
     format!("{count} {noun}{ending}")
 }
 
+/// Returns true for a character that could command a terminal, break a line, change the direction of
+/// the text, or hide in it. The joiners that emoji and some scripts need are safe.
+///
+/// Each file format has its own rules for what it must escape or refuse.
+pub fn is_unsafe_to_show(c: char) -> bool {
+    let breaks_line = matches!(c, '\u{2028}' | '\u{2029}');
+    let changes_direction =
+        matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let is_invisible =
+        matches!(c, '\u{200b}' | '\u{2060}'..='\u{2065}' | '\u{206a}'..='\u{206f}' | '\u{feff}');
+    c.is_control() || breaks_line || changes_direction || is_invisible
+}
+
 /// Shortens text to `width` columns. A JSON object is first reduced to its values, and if that is
 /// not enough the text ends in `ellipsis`.
 pub fn clip(text: &str, width: usize, ellipsis: &str) -> String {

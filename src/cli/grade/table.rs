@@ -1,7 +1,7 @@
 //! Writes the rows of `laggard grade` as a table or as CSV. Students choose file names and texts, so no cell is trusted.
 
-use laggard_support::text::{clip, csv_row, without_formulas};
-use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
+use laggard_support::text::{clip, csv_row, is_unsafe_to_show, without_formulas};
+use unicode_width::UnicodeWidthStr as _;
 
 use crate::cli::{args::GradeFormat, figure_tables::align_left};
 
@@ -53,8 +53,7 @@ pub(super) fn table_with_details(rows: &[Vec<String>], columns: usize) -> String
 /// Escapes the characters that move the cursor, break a line or change the direction of the text.
 pub(super) fn printable(text: &str) -> String {
     let escape = |c: char| {
-        let is_layout = matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        if is_layout || c.width().is_none() {
+        if is_unsafe_to_show(c) {
             c.escape_default().to_string()
         } else {
             c.to_string()

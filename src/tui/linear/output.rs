@@ -1,5 +1,7 @@
 //! The lines that a session prints.
 
+use laggard_support::text::is_unsafe_to_show;
+
 /// A callback that receives the answer, one line at a time.
 pub(in crate::tui) type LineOutput<'a> = &'a mut dyn FnMut(&str);
 
@@ -15,7 +17,7 @@ pub(super) fn to_plain_text(text: &str) -> String {
             '·' => plain += ".",
             '≤' => plain += "<=",
             '≥' => plain += ">=",
-            control if control.is_control() => {}
+            control if is_unsafe_to_show(control) => {}
             other => plain.push(other),
         }
     }

@@ -1,5 +1,7 @@
 //! A list to choose from, filtered by typing.
 
+use laggard_support::text::is_unsafe_to_show;
+
 use super::{ListChoice, ListEntry};
 use crate::tui::{keys::Action, word_search::ranked_matches};
 
@@ -74,7 +76,7 @@ impl FilterList {
         self.is_touched = true;
         let room = MAX_FILTER_LENGTH.saturating_sub(self.filter.chars().count());
         self.filter
-            .extend(text.chars().filter(|c| !c.is_control()).take(room));
+            .extend(text.chars().filter(|c| !is_unsafe_to_show(*c)).take(room));
         self.select_first();
     }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use laggard_live::Snapshot;
+use laggard_support::text::is_unsafe_to_show;
 use tui_input::{Input, InputRequest};
 
 use crate::tui::{keys::Action, settings::SettingId};
@@ -91,7 +92,10 @@ impl Prompt {
 
     /// Inserts text at the cursor, without its control characters.
     pub(crate) fn insert(&mut self, text: &str) {
-        for character in text.chars().filter(|character| !character.is_control()) {
+        for character in text
+            .chars()
+            .filter(|character| !is_unsafe_to_show(*character))
+        {
             if self.text().len() < MAX_LENGTH {
                 self.input.handle(InputRequest::InsertChar(character));
             }

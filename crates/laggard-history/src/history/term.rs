@@ -2,6 +2,8 @@
 
 use std::fmt::{self, Write as _};
 
+use laggard_support::text::is_unsafe_to_show;
+
 /// A value in a history. Its reader limits the nesting.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum HistoryValue {
@@ -139,16 +141,11 @@ fn write_text(f: &mut fmt::Formatter, text: &str) -> fmt::Result {
             '\n' => f.write_str("\\n")?,
             '\r' => f.write_str("\\r")?,
             '\t' => f.write_str("\\t")?,
-            c if c.is_control() || is_invisible(c) => write!(f, "\\u{:04x}", u32::from(c))?,
+            c if is_unsafe_to_show(c) => write!(f, "\\u{:04x}", u32::from(c))?,
             c => f.write_char(c)?,
         }
     }
     f.write_char('"')
-}
-
-/// Returns true for invisible characters, which could disguise the text of a message.
-fn is_invisible(c: char) -> bool {
-    matches!(c, '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }
 
 fn list(members: &[HistoryValue]) -> String {

@@ -4,7 +4,7 @@
 use std::{fmt, path::Path};
 
 use laggard_sim::{SharedSort, SimDuration};
-use laggard_support::encoding::normalize;
+use laggard_support::{encoding::normalize, text::is_unsafe_to_show};
 use thiserror::Error;
 
 use super::{
@@ -292,7 +292,7 @@ fn describe_range(range: LatencyRange) -> String {
 /// Shortens a name from a file and removes its control characters, which a terminal would obey.
 fn printable(name: &str) -> String {
     name.chars()
-        .filter(|letter| !letter.is_control())
+        .filter(|letter| !is_unsafe_to_show(*letter))
         .take(200)
         .collect()
 }

@@ -1,6 +1,7 @@
 //! The error types, and helpers that word their messages.
 
 use laggard_sim::{SharedSort, units::nearest};
+use laggard_support::text::is_unsafe_to_show;
 
 use super::correction::Corrections;
 use crate::document::DocumentPath;
@@ -235,7 +236,7 @@ pub fn quoted(name: &str) -> String {
         shown.push('\u{2026}');
     }
     let escaped = |c: char| {
-        if c.is_control() {
+        if is_unsafe_to_show(c) {
             c.escape_default().to_string()
         } else {
             c.to_string()

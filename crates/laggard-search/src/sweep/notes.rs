@@ -8,7 +8,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use laggard_support::encoding::decode;
+use laggard_support::{encoding::decode, text::is_unsafe_to_show};
 
 use super::shard_file::{MAX_LINE, ShardName};
 
@@ -52,6 +52,6 @@ pub(super) fn read_notes(shard: &Path) -> io::Result<Vec<String>> {
     let text = decode(&bytes).map_err(io::Error::other)?;
     Ok(text
         .lines()
-        .map(|line| line.replace(char::is_control, ""))
+        .map(|line| line.replace(is_unsafe_to_show, ""))
         .collect())
 }

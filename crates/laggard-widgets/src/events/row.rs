@@ -5,6 +5,7 @@ use std::{
     ops::RangeInclusive,
 };
 
+use laggard_support::text::is_unsafe_to_show;
 use laggard_term::theme::ColourRole;
 
 /// Longer texts are cut, so that a huge value from a hostile file cannot delay a frame.
@@ -106,7 +107,7 @@ impl fmt::Write for TruncatingWriter {
                 return Err(fmt::Error);
             }
             self.letters += 1;
-            if letter.is_control() {
+            if is_unsafe_to_show(letter) {
                 self.text.extend(letter.escape_default());
             } else {
                 self.text.push(letter);

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use laggard_support::text::is_unsafe_to_show;
+
 use super::{
     CallResult, FailureCause, OutgoingMessage, ProgramPolicy,
     marks::{VersionSet, marked_value, split_mark},
@@ -81,7 +83,13 @@ impl ResultChecker<'_> {
     pub(super) fn text_for_people(&self, text: &str, fallback: &str) -> Arc<str> {
         let text = if text.is_empty() { fallback } else { text };
         let readable = self.known.readable(text);
-        let harmless = |c: char| if c.is_control() && c != '\n' { ' ' } else { c };
+        let harmless = |c: char| {
+            if is_unsafe_to_show(c) && c != '\n' {
+                ' '
+            } else {
+                c
+            }
+        };
         let characters = readable.trim_end().chars().take(MAX_TEXT_LENGTH);
         characters.map(harmless).collect::<String>().into()
     }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use laggard_support::text::is_unsafe_to_show;
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
@@ -17,8 +18,7 @@ use crate::{
         ActivePartitions, ClientCut, DeliveryOrder, LinkSelector, MAX_PARTITIONS, Partition,
         PartitionShape,
     },
-    protocol::primary::MemberRole,
-    protocol::program::NotForPrograms,
+    protocol::{primary::MemberRole, program::NotForPrograms},
     scenario::limits::{
         MAX_CLIENTS, MAX_KEYS, MAX_NAME_LENGTH, MAX_REPLICAS, MAX_SPAN, MAX_TOTAL_CLIENTS,
     },
@@ -35,12 +35,7 @@ pub(in crate::sim) fn is_valid_name(name: &str) -> bool {
     name.width() > 0
         && !name.trim().is_empty()
         && name.chars().count() <= MAX_NAME_LENGTH
-        && !name.chars().any(|c| c.is_control() || changes_layout(c))
-}
-
-/// Returns true for Unicode's separators of lines and its controls of the writing direction.
-fn changes_layout(c: char) -> bool {
-    matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+        && !name.chars().any(is_unsafe_to_show)
 }
 
 /// Fails with `error` unless `condition` holds.
