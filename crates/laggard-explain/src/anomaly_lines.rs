@@ -34,6 +34,7 @@ fn anomaly_line(timeline: &Timeline, anomaly: &Anomaly, detail: Detail) -> Event
         .map_or_else(Phrase::default, |evidence| Phrase {
             text: evidence.text.clone(),
             writes: evidence.writes.clone(),
+            marks: Vec::new(),
         });
     let description = match detail {
         Detail::Brief => brief_text(timeline, anomaly).map_or(evidence, Phrase::from),
@@ -42,12 +43,18 @@ fn anomaly_line(timeline: &Timeline, anomaly: &Anomaly, detail: Detail) -> Event
         }
         Detail::Full => evidence,
     };
-    let Phrase { text, writes } = phrase![anomaly.name().to_uppercase(), ": ", description];
+    let name = Phrase::trouble(&anomaly.name().to_uppercase());
+    let Phrase {
+        text,
+        writes,
+        marks,
+    } = phrase![name, ": ", description];
     EventLine {
         position: anomaly.position,
         category: EventCategory::Anomaly,
         text,
         writes,
+        marks,
         cause: None,
         value: None,
         node: Some(anomaly.node),

@@ -11,8 +11,8 @@ use laggard_sim::{
         PartitionHealed, PartitionStarted, Purged, Queued, ReadRepeated, Redirected, Rejected,
         Replication, Sent, SessionMoved, Stored,
     },
-    Fact, NodeId, OperationId, OperationOutcome, PartitionId, Phrase, RunPosition, WriteId,
-    WriteMention,
+    Fact, NodeId, OperationId, OperationOutcome, PartitionId, Phrase, RunPosition, WordMark,
+    WriteId, WriteMention,
     action::{Command, NodeStatus},
     cache::CacheEventKind,
     data::{CausalOrder, Value},
@@ -38,6 +38,8 @@ pub struct EventLine {
     pub text: String,
     /// The writes that `text` names by value and version, from left to right.
     pub writes: Vec<WriteMention>,
+    /// The words of `text` that name its client or trouble.
+    pub marks: Vec<WordMark>,
     /// The key press or script line that caused the event.
     pub cause: Option<Arc<str>>,
     /// The value that the event is about, which determines its colour and shape.
@@ -106,10 +108,15 @@ impl Narrator<'_> {
     /// Works like [`Self::line`], but says only as much as `detail` asks for.
     pub fn line_with(self, fact: &Fact, detail: Detail) -> Option<EventLine> {
         let line = self.line_without_text(fact)?;
-        let Phrase { text, writes } = self.sentence(fact, detail);
+        let Phrase {
+            text,
+            writes,
+            marks,
+        } = self.sentence(fact, detail);
         Some(EventLine {
             text,
             writes,
+            marks,
             ..line
         })
     }
@@ -123,6 +130,7 @@ impl Narrator<'_> {
             category,
             text: String::new(),
             writes: Vec::new(),
+            marks: Vec::new(),
             cause,
             value,
             node: self.place(&fact.kind),

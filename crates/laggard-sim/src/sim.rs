@@ -58,7 +58,7 @@ pub use members::{
 };
 pub use names::{DisplayNames, FORGOTTEN_VERSION};
 pub(crate) use network::message::NetworkMessage;
-pub use phrase::{Phrase, WriteMention};
+pub use phrase::{Phrase, WordKind, WordMark, WriteMention};
 pub use queue::EventQueue;
 pub use quiet::{IdleMessage, IdleTraffic, IsDispensable};
 pub use simulation::Simulation;

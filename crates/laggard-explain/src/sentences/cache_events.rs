@@ -36,8 +36,8 @@ pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &Displa
     let key = event.key.map_or("", |key| names.key(key));
     let shown = |value: &KeyState| state_text(value, detail, names);
     let subject = match event.client {
-        Some(_) => detail.subject(client),
-        None => client.to_owned(),
+        Some(_) => Phrase::client(&detail.subject(client)),
+        None => client.into(),
     };
     let owner = possessive(client);
     let (goes, waits, has) = if is_second_person(client) {
@@ -47,31 +47,33 @@ pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &Displa
     };
     let whose = |message: &CacheMessageKind| format!("{owner} {}", cache_message_text(*message));
     let opening = |message: &CacheMessageKind| {
-        format!("{} {}", possessive(&subject), cache_message_text(*message))
+        format!(
+            "{} {}",
+            possessive(&subject.text),
+            cache_message_text(*message)
+        )
     };
     match &event.kind {
         CacheEventKind::Hit(value) => phrase![subject, " found ", shown(value), " in the cache"],
         CacheEventKind::Miss { has_lease: false } => {
-            format!("{subject} missed {key} in the cache").into()
+            subject.then(format!(" missed {key} in the cache"))
         }
         CacheEventKind::Miss { has_lease: true } => {
-            format!("{subject} missed {key} in the cache, and got a lease").into()
+            subject.then(format!(" missed {key} in the cache, and got a lease"))
         }
         CacheEventKind::Bypassed => {
             format!("the cached {key} is too old for {owner} session: the read goes to the store")
                 .into()
         }
-        CacheEventKind::GaveUp => {
-            format!("{subject} stopped waiting for the cache, and {goes} on to the store").into()
-        }
-        CacheEventKind::AwaitsLease => {
-            format!("{subject} missed {key} in the cache, and {waits} for another reader's lease")
-                .into()
-        }
-        CacheEventKind::JoinedLoad => {
-            format!("{subject} missed {key} in the cache, and {waits} for another reader's load")
-                .into()
-        }
+        CacheEventKind::GaveUp => subject.then(format!(
+            " stopped waiting for the cache, and {goes} on to the store"
+        )),
+        CacheEventKind::AwaitsLease => subject.then(format!(
+            " missed {key} in the cache, and {waits} for another reader's lease"
+        )),
+        CacheEventKind::JoinedLoad => subject.then(format!(
+            " missed {key} in the cache, and {waits} for another reader's load"
+        )),
         CacheEventKind::SharedLoad(value) => {
             phrase![
                 subject,
@@ -82,13 +84,13 @@ pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &Displa
         }
         CacheEventKind::AskedStore { node, is_read } => {
             let verb = if *is_read { "read" } else { "write" };
-            format!("{subject} asked {} to {verb} {key}", names.node(*node)).into()
+            subject.then(format!(" asked {} to {verb} {key}", names.node(*node)))
         }
         CacheEventKind::Loaded { node, value } => {
             phrase![subject, " loaded ", shown(value), " at ", names.node(*node)]
         }
         CacheEventKind::Committed { node, .. } => {
-            format!("{subject} committed {key} at {}", names.node(*node)).into()
+            subject.then(format!(" committed {key} at {}", names.node(*node)))
         }
         CacheEventKind::Stored { message, value } => match message {
             CacheMessageKind::Fill => phrase![subject, " filled the cache with ", shown(value)],
@@ -125,7 +127,7 @@ pub(super) fn cache_line_text(event: &CacheEvent, detail: Detail, names: &Displa
                 None => "it had no entry".into(),
             };
             phrase![
-                format!("{subject} deleted {key} from the cache{again}: "),
+                subject.then(format!(" deleted {key} from the cache{again}: ")),
                 removed
             ]
         }

@@ -1,14 +1,11 @@
 //! Describes the changes that a user makes during a run to a setting, a link, a clock or a client.
 
 use laggard_sim::{
-    DisplayNames, NodeId,
+    DisplayNames, NodeId, Phrase,
     action::{
-        ClientChange, ClientSpec, Command, ReplicationFactor, RoutingPolicy, SettingChange,
-        WorkloadSwitch,
-    },
-    action::{
-        CoordinatorRule, PrimaryAccess, ProtocolOption, ReadPreference, ReadRepair, SemiSyncMode,
-        SynchronousCommit, TimeoutHandling,
+        ClientChange, ClientSpec, Command, CoordinatorRule, PrimaryAccess, ProtocolOption,
+        ReadPreference, ReadRepair, ReplicationFactor, RoutingPolicy, SemiSyncMode, SettingChange,
+        SynchronousCommit, TimeoutHandling, WorkloadSwitch,
     },
     describe_skew,
     net::{
@@ -16,13 +13,19 @@ use laggard_sim::{
         LinkChange::{Delay, Duplicate, Loss, Order},
         LinkSelector,
     },
+    phrase,
 };
 
 use super::{cache_events::cache_change_text, text::guarantee_text};
 
 /// Describes a command that changed the configuration of a run.
 pub fn config_text(command: &Command, names: &DisplayNames) -> String {
-    match command {
+    config_phrase(command, names).text
+}
+
+/// Works like [`config_text`], and marks a client that joins or leaves.
+pub(super) fn config_phrase(command: &Command, names: &DisplayNames) -> Phrase {
+    let text = match command {
         Command::Skew { node, offset } => {
             format!("clock of {} {}", names.node(*node), describe_skew(*offset))
         }
@@ -74,9 +77,13 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
             if !policy.on_timeout.gives_up() {
                 rules.on_timeout = Some(policy.on_timeout);
             }
-            format!("{name} joined: {}", client_text(&rules, names))
+            return phrase![
+                Phrase::client(name),
+                " joined: ",
+                client_text(&rules, names)
+            ];
         }
-        Command::Leave(client) => format!("{} left", names.client(*client)),
+        Command::Leave(client) => return Phrase::client(names.client(*client)).then(" left"),
         Command::SetClient { client, change } => {
             format!("{}: {}", names.client(*client), client_text(change, names))
         }
@@ -84,7 +91,8 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
         Command::Workload(WorkloadSwitch::Start) => "workload started".into(),
         Command::Workload(WorkloadSwitch::Stop) => "workload stopped".into(),
         other => other.name().into(),
-    }
+    };
+    text.into()
 }
 
 /// Describes the session rules of a client that `change` sets.

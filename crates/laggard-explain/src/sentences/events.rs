@@ -38,7 +38,7 @@ use laggard_support::text::pluralize;
 
 use super::{
     cache_events::cache_line_text,
-    config::config_text,
+    config::config_phrase,
     members::member_news_text,
     outcomes::{effect_text, outcome_text},
     partitions::partition_name,
@@ -116,10 +116,10 @@ impl EventContext<'_> {
     }
 
     /// Returns the client as the first word of a line.
-    fn subject(&self) -> String {
+    fn subject(&self) -> Phrase {
         match self.client {
-            Some(_) => self.detail.subject(self.client()),
-            None => self.client().to_owned(),
+            Some(_) => Phrase::client(&self.detail.subject(self.client())),
+            None => self.client().into(),
         }
     }
 
@@ -288,16 +288,14 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> Phrase {
             let to = name(to);
             let client = ctx.subject();
             if *pause == SimDuration::ZERO {
-                format!(
-                    "{client} found nothing at {from}: the read goes to the {}",
+                client.then(format!(
+                    " found nothing at {from}: the read goes to the {}",
                     ctx.leader
-                )
-                .into()
+                ))
             } else {
-                format!(
-                    "{client} found nothing at {from} and waited {pause}: the read goes to {to}"
-                )
-                .into()
+                client.then(format!(
+                    " found nothing at {from} and waited {pause}: the read goes to {to}"
+                ))
             }
         }
         EventKind::AttemptFailed { outcome, .. } => {
@@ -521,7 +519,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> Phrase {
             }
         }
         EventKind::Membership { node, news } => member_news_text(name(node), *news).into(),
-        ConfigChanged(command) => config_text(command, names).into(),
+        ConfigChanged(command) => config_phrase(command, names),
         EventKind::Cache(event) => cache_line_text(event, ctx.detail, names),
         Asked {
             client,
@@ -581,12 +579,13 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> Phrase {
             let staleness = ctx
                 .operation
                 .and_then(|operation| operation.staleness.as_ref());
-            let stale = staleness.map_or_else(String::new, |staleness| {
+            let stale = staleness.map_or_else(Phrase::default, |staleness| {
                 let versions = pluralize(staleness.versions, "version");
-                match ctx.detail {
-                    Detail::Full => format!("  STALE: {versions} behind"),
-                    Detail::Brief => format!(". That is STALE: {versions} behind"),
-                }
+                let lead = match ctx.detail {
+                    Detail::Full => "  ",
+                    Detail::Brief => ". That is ",
+                };
+                phrase![lead, Phrase::trouble("STALE"), ": ", versions, " behind"]
             });
             let place = match ctx.operation {
                 Some(read) if read.cached.is_some() => "the cache".to_owned(),
@@ -595,12 +594,8 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> Phrase {
                 }
                 _ => place.to_owned(),
             };
-            format!(
-                "{} read {key}{} at {place}{stale}",
-                ctx.subject(),
-                values_text(held)
-            )
-            .into()
+            let values = values_text(held);
+            phrase![ctx.subject(), " read ", key, values, " at ", place, stale]
         }
         OperationOutcome::Waited {
             write,
@@ -640,7 +635,11 @@ fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> Phrase {
             } else {
                 String::new()
             };
-            format!("{verb}{key} by {client}{place} failed: {reason}{effect}").into()
+            phrase![
+                format!("{verb}{key} by {client}{place} failed: "),
+                reason,
+                effect
+            ]
         }
     }
 }

@@ -70,9 +70,11 @@ pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
         "so far"
     };
     let replica = contacts.last().map_or("?", |node| names.node(*node));
-    let result = answer
-        .as_ref()
-        .map(|outcome| outcome_text(outcome, replica, act.kind(), names).with_code());
+    let result = answer.as_ref().map(|outcome| {
+        outcome_text(outcome, replica, act.kind(), names)
+            .with_code()
+            .text
+    });
     let result = result.as_deref().unwrap_or("no answer yet");
     let when = returned.map_or_else(String::new, |returned| {
         format!(

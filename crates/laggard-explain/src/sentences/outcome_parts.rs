@@ -1,6 +1,10 @@
 //! The parts of the description of an outcome, which all systems share.
 
-use laggard_sim::action::OperationKind::{self, Read, Write};
+use laggard_sim::{
+    Phrase,
+    action::OperationKind::{self, Read, Write},
+    phrase,
+};
 use laggard_support::text::capitalize;
 
 /// The name of an outcome, its reason, and what the client can do about it.
@@ -37,10 +41,10 @@ impl OutcomeText {
     }
 
     /// Returns the reason, preceded by the real system's error code if there is one.
-    pub(crate) fn with_code(&self) -> String {
+    pub(crate) fn with_code(&self) -> Phrase {
         match self.code {
-            Some(code) => format!("{code}, {}", self.reason),
-            None => self.reason.clone(),
+            Some(code) => phrase![Phrase::trouble(code), ", ", self.reason.as_str()],
+            None => self.reason.as_str().into(),
         }
     }
 }

@@ -63,7 +63,7 @@ impl fmt::Debug for EvidenceList {
 
 impl Evidence {
     pub(crate) fn new(position: RunPosition, sentence: impl Into<Phrase>) -> Self {
-        let Phrase { text, writes } = sentence.into();
+        let Phrase { text, writes, .. } = sentence.into();
         Self {
             position,
             text,

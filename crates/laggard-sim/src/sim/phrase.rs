@@ -1,4 +1,4 @@
-//! Text that knows where it names writes, so that a screen can draw them in their colours.
+//! Text that marks its writes, its client and its words for trouble, so that a screen can colour them.
 
 use std::{fmt, ops::Range};
 
@@ -17,6 +17,26 @@ pub struct Phrase {
     pub text: String,
     /// The writes that `text` names by value and version, from left to right.
     pub writes: Vec<WriteMention>,
+    /// The other words that have a special meaning, from left to right.
+    pub marks: Vec<WordMark>,
+}
+
+/// Words of a text that have a special meaning.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WordMark {
+    /// The bytes that the words take in the text.
+    pub range: Range<usize>,
+    /// What the words name.
+    pub kind: WordKind,
+}
+
+/// The meaning of marked words.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum WordKind {
+    /// The client that is the subject of the sentence.
+    Client,
+    /// An anomaly or an error, such as `STALE`.
+    Trouble,
 }
 
 /// The words of a text that name a write, such as `jam (v2)` or `cart=jam (v2)`.
@@ -51,6 +71,25 @@ impl Phrase {
         Self {
             text,
             writes: vec![mention],
+            marks: Vec::new(),
+        }
+    }
+
+    /// Returns `name`, marked as the client that is the subject of a sentence.
+    pub fn client(name: &str) -> Self {
+        Self::marked(name, WordKind::Client)
+    }
+
+    /// Returns `words`, marked as the name of an anomaly or an error.
+    pub fn trouble(words: &str) -> Self {
+        Self::marked(words, WordKind::Trouble)
+    }
+
+    fn marked(words: &str, kind: WordKind) -> Self {
+        let range = 0..words.len();
+        Self {
+            marks: vec![WordMark { range, kind }],
+            ..words.into()
         }
     }
 
@@ -63,6 +102,10 @@ impl Phrase {
         for mut mention in next.writes {
             mention.range = offset + mention.range.start..offset + mention.range.end;
             self.writes.push(mention);
+        }
+        for mut mark in next.marks {
+            mark.range = offset + mark.range.start..offset + mark.range.end;
+            self.marks.push(mark);
         }
         self
     }
@@ -77,7 +120,7 @@ impl From<String> for Phrase {
     fn from(text: String) -> Self {
         Self {
             text,
-            writes: Vec::new(),
+            ..Self::default()
         }
     }
 }
@@ -96,7 +139,7 @@ impl fmt::Display for Phrase {
 
 #[cfg(test)]
 mod tests {
-    use super::{Phrase, Value};
+    use super::{Phrase, Value, WordKind};
 
     #[test]
     fn only_the_words_that_name_a_write_are_mentions() {
@@ -106,5 +149,22 @@ mod tests {
         let found: Vec<_> = mentions.map(|mention| mention.range.clone()).collect();
         assert_eq!(phrase.text, "ams (v2) → ams (v2), fig (v2)");
         assert_eq!(found, [13..21, 23..31]);
+    }
+
+    #[test]
+    fn only_marked_words_are_trouble_whatever_their_case() {
+        let phrase = phrase![
+            Phrase::client("ann"),
+            " read SOLD: ",
+            Phrase::trouble("STALE")
+        ];
+        let marks = phrase.marks.into_iter();
+        let found: Vec<_> = marks
+            .map(|mark| (&phrase.text[mark.range], mark.kind))
+            .collect();
+        assert_eq!(
+            found,
+            [("ann", WordKind::Client), ("STALE", WordKind::Trouble)]
+        );
     }
 }

@@ -366,6 +366,7 @@ fn series_rows<'a>(series: &[(u64, &'a EventLine)]) -> Vec<Row<'a>> {
         category: EventCategory::Stored,
         text: format!("… {} events of single copies and messages", series.len()),
         writes: Vec::new(),
+        marks: Vec::new(),
         cause: None,
         value: None,
         node: first.node,

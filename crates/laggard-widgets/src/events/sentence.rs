@@ -1,9 +1,11 @@
 //! Turns the sentence of an event into words and chips. The chips are faded, so that those of
 //! the operations stand out.
 
-use laggard_explain::{EventCategory, EventLine};
+use std::ops::Range;
+
+use laggard_explain::{EventCategory, EventLine, sentences::client_name};
 use laggard_live::Snapshot;
-use laggard_sim::{ClientId, WriteMention, action::NodeStatus};
+use laggard_sim::{WordKind, WriteMention, action::NodeStatus};
 use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Span;
@@ -25,46 +27,39 @@ impl<'a> SentenceStyler<'a> {
         let mut words = Vec::new();
         let mut start = 0;
         for write in &event.writes {
-            self.push_words(
-                &mut words,
-                &event.text[start..write.range.start],
-                event.category,
-            );
+            self.push_words(&mut words, event, start..write.range.start);
             self.push_chip(&mut words, write);
             start = write.range.end;
         }
-        self.push_words(&mut words, &event.text[start..], event.category);
+        self.push_words(&mut words, event, start..event.text.len());
 
-        let names_trouble = words
+        let names_trouble = event
+            .marks
             .iter()
-            .any(|word| word_role(&word.content, event.category) == ColourRole::Trouble);
+            .any(|mark| mark.kind == WordKind::Trouble);
         if is_trouble(event.category) && !names_trouble {
             words.insert(0, self.styles.span("×", ColourRole::Trouble));
         }
         words
     }
 
-    /// Appends the words of `text`, which begins the sentence or follows a chip. Punctuation would
+    /// Appends the words in `part`, which begins the sentence or follows a chip. Punctuation would
     /// stand alone after a chip, so a comma is left out, and a colon or semicolon becomes a dash.
-    fn push_words(&self, words: &mut Vec<Span<'static>>, text: &str, category: EventCategory) {
-        for word in text.split_whitespace() {
-            let client = words.is_empty().then(|| self.client_named(word)).flatten();
-            words.push(match (word, client) {
-                (_, Some(name)) => self.styles.span(name, ColourRole::Dim),
-                (",", None) => continue,
-                (":" | ";", None) => self.styles.span("–", ColourRole::Dim),
-                (_, None) => self.styles.span(word, word_role(word, category)),
+    fn push_words(&self, words: &mut Vec<Span<'static>>, event: &EventLine, part: Range<usize>) {
+        let mut start = part.start;
+        for piece in event.text[part].split_inclusive(char::is_whitespace) {
+            let mark = event.marks.iter().find(|mark| mark.range.contains(&start));
+            start += piece.len();
+            words.push(match (piece.trim_end(), mark.map(|mark| mark.kind)) {
+                ("" | ",", _) => continue,
+                (":" | ";", _) => self.styles.span("–", ColourRole::Dim),
+                (word, Some(WordKind::Client)) => {
+                    self.styles.span(client_name(word), ColourRole::Dim)
+                }
+                (word, Some(WordKind::Trouble)) => self.styles.span(word, ColourRole::Trouble),
+                (word, None) => self.styles.span(word, plain_role(event.category)),
             });
         }
-    }
-
-    /// Returns the display name of the client that `word` names, if it names one.
-    fn client_named(&self, word: &str) -> Option<String> {
-        let clients = &self.snapshot.view.clients;
-        let index = clients
-            .iter()
-            .position(|client| client.name.eq_ignore_ascii_case(word))?;
-        Some(self.snapshot.client_name(ClientId::at(index)))
     }
 
     /// Appends a write as a chip. Its key is shown only if the run has several.
@@ -103,15 +98,10 @@ pub(super) fn is_trouble(category: EventCategory) -> bool {
     }
 }
 
-/// Returns the colour of a word. Sentences mark trouble by capitals, as in `STALE` or `LOST WRITE`.
-/// Routine events are dim, so that operations and faults stand out.
-fn word_role(word: &str, category: EventCategory) -> ColourRole {
-    let letters = word.trim_end_matches([':', ';', ',']);
-    let is_in_capitals =
-        letters.len() > 3 && letters.chars().all(|letter| letter.is_ascii_uppercase());
-    if is_in_capitals && is_trouble(category) {
-        ColourRole::Trouble
-    } else if is_routine(category) {
+/// Returns the colour of the unmarked words. Routine events are dim, so that operations and faults
+/// stand out.
+fn plain_role(category: EventCategory) -> ColourRole {
+    if is_routine(category) {
         ColourRole::Dim
     } else {
         ColourRole::Text
