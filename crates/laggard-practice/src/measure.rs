@@ -10,13 +10,12 @@ use laggard_live::{
     drawings::{ClockedEvent, Exchange, clocked_events},
 };
 use laggard_sim::data::CausalOrder;
-use serde::Deserialize;
 use serde_yaml::{Mapping, Value};
 
 use crate::{
     error::{Mistake, Within},
     experiment::{Experiment, MAX_STEPS},
-    problem::Problem,
+    problem::{Measure, Problem},
     template::{Scope, words, wrong_kind},
 };
 
@@ -25,22 +24,6 @@ const RING_SIZE: u64 = 1 << 32;
 const DEGREES: u64 = 360;
 const MEASUREMENTS: &str = "`{lamport_clock: REPLICA}`, `{vector_clock: REPLICA}`, \
     `{order: [REPLICA, REPLICA]}`, `{position: NAME}` or `hashes`";
-
-/// The measured variables of a problem, by name.
-#[derive(Debug, Default, Deserialize)]
-#[serde(default, deny_unknown_fields, expecting = "a map under `measure`")]
-pub(crate) struct Measure {
-    /// The variables that are measured at the question.
-    before: Mapping,
-    /// The variables that are measured at the end of the run.
-    after: Mapping,
-}
-
-impl Measure {
-    pub(crate) fn is_empty(&self) -> bool {
-        self.before.is_empty() && self.after.is_empty()
-    }
-}
 
 /// Returns `scope` with the variables that the problem measures.
 pub(crate) fn with_measurements(problem: &Problem, scope: &Scope) -> Result<Scope, Mistake> {

@@ -10,10 +10,7 @@ use serde::{Deserialize, Deserializer};
 use serde_path_to_error::Segment;
 use serde_yaml::{Mapping, Value};
 
-use crate::{
-    error::{Mistake, ProblemError},
-    measure::Measure,
-};
+use crate::error::{Mistake, ProblemError};
 
 /// The template of a question. [`Problem::question`] makes a case of it.
 #[derive(Debug, Deserialize)]
@@ -147,6 +144,22 @@ pub(crate) enum Form<'a> {
     Least(&'a Least, &'a Test),
     Which(&'a Which, &'a Test),
     Chance(&'a Chance, &'a Test),
+}
+
+/// The measured variables of a problem, by name.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields, expecting = "a map under `measure`")]
+pub(crate) struct Measure {
+    /// The variables that are measured at the question.
+    pub(crate) before: Mapping,
+    /// The variables that are measured at the end of the run.
+    pub(crate) after: Mapping,
+}
+
+impl Measure {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.before.is_empty() && self.after.is_empty()
+    }
 }
 
 impl Problem {
