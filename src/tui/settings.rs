@@ -44,7 +44,7 @@ macro_rules! settings {
             }
 
             pub(super) fn state(self, snapshot: &Snapshot) -> SettingResult {
-                if let Some(why) = self.program_obstacle().filter(|_| snapshot.runs_program()) {
+                if snapshot.runs_program() && let Some(why) = self.program_obstacle() {
                     return Err(MissingSetting::Program(why));
                 }
                 let state: fn(&Snapshot) -> SettingResult = match self { $(Self::$setting => $state),* };

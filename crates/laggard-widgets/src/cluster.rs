@@ -122,7 +122,10 @@ impl<'a> ClusterPicture<'a> {
 
     /// Returns the part of `area` that a grid leaves free for the ribbons, if it leaves any.
     pub fn ribbons_beside_grid(snapshot: &Snapshot, area: Rect) -> Option<Rect> {
-        grid::ribbons_area(area, snapshot.view.replicas.len()).filter(|_| !snapshot.has_cache())
+        if snapshot.has_cache() {
+            return None;
+        }
+        grid::ribbons_area(area, snapshot.view.replicas.len())
     }
 
     /// Marks the selected replica, and shows the digit that selects each replica.

@@ -331,7 +331,8 @@ impl Layout {
         /// A shorter text before a number is part of a student's ID, as in `s1234`.
         const MIN_PARTICIPANT_BYTES: usize = 6;
 
-        let (headings, body) = (&rows[0], &rows[1..]);
+        let headings = &rows[0];
+        let body = &rows[1..];
         let column = |heading: &str| headings.iter().position(|cell| cell == heading);
         if matches!(headings[0].as_str(), "Student" | "LastName")
             && let (Some(id), Some(section)) = (column("ID"), column("Section"))

@@ -42,7 +42,8 @@ impl Feedback {
             "To see the picture that belongs to a question, open your homework again.".to_owned(),
         ];
         for (position, question) in homework.questions.iter().enumerate() {
-            let (index, answer) = (homework.problems[position], homework.answers[position]);
+            let index = homework.problems[position];
+            let answer = homework.answers[position];
             *missed.entry(index).or_default() |= answer != Some(question.answer);
             lines.push(String::new());
             lines.push(format!(

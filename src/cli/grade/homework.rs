@@ -239,7 +239,10 @@ fn is_named_after(sender: &Sender, author: &StudentName) -> bool {
 /// counts only for a student who alone is known to be its author.
 fn refuse_copies(files: &mut [GradedFile<'_>]) {
     let refusal_of = |file: &GradedFile<'_>| {
-        let author = file.author.clone().filter(|_| file.feedback.is_ok())?;
+        if file.feedback.is_err() {
+            return None;
+        }
+        let author = file.author.clone()?;
         let rivals: Vec<&GradedFile<'_>> = files
             .iter()
             .filter(|other| other.feedback.is_ok() && other.has_same_author(file))

@@ -78,7 +78,10 @@ impl Ui {
     fn restart_command(&self, snapshot: &Snapshot) -> Option<String> {
         let mut given = snapshot.run.log().iter().take(snapshot.commands.so_far);
         let by_hand = given.any(|entry| !matches!(entry.cause, CommandSource::Script(_)));
-        let preset = self.preset.as_ref().filter(|_| !by_hand)?;
+        if by_hand {
+            return None;
+        }
+        let preset = self.preset.as_ref()?;
         let program = self.options.program_of(&snapshot.scenario);
         let arguments = with_program_option(&shell_quote(preset), program);
         Some(format!("laggard {arguments} --seed {}", snapshot.seed.0))

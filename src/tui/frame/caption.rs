@@ -84,8 +84,10 @@ impl<'a> Caption<'a> {
         let advice = advice(ui, snapshot, latest.kind);
         // An anomaly that has happened since the last key needs the second row for its cause.
         let is_new_anomaly = latest.kind.is_anomaly() && ui.status.has_newer_event(snapshot);
-        let wait = wait_text(ui, snapshot).filter(|_| !is_new_anomaly);
-        let status = notice::response_sentence(ui, snapshot).or(wait);
+        let mut status = notice::response_sentence(ui, snapshot);
+        if status.is_none() && !is_new_anomaly {
+            status = wait_text(ui, snapshot);
+        }
         let mut headline = Headline::from(latest);
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);
@@ -244,7 +246,10 @@ impl<'a> Caption<'a> {
                 from_ref(last),
             ]));
         }
-        let rest = last.filter(|_| self.status.is_some()).unwrap_or(rest);
+        let rest = match last {
+            Some(last) if self.status.is_some() => last,
+            _ => rest,
+        };
         layouts.push(paragraphs(&[from_ref(&lead), from_ref(&rest)]));
         let fitting = layouts.into_iter().find(|lines| lines.len() <= rows);
         fitting.unwrap_or_else(|| paragraphs(&[&[closed_lead, rest]]))

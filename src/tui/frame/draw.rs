@@ -282,7 +282,9 @@ impl Canvas<'_> {
         if !self.ui.is_export {
             picture = picture.selected(self.ui.selection.replica);
         }
-        if let Some(link) = self.ui.selection.link.filter(|_| !self.ui.is_export) {
+        if !self.ui.is_export
+            && let Some(link) = self.ui.selection.link
+        {
             picture = picture.picked_link(link.from, link.to);
         }
         self.frame.network = picture.draw(area, self.buffer, &mut self.frame.cards);

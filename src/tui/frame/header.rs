@@ -336,7 +336,8 @@ fn clock_text(now: SimDuration) -> String {
         0..600 => format!("{seconds}.{} s", tenths % 10),
         600..3600 => format!("{} min {:02} s", seconds / 60, seconds % 60),
         _ => {
-            let (hours, minutes) = (seconds / 3600, seconds / 60 % 60);
+            let hours = seconds / 3600;
+            let minutes = seconds / 60 % 60;
             format!("{hours} h {minutes:02} min {:02} s", seconds % 60)
         }
     }

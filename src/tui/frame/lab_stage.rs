@@ -8,7 +8,10 @@ use crate::presets::{LAB_STAGES, lab_stage_titled};
 /// at any other moment, and for any other preset.
 pub(crate) fn ending(snapshot: &Snapshot) -> Option<Headline> {
     let script = &snapshot.script;
-    let hint = script.said.as_ref().filter(|_| script.upcoming.is_none())?;
+    if script.upcoming.is_some() {
+        return None;
+    }
+    let hint = script.said.as_ref()?;
     let index = lab_stage_titled(&snapshot.scenario.title)?;
     let stage = LAB_STAGES[index];
     if !snapshot.runs_program() {

@@ -82,7 +82,8 @@ pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
     for setting in DesignSetting::ALL {
         if setting.obstacle(snapshot).is_none() {
             let value = setting.current(snapshot);
-            let (name, label) = (setting.name(), value.label());
+            let name = setting.name();
+            let label = value.label();
             say(&format!("{name}: {label}. {}", value.meaning()));
         }
     }

@@ -191,7 +191,9 @@ impl DesignSetting {
     }
 
     pub(crate) fn obstacle(self, snapshot: &Snapshot) -> Option<RestartObstacle> {
-        if let Some(why) = self.program_obstacle().filter(|_| snapshot.runs_program()) {
+        if snapshot.runs_program()
+            && let Some(why) = self.program_obstacle()
+        {
             return Some(RestartObstacle::Program(why));
         }
         let preset = opened_preset(snapshot);

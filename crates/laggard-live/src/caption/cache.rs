@@ -275,7 +275,10 @@ impl Snapshot {
             && policy.watch.is_none()
             && !self.is_cache_down()
             && recent.all(|other| other.answer.is_some() || Some(other.op) == fill.op);
-        let value = fill.value.as_ref().filter(|_| stays)?;
+        if !stays {
+            return None;
+        }
+        let value = fill.value.as_ref()?;
         self.run
             .ledger()
             .staleness(key, value, self.run.simulation())?;

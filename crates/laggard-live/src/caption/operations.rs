@@ -108,10 +108,12 @@ impl Snapshot {
             ),
             None => format!("{subject} at {replica} gets its answer in {left}."),
         };
-        let sides = self
-            .writable_sides_text()
-            .filter(|_| !operation.act.is_read());
-        let rest = self.with_missing_acknowledgement(sides.unwrap_or_default(), operation);
+        let sides = if operation.act.is_read() {
+            String::new()
+        } else {
+            self.writable_sides_text().unwrap_or_default()
+        };
+        let rest = self.with_missing_acknowledgement(sides, operation);
         Caption::new(CaptionKind::Waiting(operation.op), lead, rest)
     }
 

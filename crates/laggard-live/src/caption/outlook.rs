@@ -13,12 +13,17 @@ impl Snapshot {
     /// Says until what the clock runs, and when that will be. Returns `None` unless the clock runs
     /// until something happens.
     pub fn running_text(&self) -> Option<String> {
-        let awaited = self.run_until.as_ref().filter(|_| self.is_running())?;
+        if !self.is_running() {
+            return None;
+        }
+        let awaited = self.run_until.as_ref()?;
         let endless = format!("Running until {awaited}.");
         // The forecast does not know the other run of a comparison, which must converge too.
-        let due = self.forecast.awaited_at;
-        let left = due.filter(|_| self.comparison.is_none());
-        let running = match left.and_then(|time| self.time_until(time)) {
+        let left = match self.forecast.awaited_at {
+            Some(due) if self.comparison.is_none() => self.time_until(due),
+            _ => None,
+        };
+        let running = match left {
             Some(left) => first_fitting(
                 format!("Running until {awaited}, in {}.", countdown_text(left)),
                 endless,

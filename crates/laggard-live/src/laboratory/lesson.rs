@@ -476,7 +476,9 @@ impl Laboratory {
             ..self.script.clone()
         };
         view.said = view.said.filter(|said| self.still_says(said));
-        view.program_result = view.program_result.filter(|_| view.said.is_some());
+        if view.said.is_none() {
+            view.program_result = None;
+        }
         view.waits_for = self
             .awaited_by_script()
             .map(|run_until| run_until.description.clone());

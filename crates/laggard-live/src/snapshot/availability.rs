@@ -323,7 +323,10 @@ impl Snapshot {
         // The lag of a member that follows another primary says nothing about this one.
         let lag = |node: NodeId| {
             let member = self.replica(node).member.as_ref()?;
-            member.lag.filter(|_| member.source == Some(primary))
+            if member.source != Some(primary) {
+                return None;
+            }
+            member.lag
         };
         let is_good = |node: &&NodeId| {
             self.is_up(**node) && lag(**node).is_some_and(|lag| lag <= policy.max_lag)

@@ -52,7 +52,7 @@ impl StepFocus {
         };
         let request = focused_request(scenario, step);
         let is_sentence = matches!(this.action, StepAction::Say(_));
-        let endpoints = request.filter(|_| !is_sentence);
+        let endpoints = if is_sentence { None } else { request };
         let drawing = if is_about_history(script, step) {
             this.show.or(Some(Drawing::Operations))
         } else {

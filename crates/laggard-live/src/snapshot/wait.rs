@@ -117,11 +117,14 @@ impl Snapshot {
             || answers.is_some_and(|answers| answers.too_few.is_some())
             || self.forecast.failures.contains(&operation.op)
             || !self.view.messages.iter().any(may_help);
-        let time_left = self
-            .timeout_of(operation)
-            .filter(|_| !self.has_question())
-            .filter(|timeout| is_stuck || waited >= timeout.scaled(LATE_PERCENT))
-            .map(|timeout| (operation.invoked.time() + timeout).since(self.view.position.time));
+        let time_left = if !self.has_question()
+            && let Some(timeout) = self.timeout_of(operation)
+            && (is_stuck || waited >= timeout.scaled(LATE_PERCENT))
+        {
+            Some((operation.invoked.time() + timeout).since(self.view.position.time))
+        } else {
+            None
+        };
         Wait { answers, time_left }
     }
 

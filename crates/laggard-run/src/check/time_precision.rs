@@ -22,7 +22,8 @@ impl TimePrecision {
     pub fn of(times: impl IntoIterator<Item = SimTime>) -> Self {
         let mut before = SimTime::ZERO;
         let is_close = |one: SimTime, other: SimTime| {
-            let (one, other) = (one.since(SimTime::ZERO), other.since(SimTime::ZERO));
+            let one = one.since(SimTime::ZERO);
+            let other = other.since(SimTime::ZERO);
             one.whole(HUNDREDTH) == other.whole(HUNDREDTH)
                 && one.whole(MILLISECOND) != other.whole(MILLISECOND)
         };

@@ -44,7 +44,8 @@ impl Timeline {
         if here != next.position {
             return Err(next);
         }
-        let (command, cause) = (next.command.clone(), next.cause.clone());
+        let command = next.command.clone();
+        let cause = next.cause.clone();
         let given = if next.continues_action {
             self.continue_action(command, cause)
         } else {

@@ -285,10 +285,10 @@ impl CardName<'_> {
         let free = usize::from(width).saturating_sub(self.is_selected.into());
         let is_tight = free < MIN_NAME_WIDTH + 2
             && (free.saturating_sub(1)..=free).contains(&self.name.width());
-        let mut lead = self
-            .digit
-            .filter(|_| !is_tight)
-            .map_or_else(String::new, |digit| format!("{digit} "));
+        let mut lead = match self.digit {
+            Some(digit) if !is_tight => format!("{digit} "),
+            _ => String::new(),
+        };
         if self.is_selected {
             lead.insert_str(0, if width >= 14 { " ► " } else { "►" });
         }

@@ -340,8 +340,9 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
         });
         columns.push(writers);
     } else {
-        let vectors = vectors(records, snapshot).filter(|_| knows_vectors(snapshot));
-        columns.extend(vectors.map(secondary));
+        if knows_vectors(snapshot) {
+            columns.extend(vectors(records, snapshot).map(secondary));
+        }
         columns.push(writers);
     }
     columns

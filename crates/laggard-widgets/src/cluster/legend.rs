@@ -418,7 +418,8 @@ impl<'a> Legend<'a> {
         let room = usize::from(entries.width).saturating_sub(caption_width + digits + 2);
         for (index, class) in valued.into_iter().rev().chain(grey).enumerate() {
             let value = class.value.as_deref().unwrap_or_default();
-            let (caption, count) = (class.caption(), class.count);
+            let caption = class.caption();
+            let count = class.count;
             let line = if has_bars {
                 let width = caption_width - caption.width() + digits + 1;
                 Span::styled(caption, styles.ink(value).bold())

@@ -382,7 +382,9 @@ impl<'a> Scene<'a> {
         let mut name = self.name(node, area.width);
         // The name makes room for a fault, for the error of the clock, or else for a leading role.
         let mut vital = self.fault(node);
-        vital.extend(self.skew(node).pop().filter(|_| vital.is_empty()));
+        if vital.is_empty() {
+            vital.extend(self.skew(node).pop());
+        }
         if vital.is_empty() && !has_role_banner && self.leading_role(node).is_some() {
             vital = self.role(node);
         }
@@ -422,7 +424,10 @@ impl<'a> Scene<'a> {
         let replica = self.snapshot.replica(node);
         // The database of a new SQL server starts only when it has its copy. That is no fault.
         let is_starting = self.snapshot.is_up(node) && waits_for_copy(self.snapshot, node);
-        let outage = OutageLabel::of_replica(replica).filter(|_| !is_starting);
+        if is_starting {
+            return Vec::new();
+        }
+        let outage = OutageLabel::of_replica(replica);
         let line = |outage: OutageLabel| self.styles.span(outage.large, ColourRole::Trouble).into();
         outage.map(line).into_iter().collect()
     }

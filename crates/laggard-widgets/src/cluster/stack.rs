@@ -109,8 +109,10 @@ impl<'a> CardStack<'a> {
         let mut bodies = Vec::new();
         for &Placement { node, area } in &self.cards {
             let name = Rect { height: 1, ..area };
-            let mark = Mark::of_verdict(scene, node).filter(|_| lacks_banners);
-            let mark = mark.or_else(|| Mark::of_quorums(&quorums, node, scene.styles));
+            let mark = match Mark::of_verdict(scene, node) {
+                Some(verdict) if lacks_banners => Some(verdict),
+                _ => Mark::of_quorums(&quorums, node, scene.styles),
+            };
             let marks = mark.map(Mark::lines).unwrap_or_default();
             scene.draw_name(Placement { node, area: name }, marks, buffer);
             let area = Rect::new(area.x, area.y + 1, area.width, area.height - 1);

@@ -63,7 +63,8 @@ impl Widget for Strip<'_> {
             );
         }
         let owned = row_along(&places, area.y + 1);
-        let (left, right) = (owned.left(), owned.right().saturating_sub(1));
+        let left = owned.left();
+        let right = owned.right().saturating_sub(1);
 
         let label = Line::from(scene.styles.span("owners of the key", ColourRole::Dim));
         let width = cells(label.width());

@@ -135,11 +135,12 @@ pub fn operation_sentences(snapshot: &Snapshot) -> Vec<String> {
     operations.shared_sort_by_key(|operation| operation.invoked);
     let sentence = |operation| bar::sentence(snapshot, operation);
     let is_whole = operations.len() == current_history(snapshot).count();
-    let initial = initial_values(snapshot, &operations).filter(|_| is_whole);
-    initial
-        .into_iter()
-        .chain(operations.into_iter().map(sentence))
-        .collect()
+    let mut sentences = Vec::new();
+    if is_whole {
+        sentences.extend(initial_values(snapshot, &operations));
+    }
+    sentences.extend(operations.into_iter().map(sentence));
+    sentences
 }
 
 /// Returns `At first, x = 0.`, or `None` if no key of the operations had a value.

@@ -91,7 +91,10 @@ impl Widget for ConsistencyChart<'_> {
         let [_, middle, _] = Layout::horizontal(columns).areas(area);
         let [above, curve, _, below] = Layout::vertical([1, levels + 1, 1, 1]).areas(middle);
         let longest = self.times.last().copied().unwrap_or_default();
-        let Some(plot) = Plot::new(curve, longest).filter(|_| levels > 0) else {
+        if levels == 0 {
+            return;
+        }
+        let Some(plot) = Plot::new(curve, longest) else {
             return;
         };
 

@@ -129,8 +129,10 @@ fn times_counted(scene: Scene<'_>, attempt: &OperationMark) -> Option<usize> {
         .run
         .known_anomalies()
         .in_step(attempt.position.step);
-    let times = anomalies.find_map(|anomaly| anomaly.times_counted());
-    times.filter(|_| !scene.snapshot.has_question())
+    if scene.snapshot.has_question() {
+        return None;
+    }
+    anomalies.find_map(|anomaly| anomaly.times_counted())
 }
 
 fn losses(scene: Scene<'_>) -> Vec<Mark> {

@@ -74,7 +74,10 @@ impl RetriedWrite {
             .iter()
             .filter(|attempt| held.reflects(&attempt.version, ConflictResolution::LogOrder))
             .collect();
-        let (first, later) = counted.split_first().filter(|_| counted.len() > 1)?;
+        if counted.len() < 2 {
+            return None;
+        }
+        let (first, later) = counted.split_first()?;
         let names = simulation.names();
         let mut evidence = self.describe_attempts(first, later, &names)?;
         evidence.push(Evidence::new(

@@ -42,7 +42,9 @@ impl VersionSet {
         let mut readable = String::new();
         let mut copied = 0;
         for Mark { write, range } in marks(text) {
-            if let Some(version) = self.get(write).filter(|_| range.start >= copied) {
+            if range.start >= copied
+                && let Some(version) = self.get(write)
+            {
                 readable.push_str(&text[copied..range.start]);
                 let _ = write!(readable, " v{}", version.number);
                 copied = range.end;

@@ -85,7 +85,10 @@ pub(super) fn draw_usual_latency(wire: &Wire<'_>, styles: Styles<'_>, surface: &
     let joins_zones = link.zones[0] != link.zones[1];
     let is_idle = link.state == LinkState::Open && !link.has_traffic;
     let is_shown = (is_idle || joins_zones) && !link.is_notable() && !link.is_cut();
-    let Some(latency) = wire.latency.filter(|_| is_shown) else {
+    if !is_shown {
+        return;
+    }
+    let Some(latency) = wire.latency else {
         return;
     };
     let text = styles.span(format!(" {latency} "), ColourRole::Dim);
