@@ -102,7 +102,8 @@ def count_fixes(cost):
 def check_fixes(report, old, new, of_all_presets):
     names = ["cassandra-hints"]
     if of_all_presets:
-        names = sorted(path.stem for path in PRESETS.glob("*.yaml"))
+        folders = [PRESETS, PRESETS / "lessons", PRESETS / "lab"]
+        names = sorted(path.stem for folder in folders for path in folder.glob("*.yaml"))
     pairs = {name: (measure(old, "cures", name), measure(new, "cures", name)) for name in names}
     report.compare("cures cassandra-hints, new / old", *pairs["cassandra-hints"], 1 / 20)
     if not of_all_presets:

@@ -25,36 +25,40 @@ pub use problems::problems_of;
 pub use self::find as find_preset;
 
 macro_rules! presets {
-    ($($name:literal)*) => {
-/// The name and the text of each preset, in the order in which lists show them.
+    ($($folder:literal: [$($name:literal)*])*) => {
+        /// The name and the text of each preset, in the order in which lists show them.
         const PRESETS: &[(&str, &str)] =
-            &[$(($name, include_str!(concat!("../presets/", $name, ".yaml")))),*];
+            &[$($(($name, include_str!(concat!("../", $folder, "/", $name, ".yaml"))),)*)*];
     };
 }
 
 presets! {
-    "favorite-color"
-    "lesson-why" "lesson-replicas" "lesson-lag" "lesson-copies" "lesson-quorum" "lesson-sessions"
-    "lesson-conflicts"
-    "lesson-read-replicas" "lesson-monotonic" "lesson-timeouts" "lesson-cap" "lesson-histories"
-    "lesson-redis" "lesson-cassandra" "lesson-dynamo" "lesson-consensus"
-    "lesson-clocks" "lesson-merging" "lesson-levels" "lesson-retries" "lesson-gossip"
-    "lesson-caches" "lesson-ring"
-    "lab-1" "lab-2" "lab-3" "lab-4" "lab-5"
-    "cart" "split-brain" "quorum"
-    "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
-    "riak-siblings" "couchdb-notes" "dynamo-sloppy"
-    "cassandra-hints" "cassandra-zombie" "cassandra-undead" "cassandra-multi-dc" "cassandra-new-node"
-    "dynamodb-stale-read"
-    "clock-skew" "hlc"
-    "sessions" "user-profile" "comments"
-    "lossy-network"
-    "postgres-saved-profile" "postgres-price" "postgres-standby-ahead" "postgres-untold-standby" "cache-old-price" "cache-lagging-standby"
-    "patroni-follows-nobody" "mariadb-lost-order" "mariadb-zero-lag" "mysql-replica-gives-up"
-    "redis-wait" "redis-failover" "redis-after-the-heal" "mongodb-rollback" "mongodb-arbiter" "chain"
-    "dynamodb-global" "cosmos-levels"
-    "sixty-four"
-    "two-waves"
+    "presets": ["favorite-color"]
+    "presets/lessons": [
+        "lesson-why" "lesson-replicas" "lesson-lag" "lesson-copies" "lesson-quorum" "lesson-sessions"
+        "lesson-conflicts"
+        "lesson-read-replicas" "lesson-monotonic" "lesson-timeouts" "lesson-cap" "lesson-histories"
+        "lesson-redis" "lesson-cassandra" "lesson-dynamo" "lesson-consensus"
+        "lesson-clocks" "lesson-merging" "lesson-levels" "lesson-retries" "lesson-gossip"
+        "lesson-caches" "lesson-ring"
+    ]
+    "presets/lab": ["lab-1" "lab-2" "lab-3" "lab-4" "lab-5"]
+    "presets": [
+        "cart" "split-brain" "quorum"
+        "siblings" "sibling-explosion" "cart-siblings" "cart-or-set" "counter"
+        "riak-siblings" "couchdb-notes" "dynamo-sloppy"
+        "cassandra-hints" "cassandra-zombie" "cassandra-undead" "cassandra-multi-dc" "cassandra-new-node"
+        "dynamodb-stale-read"
+        "clock-skew" "hlc"
+        "sessions" "user-profile" "comments"
+        "lossy-network"
+        "postgres-saved-profile" "postgres-price" "postgres-standby-ahead" "postgres-untold-standby" "cache-old-price" "cache-lagging-standby"
+        "patroni-follows-nobody" "mariadb-lost-order" "mariadb-zero-lag" "mysql-replica-gives-up"
+        "redis-wait" "redis-failover" "redis-after-the-heal" "mongodb-rollback" "mongodb-arbiter" "chain"
+        "dynamodb-global" "cosmos-levels"
+        "sixty-four"
+        "two-waves"
+    ]
 }
 
 /// A preset has something that does not apply to the user's program.
@@ -166,17 +170,25 @@ fn find_with(
     ))
 }
 
-/// Extracts the name from `presets/NAME.yaml`, so that the paths in the documentation work without
-/// a copy of the repository.
+/// Extracts the name from a path such as `presets/lab/lab-1.yaml`, so that the paths in the
+/// documentation work without a copy of the repository.
 fn builtin_name(argument: &str) -> Option<&str> {
     let path = FilePath::new(argument);
-    let file = path
-        .strip_prefix(".")
-        .unwrap_or(path)
-        .strip_prefix("presets")
-        .ok()?;
-    let (name, _) = file.to_str()?.rsplit_once('.')?;
-    has_extension(file, &["yaml"]).then_some(name)
+    let path = path.strip_prefix(".").unwrap_or(path);
+    let name = path.file_stem()?.to_str()?;
+    let is_in_its_folder = path.parent()? == FilePath::new(builtin_folder(name));
+    (is_in_its_folder && has_extension(path, &["yaml"])).then_some(name)
+}
+
+/// Returns the folder of the repository in which the built-in preset `name` belongs.
+fn builtin_folder(name: &str) -> &'static str {
+    if name.starts_with(LESSON_PREFIX) {
+        "presets/lessons"
+    } else if LAB_STAGES.contains(&name) {
+        "presets/lab"
+    } else {
+        "presets"
+    }
 }
 
 fn title(text: &str) -> String {
@@ -200,21 +212,16 @@ mod tests {
             let scenario = find(name)
                 .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
             assert_eq!(scenario.title, title);
-            assert!(find(&format!("presets/{name}.yaml")).is_ok());
+            let path = format!("{}/{name}.yaml", builtin_folder(name));
+            assert!(laggard_testkit::repository().join(&path).is_file());
+            assert_eq!(builtin_name(&path), Some(name));
+            assert!(find(&path).is_ok());
         }
     }
 
     #[test]
     fn no_preset_is_left_out() {
-        let folder = FilePath::new(env!("CARGO_MANIFEST_DIR")).join("presets");
-        let mut files = Vec::new();
-        for entry in std::fs::read_dir(folder).unwrap() {
-            let name = entry.unwrap().file_name().into_string().unwrap();
-            if name != "levels" && name != "problems" {
-                files.push(name.replace(".yaml", ""));
-            }
-        }
-        files.sort();
+        let files: Vec<&str> = laggard_testkit::preset_names().collect();
         let mut names: Vec<&str> = builtin_presets().map(|(name, _)| name).collect();
         names.sort_unstable();
         assert_eq!(files, names);

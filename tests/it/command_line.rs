@@ -245,11 +245,11 @@ fn check_ends_with_the_worst_of_its_presets() {
     }
 }
 
-/// `check presets/*.yaml` must pass, although a shell lists the lessons alphabetically.
+/// `check presets/lessons/*.yaml` must pass, although a shell lists the lessons alphabetically.
 #[test]
 fn a_course_is_in_order_however_a_shell_lists_it() {
     let mut lessons: Vec<String> = laggard::presets::lesson_names()
-        .map(|name| format!("presets/{name}.yaml"))
+        .map(|name| format!("presets/lessons/{name}.yaml"))
         .collect();
     let check = |lessons: &[String]| {
         laggard(std::iter::once("check").chain(lessons.iter().map(String::as_str)))

@@ -44,7 +44,7 @@ fn unmet(name: &str, seed: Seed, report: &RunReport) -> Vec<String> {
             let line = finding.line;
             let what = &finding.what;
             format!(
-                "presets/{name}.yaml:{line}: {what}: {why} (laggard check {name} --seed {})",
+                "{name}.yaml:{line}: {what}: {why} (laggard check {name} --seed {})",
                 seed.0
             )
         })

@@ -3,9 +3,12 @@
 
 use std::{collections::BTreeMap, fs, path::Path, sync::LazyLock};
 
+const FOLDERS: [&str; 3] = ["presets", "presets/lessons", "presets/lab"];
+
 static PRESETS: LazyLock<BTreeMap<String, String>> = LazyLock::new(|| {
     let mut presets = BTreeMap::new();
-    for entry in fs::read_dir(repository().join("presets")).expect("the folder of presets") {
+    let entries = |folder| fs::read_dir(repository().join(folder)).expect("a folder of presets");
+    for entry in FOLDERS.into_iter().flat_map(entries) {
         let path = entry.expect("an entry of the folder").path();
         let file_name = path.file_name().and_then(|name| name.to_str());
         if let Some(name) = file_name.and_then(|name| name.strip_suffix(".yaml")) {

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson ring`: where keys live, what a new replica takes over, and what a second data centre adds.
 # (Karger et al. 1997; DeCandia et al. 2007, §4.2; Cassandra manual, "Adding, replacing, moving and removing nodes".)

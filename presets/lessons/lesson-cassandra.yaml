@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson cassandra`: a machine is away for an hour.
 # (Cassandra manual, "Hints".)

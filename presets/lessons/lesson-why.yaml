@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson why`: keys, values and replicas, and two reasons to keep several replicas.
 

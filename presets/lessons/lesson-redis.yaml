@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson redis`: the primary fails right after its OK. (redis.io, "High
 # availability with Redis Sentinel": what the isolated primary accepted is lost for ever.)

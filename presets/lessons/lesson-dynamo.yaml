@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson dynamo`: two of three copies are away.
 # (DeCandia et al. 2007, §4.6, "sloppy quorum".)

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson clocks`: the order of events without the time of day, and then the order of values.
 # (Lamport 1978; Fidge 1988; Mattern 1989; Parker et al. 1983.)

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson merging`: two replicas merge a counter, a set and a deletion.
 # (Shapiro et al. 2011; Cassandra's manual, "Tombstones".)

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson histories`: the class judges what clients saw; the checkers behind `V` and `laggard judge` answer.
 # (Herlihy and Wing 1990; Ahamad et al. 1995.)

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson gossip`: how a write spreads when replicas talk to random peers, and what each talk costs.
 # (Demers et al. 1987; DeCandia et al. 2007, §4.7.)

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson cap`: one partition, two answers to it; then the price without one.
 # (Gilbert and Lynch 2002; Abadi 2012.)

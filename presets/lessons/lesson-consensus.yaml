@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson consensus`: the last seat, with and without consensus.
 # (Ongaro and Ousterhout 2014, §5 for the log and §8 for reads.)

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
+# yaml-language-server: $schema=../../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson lag`: how long it takes until all agree, and that nothing limits it.
 
