@@ -1,7 +1,7 @@
 //! The diagnostic log that `LAGGARD_LOG=FILE` asks for.
 //!
-//! The HTTP server and the actor emit `tracing` events, and this module writes them to that file.
-//! It never writes to the terminal, because the screen may be drawn there.
+//! The HTTP server and the network actor emit `tracing` events, and this module writes them to that
+//! file. It never writes to the terminal, because the screen may be drawn there.
 
 use std::{
     env,

@@ -251,8 +251,8 @@ impl Server {
     }
 }
 
-/// Starts the actor on a thread of its own, so that the cluster waits neither for the network nor
-/// for a screen.
+/// Starts the network actor on a thread of its own, so that the cluster waits neither for the
+/// network nor for a screen.
 fn spawn_cluster(
     scenario: Arc<Scenario>,
     start: LaboratoryOptions,

@@ -45,7 +45,8 @@ use crate::{
 /// The time between two frames while only the clock moves, which shows tenths of a second.
 const CLOCK_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The longest time for which the screen ignores keys while the actor calls a user's program.
+/// The longest time for which the screen ignores keys while the network actor calls a user's
+/// program.
 const PROGRAM_PATIENCE: Duration = Duration::from_millis(400);
 
 /// Runs the screen until the user quits. Returns the exit status.
@@ -265,7 +266,8 @@ impl App {
         self.follow_actor()
     }
 
-    /// Passes the actor's latest snapshot to the watcher and the UI. Returns the snapshot to draw.
+    /// Passes the network actor's latest snapshot to the watcher and the UI. Returns the snapshot
+    /// to draw.
     fn follow_actor(&mut self) -> Snapshot {
         let published = {
             let latest = self.actor.snapshots.borrow_and_update();
@@ -393,8 +395,8 @@ async fn poll_file(file: &mut Option<WatchedFile>, ui: &mut Ui, actor: &ActorHan
     true
 }
 
-/// Waits for an answer of the actor. A call of a user's program may hang, so the screen then goes on
-/// without the answer, and asks for no other until the next snapshot has come.
+/// Waits for an answer of the network actor. A call of a user's program may hang, so the screen
+/// then goes on without the answer, and asks for no other until the next snapshot has come.
 async fn wait_for_actor(answer: impl Future, snapshot: &Snapshot, ui: &mut Ui) {
     if !snapshot.runs_program() {
         answer.await;

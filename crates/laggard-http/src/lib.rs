@@ -5,7 +5,7 @@
 //!
 //! # Example
 //!
-//! Start the laboratory's actor, open a port with [`listen`], and serve it with [`run`].
+//! Start the network actor, open a port with [`listen`], and serve it with [`run`].
 //!
 //! ```
 //! use std::sync::Arc;

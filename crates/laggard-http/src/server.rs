@@ -78,8 +78,8 @@ pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<Clus
 
 /// Serves HTTP on `listener` until the future is dropped.
 ///
-/// `listener` and `server` come from [`listen`](crate::listen). Operations go to the actor behind
-/// `handle`, and phones join `class`.
+/// `listener` and `server` come from [`listen`](crate::listen). Operations go to the network actor
+/// behind `handle`, and phones join `class`.
 ///
 /// # Errors
 ///

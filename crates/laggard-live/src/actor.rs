@@ -1,5 +1,5 @@
-//! The actor drives a laboratory in real time. It takes requests from a channel, maps wall time to
-//! virtual time and publishes snapshots. No other part of the crate reads the wall clock.
+//! The network actor drives a laboratory in real time. It takes requests from a channel, maps wall
+//! time to virtual time and publishes snapshots. No other part of the crate reads the wall clock.
 //!
 //! ```text
 //!   requests ──► advance to now ──► execute ──► publish ──► sleep until the next event is due
@@ -7,12 +7,12 @@
 //!                     └────────────────────────────────────────────┘
 //! ```
 //!
-//! If no event is due, the actor sleeps until the next request. A message keeps the delay that it
-//! had when it was sent, so a change of settings affects only later messages. Every command is
-//! written to the journal before a snapshot or an answer shows its effect.
+//! If no event is due, the network actor sleeps until the next request. A message keeps the delay
+//! that it had when it was sent, so a change of settings affects only later messages. Every command
+//! is written to the journal before a snapshot or an answer shows its effect.
 //!
-//! The `tracing` events of the actor name the kind of each request. They leave out its contents,
-//! which may be secret.
+//! The `tracing` events of the network actor name the kind of each request. They leave out its
+//! contents, which may be secret.
 
 pub(crate) mod journal_writer;
 pub(crate) mod own_thread;
@@ -50,8 +50,8 @@ use crate::{
     speed::Speed,
 };
 
-/// A handle for sending requests to the actor and receiving its snapshots. The actor stops when all
-/// handles are dropped.
+/// A handle for sending requests to the network actor and receiving its snapshots. The actor stops
+/// when all handles are dropped.
 #[derive(Debug, Clone)]
 pub struct ActorHandle {
     /// The channel for requests. The result of a request appears in the next snapshot.
@@ -135,7 +135,7 @@ impl ActorHandle {
     /// # Errors
     ///
     /// Fails if the playhead is in the past, if the copy cannot perform the operation or gives no
-    /// answer, if the journal has no room for a write, or if the actor has stopped.
+    /// answer, if the journal has no room for a write, or if the network actor has stopped.
     pub async fn call_copy(&self, call: CopyCall) -> Result<RunOperation, CallError> {
         self.ask(|responder| ActorMessage::CopyCall(call, responder))
             .await
@@ -146,7 +146,7 @@ impl ActorHandle {
     /// # Errors
     ///
     /// Fails if the simulation refuses a command, if the session is being replayed, if the
-    /// journal has no room, or if the actor has stopped.
+    /// journal has no room, or if the network actor has stopped.
     pub async fn command(
         &self,
         commands: Vec<Command>,
@@ -160,7 +160,7 @@ impl ActorHandle {
     ///
     /// # Errors
     ///
-    /// Returns [`CallError::Closed`] if the actor has stopped.
+    /// Returns [`CallError::Closed`] if the network actor has stopped.
     pub async fn wait(&mut self, span: SimDuration) -> Result<(), CallError> {
         let end = self.fresh_snapshot().await.view.position.time + span;
         self.requests
@@ -194,7 +194,8 @@ impl ActorHandle {
     }
 
     /// Asks for the snapshot of one frame of an animation, and returns when it is published. The
-    /// caller will ask again after `interval`, so the actor need not wake for the events until then.
+    /// caller will ask again after `interval`, so the network actor need not wake for the events
+    /// until then.
     pub async fn publish_frame(&self, interval: Duration) {
         drop(
             self.ask(|responder| ActorMessage::FrameSnapshot(interval, responder))
@@ -203,15 +204,15 @@ impl ActorHandle {
     }
 
     /// Returns the current state, which includes the effect of every earlier request and answered
-    /// call. If the actor has stopped, it returns the last state.
+    /// call. If the network actor has stopped, it returns the last state.
     pub async fn fresh_snapshot(&self) -> Arc<Snapshot> {
         drop(self.ask(ActorMessage::FreshSnapshot).await);
         Arc::clone(&self.snapshots.borrow())
     }
 }
 
-/// Starts the actor on the current tokio runtime, without a journal. It stops when all handles are
-/// dropped.
+/// Starts the network actor on the current tokio runtime, without a journal. It stops when all
+/// handles are dropped.
 pub fn spawn(scenario: Arc<Scenario>, start: LaboratoryOptions) -> (ActorHandle, JoinHandle<()>) {
     spawn_with_journal(scenario, start, JournalWriter::default())
 }
@@ -260,7 +261,7 @@ struct Actor {
     laboratory: Laboratory,
     journal: JournalWriter,
     clock: VirtualClock,
-    /// The time at which the actor's timer last woke it.
+    /// The time at which the network actor's timer last woke it.
     woke: Instant,
     /// True if there is more work than fits into a slice, so that virtual time lags behind wall
     /// time.
@@ -284,7 +285,7 @@ struct Actor {
     countdown_due: Option<Instant>,
 }
 
-/// The maximum number of chunks that the actor performs between two requests.
+/// The maximum number of chunks that the network actor performs between two requests.
 const SLICE: usize = 78;
 /// The wall time after which a slice ends early.
 const SLICE_TIME: Duration = Duration::from_millis(20);
@@ -295,11 +296,11 @@ const MIN_WAIT: Duration = Duration::from_millis(4);
 /// The minimum time between two snapshots during a burst of calls. A class sends thousands of
 /// requests a second, and one snapshot costs as much as many answers.
 const PUBLISH_INTERVAL: Duration = Duration::from_millis(80);
-/// How late a screen may be with its next frame before the actor continues on its own.
+/// How late a screen may be with its next frame before the network actor continues on its own.
 const FRAME_GRACE: Duration = Duration::from_millis(20);
 /// The period over which the actual speed is measured.
 const SPEED_WINDOW: Duration = Duration::from_millis(500);
-/// The longest time that a request waits for the actor to catch up on idle gossip.
+/// The longest time that a request waits for the network actor to catch up on idle gossip.
 const MAX_WAIT: Duration = Duration::from_millis(500);
 
 #[expect(
@@ -728,8 +729,8 @@ impl Actor {
     }
 
     /// Catches up with the wall clock before a request. After a long sleep only idle gossip is due,
-    /// and the actor performs all of it, so that the command gets the right time. If other events
-    /// are due, the actor performs only one slice before it handles the request.
+    /// and the network actor performs all of it, so that the command gets the right time. If other
+    /// events are due, the actor performs only one slice before it handles the request.
     fn catch_up_fully(&mut self) {
         let deadline = wall() + MAX_WAIT;
         // During a burst the actor has not slept, and the check would take longer than the answer.

@@ -1,8 +1,8 @@
 //! The journal records a running session in a file, so that nothing is lost if the process is
 //! killed.
 //!
-//! The actor appends each command before it sends the answer. The file is never synced, so a power
-//! cut can lose the last seconds.
+//! The network actor appends each command before it sends the answer. The file is never synced, so
+//! a power cut can lose the last seconds.
 //!
 //! ```text
 //! $XDG_STATE_HOME/laggard/session-17.journal      one file for each run, by default in ~/.local/state

@@ -7,8 +7,9 @@
 //!         └────────────────────────────────────────────┘
 //! ```
 //!
-//! The actor drives this loop by the wall clock, and the line mode calls `run_to_completion`. The
-//! newest notification is the answer to a request, and may come some time after it.
+//! The network actor drives this loop by the wall clock, and the line mode calls
+//! `run_to_completion`. The newest notification is the answer to a request, and may come some time
+//! after it.
 
 mod clock;
 mod diagnoses;

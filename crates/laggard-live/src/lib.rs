@@ -10,8 +10,8 @@
 //! | save and resume a session | [`encode_session`], [`JournalWriter`], [`SavedRun`] |
 //! | teach | [`class`], [`GoalAttempt`] |
 //!
-//! A [`Laboratory`] has no clock and no thread, so it needs no async runtime. Its caller decides how
-//! far virtual time advances. The actor is such a caller, and follows the wall clock.
+//! A [`Laboratory`] has no clock and no thread, so it needs no async runtime. Its caller decides
+//! how far virtual time advances. The network actor is such a caller, and follows the wall clock.
 //!
 //! # Example
 //!

@@ -27,7 +27,7 @@ pub(crate) struct SessionResumer {
     last_session: Option<EndedSession>,
     /// A warning about the newest journal, if it is not offered because it cannot be read.
     skip_warning: Option<String>,
-    /// The run that the actor is replaying.
+    /// The run that the network actor is replaying.
     resuming: Option<Arc<SavedRun>>,
     /// The state that was last written to the journal.
     kept: Option<ScreenState>,
@@ -70,8 +70,8 @@ impl SessionResumer {
 
     /// Passes a snapshot to the UI, and records the UI's state if it has changed.
     ///
-    /// Does nothing while a session is being replayed, because the actor is still restoring the
-    /// class.
+    /// Does nothing while a session is being replayed, because the network actor is still restoring
+    /// the class.
     pub(crate) fn on_snapshot(&mut self, ui: &mut Ui, snapshot: &Snapshot, actor: &ActorHandle) {
         if self.resuming.is_some() && snapshot.replay_status.is_some() {
             return;

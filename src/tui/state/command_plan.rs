@@ -22,7 +22,7 @@ use crate::tui::{
     settings::{SettingId, TurnDirection},
 };
 
-/// Commands, and the sentence that confirms them once the actor has executed them.
+/// Commands, and the sentence that confirms them once the network actor has executed them.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct CommandPlan {
     pub(crate) commands: Vec<Command>,

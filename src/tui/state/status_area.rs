@@ -25,7 +25,7 @@ pub(crate) struct StatusArea {
     /// What went wrong outside the simulation, the oldest first. The user closes them one by one.
     pub(crate) warnings: Vec<String>,
     pending: Option<PendingStatus>,
-    /// The number of the last notification of the actor.
+    /// The number of the last notification of the network actor.
     seen_notification: u64,
     /// The position of the last snapshot.
     position: RunPosition,
@@ -39,7 +39,7 @@ pub(crate) struct StatusArea {
 /// While the clock runs, the response to a key press stays on the screen for this much wall time.
 const ANSWER_TIME: Duration = Duration::from_secs(4);
 
-/// A confirmation that is shown once the actor has executed a command.
+/// A confirmation that is shown once the network actor has executed a command.
 #[derive(Debug)]
 struct PendingStatus {
     text: String,
@@ -79,7 +79,7 @@ impl StatusArea {
         self.line = Some(StatusLine::Refused(why.into()));
     }
 
-    /// Shows a text as soon as the actor has executed the next command.
+    /// Shows a text as soon as the network actor has executed the next command.
     pub(crate) fn show_when_done(&mut self, snapshot: &Snapshot, text: String) {
         self.pending = Some(PendingStatus {
             text,

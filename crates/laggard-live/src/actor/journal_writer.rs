@@ -27,7 +27,7 @@ const REQUEST_BYTES: usize = 16 << 10;
 /// The interval at which the journal records the time while no client receives an answer.
 const END_INTERVAL: SimDuration = SimDuration::secs(1);
 
-/// Writes the journal of the actor's run. The default writer keeps no journal.
+/// Writes the journal of the network actor's run. The default writer keeps no journal.
 #[derive(Debug, Default)]
 pub struct JournalWriter {
     /// The folder for new journals, or `None` if no journal is kept.

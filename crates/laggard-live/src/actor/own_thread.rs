@@ -1,4 +1,4 @@
-//! Runs the actor on a thread of its own.
+//! Runs the network actor on a thread of its own.
 
 use std::{io, sync::Arc, thread};
 

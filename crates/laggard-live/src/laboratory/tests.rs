@@ -64,7 +64,8 @@ fn busy(mut laboratory: Laboratory) -> Laboratory {
     laboratory
 }
 
-/// Drives the laboratory as the actor does, and returns the number of slices that this took.
+/// Drives the laboratory as the network actor does, and returns the number of slices that this
+/// took.
 fn driven(laboratory: &mut Laboratory) -> usize {
     let mut slices = 0;
     while let Some(time) = laboratory.fast_forward_to() {

@@ -504,7 +504,7 @@ impl Laboratory {
     }
 
     /// Performs the next step if it is due. Otherwise lets time pass until `due`, but not beyond
-    /// the awaited moment. The actor may wake late, and that must not lengthen a script's
+    /// the awaited moment. The network actor may wake late, and that must not lengthen a script's
     /// durations.
     fn step(&mut self, due: SimTime) -> bool {
         match &self.run_until {
