@@ -2,6 +2,8 @@
 //! repository, the table of keys, programs for replicas, and the workload of the benchmarks.
 
 #[cfg(feature = "engine")]
+mod cluster;
+#[cfg(feature = "engine")]
 pub mod generate;
 pub mod keys;
 mod missing;
@@ -15,11 +17,13 @@ mod runs;
 mod scenarios;
 mod workload;
 
+#[cfg(feature = "engine")]
+pub use cluster::{Cluster, Name, Request, Run, values};
 pub use missing::missing;
 pub use presets::{lesson_names, preset_names, preset_text, repository};
 pub use random::{TestRng, expect_at_least, for_draws, proptest_config, rng, seeds};
 pub use random_preset::random_preset;
 pub use runs::{runs, sample, sampled};
 #[cfg(feature = "engine")]
-pub use scenarios::{built_in, play, scenario};
+pub use scenarios::{built_in, play, play_scenario, play_with_seed, problems, scenario};
 pub use workload::{W1_KEYS, w1_preset};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_run::RunReport;
-use laggard_sim::scenario::Scenario;
+use laggard_sim::{Seed, scenario::Scenario};
 
 use crate::presets::preset_text;
 
@@ -34,12 +34,38 @@ pub fn built_in(name: &str) -> Scenario {
 /// Panics if the preset is invalid, or unless all its claims and expectations hold.
 #[track_caller]
 pub fn play(yaml: &str) -> RunReport {
-    let scenario = Arc::new(scenario(yaml));
-    let report = laggard_run::run(&scenario, scenario.seed);
+    play_scenario(scenario(yaml))
+}
+
+/// Works like [`play`], for a preset that is already parsed.
+#[track_caller]
+pub fn play_scenario(scenario: Scenario) -> RunReport {
+    let seed = scenario.seed;
+    play_with_seed(&Arc::new(scenario), seed)
+}
+
+/// Works like [`play_scenario`], with another seed.
+#[track_caller]
+pub fn play_with_seed(scenario: &Arc<Scenario>, seed: Seed) -> RunReport {
+    let report = laggard_run::run(scenario, seed);
+    let yaml = &scenario.text;
     for finding in &report.findings {
-        assert!(finding.verdict.holds(), "{finding:?}\n{yaml}");
+        assert!(finding.verdict.holds(), "{seed:?}: {finding:?}\n{yaml}");
     }
     report
+}
+
+/// Returns the problems of an invalid preset, as they are printed.
+///
+/// # Panics
+///
+/// Panics if the preset is valid.
+#[track_caller]
+pub fn problems(yaml: &str) -> String {
+    match laggard_preset::parse("case.yaml", yaml.as_bytes()) {
+        Ok(_) => panic!("the preset is valid:\n{yaml}"),
+        Err(problems) => problems.to_string(),
+    }
 }
 
 #[track_caller]
