@@ -44,7 +44,8 @@ fn version(key: KeyId, id: WriteId) -> Version {
     }
 }
 
-struct Cluster {
+/// Replicas without a simulation, to which the test itself delivers each message.
+struct LockstepReplicas {
     scenario: Scenario,
     topology: Topology,
     seed: Seed,
@@ -53,7 +54,7 @@ struct Cluster {
     since: Vec<SimDuration>,
 }
 
-impl Cluster {
+impl LockstepReplicas {
     /// One replica knows a value, the others nothing.
     fn new(size: usize, seed: u64) -> Self {
         let version = version(KEY, WriteId(0));
@@ -171,7 +172,7 @@ fn message(from: NodeId, body: &ProtocolMessage) -> ReplicaEvent<'_> {
 }
 
 fn rounds(size: usize, style: AntiEntropyMode, seed: u64) -> u32 {
-    let mut cluster = Cluster::new(size, seed);
+    let mut cluster = LockstepReplicas::new(size, seed);
     let mut rounds = 0;
     while !cluster.all_know() {
         cluster.round(style);
@@ -243,7 +244,7 @@ fn a_large_cluster_takes_as_many_rounds_as_theory_says() {
 
 /// Returns how many hashes one exchange sends between two replicas with these writes, by key.
 fn hashes_compared(mine: &[u32], theirs: &[u32], style: AntiEntropyMode) -> usize {
-    let mut cluster = Cluster::new(2, 0);
+    let mut cluster = LockstepReplicas::new(2, 0);
     cluster.replicas = [mine, theirs]
         .into_iter()
         .zip(0..)

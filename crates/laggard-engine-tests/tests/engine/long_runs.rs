@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use laggard_run::{RunOptions, run_with, workload_operations};
 use laggard_sim::{Seed, action::Condition, scenario::Scenario};
-use laggard_testkit::sample;
+use laggard_testkit::{sample, scenario};
 
 fn limited_to(max_steps: u64) -> RunOptions {
     RunOptions {
@@ -18,7 +18,7 @@ fn a_run_that_is_too_long_says_what_was_cut_off() {
     let text = "title: long\ncluster:\n  replicas: 3\n  replication: {leaderless: {anti_entropy: {every: 1s}}}\n\
                     network: {loss: 1%}\n\
                     script:\n  - pause: 30s\n  - pause: 3650d\n  - say: The end.\nexpect:\n  - converged\n";
-    let scenario = Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"));
+    let scenario = Arc::new(scenario(text));
     let report = run_with(&scenario, Seed(1), limited_to(10_000), |_, _| ());
     let findings: Vec<String> = report
         .findings
@@ -41,7 +41,7 @@ fn a_run_that_is_too_long_says_what_was_cut_off() {
 
 fn preset(rest: &str) -> Arc<Scenario> {
     let text = format!("title: long\ncluster: {{replicas: 3}}\n{rest}");
-    Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"))
+    Arc::new(scenario(&text))
 }
 
 #[test]
@@ -105,7 +105,7 @@ fn a_large_redis_has_few_monitors_and_still_fails_over() {
          script: [write: {{key: x, value: 1}}, pause: 1s, crash: r1, pause: 50s]",
         names.join(", ")
     );
-    let scenario = Arc::new(laggard_preset::parse("large", text.as_bytes()).expect("a preset"));
+    let scenario = Arc::new(scenario(&text));
     let report = run_with(&scenario, Seed(1), limited_to(60_000), |_, _| ());
     assert_eq!(report.exit_code(), 0, "{:?}", report.findings);
     let timeline = &report.timeline;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use laggard_run::{Player, Progress, Timeline};
+use laggard_testkit::scenario;
 
 const PRESET: &str = "
 title: Slices
@@ -17,7 +18,7 @@ script:
 
 /// Plays the preset with `slice` steps at a time, and returns the run and the number of pauses.
 fn play_in_slices(slice: u64) -> (Timeline, usize) {
-    let scenario = laggard_preset::parse("slices", PRESET.as_bytes()).expect("a preset");
+    let scenario = scenario(PRESET);
     let seed = scenario.seed;
     let mut timeline = Timeline::new(Arc::new(scenario), seed);
     let mut player = Player::of_script(&timeline);

@@ -9,7 +9,6 @@ mod background;
 mod busy_clients;
 mod cases;
 mod clocks;
-mod cluster;
 mod committed_reads;
 mod conflicts;
 mod couchdb;

@@ -10,6 +10,7 @@ mod no_limits;
 mod patroni;
 mod postgres;
 mod postgres_failover;
+mod recorded_run;
 mod support;
 
 /// The numbered rules of one system.

@@ -12,6 +12,7 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
+use laggard_testkit::scenario;
 
 fn at(second: usize) -> SimTime {
     SimTime(SimDuration::secs(second as u64).0)
@@ -203,7 +204,7 @@ fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
         "title: Siblings\nsystem: dynamo\ncluster:\n  replicas: 3\n  versions: {{kind: {versions}}}\n  \
          replication: {{leaderless: {{write: one, read: one}}}}\n"
     );
-    let scenario = laggard_preset::parse("siblings", text.as_bytes()).expect("a preset");
+    let scenario = scenario(&text);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let read_everywhere = |timeline: &mut Timeline| {
         for node in (0..3).map(|node| Some(NodeId(node))) {

@@ -2,8 +2,7 @@
 
 use laggard_run::check::{ForecastError, StalenessForecast};
 use laggard_sim::KeyId;
-
-use super::support::{play, scenario};
+use laggard_testkit::{play, play_scenario, problems, scenario};
 
 #[test]
 fn fifty_readers_of_a_missing_key_make_one_load_under_a_lease_or_single_flight() {
@@ -12,12 +11,13 @@ fn fifty_readers_of_a_missing_key_make_one_load_under_a_lease_or_single_flight()
         ("fill: lease", 1),
         ("single_flight: true", 1),
     ] {
-        let run = play(scenario(&format!(
+        let run = play(&format!(
             "title: Stampede
 cache: {{{cache}, pause: 500ms}}
 data: {{price: 10}}
 workload: {{rate: 1000/s, reads: 100%, stop: 50}}"
-        )));
+        ))
+        .timeline;
         let tally = run.ledger().tally;
         assert_eq!((tally.reads, tally.cache_loads), (50, loads), "{cache}");
     }
@@ -29,7 +29,7 @@ fn a_search_keeps_the_cache_and_a_forecast_refuses_it() {
     let searched = laggard_search::find::without_script(&preset).expect("a preset");
     assert_eq!(searched.settings.cache, preset.settings.cache);
 
-    let run = play(preset);
+    let run = play_scenario(preset).timeline;
     let forecast = StalenessForecast::of(run.simulation(), KeyId(0), run.seed());
     assert_eq!(forecast, Err(ForecastError::HasCache));
 }
@@ -59,7 +59,7 @@ fn a_mistake_in_the_settings_or_a_step_says_what_to_write() {
         ),
     ] {
         let text = format!("title: Mistake\n{preset}");
-        let error = laggard_preset::parse("case.yaml", text.as_bytes()).expect_err(preset);
-        assert!(error.to_string().contains(help), "{error}");
+        let error = problems(&text);
+        assert!(error.contains(help), "{error}");
     }
 }

@@ -12,12 +12,9 @@ use laggard_explain::{
 use laggard_export::{ExportFormat, ExportedRun};
 use laggard_preset::WithChanges as _;
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_testkit::repository;
+use laggard_testkit::{built_in, play_scenario, repository, scenario};
 
-use super::support::{
-    DELIVER_FILL, EVICT, HOLD_FILL, READ, SETTLE, WRITE, play, reads, scenario, shop,
-};
-use crate::support::built_in_preset;
+use super::support::{DELIVER_FILL, EVICT, HOLD_FILL, READ, SETTLE, WRITE, reads, shop};
 
 /// The explanation of the last anomaly of a run.
 struct Explained {
@@ -27,7 +24,7 @@ struct Explained {
 }
 
 fn explain(scenario: Scenario) -> Explained {
-    let mut timeline = play(scenario);
+    let mut timeline = play_scenario(scenario).timeline;
     let anomaly = timeline.ledger().anomalies().iter().next_back();
     let anomaly = Arc::clone(anomaly.expect("an anomaly"));
     timeline.seek(anomaly.position);
@@ -59,7 +56,7 @@ fn an_eviction_is_advised_only_after_the_source_has_caught_up() {
 
     let is_stale_after = |steps: &[&str]| {
         let steps = [&stale[..], steps, &[READ]].concat();
-        let run = play(shop("1ms", "load_from: db2", &steps));
+        let run = play_scenario(shop("1ms", "load_from: db2", &steps)).timeline;
         reads(&run).last().expect("a read").staleness.is_some()
     };
     assert!(is_stale_after(&[EVICT]));
@@ -69,7 +66,7 @@ fn an_eviction_is_advised_only_after_the_source_has_caught_up() {
 
 #[test]
 fn a_load_that_fails_does_not_count_as_a_share_of_the_answered_reads() {
-    let run = play(shop("1ms", "load_from: db2", &["crash: db2", READ, READ]));
+    let run = play_scenario(shop("1ms", "load_from: db2", &["crash: db2", READ, READ])).timeline;
     assert_eq!(run.ledger().tally.cache_loads, 0);
 }
 
@@ -92,7 +89,7 @@ fn a_strategy_is_tried_for_the_whole_run_although_a_step_chose_another() {
     let lease = changes
         .find(|change| change.description == "a lease for each fill")
         .expect("a lease");
-    let run = play(preset.with_changes(&lease.set).expect("a preset"));
+    let run = play_scenario(preset.with_changes(&lease.set).expect("a preset")).timeline;
     assert_eq!(run.ledger().tally.stale_reads, 0);
 }
 
@@ -123,7 +120,7 @@ fn the_preset_in_the_book_has_at_most_15_lines_and_serves_the_old_price() {
 
 #[test]
 fn exports_say_that_the_cache_answered() {
-    let preset = Arc::new(built_in_preset("cache-old-price"));
+    let preset = Arc::new(built_in("cache-old-price"));
     let text = |format| {
         let run = ExportedRun::from_scenario(&preset, preset.seed, format);
         run.text(format, None).expect("an export")

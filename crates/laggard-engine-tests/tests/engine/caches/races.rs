@@ -10,10 +10,11 @@ use laggard_sim::{
         SetAndFillIfAbsent, SingleFlight, Ttl, Versioned,
     },
 };
+use laggard_testkit::play_scenario;
 
 use super::support::{
-    DELIVER_FILL, EVICT, HOLD_FILL, HOLD_INVALIDATION, READ, SETTLE, WRITE, found, play, reads,
-    shop, with_strategy,
+    DELIVER_FILL, EVICT, HOLD_FILL, HOLD_INVALIDATION, READ, SETTLE, WRITE, found, reads, shop,
+    with_strategy,
 };
 
 /// What becomes of the old value.
@@ -103,7 +104,7 @@ impl Race {
     fn fate_under(&self, strategy: CacheStrategy) -> Fate {
         let steps = [&self.steps[..], &[SETTLE, READ, "pause: 10s", READ]].concat();
         let cache = format!("load_from: {}", self.load_from);
-        let run = play(with_strategy(shop(self.lag, &cache, &steps), strategy));
+        let run = play_scenario(with_strategy(shop(self.lag, &cache, &steps), strategy)).timeline;
         let reads = reads(&run);
         let is_old = [2, 1].map(|from_end| {
             let read = reads[reads.len() - from_end];

@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use laggard_run::check::Ledger;
 use laggard_sim::{Seed, Simulation, cache::CacheStrategy};
+use laggard_testkit::scenario;
 
-use super::support::{scenario, with_strategy};
+use super::support::with_strategy;
 
 /// The lowest and the highest measured percentage of each of [`CacheStrategy::ALL`], with loads
 /// from the primary and from the standby.

@@ -1,16 +1,10 @@
 //! Presets with a cache, and the results of their reads.
 
-use std::sync::Arc;
-
 use laggard_run::{Timeline, check::run_history::RunOperation};
 use laggard_sim::{
     NodeId, OperationOutcome, cache::CacheStrategy, data::KeyState, scenario::Scenario,
 };
-
-pub(super) fn scenario(text: &str) -> Scenario {
-    laggard_preset::parse("case.yaml", text.as_bytes())
-        .unwrap_or_else(|problems| panic!("{problems}\n{text}"))
-}
+use laggard_testkit::scenario;
 
 /// Returns a shop on PostgreSQL whose standby `db2` is `lag` behind. `cache` holds the settings of
 /// its cache, and `steps` is its script.
@@ -33,14 +27,6 @@ pub(super) fn with_strategy(mut scenario: Scenario, strategy: CacheStrategy) -> 
     let change = strategy.change(NodeId(1));
     scenario.settings.set_cache(Some(&change));
     scenario
-}
-
-/// Plays a scenario, and asserts that no step of it fails.
-pub(super) fn play(scenario: Scenario) -> Timeline {
-    let seed = scenario.seed;
-    let report = laggard_run::run(&Arc::new(scenario), seed);
-    assert_eq!(report.exit_code(), 0, "{:?}", report.findings);
-    report.timeline
 }
 
 pub(super) fn reads(run: &Timeline) -> Vec<&RunOperation> {

@@ -2,7 +2,10 @@
 
 use laggard_run::{
     RunReport,
-    check::{AnomalyKind, Verdict, VerdictSubject, VerdictSubject::Guarantee},
+    check::{
+        AnomalyKind, Verdict,
+        VerdictSubject::{self, Guarantee},
+    },
 };
 use laggard_sim::{
     KeyId, WriteId,
@@ -10,9 +13,7 @@ use laggard_sim::{
         MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads,
     },
 };
-use laggard_testkit::preset_text;
-
-use crate::scenarios::support::play;
+use laggard_testkit::{play, preset_text};
 
 /// Returns the subjects of the final verdicts in three lists: holding, violated and unknown.
 fn judged(report: &RunReport) -> [Vec<VerdictSubject>; 3] {

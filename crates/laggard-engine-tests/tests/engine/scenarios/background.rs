@@ -4,14 +4,12 @@ use std::sync::Arc;
 
 use laggard_sim::{
     ClientId, EventKind, KeyId, NodeId, Seed, SimDuration, Simulation,
-    action::{ClientOperation, Command},
+    action::{ClientOperation, Command, KeyOperation},
     data::Value,
 };
+use laggard_testkit::scenario;
 
-use crate::{
-    scenarios::support::{play_case, scenario},
-    support::write_action,
-};
+use crate::scenarios::support::play_case;
 
 #[test]
 fn scenario_05_each_hint_is_delivered_once() {
@@ -46,7 +44,7 @@ data: {x: 0}
             client: ClientId(0),
             node: Some(NodeId(0)),
             key: KeyId(0),
-            action: write_action(Value::Number(1)),
+            action: KeyOperation::write(Value::Number(1)),
             level: None,
             wait: None,
         });

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use laggard_sim::{Seed, SimDuration, SimTime};
+use laggard_testkit::scenario;
 
-use crate::scenarios::support::{play_with_many_seeds, scenario};
+use crate::scenarios::support::play_with_many_seeds;
 
 #[test]
 fn a_fault_lasts_as_long_as_the_script_says() {

@@ -8,8 +8,9 @@ use std::sync::Arc;
 
 use laggard_run::check::{AnomalyKind, LossReason, StalenessForecast, Verdict, WriteOutcomeCounts};
 use laggard_sim::{KeyId, Seed, SimDuration, SimTime};
+use laggard_testkit::scenario;
 
-use crate::scenarios::support::{case_text, play_case, scenario};
+use crate::scenarios::support::{case_text, play_case};
 
 #[test]
 fn each_lost_write_has_its_reason() {

@@ -5,8 +5,7 @@ use std::sync::Arc;
 use laggard_live::encode_session;
 use laggard_run::Timeline;
 use laggard_sim::scenario::Scenario;
-
-use crate::scenarios::support::scenario;
+use laggard_testkit::scenario;
 
 fn with_clocks(clocks: &str) -> Scenario {
     scenario(&format!(
@@ -20,7 +19,7 @@ fn a_bound_survives_saving_the_session() {
     let timeline = Timeline::new(Arc::clone(&before), before.seed);
     let text = encode_session(&before, before.seed, timeline.log(), timeline.position())
         .expect("it can be saved");
-    let after = Arc::new(laggard_preset::parse("saved", text.as_bytes()).expect("a session"));
+    let after = Arc::new(scenario(&text));
     assert_eq!(after.settings, before.settings);
     assert_ne!(after.settings.clocks, with_clocks("hlc").settings.clocks);
 }

@@ -6,9 +6,10 @@ use laggard_sim::{
     action::{CausalContext, ClientOperation, Command, ConsistencyLevel, KeyOperation},
     data::{Timestamp, Value, VersionVector},
 };
+use laggard_testkit::{play, proptest_config, scenario};
 use proptest::prelude::*;
 
-use crate::scenarios::support::{everywhere, node, play};
+use crate::scenarios::support::{everywhere, node};
 
 // Scenario 3: with equal timestamps, "banana" beats "apple" and a delete beats any value, on every
 // replica and in every order.
@@ -59,7 +60,7 @@ expect: [converged]
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 40, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(proptest_config(40))]
 
     #[test]
     fn scenario_03_holds_on_every_replica_in_every_order(
@@ -81,7 +82,7 @@ fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
     let values_of = [Value::text("zebra"), Value::Tombstone];
     for (first, second) in [(0, 1), (1, 0)] {
         for (at_first, at_second) in [('a', 'b'), ('b', 'a'), ('a', 'a'), ('c', 'b')] {
-            let scenario = crate::scenarios::support::scenario("title: T\ndata: {x: 1}\n");
+            let scenario = scenario("title: T\ndata: {x: 1}\n");
             let mut simulation = Simulation::new(scenario.into(), Seed(1));
             let mut facts = Vec::new();
             for (value, at) in [(first, at_first), (second, at_second)] {

@@ -8,9 +8,7 @@ use laggard_sim::{
     KeyId, Seed, SimTime,
     action::{Command, ConsistencyLevel, LevelError, SettingChange},
 };
-use laggard_testkit::sample;
-
-use crate::scenarios::support::scenario;
+use laggard_testkit::{play_with_seed, problems, sample, scenario};
 
 /// Returns a preset with two databases. `cluster` has further settings, each after a comma.
 fn preset(cluster: &str, script: &str) -> String {
@@ -25,11 +23,7 @@ fn preset(cluster: &str, script: &str) -> String {
 /// Runs the preset with a sample of `seeds` seeds, and asserts that its claims hold.
 fn run_seeds(yaml: &str, seeds: u64) -> Vec<Timeline> {
     let scenario = Arc::new(scenario(yaml));
-    let run = |seed| {
-        let report = laggard_explain::run(&scenario, Seed(seed), |_, _| {});
-        assert_eq!(report.exit_code(), 0, "seed {seed}: {:#?}", report.findings);
-        report.timeline
-    };
+    let run = |seed| play_with_seed(&scenario, Seed(seed)).timeline;
     sample(1..=seeds, 5).map(run).collect()
 }
 
@@ -73,8 +67,8 @@ fn quorums_are_refused_wherever_they_are_asked_for() {
         plain.replace("name: ann", "name: ann, level: quorum"),
         plain.replace("name: ann", session),
     ] {
-        let errors = laggard_preset::parse("test", yaml.as_bytes()).expect_err(&yaml);
-        assert!(errors.to_string().contains("(202)"), "{errors}");
+        let errors = problems(&yaml);
+        assert!(errors.contains("(202)"), "{errors}");
     }
 
     let mut simulation = run_seeds(&plain, 1)[0].simulation().clone();

@@ -1,15 +1,14 @@
 //! Keys that expire under the rules of Redis (`docs/rules.md#keys-that-expire`).
 
+use laggard_testkit::problems;
+
 #[test]
 fn other_systems_refuse_a_time_to_live() {
     for system in ["cassandra", "mongodb", "postgres", "dynamodb"] {
         let text = format!(
             "title: A token\nsystem: {system}\nscript: [{{write: {{key: token, value: abc, ttl: 5s}}}}]"
         );
-        let problems = laggard_preset::parse("case.yaml", text.as_bytes()).expect_err(system);
-        assert!(
-            problems.to_string().contains("modelled only for Redis"),
-            "{problems}"
-        );
+        let problems = problems(&text);
+        assert!(problems.contains("modelled only for Redis"), "{problems}");
     }
 }

@@ -13,11 +13,7 @@ use laggard_sim::{
     },
     data::Value,
 };
-
-use crate::{
-    scenarios::support::{play, scenario},
-    support::write_action,
-};
+use laggard_testkit::{play, problems, scenario};
 
 const PRESET: &str = "title: T
 cluster: {replicas: [bergen, oslo]}
@@ -44,7 +40,7 @@ fn submit(client: u16, action: KeyOperation) -> Command {
 }
 
 fn write(client: u16, value: &str) -> Command {
-    submit(client, write_action(Value::text(value)))
+    submit(client, KeyOperation::write(Value::text(value)))
 }
 
 fn ann() -> ClientSpec {
@@ -130,7 +126,7 @@ fn a_session_is_saved_with_those_who_joined_it() {
         timeline.position(),
     )
     .expect("it has words");
-    let again = laggard_preset::parse("saved", text.as_bytes()).expect("it can be read");
+    let again = laggard_testkit::scenario(&text);
     let report = laggard_explain::run(&Arc::new(again), timeline.seed(), |_, _| {});
     assert_eq!(names(&report.timeline), ["eve", "ann"]);
     assert_eq!(
@@ -268,9 +264,6 @@ fn a_script_names_nobody_who_has_left() {
     let text = format!(
         "{PRESET}script:\n  - join: {{name: ann}}\n  - leave: ann\n  - read: {{by: ann, key: x}}\n"
     );
-    let problems = laggard_preset::parse("gone", text.as_bytes()).expect_err("she is gone");
-    assert!(
-        problems.list()[0].message.contains("has already left"),
-        "{problems:?}"
-    );
+    let problems = problems(&text);
+    assert!(problems.contains("has already left"), "{problems}");
 }

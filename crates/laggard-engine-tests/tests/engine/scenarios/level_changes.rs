@@ -5,8 +5,7 @@ use laggard_sim::{
     action::{ConsistencyLevel, SemiSyncMode},
     scenario::Scenario,
 };
-
-use crate::scenarios::support::scenario;
+use laggard_testkit::scenario;
 
 fn changed(preset: &str, change: &str) -> Result<Scenario, ChangeError> {
     scenario(&format!("title: Levels\n{preset}")).with_changes(&[change.to_owned()])

@@ -8,8 +8,9 @@ use laggard_sim::{
     action::{Command, NodeFault},
     scenario::StepAction,
 };
+use laggard_testkit::{problems, scenario};
 
-use crate::scenarios::support::{node, play_with_many_seeds, scenario};
+use crate::scenarios::support::{node, play_with_many_seeds};
 
 const POSTGRES: &str = "{postgres: {apply: 250ms}}";
 const RETRY: &str = "{retry_after: 100ms, times: 4}";
@@ -118,7 +119,7 @@ fn settings_that_cannot_work_are_refused() {
         ("{retry_after: 0s}", "retry_after"),
     ] {
         let text = preset("{leaderless: {}}", on_miss, WRITE_THEN_READ);
-        let problems = laggard_preset::parse("case.yaml", text.as_bytes()).expect_err(on_miss);
-        assert!(problems.to_string().contains(words), "{problems}");
+        let problems = problems(&text);
+        assert!(problems.contains(words), "{problems}");
     }
 }

@@ -9,8 +9,9 @@ use laggard_sim::{
     action::{ClientOperation, Command, ConsistencyLevel, KeyOperation, NodeFault},
     data::Value,
 };
+use laggard_testkit::{problems, scenario, seeds};
 
-use crate::scenarios::support::{play_case, play_with_many_seeds, scenario};
+use crate::scenarios::support::{play_case, play_with_fixed_seeds};
 
 /// Returns a preset of three members and a client at `a`. `settings` go into the section `primary`.
 fn preset(settings: &str, script: &str) -> String {
@@ -34,7 +35,7 @@ fn with_five_members(preset: &str) -> String {
 #[test]
 fn mongodb_05_a_thawed_primary_first_serves_what_waited() {
     let scenario = Arc::new(scenario(&preset("acks: 0", "")));
-    for seed in 0..20 {
+    for seed in seeds(20) {
         let mut simulation = Simulation::new(Arc::clone(&scenario), Seed(seed));
         let mut facts = Vec::new();
         let fault = |fault| Command::Fault(fault, NodeId(0));
@@ -96,7 +97,7 @@ fn mongodb_07_a_driver_waits_out_every_kind_of_failover() {
   - {{read: {{key: order}}, claim: {{read: last, returns: paid}}}}"
         );
         for home in ["}", ", at: b}"] {
-            play_with_many_seeds(&preset("", &script).replace(", at: a}", home));
+            play_with_fixed_seeds(&preset("", &script).replace(", at: a}", home));
         }
     }
 }
@@ -137,9 +138,7 @@ fn mongodb_16_impossible_arbiters_are_refused() {
         ),
         ("arbiters: [c], acks: 2", "there are fewer than"),
     ] {
-        let errors = laggard_preset::parse("test", preset(settings, "").as_bytes())
-            .expect_err(settings)
-            .to_string();
+        let errors = problems(&preset(settings, ""));
         assert!(errors.contains(message), "{errors}");
     }
 }

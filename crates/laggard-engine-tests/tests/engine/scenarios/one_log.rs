@@ -2,13 +2,16 @@
 //! cost of each level, and which levels a read may ask for (`docs/rules.md#cosmos-db`).
 
 use laggard_sim::{
-    ClientId, KeyId, OperationId, SimTime,
+    OperationId, SimTime,
     action::{
-        ClientOperation, Command, ConsistencyLevel, KeyOperation, LevelError, ReadConsistency,
+        ConsistencyLevel::Fresh,
+        LevelError,
+        ReadConsistency::{Eventual, Session, Strong},
     },
 };
+use laggard_testkit::Cluster;
 
-use crate::scenarios::{cluster::Cluster, support::everywhere};
+use crate::scenarios::support::everywhere;
 
 /// Returns a preset with two regions of four replicas, in which `us` accepts the writes and x holds
 /// `old`. The latency is 1 ms within a region and 80 ms between them.
@@ -16,6 +19,7 @@ fn one_log(rules: &str) -> String {
     format!(
         "
 title: Levels
+seed: 42
 cluster:
   replicas:
     - {{name: u1, zone: us}}
@@ -38,7 +42,7 @@ data: {{x: old}}
 
 /// Returns the milliseconds from `begun` to the answer of `op`.
 fn took(cluster: &Cluster, begun: SimTime, op: OperationId) -> u64 {
-    let record = cluster.timeline.history().operation(op).expect("submitted");
+    let record = cluster.run.history().operation(op).expect("submitted");
     let answered = record.returned.expect("answered").position;
     answered.time.since(begun).0 / 1_000_000
 }
@@ -54,39 +58,26 @@ fn a_strong_write_waits_for_every_region_and_others_do_not() {
         ("consistent_prefix", 2..=4),
         ("eventual", 2..=4),
     ] {
-        let mut cluster = Cluster::of(&one_log(&format!("level: {level}")));
-        let begun = cluster.timeline.position().time;
-        let op = cluster.begin_write("u1", 7);
+        let mut cluster = Cluster::new(&one_log(&format!("level: {level}")));
+        let begun = cluster.run.position().time;
+        let op = cluster.write("new").at("u1").send();
         cluster.wait_ms(1_000);
         assert!(
             write.contains(&took(&cluster, begun, op)),
             "{level}: {} ms",
             took(&cluster, begun, op)
         );
-        assert_eq!(everywhere(cluster.simulation(), "x"), ["7"]);
+        assert_eq!(everywhere(cluster.simulation(), "x"), ["new"]);
     }
 }
 
 /// A read may use a weaker level than the account's level, but not a stronger one.
 #[test]
 fn a_read_may_not_ask_for_more_than_the_account_pays_for() {
-    let mut cluster = Cluster::of(&one_log("level: session"));
-    let read_at_level = |level| ClientOperation {
-        client: ClientId(0),
-        node: None,
-        key: KeyId(0),
-        action: KeyOperation::Read,
-        level: Some(ConsistencyLevel::Fresh(level)),
-        wait: None,
-    };
-
-    let strong = cluster.try_to(Command::Submit(read_at_level(ReadConsistency::Strong)));
+    let mut cluster = Cluster::new(&one_log("level: session"));
     assert_eq!(
-        strong,
-        Err(LevelError::StrongerThanAccount(ReadConsistency::Session).into())
+        cluster.read().level(Fresh(Strong)).refusal(),
+        LevelError::StrongerThanAccount(Session).into()
     );
-
-    cluster
-        .try_to(Command::Submit(read_at_level(ReadConsistency::Eventual)))
-        .expect("weaker");
+    cluster.read().level(Fresh(Eventual)).send();
 }

@@ -10,22 +10,11 @@ use laggard_sim::{
     EventKind, NodeId, Seed, SimDuration, SimTime,
     protocol::primary::{ReplicationEvent, Resync},
 };
+use laggard_testkit::{play_with_seed, scenario, seeds};
 
-use crate::scenarios::support::{case_text, scenario};
+use crate::scenarios::support::case_text;
 
-const SEEDS: u64 = 20;
-
-fn play(case: &str, seed: u64) -> RunReport {
-    let scenario = Arc::new(scenario(&case_text(case)));
-    let report = laggard_explain::run(&scenario, Seed(seed), |_, _| {});
-    assert_eq!(
-        report.exit_code(),
-        0,
-        "seed {seed} of {case}: {:#?}",
-        report.findings
-    );
-    report
-}
+const SEEDS: u32 = 20;
 
 /// Returns the kind of each resynchronisation of `node`.
 fn resyncs(report: &RunReport, node: NodeId) -> Vec<Resync> {
@@ -49,8 +38,10 @@ fn redis_sends_everything_where_offsets_have_moved_on_and_nothing_where_the_conn
         ("redis/idle-old-primary", r1, &[Resync::Full]),
         ("redis/late-after-a-cut", r2, &[]),
     ] {
-        for seed in 0..SEEDS {
-            assert_eq!(resyncs(&play(case, seed), node), expected, "{case}");
+        let case_scenario = Arc::new(scenario(&case_text(case)));
+        for seed in seeds(SEEDS) {
+            let report = play_with_seed(&case_scenario, Seed(seed));
+            assert_eq!(resyncs(&report, node), expected, "{case}");
         }
     }
 }
@@ -59,9 +50,9 @@ fn redis_sends_everything_where_offsets_have_moved_on_and_nothing_where_the_conn
 /// caught up.
 #[test]
 fn redis_writers_wait_about_a_second_for_the_next_report_of_the_new_primary() {
-    let case = "redis/handed-over";
+    let handover = Arc::new(scenario(&case_text("redis/handed-over")));
     let took_over = |seed| {
-        let report = play(case, seed);
+        let report = play_with_seed(&handover, Seed(seed));
         let rises = |kind: &EventKind| {
             matches!(
                 kind,
@@ -81,7 +72,7 @@ fn redis_writers_wait_about_a_second_for_the_next_report_of_the_new_primary() {
         at.expect("r2 becomes primary").since(SimTime::ZERO)
     };
 
-    let times: Vec<SimDuration> = (0..SEEDS).map(took_over).collect();
+    let times: Vec<SimDuration> = (0..u64::from(SEEDS)).map(took_over).collect();
     assert!(
         times.iter().any(|time| *time < SimDuration::millis(400)),
         "{times:?}"

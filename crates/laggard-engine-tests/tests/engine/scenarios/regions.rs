@@ -1,28 +1,23 @@
 //! One table in several regions (`docs/rules.md#dynamodb`).
 
 use laggard_sim::{
-    ClientId, CommandError, KeyId, OperationId, OperationOutcome, Seed,
+    CommandError,
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, KeyOperation, LevelError,
-        ReadConsistency, WritePrecondition,
+        CausalContext,
+        ConsistencyLevel::{Fresh, One, Quorum},
+        KeyOperation, LevelError,
+        ReadConsistency::{Eventual, Session, Strong},
+        WritePrecondition,
     },
     data::Value,
-    net::PartitionShape,
-    scenario::Scenario,
 };
-
-use crate::{
-    scenarios::{
-        cluster::{Cluster, operation},
-        support::{scenario, values},
-    },
-    support::write_action,
-};
+use laggard_testkit::Cluster;
 
 /// Two regions of three replicas, in which x holds `old`. The latency is 1 ms within a region and
 /// 80 ms between them.
 const TABLES: &str = "
 title: Global tables
+seed: 42
 cluster:
   replicas:
     - {name: u1, zone: us}
@@ -39,124 +34,69 @@ clients: [{name: ann, at: u1}, {name: bob, at: e1}, {name: cid, at: u2}]
 data: {x: old}
 ";
 
-impl Cluster {
-    pub(super) fn of(yaml: &str) -> Self {
-        Self::start(scenario(yaml), Seed(42))
-    }
-
-    pub(super) fn begin_write(&mut self, replica: &str, value: i64) -> OperationId {
-        let action = KeyOperation::write(Value::Number(value));
-        self.submit(operation(self.node(replica), KeyId(0), action, None))
-    }
-
-    fn begin_read(&mut self, replica: &str, level: ReadConsistency) -> OperationId {
-        let level = Some(ConsistencyLevel::Fresh(level));
-        self.submit(operation(
-            self.node(replica),
-            KeyId(0),
-            KeyOperation::Read,
-            level,
-        ))
-    }
-
-    fn found(&self, read: OperationId) -> Option<Vec<String>> {
-        match self.answer(read)? {
-            OperationOutcome::Found(held) => Some(values(&held)),
-            _ => None,
-        }
-    }
-}
-
 /// An eventually consistent read goes to any replica of the region, so it can be stale. A strong
 /// read cannot.
 #[test]
 fn eventual_reads_pick_any_replica_of_the_region() {
-    let mut cluster = Cluster::of(TABLES);
-    let isolated = cluster.node("u3");
-    cluster.apply(Command::Partition {
-        name: None,
-        shape: PartitionShape::Link(cluster.node("u1"), isolated),
-    });
-    cluster.begin_write("u1", 7);
+    let mut cluster = Cluster::new(TABLES);
+    cluster.cut("u1", "u3");
+    cluster.write("new").at("u1").send();
     cluster.wait_ms(20);
-    let mut seen = Vec::new();
+    let mut stale = 0;
     for _ in 0..30 {
-        let read = cluster.begin_read("u2", ReadConsistency::Eventual);
-        cluster.wait_ms(20);
-        seen.extend(cluster.found(read).expect("somebody answered"));
-        let strong = cluster.begin_read("u2", ReadConsistency::Strong);
-        cluster.wait_ms(20);
-        assert_eq!(cluster.found(strong).expect("a majority is there"), ["7"]);
+        if cluster.read().at("u2").level(Fresh(Eventual)).value() == "old" {
+            stale += 1;
+        }
+        cluster.wait_ms(10);
+        assert_eq!(cluster.read().at("u2").level(Fresh(Strong)).value(), "new");
+        cluster.wait_ms(10);
     }
 
-    let stale = seen.iter().filter(|value| *value == "old").count();
     assert!(
         (3..=17).contains(&stale),
         "about a third goes to u3: {stale} of 30"
     );
 }
 
-#[test]
-fn a_conditional_write_needs_a_version_that_its_client_knows() {
-    let mut cluster = Cluster::of(TABLES);
-    let write = KeyOperation::Write {
+fn write_if(precondition: WritePrecondition) -> KeyOperation {
+    KeyOperation::Write {
         value: Value::Number(1),
-        context: CausalContext::Conditional(WritePrecondition::LastRead),
+        context: CausalContext::Conditional(precondition),
         stamp: None,
         ttl: None,
-    };
-    let command = Command::Submit(operation(cluster.node("u1"), KeyId(0), write, None));
-    assert_eq!(cluster.try_to(command), Err(CommandError::NoKnownVersion));
+    }
+}
+
+#[test]
+fn a_conditional_write_needs_a_version_that_its_client_knows() {
+    let mut cluster = Cluster::new(TABLES);
+    let write = cluster.request(write_if(WritePrecondition::LastRead));
+    assert_eq!(write.at("u1").refusal(), CommandError::NoKnownVersion);
 }
 
 #[test]
 fn levels_of_other_protocols_are_refused() {
-    let mut cluster = Cluster::of(TABLES);
-    let operation = |action, level| ClientOperation {
-        client: ClientId(0),
-        node: None,
-        key: KeyId(0),
-        action,
-        level,
-        wait: None,
-    };
-
-    let mut refused =
-        |action, level| cluster.try_to(Command::Submit(operation(action, Some(level))));
+    let mut cluster = Cluster::new(TABLES);
     assert_eq!(
-        refused(KeyOperation::Read, ConsistencyLevel::Quorum),
-        Err(LevelError::FreshnessOnly.into())
+        cluster.read().level(Quorum).refusal(),
+        LevelError::FreshnessOnly.into()
     );
     assert_eq!(
-        refused(
-            KeyOperation::Read,
-            ConsistencyLevel::Fresh(ReadConsistency::Session)
-        ),
-        Err(LevelError::NoSuchLevel(ReadConsistency::Session).into())
+        cluster.read().level(Fresh(Session)).refusal(),
+        LevelError::NoSuchLevel(Session).into()
     );
-
-    let write = write_action(Value::Number(1));
     assert_eq!(
-        refused(write, ConsistencyLevel::One),
-        Err(LevelError::WritesByMajority.into())
+        cluster.write("new").level(One).refusal(),
+        LevelError::WritesByMajority.into()
     );
 
-    let mut plain = Cluster::start(Scenario::with_replicas(3), Seed(1));
-    let mut refused = |action, level| plain.try_to(Command::Submit(operation(action, level)));
+    let mut plain = Cluster::new("{title: Leaderless, data: {x: old}}");
     assert_eq!(
-        refused(
-            KeyOperation::Read,
-            Some(ConsistencyLevel::Fresh(ReadConsistency::Strong))
-        ),
-        Err(LevelError::NoSuchLevel(ReadConsistency::Strong).into())
+        plain.read().level(Fresh(Strong)).refusal(),
+        LevelError::NoSuchLevel(Strong).into()
     );
-
-    let context = CausalContext::Conditional(WritePrecondition::Absent);
-    let write = KeyOperation::Write {
-        value: Value::Number(1),
-        context,
-        stamp: None,
-        ttl: None,
-    };
-    assert_eq!(refused(write, None), Err(CommandError::NoConditionalWrites));
+    assert_eq!(
+        plain.request(write_if(WritePrecondition::Absent)).refusal(),
+        CommandError::NoConditionalWrites
+    );
 }

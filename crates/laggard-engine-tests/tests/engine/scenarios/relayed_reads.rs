@@ -3,7 +3,7 @@
 use laggard_explain::Narrator;
 use laggard_run::check::AnomalyKind;
 
-use crate::scenarios::support::{node, play_with_many_seeds};
+use crate::scenarios::support::{node, play_with_fixed_seeds, play_with_many_seeds};
 
 #[test]
 fn reads_that_are_passed_on_to_the_leader_count_as_its_load() {
@@ -34,7 +34,7 @@ script:
   - write: {key: stock, value: 4, at: b}
   - read: {key: stock, at: b}";
     let mut stale_reads = 0;
-    for report in play_with_many_seeds(preset) {
+    for report in play_with_fixed_seeds(preset) {
         let timeline = &report.timeline;
         let Some(stale) = timeline.ledger().anomalies().of(AnomalyKind::StaleRead) else {
             continue;

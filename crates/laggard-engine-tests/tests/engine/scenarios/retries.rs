@@ -6,8 +6,7 @@ use laggard_explain::fixes::possible_changes;
 use laggard_preset::WithChanges;
 use laggard_run::{RunReport, check::run_history::RunOperation};
 use laggard_sim::KeyId;
-
-use crate::scenarios::support::{play, scenario};
+use laggard_testkit::{play, problems, scenario};
 
 const QUORUM: &str = "{leaderless: {write: quorum, anti_entropy: {every: 1s}}}";
 /// Ann's first attempt stays at a and times out after 1 s. The second follows at 2 s.
@@ -101,6 +100,6 @@ fn the_fix_adds_a_key_to_retries_that_a_step_has_turned_on() {
 #[test]
 fn too_many_repetitions_are_refused() {
     let text = preset(QUORUM, false, CUT_OFF).replace("times: 2", "times: 16");
-    let problems = laggard_preset::parse("case.yaml", text.as_bytes()).expect_err("too many");
-    assert!(problems.to_string().contains("from 1 to 15"), "{problems}");
+    let problems = problems(&text);
+    assert!(problems.contains("from 1 to 15"), "{problems}");
 }

@@ -1,8 +1,9 @@
 //! A client with a route sends each operation to a server that accepts it.
 
 use laggard_sim::{EventKind, NodeId};
+use laggard_testkit::play;
 
-use crate::scenarios::support::{node, play, play_with_many_seeds};
+use crate::scenarios::support::{node, play_with_many_seeds};
 
 fn redis(route: &str, steps: &str) -> String {
     format!(

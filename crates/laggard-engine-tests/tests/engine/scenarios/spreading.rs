@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use laggard_sim::{EventKind, Seed, Simulation};
-
-use crate::scenarios::support::scenario;
+use laggard_testkit::scenario;
 
 #[test]
 fn the_list_of_spreading_writes_agrees_with_the_answer_for_each_write() {

@@ -9,8 +9,11 @@ use laggard_sim::{
     action::{Command, MessageFault},
     protocol::{MessageKind, primary::ReplicationEvent},
 };
+use laggard_testkit::scenario;
 
-use crate::scenarios::support::{case_text, scenario, seeds};
+use crate::scenarios::support::{
+    case_text, many_seeds, play_with_fixed_seeds, play_with_many_seeds,
+};
 
 const MAJORITY_READ: &str = "mongodb/majority-read";
 const DELAYED_REQUEST: &str = "primary/delay-a-request";
@@ -22,21 +25,7 @@ const SLOW_RESYNC: &str = "primary/slow-full-resync";
 
 fn runs(preset: &str) -> impl Iterator<Item = RunReport> + use<> {
     let scenario = Arc::new(scenario(preset));
-    seeds().map(move |seed| laggard_explain::run(&scenario, seed, |_, _| {}))
-}
-
-/// Runs the preset with several seeds, and asserts that every claim, answer and expectation holds.
-fn passing_runs(preset: &str) -> Vec<RunReport> {
-    let check = |report: &RunReport| {
-        assert_eq!(
-            report.exit_code(),
-            0,
-            "{:?}\n{preset}\n{:#?}",
-            report.timeline.seed(),
-            report.findings
-        );
-    };
-    runs(preset).inspect(check).collect()
+    many_seeds().map(move |seed| laggard_explain::run(&scenario, seed, |_, _| {}))
 }
 
 fn count_events(report: &RunReport, is_meant: impl Fn(&ReplicationEvent) -> bool) -> usize {
@@ -75,7 +64,7 @@ fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
     ];
     for report in cases
         .into_iter()
-        .flat_map(|case| passing_runs(&case_text(case)))
+        .flat_map(|case| play_with_many_seeds(&case_text(case)))
     {
         let timeline = &report.timeline;
         let seed = report.timeline.seed();
@@ -85,10 +74,7 @@ fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
             timeline.log(),
             timeline.end(),
         );
-        let loaded = Arc::new(
-            laggard_preset::parse("saved", saved.expect("a saved session").as_bytes())
-                .expect("a session"),
-        );
+        let loaded = Arc::new(scenario(&saved.expect("a saved session")));
         assert_eq!(
             outcomes(&laggard_explain::run(&loaded, seed, |_, _| {})),
             outcomes(&report)
@@ -99,7 +85,7 @@ fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
 #[test]
 fn a_step_comes_its_span_after_the_labelled_one_whenever_that_was() {
     for start in ["0", "1400ms", "20s"] {
-        for report in passing_runs(
+        for report in play_with_many_seeds(
             &case_text(SINCE).replace("script:", &format!("script:\n  - pause: {start}")),
         ) {
             let [.., isolate, heal] = report.timeline.log() else {
@@ -184,7 +170,7 @@ fn without_a_pre_vote_one_bad_link_deposes_the_primary_again_and_again() {
             matches!(event, ReplicationEvent::BecamePrimary { .. })
         })
     };
-    for report in passing_runs(&case_text(HALF_A_SWITCH)) {
+    for report in play_with_fixed_seeds(&case_text(HALF_A_SWITCH)) {
         assert!(elections(&report) >= 8, "{}", elections(&report));
     }
     for report in runs(&case_text(HALF_A_SWITCH).replace("pre_vote: false", "pre_vote: true")) {
@@ -206,7 +192,7 @@ fn without_a_pre_vote_a_member_that_returns_deposes_the_leader() {
                 "{{title: T, cluster: {{replication: {{{protocol}: {{election: {{pre_vote: {pre_vote}}}}}}}}}, script: \
                  [{{isolate: c}}, {{write: {{key: x, value: 1}}}}, {{heal: all, after: 25s}}, {{pause: 40s}}]}}"
             );
-            for report in passing_runs(&preset) {
+            for report in play_with_many_seeds(&preset) {
                 let elections = count_events(&report, |event| {
                     matches!(event, ReplicationEvent::BecamePrimary { .. })
                 });
@@ -218,7 +204,7 @@ fn without_a_pre_vote_a_member_that_returns_deposes_the_leader() {
 
 #[test]
 fn repeated_requests_for_a_full_resync_begin_no_second_copy() {
-    for report in passing_runs(&case_text(SLOW_RESYNC)) {
+    for report in play_with_many_seeds(&case_text(SLOW_RESYNC)) {
         assert_eq!(
             count_events(&report, |event| matches!(
                 event,
@@ -240,13 +226,13 @@ fn a_dropped_request_is_never_written_and_a_held_one_is_written_after_its_timeou
         let end =
             |value| format!("expect: [converged, {{replica: dns, key: endpoint, holds: {value}}}]");
         let times_out = "  - until: {timed_out: 1}\n";
-        passing_runs(&format!(
+        play_with_many_seeds(&format!(
             "{head}  - message: {{number: 0, do: drop}}\n{times_out}{}",
             end("plan-100")
         ));
         let hold = "  - message: {number: 0, do: hold}\n";
         let deliver = "  - message: {number: 0, do: deliver}\n";
-        passing_runs(&format!(
+        play_with_many_seeds(&format!(
             "{head}{hold}{times_out}{deliver}  - pause: 1s\n{}",
             end("plan-101")
         ));
@@ -293,7 +279,7 @@ fn only_messages_of_the_replication_connection_refuse_to_be_late() {
             "{{title: T, cluster: {{replication: {{{replication}}}}}, script: \
              [{{write: {{key: x, value: 1, at: b}}}}, {{crash: a, after: 1s}}, {{pause: 8s}}]}}"
         );
-        for mut report in passing_runs(&preset) {
+        for mut report in play_with_many_seeds(&preset) {
             let end = report.timeline.end();
             report.timeline.seek(report.timeline.beginning());
             while report.timeline.position() < end && report.timeline.step_within(end.time) {

@@ -2,25 +2,11 @@
 
 use std::{fs, sync::Arc};
 
-use laggard_preset::problem::RenderStyle;
 use laggard_run::RunReport;
-use laggard_sim::{KeyId, NodeId, Seed, Simulation, data::KeyState, scenario::Scenario};
-use laggard_testkit::{repository, sample};
-
-/// Parses a preset, and panics with its problems if it is invalid.
-pub(crate) fn scenario(yaml: &str) -> Scenario {
-    laggard_preset::parse("scenario.yaml", yaml.as_bytes())
-        .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)))
-}
-
-/// Runs a preset to its end, and asserts that all its claims and expectations hold.
-pub(crate) fn play(yaml: &str) -> RunReport {
-    let scenario = scenario(yaml);
-    let seed = scenario.seed;
-    let report = laggard_explain::run(&Arc::new(scenario), seed, |_, _| {});
-    assert_eq!(report.exit_code(), 0, "{:#?}", report.findings);
-    report
-}
+use laggard_sim::{NodeId, Seed, Simulation};
+use laggard_testkit::{
+    Name as _, play, play_with_seed, repository, sample, scenario, seeds, values,
+};
 
 /// Returns the text of `tests/cases/NAME.yaml`.
 pub(crate) fn case_text(name: &str) -> String {
@@ -34,66 +20,33 @@ pub(crate) fn play_case(name: &str) -> RunReport {
 }
 
 /// Returns the seeds with which a scenario must hold: four by default, and 20 with `RUNS=all`.
-pub(crate) fn seeds() -> impl Iterator<Item = Seed> {
-    sample((0..20).map(Seed), 5)
+pub(crate) fn many_seeds() -> impl Iterator<Item = Seed> {
+    sample(seeds(20).map(Seed), 5)
 }
 
-/// Runs a preset with [`seeds`], and asserts that all its claims and expectations hold in each run.
+/// Runs a preset with [`many_seeds`], and asserts that all its claims and expectations hold in each run.
 pub(crate) fn play_with_many_seeds(yaml: &str) -> Vec<RunReport> {
     let scenario = Arc::new(scenario(yaml));
-    let play_seed = |seed| {
-        let report = laggard_explain::run(&scenario, seed, |_, _| {});
-        assert_eq!(
-            report.exit_code(),
-            0,
-            "{seed:?}\n{yaml}\n{:#?}",
-            report.findings
-        );
-        report
-    };
-    seeds().map(play_seed).collect()
+    many_seeds()
+        .map(|seed| play_with_seed(&scenario, seed))
+        .collect()
 }
 
-/// Returns the values of all siblings as sorted text.
-pub(crate) fn values(held: &KeyState) -> Vec<String> {
-    let mut values: Vec<String> = held
-        .versions()
-        .iter()
-        .map(|version| version.value.to_string())
-        .collect();
-    values.sort();
-    values
-}
-
-/// Returns the state of `key` at `replica`, which are both given by name.
-pub(crate) fn held_at<'a>(simulation: &'a Simulation, replica: &str, key: &str) -> &'a KeyState {
-    let node = simulation
-        .scenario()
-        .node_named(replica)
-        .expect("a replica");
-    let key = simulation
-        .keys()
-        .iter()
-        .position(|name| &**name == key)
-        .expect("a key");
-    simulation.held(node, KeyId::at(key))
+/// Works like [`play_with_many_seeds`], but ignores `LAWS_SEED`. It is for measured ranges, and for
+/// things that happen only in some runs.
+pub(crate) fn play_with_fixed_seeds(yaml: &str) -> Vec<RunReport> {
+    let scenario = Arc::new(scenario(yaml));
+    sample(0..20, 5)
+        .map(|seed| play_with_seed(&scenario, Seed(seed)))
+        .collect()
 }
 
 /// Asserts that all replicas hold the same values of `key`, and returns them.
 pub(crate) fn everywhere(simulation: &Simulation, key: &str) -> Vec<String> {
-    let names: Vec<String> = simulation
-        .scenario()
-        .replicas
-        .iter()
-        .map(|replica| replica.name.to_string())
-        .collect();
-    let first = values(held_at(simulation, &names[0], key));
-    for name in &names {
-        assert_eq!(
-            values(held_at(simulation, name, key)),
-            first,
-            "{name} holds the same of {key}"
-        );
+    let held = |node| values(simulation.held(node, key.id_in(simulation)));
+    let first = held(NodeId(0));
+    for node in simulation.node_ids() {
+        assert_eq!(held(node), first, "{node:?} holds the same of {key}");
     }
     first
 }

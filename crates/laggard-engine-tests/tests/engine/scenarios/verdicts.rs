@@ -10,14 +10,12 @@ use laggard_run::{
 };
 use laggard_sim::{
     KeyId, OperationOutcome, SimTime, WriteId,
-    action::{
-        SessionGuarantee,
-        SessionGuarantee::{MonotonicReads, WritesFollowReads},
-    },
+    action::SessionGuarantee::{self, MonotonicReads, WritesFollowReads},
     data::Value,
 };
+use laggard_testkit::{play, play_with_seed, scenario};
 
-use crate::scenarios::support::{case_text, node, play, scenario, seeds};
+use crate::scenarios::support::{case_text, many_seeds, node};
 
 const X: KeyId = KeyId(0);
 const PRAM: VerdictSubject = VerdictSubject::Model(ConsistencyModel::Pram);
@@ -25,16 +23,7 @@ const PRAM: VerdictSubject = VerdictSubject::Model(ConsistencyModel::Pram);
 /// Runs the preset with several seeds, and asserts that its claims and expectations hold.
 fn runs(yaml: &str) -> impl Iterator<Item = Timeline> {
     let scenario = Arc::new(scenario(yaml));
-    seeds().map(move |seed| {
-        let report = laggard_explain::run(&scenario, seed, |_, _| {});
-        assert_eq!(
-            report.exit_code(),
-            0,
-            "{seed:?} of {yaml}: {:#?}",
-            report.findings
-        );
-        report.timeline
-    })
+    many_seeds().map(move |seed| play_with_seed(&scenario, seed).timeline)
 }
 
 fn play_all(yaml: &str) {

@@ -9,26 +9,33 @@ use laggard_sim::{
     },
 };
 
-use super::support::{
-    DB1, DB2, TestCluster, assert_all_within, assert_within, check_retransmissions,
-    current_after_cut, percentage, seconds,
+use super::{
+    recorded_run::seconds,
+    support::{
+        SqlCluster, assert_all_within, assert_within, check_retransmissions, current_after_cut,
+        percentage,
+    },
 };
 
-pub(crate) fn mariadb(settings: &str) -> TestCluster {
-    TestCluster::new("mariadb", settings, 1)
+pub(crate) fn mariadb(settings: &str) -> SqlCluster {
+    SqlCluster::new("mariadb", settings, 1)
 }
 
 /// Returns a cluster that has received 20 writes a second for one second, and keeps receiving them.
-fn busy(settings: &str) -> TestCluster {
+fn busy(settings: &str) -> SqlCluster {
     let mut cluster = mariadb(settings);
-    cluster.keep_writing(Some(DB1), 0.05);
-    cluster.wait(1.04);
+    cluster.keep_writing(Some("db1"), 0.05);
+    cluster.wait_secs(1.04);
     cluster
 }
 
 /// Returns `Seconds_Behind_Master` of `db2`, with `None` for NULL.
-pub(crate) fn seconds_behind(cluster: &TestCluster) -> Option<f64> {
-    match cluster.run.monitored_lag(DB2).expect("a replica") {
+pub(crate) fn seconds_behind(cluster: &SqlCluster) -> Option<f64> {
+    match cluster
+        .simulation()
+        .monitored_lag(cluster.node("db2"))
+        .expect("a replica")
+    {
         MonitoredLag::Of(lag) => Some(seconds(lag.0)),
         MonitoredLag::Idle | MonitoredLag::Unknown => None,
     }
@@ -44,13 +51,16 @@ fn mariadb_02_a_replica_gives_up_a_minute_after_the_last_data_or_heartbeat() {
     for (idle, gives_up) in [(0.0, 60.0), (25.0, 35.0), (31.0, 59.0), (295.0, 35.0)] {
         let mut cluster = mariadb("");
         cluster.insert_everywhere();
-        cluster.wait(idle);
-        cluster.isolate(DB2);
+        cluster.wait_secs(idle);
+        cluster.isolate("db2");
         assert_within(
-            cluster.until_event(DB2, "timed_out"),
+            cluster.until_event("db2", "timed_out"),
             gives_up - 0.1..=gives_up,
         );
-        assert_eq!(cluster.handshakes, [(cluster.now(), DB2)]);
+        assert_eq!(
+            cluster.run.handshakes,
+            [(cluster.now(), cluster.node("db2"))]
+        );
     }
 }
 
@@ -70,11 +80,11 @@ fn mariadb_03_a_replica_tries_for_a_minute_and_rests_for_a_minute() {
 fn mariadb_04_a_primary_that_is_away_for_five_seconds_is_missed_for_sixty() {
     for fault in [NodeFault::Stop, NodeFault::Crash] {
         let mut cluster = busy("");
-        cluster.fault(fault, DB1);
-        cluster.wait(5.0);
-        cluster.fault(NodeFault::Restart, DB1);
-        cluster.wait(1.0);
-        assert_within(6.0 + cluster.until_current(DB2), 60.0..=60.1);
+        cluster.fault(fault, "db1");
+        cluster.wait_secs(5.0);
+        cluster.restart("db1");
+        cluster.wait_secs(1.0);
+        assert_within(6.0 + cluster.until_current("db2"), 60.0..=60.1);
     }
 }
 
@@ -82,15 +92,15 @@ fn mariadb_04_a_primary_that_is_away_for_five_seconds_is_missed_for_sixty() {
 fn mariadb_05_a_returning_replica_waits_until_a_minute_after_the_send_buffer_was_full() {
     let mut cluster = busy("");
     let row = cluster.new_row();
-    cluster.isolate(DB2);
-    cluster.wait(40.0);
+    cluster.isolate("db2");
+    cluster.wait_secs(40.0);
     for _ in 0..6_000 {
-        cluster.write(DB1, row);
+        cluster.write_row("db1", row);
     }
-    cluster.wait(30.0);
+    cluster.wait_secs(30.0);
     cluster.heal();
-    assert_within(cluster.until_event(DB2, "connected"), 0.0..=2.6);
-    cluster.until_current(DB2);
+    assert_within(cluster.until_event("db2", "connected"), 0.0..=2.6);
+    cluster.until_current("db2");
     assert_within(cluster.now() - 1.04, 100.0..=100.1);
 }
 
@@ -98,16 +108,21 @@ fn mariadb_05_a_returning_replica_waits_until_a_minute_after_the_send_buffer_was
 #[ignore = "slow"]
 fn mariadb_05_after_two_minutes_at_twenty_writes_a_second_the_buffer_matters_in_some_runs() {
     let current_after = |seed| {
-        let mut cluster = TestCluster::new("mariadb", "", seed);
+        let mut cluster = SqlCluster::new("mariadb", "", seed);
         let row = cluster.new_row();
-        cluster.isolate(DB2);
+        cluster.isolate("db2");
         for turn in 0..4_400 {
             if turn == 2_400 {
                 cluster.heal();
             }
-            cluster.write(DB1, row);
-            cluster.wait(0.05);
-            if cluster.run.held(DB2, row).newest().is_some() {
+            cluster.write_row("db1", row);
+            cluster.wait_secs(0.05);
+            if cluster
+                .simulation()
+                .held(cluster.node("db2"), row)
+                .newest()
+                .is_some()
+            {
                 break;
             }
         }
@@ -126,9 +141,9 @@ fn mariadb_05_after_two_minutes_at_twenty_writes_a_second_the_buffer_matters_in_
 fn mariadb_06_a_semi_synchronous_replica_waits_until_its_old_connection_is_reset() {
     for (cut, reset) in [(70.0, 107.0), (90.0, 107.0), (120.0, 213.0)] {
         let mut cluster = busy("semi_sync: after_commit");
-        cluster.cut_for(DB1, cut);
+        cluster.cut_for("db1", cut);
         assert_within(
-            cut + cluster.until_current(DB2),
+            cut + cluster.until_current("db2"),
             reset * 0.99..=reset * 1.05,
         );
     }
@@ -140,14 +155,14 @@ fn mariadb_06_a_semi_synchronous_replica_waits_until_its_old_connection_is_reset
 
 #[test]
 fn mariadb_07_after_a_freeze_all_is_current_within_two_seconds() {
-    for server in [DB1, DB2] {
+    for server in ["db1", "db2"] {
         for pause in [5.0, 20.0, 70.0] {
             let mut cluster = busy("");
-            cluster.fault(NodeFault::Freeze, server);
-            cluster.wait(pause);
-            cluster.fault(NodeFault::Thaw, server);
-            let write = cluster.insert(DB1);
-            assert_within(cluster.until_shown(DB2, write), 0.0..=2.0);
+            cluster.freeze(server);
+            cluster.wait_secs(pause);
+            cluster.thaw(server);
+            let write = cluster.insert("db1");
+            assert_within(cluster.until_shown("db2", write), 0.0..=2.0);
         }
     }
 }
@@ -156,11 +171,11 @@ fn mariadb_07_after_a_freeze_all_is_current_within_two_seconds() {
 fn mariadb_08_a_restarted_replica_goes_on_by_itself() {
     for fault in [NodeFault::Stop, NodeFault::Crash] {
         let mut cluster = busy("");
-        cluster.fault(fault, DB2);
-        cluster.wait(10.0);
-        cluster.fault(NodeFault::Restart, DB2);
-        cluster.until_event(DB2, "ready");
-        assert_within(cluster.until_current(DB2), 0.0..=1.0);
+        cluster.fault(fault, "db2");
+        cluster.wait_secs(10.0);
+        cluster.restart("db2");
+        cluster.until_event("db2", "ready");
+        assert_within(cluster.until_current("db2"), 0.0..=1.0);
     }
 }
 
@@ -168,12 +183,12 @@ fn mariadb_08_a_restarted_replica_goes_on_by_itself() {
 fn mariadb_09_a_replica_whose_logs_are_purged_has_old_data_for_ever() {
     let mut cluster = mariadb("");
     let old = cluster.insert_everywhere();
-    cluster.fault(NodeFault::Stop, DB2);
-    cluster.write(DB1, old.row);
-    cluster.admin(DB1, AdminTask::PurgeLogs);
-    cluster.fault(NodeFault::Restart, DB2);
-    cluster.wait(3_000.0);
-    let view = cluster.view(DB2);
+    cluster.fault(NodeFault::Stop, "db2");
+    cluster.write_row("db1", old.row);
+    cluster.admin("db1", AdminTask::PurgeLogs);
+    cluster.restart("db2");
+    cluster.wait_secs(3_000.0);
+    let view = cluster.view("db2");
     assert_eq!(
         (
             view.receiver,
@@ -182,7 +197,7 @@ fn mariadb_09_a_replica_whose_logs_are_purged_has_old_data_for_ever() {
         (ReceiverState::Idle, Some(1236))
     );
     assert_eq!(
-        (cluster.read(DB2, old.row), seconds_behind(&cluster)),
+        (cluster.read_row("db2", old.row), seconds_behind(&cluster)),
         (Some(old.value), None)
     );
 }
@@ -190,23 +205,23 @@ fn mariadb_09_a_replica_whose_logs_are_purged_has_old_data_for_ever() {
 #[test]
 fn mariadb_10_seconds_behind_master_is_zero_for_a_minute_of_a_partition_and_then_null() {
     let mut cluster = busy("");
-    cluster.isolate(DB2);
+    cluster.isolate("db2");
     assert_within(
         cluster.until(|cluster| seconds_behind(cluster) != Some(0.0)),
         59.9..=60.0,
     );
     for _ in 0..150 {
         assert_eq!(seconds_behind(&cluster), None);
-        cluster.wait(1.0);
+        cluster.wait_secs(1.0);
     }
 }
 
 #[test]
 fn mariadb_11_seconds_behind_master_is_zero_after_a_reconnection_until_the_first_event() {
     let mut cluster = busy("semi_sync: after_commit, apply: 1s");
-    cluster.cut_for(DB1, 70.0);
-    cluster.until_event(DB2, "connected");
-    assert_within(cluster.missing_at(DB2).len(), 1_400..=1_700);
+    cluster.cut_for("db1", 70.0);
+    cluster.until_event("db2", "connected");
+    assert_within(cluster.missing_at("db2").len(), 1_400..=1_700);
     assert_within(
         cluster.until(|cluster| seconds_behind(cluster) != Some(0.0)),
         9.0..=38.0,
@@ -219,14 +234,14 @@ fn mariadb_12_seconds_behind_master_is_null_while_either_thread_stands_still() {
     use AdminTask::{PauseApply, PauseReceive, ResumeApply, ResumeReceive};
     for (pause, resume) in [(PauseApply, ResumeApply), (PauseReceive, ResumeReceive)] {
         let mut cluster = busy("");
-        cluster.admin(DB2, pause);
-        cluster.wait(10.0);
+        cluster.admin("db2", pause);
+        cluster.wait_secs(10.0);
         assert_eq!(
-            (seconds_behind(&cluster), cluster.missing_at(DB2).len()),
+            (seconds_behind(&cluster), cluster.missing_at("db2").len()),
             (None, 200)
         );
-        cluster.admin(DB2, resume);
-        assert_within(cluster.until_current(DB2), 0.0..=0.4);
+        cluster.admin("db2", resume);
+        assert_within(cluster.until_current("db2"), 0.0..=0.4);
         assert_eq!(seconds_behind(&cluster), Some(0.0));
     }
 }
@@ -234,40 +249,40 @@ fn mariadb_12_seconds_behind_master_is_null_while_either_thread_stands_still() {
 #[test]
 fn mariadb_13_seconds_behind_master_counts_while_the_replica_repeats_a_long_statement() {
     let mut cluster = mariadb("apply: 10.5s");
-    cluster.wait(100.0);
-    cluster.insert(DB1);
-    cluster.wait(0.1);
+    cluster.wait_secs(100.0);
+    cluster.insert("db1");
+    cluster.wait_secs(0.1);
     for second in (0..=10).chain([0]) {
         assert_eq!(seconds_behind(&cluster), Some(f64::from(second)));
-        cluster.wait(1.0);
+        cluster.wait_secs(1.0);
     }
 }
 
 #[test]
 fn mariadb_14_a_replica_answers_reads_however_old_it_is() {
-    let troubles: [fn(&mut TestCluster); 4] = [
-        |cluster| cluster.isolate(DB2),
-        |cluster| cluster.admin(DB2, AdminTask::PauseApply),
-        |cluster| cluster.admin(DB2, AdminTask::PauseReceive),
-        |cluster| cluster.fault(NodeFault::Crash, DB1),
+    let troubles: [fn(&mut SqlCluster); 4] = [
+        |cluster| cluster.isolate("db2"),
+        |cluster| cluster.admin("db2", AdminTask::PauseApply),
+        |cluster| cluster.admin("db2", AdminTask::PauseReceive),
+        |cluster| cluster.crash("db1"),
     ];
     for trouble in troubles {
         let mut cluster = mariadb("");
         let old = cluster.insert_everywhere();
         trouble(&mut cluster);
-        cluster.write(DB1, old.row);
+        cluster.write_row("db1", old.row);
         for _ in 0..100 {
-            cluster.wait(30.0);
-            assert_eq!(cluster.read(DB2, old.row), Some(old.value));
+            cluster.wait_secs(30.0);
+            assert_eq!(cluster.read_row("db2", old.row), Some(old.value));
         }
     }
 }
 
 #[test]
 fn mariadb_15_a_healthy_replica_is_current_at_once_and_yet_too_late_for_the_first_read() {
-    assert_within(mariadb("").stale_percentage(DB2, 0.0), 58.0..=72.0);
+    assert_within(mariadb("").stale_percentage("db2", 0.0), 58.0..=72.0);
     assert_within(
-        mariadb("semi_sync: after_commit").stale_percentage(DB2, 0.0),
+        mariadb("semi_sync: after_commit").stale_percentage("db2", 0.0),
         7.5..=20.0,
     );
     for (lag, current) in [
@@ -278,8 +293,8 @@ fn mariadb_15_a_healthy_replica_is_current_at_once_and_yet_too_late_for_the_firs
         let mut cluster = mariadb("");
         let row = cluster.new_row();
         let in_time = percentage(|| {
-            let write = cluster.write(DB1, row);
-            cluster.until_shown(DB2, write) <= lag
+            let write = cluster.write_row("db1", row);
+            cluster.until_shown("db2", write) <= lag
         });
         assert_within(in_time, current);
     }
@@ -289,16 +304,16 @@ fn mariadb_15_a_healthy_replica_is_current_at_once_and_yet_too_late_for_the_firs
 fn mariadb_16_clients_wait_for_a_frozen_server_and_fail_at_once_at_a_killed_one() {
     let mut cluster = mariadb("semi_sync: after_sync");
     let old = cluster.insert_everywhere();
-    cluster.fault(NodeFault::Freeze, DB2);
-    let read = cluster.begin_read(DB2, old.row);
-    cluster.wait(15.0);
+    cluster.freeze("db2");
+    let read = cluster.begin_read("db2", old.row);
+    cluster.wait_secs(15.0);
     assert_eq!(cluster.answer(read), None);
-    cluster.fault(NodeFault::Thaw, DB2);
+    cluster.thaw("db2");
     assert_eq!(cluster.found(read), Some(old.value));
 
-    let under_way = cluster.insert(DB1);
-    cluster.fault(NodeFault::Crash, DB1);
-    let later = cluster.insert(DB1);
+    let under_way = cluster.insert("db1");
+    cluster.crash("db1");
+    let later = cluster.insert("db1");
     assert_eq!(
         cluster.answer(under_way.op),
         Some(&OperationOutcome::CoordinatorCrashed)

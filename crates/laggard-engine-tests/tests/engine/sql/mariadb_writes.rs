@@ -1,8 +1,7 @@
 //! Rules 17 to 32 of `docs/rules.md#mariadb`: semi-synchronous commits, writes in the wrong place, failover, and order.
 
 use laggard_sim::{
-    NodeId,
-    action::{AdminTask, KeyOperation, NodeFault},
+    action::{AdminTask, NodeFault},
     protocol::{
         OperationOutcome,
         sql::{ReceiverState, ReplicationFault, SqlError},
@@ -12,8 +11,7 @@ use laggard_sim::{
 use super::{
     mariadb::{mariadb, seconds_behind},
     support::{
-        DB1, DB2, DB3, IMPATIENT, SubmittedWrite, TestCluster, assert_within,
-        check_statement_limit, over_seeds,
+        IMPATIENT, SqlCluster, SubmittedWrite, assert_within, check_statement_limit, over_seeds,
     },
 };
 
@@ -21,7 +19,7 @@ const AFTER_COMMIT: &str = "semi_sync: after_commit";
 const AFTER_SYNC: &str = "semi_sync: after_sync";
 const NOT_REACHED: OperationOutcome = OperationOutcome::Sql(SqlError::PositionNotReached);
 
-fn replication_error(cluster: &TestCluster, server: NodeId) -> Option<u16> {
+fn replication_error(cluster: &SqlCluster, server: &str) -> Option<u16> {
     cluster
         .view(server)
         .fault
@@ -29,38 +27,38 @@ fn replication_error(cluster: &TestCluster, server: NodeId) -> Option<u16> {
 }
 
 /// Isolates the primary and submits a write to it. Returns the cluster and the write.
-fn write_alone(settings: &str) -> (TestCluster, SubmittedWrite) {
+fn write_alone(settings: &str) -> (SqlCluster, SubmittedWrite) {
     let mut cluster = mariadb(settings);
     cluster.insert_everywhere();
-    cluster.isolate(DB1);
-    let write = cluster.insert(DB1);
+    cluster.isolate("db1");
+    let write = cluster.insert("db1");
     (cluster, write)
 }
 
 /// Crashes `db1`, promotes `db2`, and makes `db3` follow it.
-fn fail_over(cluster: &mut TestCluster) {
-    cluster.fault(NodeFault::Crash, DB1);
-    cluster.promote(DB2);
-    cluster.until_event(DB2, "promoted");
+fn fail_over(cluster: &mut SqlCluster) {
+    cluster.crash("db1");
+    cluster.promote("db2");
+    cluster.until_event("db2", "promoted");
     cluster.heal();
-    cluster.repoint(DB3, AdminTask::Follow, DB2);
-    cluster.until_event(DB3, "connected");
+    cluster.repoint("db3", AdminTask::Follow, "db2");
+    cluster.until_event("db3", "connected");
 }
 
 #[test]
 fn mariadb_17_a_commit_waits_for_one_replica_and_for_ten_seconds_at_most() {
     for settings in [AFTER_COMMIT, AFTER_SYNC] {
         let mut cluster = mariadb(settings);
-        cluster.isolate(DB2);
-        let write = cluster.insert(DB1);
+        cluster.isolate("db2");
+        let write = cluster.insert("db1");
         assert_within(cluster.until_confirmed(write), 0.000_1..=0.01);
 
         let (mut cluster, first) = write_alone(settings);
-        cluster.wait(1.0);
-        let second = cluster.insert(DB1);
+        cluster.wait_secs(1.0);
+        let second = cluster.insert("db1");
         assert_within(cluster.until_confirmed(second), 8.99..=9.01);
         assert_eq!(cluster.confirmed_at(first), cluster.confirmed_at(second));
-        assert_eq!(cluster.times_of(DB1, "commit_cancelled").len(), 0);
+        assert_eq!(cluster.times_of("db1", "commit_cancelled").len(), 0);
     }
 }
 
@@ -68,16 +66,19 @@ fn mariadb_17_a_commit_waits_for_one_replica_and_for_ten_seconds_at_most() {
 fn mariadb_18_after_the_fall_back_nobody_waits_until_a_replica_has_everything() {
     for (cut, resumes) in [(11.0, 2.0..=3.1), (20.0, 6.4..=7.3), (90.0, 16.0..=17.5)] {
         let (mut cluster, _) = write_alone(AFTER_COMMIT);
-        cluster.wait(cut);
-        let unprotected = cluster.insert(DB1);
+        cluster.wait_secs(cut);
+        let unprotected = cluster.insert("db1");
         assert!(cluster.is_confirmed(unprotected));
         cluster.heal();
-        assert_within(cluster.until_event(DB1, "semi_sync_resumed"), resumes);
+        assert_within(cluster.until_event("db1", "semi_sync_resumed"), resumes);
         assert_eq!(
-            cluster.view(DB2).received.max(cluster.view(DB3).received),
+            cluster
+                .view("db2")
+                .received
+                .max(cluster.view("db3").received),
             3
         );
-        let protected = cluster.insert(DB1);
+        let protected = cluster.insert("db1");
         assert!(!cluster.is_confirmed(protected));
     }
 }
@@ -86,9 +87,9 @@ fn mariadb_18_after_the_fall_back_nobody_waits_until_a_replica_has_everything() 
 fn mariadb_19_others_see_a_waiting_commit_only_with_after_commit() {
     for (settings, is_seen) in [(AFTER_COMMIT, true), (AFTER_SYNC, false)] {
         let (mut cluster, write) = write_alone(settings);
-        cluster.wait(3.0);
+        cluster.wait_secs(3.0);
         assert_eq!(
-            (cluster.answer(write.op), cluster.shows(DB1, write)),
+            (cluster.answer(write.op), cluster.shows("db1", write)),
             (None, is_seen)
         );
     }
@@ -97,33 +98,33 @@ fn mariadb_19_others_see_a_waiting_commit_only_with_after_commit() {
 #[test]
 fn mariadb_20_a_replica_that_applies_nothing_still_acknowledges() {
     let mut cluster = mariadb(AFTER_SYNC);
-    cluster.isolate(DB3);
-    cluster.admin(DB2, AdminTask::PauseApply);
-    let write = cluster.insert(DB1);
+    cluster.isolate("db3");
+    cluster.admin("db2", AdminTask::PauseApply);
+    let write = cluster.insert("db1");
     assert_within(cluster.until_confirmed(write), 0.0..=0.01);
-    cluster.wait(100.0);
-    assert_eq!(cluster.read(DB2, write.row), None);
+    cluster.wait_secs(100.0);
+    assert_eq!(cluster.read_row("db2", write.row), None);
 }
 
 #[test]
 fn mariadb_21_a_kill_during_the_wait_loses_no_confirmed_write() {
     for (settings, seen_then_gone) in [(AFTER_COMMIT, 1), (AFTER_SYNC, 0)] {
         let (mut cluster, _) = write_alone(settings);
-        cluster.wait(3.0);
+        cluster.wait_secs(3.0);
         let seen: Vec<_> = cluster
             .writes
             .iter()
             .copied()
-            .filter(|write| cluster.shows(DB1, *write))
+            .filter(|write| cluster.shows("db1", *write))
             .collect();
         fail_over(&mut cluster);
         assert_eq!(
             seen.iter()
-                .filter(|write| !cluster.shows(DB2, **write))
+                .filter(|write| !cluster.shows("db2", **write))
                 .count(),
             seen_then_gone
         );
-        assert_eq!(cluster.missing_at(DB2).len(), 0);
+        assert_eq!(cluster.missing_at("db2").len(), 0);
     }
 }
 
@@ -131,10 +132,10 @@ fn mariadb_21_a_kill_during_the_wait_loses_no_confirmed_write() {
 fn mariadb_22_a_kill_after_the_fall_back_loses_every_write_since_the_partition() {
     for settings in [AFTER_COMMIT, AFTER_SYNC] {
         let (mut cluster, _) = write_alone(settings);
-        cluster.wait(12.0);
-        cluster.insert(DB1);
+        cluster.wait_secs(12.0);
+        cluster.insert("db1");
         fail_over(&mut cluster);
-        assert_eq!(cluster.missing_at(DB2).len(), 2);
+        assert_eq!(cluster.missing_at("db2").len(), 2);
     }
 }
 
@@ -142,13 +143,16 @@ fn mariadb_22_a_kill_after_the_fall_back_loses_every_write_since_the_partition()
 fn mariadb_23_the_restarted_old_primary_shows_rows_that_nobody_acknowledged() {
     for settings in [AFTER_COMMIT, AFTER_SYNC] {
         let (mut cluster, write) = write_alone(settings);
-        cluster.wait(3.0);
+        cluster.wait_secs(3.0);
         fail_over(&mut cluster);
-        cluster.fault(NodeFault::Restart, DB1);
-        cluster.until_event(DB1, "ready");
+        cluster.restart("db1");
+        cluster.until_event("db1", "ready");
         assert!(!cluster.is_confirmed(write));
         assert_eq!(
-            (cluster.read(DB1, write.row), cluster.read(DB2, write.row)),
+            (
+                cluster.read_row("db1", write.row),
+                cluster.read_row("db2", write.row)
+            ),
             (Some(write.value), None)
         );
     }
@@ -158,18 +162,21 @@ fn mariadb_23_the_restarted_old_primary_shows_rows_that_nobody_acknowledged() {
 fn mariadb_24_killing_the_query_ends_the_wait_with_ok_and_a_time_limit_does_not() {
     let (mut cluster, killed) = write_alone(AFTER_SYNC);
     let row = cluster.new_row();
-    cluster.write_as(IMPATIENT, Some(DB1), row);
-    cluster.wait(6.0);
+    cluster.write_as(IMPATIENT, Some("db1"), row);
+    cluster.wait_secs(6.0);
     assert_eq!(
-        (cluster.view(DB1).waiting_commits, cluster.read(DB1, row)),
+        (
+            cluster.view("db1").waiting_commits,
+            cluster.read_row("db1", row)
+        ),
         (2, None)
     );
-    cluster.admin(DB1, AdminTask::Cancel);
-    assert!(cluster.is_confirmed(killed) && cluster.shows(DB1, killed));
-    let terminated = cluster.insert(DB1);
-    cluster.admin(DB1, AdminTask::Terminate);
+    cluster.admin("db1", AdminTask::Cancel);
+    assert!(cluster.is_confirmed(killed) && cluster.shows("db1", killed));
+    let terminated = cluster.insert("db1");
+    cluster.admin("db1", AdminTask::Terminate);
     assert_eq!(cluster.error_code(terminated.op), Some("2013"));
-    assert!(cluster.shows(DB1, terminated));
+    assert!(cluster.shows("db1", terminated));
 }
 
 #[test]
@@ -184,13 +191,13 @@ fn mariadb_24_max_statement_time_ends_the_wait_for_a_row_and_not_that_for_a_repl
 fn mariadb_25_a_replica_takes_writes_unless_it_is_read_only() {
     for (settings, error) in [("", None), ("read_only: true", Some("1290"))] {
         let mut cluster = mariadb(settings);
-        let write = cluster.insert(DB2);
+        let write = cluster.insert("db2");
         cluster.insert_everywhere();
         assert_eq!(
-            (cluster.error_code(write.op), cluster.shows(DB2, write)),
+            (cluster.error_code(write.op), cluster.shows("db2", write)),
             (error, error.is_none())
         );
-        assert_eq!(cluster.read(DB1, write.row), None);
+        assert_eq!(cluster.read_row("db1", write.row), None);
     }
 }
 
@@ -198,20 +205,23 @@ fn mariadb_25_a_replica_takes_writes_unless_it_is_read_only() {
 fn mariadb_26_a_colliding_insert_stops_replication_for_good() {
     for settings in ["binlog_format: mixed", "binlog_format: row"] {
         let mut cluster = mariadb(settings);
-        let local = cluster.insert(DB2);
-        cluster.write(DB1, local.row);
-        let later = cluster.insert(DB1);
-        cluster.wait(1.0);
-        cluster.fault(NodeFault::Stop, DB2);
-        cluster.fault(NodeFault::Restart, DB2);
-        cluster.wait(1_000.0);
+        let local = cluster.insert("db2");
+        cluster.write_row("db1", local.row);
+        let later = cluster.insert("db1");
+        cluster.wait_secs(1.0);
+        cluster.fault(NodeFault::Stop, "db2");
+        cluster.restart("db2");
+        cluster.wait_secs(1_000.0);
         assert_eq!(
-            (replication_error(&cluster, DB2), seconds_behind(&cluster)),
+            (replication_error(&cluster, "db2"), seconds_behind(&cluster)),
             (Some(1062), None)
         );
-        assert_eq!(cluster.view(DB2).receiver, ReceiverState::Streaming);
+        assert_eq!(cluster.view("db2").receiver, ReceiverState::Streaming);
         assert_eq!(
-            (cluster.read(DB2, local.row), cluster.read(DB2, later.row)),
+            (
+                cluster.read_row("db2", local.row),
+                cluster.read_row("db2", later.row)
+            ),
             (Some(local.value), None)
         );
     }
@@ -221,16 +231,19 @@ fn mariadb_26_a_colliding_insert_stops_replication_for_good() {
 fn mariadb_27_with_row_an_update_mends_a_changed_row_and_stops_at_a_missing_one() {
     let mut cluster = mariadb("binlog_format: row");
     let row = cluster.insert_everywhere().row;
-    cluster.write(DB2, row);
-    let update = cluster.write(DB1, row);
-    cluster.until_shown(DB2, update);
-    cluster.delete(DB2, row);
-    cluster.write(DB1, row);
-    let later = cluster.insert(DB1);
-    cluster.wait(100.0);
-    assert_eq!(replication_error(&cluster, DB2), Some(1032));
+    cluster.write_row("db2", row);
+    let update = cluster.write_row("db1", row);
+    cluster.until_shown("db2", update);
+    cluster.delete_row("db2", row);
+    cluster.write_row("db1", row);
+    let later = cluster.insert("db1");
+    cluster.wait_secs(100.0);
+    assert_eq!(replication_error(&cluster, "db2"), Some(1032));
     assert_eq!(
-        (cluster.read(DB2, row), cluster.read(DB2, later.row)),
+        (
+            cluster.read_row("db2", row),
+            cluster.read_row("db2", later.row)
+        ),
         (None, None)
     );
 }
@@ -239,11 +252,14 @@ fn mariadb_27_with_row_an_update_mends_a_changed_row_and_stops_at_a_missing_one(
 fn mariadb_28_with_mixed_a_missing_row_stays_missing_and_nothing_stops() {
     let mut cluster = mariadb("");
     let row = cluster.insert_everywhere().row;
-    cluster.delete(DB2, row);
-    cluster.write(DB1, row);
+    cluster.delete_row("db2", row);
+    cluster.write_row("db1", row);
     cluster.insert_everywhere();
     assert_eq!(
-        (cluster.read(DB2, row), replication_error(&cluster, DB2)),
+        (
+            cluster.read_row("db2", row),
+            replication_error(&cluster, "db2")
+        ),
         (None, None)
     );
 }
@@ -252,16 +268,16 @@ fn mariadb_28_with_mixed_a_missing_row_stays_missing_and_nothing_stops() {
 fn mariadb_29_a_lost_write_counts_as_arrived_once_the_new_primary_has_used_its_number() {
     let mut cluster = mariadb("wait_for_own_write: true");
     cluster.insert_everywhere();
-    cluster.isolate(DB1);
+    cluster.isolate("db1");
     let row = cluster.new_row();
-    cluster.write_as(IMPATIENT, Some(DB1), row);
+    cluster.write_as(IMPATIENT, Some("db1"), row);
     fail_over(&mut cluster);
-    let early = cluster.submit(IMPATIENT, Some(DB3), row, KeyOperation::Read);
-    cluster.wait(6.0);
+    let early = cluster.read().by(IMPATIENT).key(row).at("db3").send();
+    cluster.wait_secs(6.0);
     assert_eq!(cluster.answer(early), Some(&NOT_REACHED));
-    let late = cluster.submit(IMPATIENT, Some(DB3), row, KeyOperation::Read);
-    cluster.insert(DB2);
-    cluster.wait(0.05);
+    let late = cluster.read().by(IMPATIENT).key(row).at("db3").send();
+    cluster.insert("db2");
+    cluster.wait_secs(0.05);
     assert_eq!(cluster.found(late), None);
 }
 
@@ -269,15 +285,15 @@ fn mariadb_29_a_lost_write_counts_as_arrived_once_the_new_primary_has_used_its_n
 fn mariadb_30_waiting_for_a_write_fails_at_the_server_that_made_it() {
     let mut cluster = mariadb("wait_for_own_write: true");
     let row = cluster.new_row();
-    for primary in [DB1, DB2] {
-        if primary == DB2 {
-            cluster.isolate(DB1);
+    for primary in ["db1", "db2"] {
+        if primary == "db2" {
+            cluster.isolate("db1");
             fail_over(&mut cluster);
         }
         let write = cluster.write_as(IMPATIENT, Some(primary), row);
-        let reads = [primary, DB3]
-            .map(|server| cluster.submit(IMPATIENT, Some(server), row, KeyOperation::Read));
-        cluster.wait(6.0);
+        let reads =
+            [primary, "db3"].map(|server| cluster.read().by(IMPATIENT).key(row).at(server).send());
+        cluster.wait_secs(6.0);
         assert_eq!(
             (cluster.answer(reads[0]), cluster.found(reads[1])),
             (Some(&NOT_REACHED), Some(write.value))
@@ -294,27 +310,30 @@ fn mariadb_31_the_old_primary_rejoins_with_its_extra_row_unless_a_guard_stops_it
     ] {
         let (mut cluster, extra) = write_alone(&format!("rejoin: {mode}"));
         fail_over(&mut cluster);
-        cluster.fault(NodeFault::Restart, DB1);
-        cluster.until_event(DB1, "ready");
-        cluster.repoint(DB1, AdminTask::Follow, DB2);
-        let new = cluster.insert(DB2);
-        cluster.wait(1.0);
+        cluster.restart("db1");
+        cluster.until_event("db1", "ready");
+        cluster.repoint("db1", AdminTask::Follow, "db2");
+        let new = cluster.insert("db2");
+        cluster.wait_secs(1.0);
         assert_eq!(
-            (replication_error(&cluster, DB1), cluster.shows(DB1, new)),
+            (
+                replication_error(&cluster, "db1"),
+                cluster.shows("db1", new)
+            ),
             (error, error.is_none())
         );
-        assert_eq!(cluster.read(DB1, extra.row), Some(extra.value));
+        assert_eq!(cluster.read_row("db1", extra.row), Some(extra.value));
 
-        cluster.write(DB2, extra.row);
-        cluster.wait(1.0);
-        assert_eq!(replication_error(&cluster, DB1), error.or(Some(1062)));
+        cluster.write_row("db2", extra.row);
+        cluster.wait_secs(1.0);
+        assert_eq!(replication_error(&cluster, "db1"), error.or(Some(1062)));
     }
 }
 
 #[test]
 fn mariadb_32_a_replica_shows_commits_in_the_order_of_its_primary() {
     over_seeds(|seed| {
-        TestCluster::new("mariadb", "apply: {uniform: {min: 0ms, max: 50ms}}", seed)
+        SqlCluster::new("mariadb", "apply: {uniform: {min: 0ms, max: 50ms}}", seed)
             .check_commit_order();
     });
 }

@@ -1,43 +1,37 @@
 //! A test cluster of three SQL servers on a LAN, driven by commands. All times are in seconds.
 
-use std::{collections::BTreeMap, fmt::Debug, ops::RangeInclusive, sync::Arc, time::Duration};
+use std::{
+    fmt::Debug,
+    ops::{Deref, DerefMut, RangeInclusive},
+    sync::Arc,
+    time::Duration,
+};
 
-use laggard_preset::problem::RenderStyle;
 use laggard_sim::{
-    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, Seed, SimDuration, SimTime, Simulation,
-    action::{
-        AdminOrder, AdminTask, CausalContext, ClientOperation, Command, HealTarget, KeyOperation,
-        NodeFault, PromotionMethod,
-    },
+    KeyId, OperationId, Seed, SimDuration, SimTime, Simulation,
+    action::{AdminOrder, AdminTask, CausalContext, Command, KeyOperation},
     data::{KeyState, Value},
-    net::PartitionShape,
     protocol::{
-        MessageKind, OperationOutcome,
-        primary::ReplicationEvent,
-        sql::{SqlEvent, quiescence::SqlServerView},
+        OperationOutcome,
+        sql::{ServerPool, quiescence::SqlServerView},
     },
 };
-use laggard_testkit::{runs, sample};
+use laggard_testkit::{Cluster, runs, sample, scenario};
 
-pub(crate) const DB1: NodeId = NodeId(0);
-pub(crate) const DB2: NodeId = NodeId(1);
-pub(crate) const DB3: NodeId = NodeId(2);
-pub(crate) const SERVERS: [NodeId; 3] = [DB1, DB2, DB3];
+use super::recorded_run::{RecordedRun, seconds};
+
+pub(crate) const SERVERS: [&str; 3] = ["db1", "db2", "db3"];
 
 /// A client with a timeout of one hour.
-pub(crate) const PATIENT: ClientId = ClientId(0);
+pub(crate) const PATIENT: &str = "patient";
 /// A client with a timeout of 5 s.
-pub(crate) const IMPATIENT: ClientId = ClientId(1);
+pub(crate) const IMPATIENT: &str = "impatient";
 /// A client whose reads the balancer sends to a random standby.
-pub(crate) const BALANCED: ClientId = ClientId(2);
+pub(crate) const BALANCED: &str = "balanced";
 
 /// One round trip on the LAN. Simulated clients have no latency, so a test that needs it adds this
 /// time itself.
 pub(crate) const ROUND_TRIP: f64 = 0.000_2;
-
-pub(crate) fn seconds(nanos: u64) -> f64 {
-    Duration::from_nanos(nanos).as_secs_f64()
-}
 
 pub(crate) fn duration(seconds: f64) -> SimDuration {
     SimDuration(
@@ -123,41 +117,34 @@ pub(crate) struct SubmittedWrite {
     pub(crate) value: i64,
     pub(crate) at: f64,
     /// The server that received the write, or `None` if it went through the balancer.
-    pub(crate) server: Option<NodeId>,
+    pub(crate) server: Option<&'static str>,
 }
 
 /// A client that inserts a new row at a fixed interval, without waiting for answers.
 struct SteadyWriter {
-    server: Option<NodeId>,
+    server: Option<&'static str>,
     interval: SimDuration,
     next: SimTime,
 }
 
-pub(crate) struct TestCluster {
-    pub(crate) run: Simulation,
+/// The kit's driver, with the methods that the SQL tests add to it.
+pub(crate) struct SqlCluster {
+    cluster: Cluster<RecordedRun>,
     pub(crate) writes: Vec<SubmittedWrite>,
-    /// The time and the sender of each request to connect, and of each answer to one.
-    pub(crate) handshakes: Vec<(f64, NodeId)>,
     writers: Vec<SteadyWriter>,
-    answers: BTreeMap<OperationId, Answer>,
-    events: Vec<ServerEvent>,
 }
 
-struct Answer {
-    at: f64,
-    outcome: OperationOutcome,
+impl Deref for SqlCluster {
+    type Target = Cluster<RecordedRun>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.cluster
+    }
 }
 
-#[derive(Debug)]
-struct ServerEvent {
-    at: f64,
-    server: NodeId,
-    kind: SqlEvent,
-}
-
-impl ServerEvent {
-    fn is(&self, server: NodeId, name: &str) -> bool {
-        self.server == server && self.kind.name() == name
+impl DerefMut for SqlCluster {
+    fn deref_mut(&mut self) -> &mut Self::Target {
+        &mut self.cluster
     }
 }
 
@@ -171,7 +158,7 @@ fn number(held: &KeyState) -> Option<i64> {
 }
 
 /// Methods that apply commands.
-impl TestCluster {
+impl SqlCluster {
     /// Starts a cluster with `db1` as its primary. `settings` holds the entries of the system's
     /// section in a preset, separated by commas.
     pub(crate) fn new(system: &str, settings: &str, seed: u64) -> Self {
@@ -181,132 +168,50 @@ impl TestCluster {
              clients: [{{name: patient, timeout: 1h}}, {{name: impatient, timeout: 5s}}, \
              {{name: balanced, timeout: 1h, route: random}}]\n"
         );
-        let scenario = laggard_preset::parse("rule.yaml", yaml.as_bytes())
-            .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
+        let run = RecordedRun::new(Simulation::new(Arc::new(scenario(&yaml)), Seed(seed)));
         Self {
-            run: Simulation::new(Arc::new(scenario), Seed(seed)),
+            cluster: Cluster { run },
             writes: Vec::new(),
-            handshakes: Vec::new(),
             writers: Vec::new(),
-            answers: BTreeMap::new(),
-            events: Vec::new(),
-        }
-    }
-
-    fn record(&mut self, facts: Vec<Fact>) {
-        for Fact { position: at, kind } in facts {
-            let at = seconds(at.time.as_nanos());
-            match kind {
-                EventKind::Answered { op, outcome } => {
-                    assert!(
-                        self.answers.insert(op, Answer { at, outcome }).is_none(),
-                        "a second answer"
-                    );
-                }
-                EventKind::Replication {
-                    node,
-                    news: ReplicationEvent::Sql(event),
-                } => {
-                    self.events.push(ServerEvent {
-                        at,
-                        server: node,
-                        kind: event,
-                    });
-                }
-                EventKind::Sent {
-                    from,
-                    kind: MessageKind::Connect,
-                    ..
-                } => self.handshakes.push((at, from)),
-                _ => {}
-            }
         }
     }
 
     #[track_caller]
-    pub(crate) fn apply(&mut self, command: &Command) {
-        let mut facts = Vec::new();
-        self.run
-            .apply(command, &mut facts)
-            .expect("a possible command");
-        self.record(facts);
-    }
-
-    #[track_caller]
-    pub(crate) fn fault(&mut self, fault: NodeFault, server: NodeId) {
-        self.apply(&Command::Fault(fault, server));
-    }
-
-    #[track_caller]
-    pub(crate) fn admin(&mut self, server: NodeId, task: AdminTask) {
-        self.apply(&Command::Admin(server, task.into()));
+    pub(crate) fn admin(&mut self, server: &str, order: impl Into<AdminOrder>) {
+        let server = self.node(server);
+        self.apply(Command::Admin(server, order.into()));
     }
 
     /// Points `server` at another primary. `task` is `Follow`, `Rewind` or `Copy`.
     #[track_caller]
-    pub(crate) fn repoint(&mut self, server: NodeId, task: AdminTask, primary: NodeId) {
-        self.apply(&Command::Admin(
+    pub(crate) fn repoint(&mut self, server: &str, task: AdminTask, primary: &str) {
+        let primary = Some(self.node(primary));
+        self.admin(
             server,
             AdminOrder {
-                primary: Some(primary),
+                primary,
                 ..task.into()
             },
-        ));
-    }
-
-    #[track_caller]
-    pub(crate) fn promote(&mut self, server: NodeId) {
-        self.apply(&Command::Promote(server, PromotionMethod::Hand));
-    }
-
-    pub(crate) fn partition(&mut self, shape: PartitionShape) {
-        self.apply(&Command::Partition { name: None, shape });
-    }
-
-    pub(crate) fn isolate(&mut self, server: NodeId) {
-        self.partition(PartitionShape::Isolate(server));
-    }
-
-    pub(crate) fn heal(&mut self) {
-        self.apply(&Command::Heal(HealTarget::All));
+        );
     }
 
     /// Isolates `server` for `span`, and then heals the partition.
-    pub(crate) fn cut_for(&mut self, server: NodeId, span: f64) {
+    pub(crate) fn cut_for(&mut self, server: &str, span: f64) {
         self.isolate(server);
-        self.wait(span);
+        self.wait_secs(span);
         self.heal();
     }
 
     pub(crate) fn new_row(&mut self) -> KeyId {
-        let index = self.run.keys().len();
-        self.apply(&Command::AddKey(format!("row{index}").into()));
+        let index = self.simulation().keys().len();
+        self.apply(Command::AddKey(format!("row{index}").into()));
         KeyId::at(index)
-    }
-
-    pub(crate) fn submit(
-        &mut self,
-        client: ClientId,
-        node: Option<NodeId>,
-        key: KeyId,
-        action: KeyOperation,
-    ) -> OperationId {
-        let op = self.run.next_op();
-        self.apply(&Command::Submit(ClientOperation {
-            client,
-            node,
-            key,
-            action,
-            level: None,
-            wait: None,
-        }));
-        op
     }
 
     pub(crate) fn write_as(
         &mut self,
-        client: ClientId,
-        server: Option<NodeId>,
+        client: &str,
+        server: Option<&'static str>,
         row: KeyId,
     ) -> SubmittedWrite {
         let value = self.writes.last().map_or(1, |last| last.value + 1);
@@ -316,7 +221,11 @@ impl TestCluster {
             stamp: None,
             ttl: None,
         };
-        let op = self.submit(client, server, row, action);
+        let request = self.request(action).by(client).key(row);
+        let op = match server {
+            Some(server) => request.at(server).send(),
+            None => request.send(),
+        };
         let write = SubmittedWrite {
             op,
             row,
@@ -328,49 +237,49 @@ impl TestCluster {
         write
     }
 
-    pub(crate) fn write(&mut self, server: NodeId, row: KeyId) -> SubmittedWrite {
+    pub(crate) fn write_row(&mut self, server: &'static str, row: KeyId) -> SubmittedWrite {
         self.write_as(PATIENT, Some(server), row)
     }
 
-    pub(crate) fn insert(&mut self, server: NodeId) -> SubmittedWrite {
+    pub(crate) fn insert(&mut self, server: &'static str) -> SubmittedWrite {
         let row = self.new_row();
-        self.write(server, row)
+        self.write_row(server, row)
     }
 
     /// Inserts a row at `db1`, and gives the standbys time to apply it.
     pub(crate) fn insert_everywhere(&mut self) -> SubmittedWrite {
-        let write = self.insert(DB1);
-        self.wait(0.05);
-        assert!(SERVERS.iter().all(|server| self.shows(*server, write)));
+        let write = self.insert("db1");
+        self.wait_secs(0.05);
+        assert!(SERVERS.iter().all(|server| self.shows(server, write)));
         write
     }
 
-    pub(crate) fn delete(&mut self, server: NodeId, row: KeyId) {
+    pub(crate) fn delete_row(&mut self, server: &str, row: KeyId) {
         let action = KeyOperation::Write {
             value: Value::Tombstone,
             context: CausalContext::None,
             stamp: None,
             ttl: None,
         };
-        self.submit(PATIENT, Some(server), row, action);
+        self.request(action).key(row).at(server).send();
     }
 
-    pub(crate) fn begin_read(&mut self, server: NodeId, row: KeyId) -> OperationId {
-        self.submit(PATIENT, Some(server), row, KeyOperation::Read)
+    pub(crate) fn begin_read(&mut self, server: &str, row: KeyId) -> OperationId {
+        self.read().by(PATIENT).key(row).at(server).send()
     }
 
     /// Reads a row at a server that must answer at once.
     #[track_caller]
-    pub(crate) fn read(&mut self, server: NodeId, row: KeyId) -> Option<i64> {
+    pub(crate) fn read_row(&mut self, server: &str, row: KeyId) -> Option<i64> {
         let op = self.begin_read(server, row);
         self.found(op)
     }
 
-    pub(crate) fn keep_writing(&mut self, server: Option<NodeId>, interval: f64) {
+    pub(crate) fn keep_writing(&mut self, server: Option<&'static str>, interval: f64) {
         self.writers.push(SteadyWriter {
             server,
             interval: duration(interval),
-            next: self.run.position().time,
+            next: self.simulation().position().time,
         });
     }
 
@@ -380,9 +289,9 @@ impl TestCluster {
 }
 
 /// Methods that let time pass. Those named `until…` return how long they waited.
-impl TestCluster {
+impl SqlCluster {
     pub(crate) fn now(&self) -> f64 {
-        seconds(self.run.position().time.as_nanos())
+        seconds(self.simulation().position().time.as_nanos())
     }
 
     /// Performs the next event or steady write. If there is none before `limit`, advances the clock
@@ -394,13 +303,9 @@ impl TestCluster {
             .filter(|writer| writer.next <= limit)
             .min_by_key(|writer| writer.next);
         let until = writer.as_ref().map_or(limit, |writer| writer.next);
-        if self.run.next_at().is_some_and(|at| at <= until) {
-            let mut facts = Vec::new();
-            self.run.step(&mut facts);
-            self.record(facts);
+        if self.cluster.run.step_within(until) {
             return true;
         }
-        self.run.advance_clock(until);
         let Some(writer) = writer else { return false };
         writer.next = until + writer.interval;
         let server = writer.server;
@@ -409,8 +314,9 @@ impl TestCluster {
         true
     }
 
-    pub(crate) fn wait(&mut self, span: f64) {
-        let limit = self.run.position().time + duration(span);
+    /// Lets time pass. Unlike [`Cluster::wait`], it lets the steady writers go on.
+    pub(crate) fn wait_secs(&mut self, span: f64) {
+        let limit = self.simulation().position().time + duration(span);
         while self.step(limit) {}
     }
 
@@ -418,15 +324,15 @@ impl TestCluster {
     #[track_caller]
     pub(crate) fn until(&mut self, mut condition: impl FnMut(&Self) -> bool) -> f64 {
         let start = self.now();
-        let limit = self.run.position().time + duration(300.0);
+        let limit = self.simulation().position().time + duration(300.0);
         while !condition(self) {
-            assert!(self.step(limit), "it never happened: {:?}", self.events);
+            assert!(self.step(limit), "it never happened: {:?}", self.run.events);
         }
         self.now() - start
     }
 
     #[track_caller]
-    pub(crate) fn until_shown(&mut self, server: NodeId, write: SubmittedWrite) -> f64 {
+    pub(crate) fn until_shown(&mut self, server: &str, write: SubmittedWrite) -> f64 {
         self.until(|cluster| cluster.shows(server, write))
     }
 
@@ -437,17 +343,18 @@ impl TestCluster {
 
     /// Runs until `server` shows the latest write that has been acknowledged so far.
     #[track_caller]
-    pub(crate) fn until_current(&mut self, server: NodeId) -> f64 {
+    pub(crate) fn until_current(&mut self, server: &str) -> f64 {
         let newest = self.writes.iter().rfind(|write| self.is_confirmed(**write));
         self.until_shown(server, *newest.expect("a confirmed write"))
     }
 
     /// Runs until the next event of `server` with this [`SqlEvent::name`].
     #[track_caller]
-    pub(crate) fn until_event(&mut self, server: NodeId, name: &str) -> f64 {
-        let seen = self.events.len();
+    pub(crate) fn until_event(&mut self, server: &str, name: &str) -> f64 {
+        let server = self.node(server);
+        let seen = self.run.events.len();
         self.until(|cluster| {
-            cluster.events[seen..]
+            cluster.run.events[seen..]
                 .iter()
                 .any(|event| event.is(server, name))
         })
@@ -455,25 +362,25 @@ impl TestCluster {
 
     /// Returns the percentage of stale reads at `server`, if each read begins `pause` after the
     /// preceding write was acknowledged.
-    pub(crate) fn stale_percentage(&mut self, server: NodeId, pause: f64) -> f64 {
+    pub(crate) fn stale_percentage(&mut self, server: &str, pause: f64) -> f64 {
         let row = self.new_row();
         percentage(|| {
-            self.wait(0.05);
-            let write = self.write(DB1, row);
+            self.wait_secs(0.05);
+            let write = self.write_row("db1", row);
             self.until_confirmed(write);
-            self.wait(ROUND_TRIP + pause);
-            self.read(server, row) != Some(write.value)
+            self.wait_secs(ROUND_TRIP + pause);
+            self.read_row(server, row) != Some(write.value)
         })
     }
 
     /// Inserts 100 rows in quick succession. At every instant `db2` must show a prefix of them.
     pub(crate) fn check_commit_order(&mut self) {
-        self.keep_writing(Some(DB1), 0.001);
+        self.keep_writing(Some("db1"), 0.001);
         self.until(|cluster| {
             let shown: Vec<bool> = cluster
                 .writes
                 .iter()
-                .map(|write| cluster.shows(DB2, *write))
+                .map(|write| cluster.shows("db2", *write))
                 .collect();
             assert!(
                 shown.is_sorted_by(|earlier, later| earlier >= later),
@@ -486,17 +393,25 @@ impl TestCluster {
 }
 
 /// Methods that inspect the cluster.
-impl TestCluster {
-    pub(crate) fn view(&self, server: NodeId) -> SqlServerView {
-        self.run.sql_view(server).expect("a SQL server")
+impl SqlCluster {
+    pub(crate) fn view(&self, server: &str) -> SqlServerView {
+        self.simulation()
+            .sql_view(self.node(server))
+            .expect("a SQL server")
     }
 
-    pub(crate) fn shows(&self, server: NodeId, write: SubmittedWrite) -> bool {
-        number(self.run.held(server, write.row)) == Some(write.value)
+    /// Returns true if the balancer sends reads to `server`.
+    pub(crate) fn offers_standby(&self, server: &str) -> bool {
+        let offered = self.simulation().offered(ServerPool::Replica);
+        offered.contains(&self.node(server))
+    }
+
+    pub(crate) fn shows(&self, server: &str, write: SubmittedWrite) -> bool {
+        number(self.simulation().held(self.node(server), write.row)) == Some(write.value)
     }
 
     pub(crate) fn answer(&self, op: OperationId) -> Option<&OperationOutcome> {
-        self.answers.get(&op).map(|answer| &answer.outcome)
+        self.run.answers.get(&op).map(|answer| &answer.outcome)
     }
 
     /// Returns the value that a finished read has found.
@@ -513,11 +428,12 @@ impl TestCluster {
         let OperationOutcome::Sql(error) = self.answer(op)? else {
             return None;
         };
-        error.code(self.run.settings().sql()?.dialect)
+        error.code(self.simulation().settings().sql()?.dialect)
     }
 
     pub(crate) fn confirmed_at(&self, write: SubmittedWrite) -> Option<f64> {
-        self.answers
+        self.run
+            .answers
             .get(&write.op)
             .filter(|answer| answer.outcome.is_ok())
             .map(|answer| answer.at)
@@ -529,7 +445,7 @@ impl TestCluster {
 
     /// Returns the acknowledged writes that `server` does not show. Each write must have a row of
     /// its own.
-    pub(crate) fn missing_at(&self, server: NodeId) -> Vec<SubmittedWrite> {
+    pub(crate) fn missing_at(&self, server: &str) -> Vec<SubmittedWrite> {
         self.writes
             .iter()
             .copied()
@@ -555,9 +471,13 @@ impl TestCluster {
     }
 
     /// Returns the times of the events of `server` with this [`SqlEvent::name`].
-    pub(crate) fn times_of(&self, server: NodeId, name: &str) -> Vec<f64> {
-        let events = self.events.iter().filter(|event| event.is(server, name));
-        events.map(|event| event.at).collect()
+    pub(crate) fn times_of(&self, server: &str, name: &str) -> Vec<f64> {
+        let server = self.node(server);
+        let events = self.run.events.iter();
+        events
+            .filter(|event| event.is(server, name))
+            .map(|event| event.at)
+            .collect()
     }
 }
 
@@ -572,42 +492,42 @@ pub(crate) fn check_retransmissions(system: &str) {
         (20.0, 26.7),
         (50.0, 53.6),
     ] {
-        let mut cluster = TestCluster::new(system, "", 1);
+        let mut cluster = SqlCluster::new(system, "", 1);
         cluster.insert_everywhere();
-        cluster.keep_writing(Some(DB1), 0.1);
-        cluster.cut_for(DB2, cut);
+        cluster.keep_writing(Some("db1"), 0.1);
+        cluster.cut_for("db2", cut);
         assert_within(
-            cut + cluster.until_current(DB2),
+            cut + cluster.until_current("db2"),
             resumes * 0.96..=resumes * 1.02,
         );
-        assert_eq!(cluster.handshakes, []);
+        assert_eq!(cluster.run.handshakes, []);
     }
 }
 
 /// Checks that a statement timeout of 3 s does not end a commit's wait for its standby. A write
 /// that is blocked behind that commit must fail with the error `code`.
-pub(crate) fn check_statement_limit(mut cluster: TestCluster, code: &str) {
+pub(crate) fn check_statement_limit(mut cluster: SqlCluster, code: &str) {
     let row = cluster.insert_everywhere().row;
-    cluster.isolate(DB1);
-    let commit = cluster.write(DB1, row);
-    let blocked = cluster.write(DB1, row);
+    cluster.isolate("db1");
+    let commit = cluster.write_row("db1", row);
+    let blocked = cluster.write_row("db1", row);
     assert_within(
         cluster.until(|cluster| cluster.answer(blocked.op).is_some()),
         2.99..=3.01,
     );
     assert_eq!(cluster.error_code(blocked.op), Some(code));
-    cluster.wait(2.0);
+    cluster.wait_secs(2.0);
     assert_eq!(cluster.answer(commit.op), None);
     cluster.heal();
     cluster.until_confirmed(commit);
-    assert_eq!(cluster.read(DB1, row), Some(commit.value));
+    assert_eq!(cluster.read_row("db1", row), Some(commit.value));
 }
 
 /// Isolates `db2` for `span`, directly after a message from `db1`. Returns the time from the start
 /// of the partition until `db2` has caught up.
-pub(crate) fn current_after_cut(mut cluster: TestCluster, span: f64) -> f64 {
+pub(crate) fn current_after_cut(mut cluster: SqlCluster, span: f64) -> f64 {
     cluster.insert_everywhere();
-    cluster.keep_writing(Some(DB1), 1.0);
-    cluster.cut_for(DB2, span);
-    span + cluster.until_current(DB2)
+    cluster.keep_writing(Some("db1"), 1.0);
+    cluster.cut_for("db2", span);
+    span + cluster.until_current("db2")
 }

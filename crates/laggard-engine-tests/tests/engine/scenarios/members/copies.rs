@@ -5,30 +5,36 @@ use laggard_sim::{
     action::{
         Command,
         ConsistencyLevel::{All, One, Quorum},
-        KeyOperation,
     },
-    data::Value,
 };
 
-use super::{A, B, C, Cluster, KEYS, cleanup, crash, keys, operation, set_copies};
+use super::{KEYS, Members as _, cassandra, cleanup, filled, keys, set_copies};
 
 #[test]
 fn only_cassandra_accepts_n_above_the_number_of_nodes() {
-    assert!(Cluster::cassandra(3, 3).try_to(set_copies(5)).is_ok());
-    assert!(Cluster::new("").try_to(set_copies(5)).is_err());
+    assert!(cassandra(3, 3).try_to(set_copies(5)).is_ok());
+    assert!(filled("").try_to(set_copies(5)).is_err());
 }
 
 #[test]
 fn from_one_to_three_copies_two_thirds_of_reads_at_one_find_nothing() {
-    let mut cluster = Cluster::cassandra(3, 1);
+    let mut cluster = cassandra(3, 1);
     cluster.apply(set_copies(3));
-    let reads = keys().flat_map(|key| [A, B, C].map(|node| (node, key)));
-    let misses = reads.filter(|(node, key)| cluster.read(*node, *key, One).is_empty());
+    let reads = keys().flat_map(|key| ["a", "b", "c"].map(|node| (node, key)));
+    let misses = reads.filter(|(node, key)| {
+        cluster
+            .read()
+            .key(*key)
+            .at(*node)
+            .level(One)
+            .value()
+            .is_empty()
+    });
     assert_eq!(misses.count(), 2 * KEYS);
 
     for key in keys() {
         assert_eq!(cluster.holders(key, "old"), 1, "ONE repairs nothing");
-        assert_eq!(cluster.read(A, key, All), "old");
+        assert_eq!(cluster.read().key(key).at("a").level(All).value(), "old");
         assert_eq!(cluster.holders(key, "old"), 3);
     }
 }
@@ -36,11 +42,19 @@ fn from_one_to_three_copies_two_thirds_of_reads_at_one_find_nothing() {
 #[test]
 fn after_raising_n_quorum_asks_the_old_owner_and_repairs_one_replica() {
     for copies in [2, 3] {
-        for coordinator in [A, B, C] {
-            let mut cluster = Cluster::cassandra(3, 1);
+        for coordinator in ["a", "b", "c"] {
+            let mut cluster = cassandra(3, 1);
             cluster.apply(set_copies(copies));
             for key in keys() {
-                assert_eq!(cluster.read(coordinator, key, Quorum), "old");
+                assert_eq!(
+                    cluster
+                        .read()
+                        .key(key)
+                        .at(coordinator)
+                        .level(Quorum)
+                        .value(),
+                    "old"
+                );
                 assert_eq!(cluster.holders(key, "old"), 2);
             }
         }
@@ -49,25 +63,33 @@ fn after_raising_n_quorum_asks_the_old_owner_and_repairs_one_replica() {
 
 #[test]
 fn after_raising_n_quorum_misses_all_keys_of_an_old_owner_that_is_down() {
-    let mut cluster = Cluster::cassandra(3, 1);
-    let keys_of_c = cluster.keys_of(C);
+    let mut cluster = cassandra(3, 1);
+    let keys_of_c = cluster.keys_of("c");
     cluster.apply(set_copies(3));
-    cluster.apply(crash(C));
+    cluster.crash("c");
     cluster.wait(SimDuration::secs(30));
     let missed: Vec<KeyId> = keys()
-        .filter(|key| cluster.read(A, *key, Quorum).is_empty())
+        .filter(|key| {
+            cluster
+                .read()
+                .key(*key)
+                .at("a")
+                .level(Quorum)
+                .value()
+                .is_empty()
+        })
         .collect();
     assert_eq!(missed, keys_of_c);
 }
 
 #[test]
 fn one_repair_at_one_node_fills_all_replicas_of_its_keys() {
-    let mut cluster = Cluster::cassandra(4, 1);
+    let mut cluster = cassandra(4, 1);
     cluster.apply(set_copies(3));
-    cluster.apply(Command::Repair(Some(A)));
+    cluster.apply(Command::Repair(Some(cluster.node("a"))));
     cluster.wait(SimDuration::secs(1));
     for key in keys() {
-        let expected = if cluster.owners(key).contains(&A) {
+        let expected = if cluster.owners(key).contains(&cluster.node("a")) {
             3
         } else {
             1
@@ -79,15 +101,15 @@ fn one_repair_at_one_node_fills_all_replicas_of_its_keys() {
 #[test]
 fn lowering_n_deletes_nothing_until_a_cleanup() {
     for (cleans_up, former_replicas_give) in [(false, "old"), (true, "")] {
-        let mut cluster = Cluster::cassandra(3, 3);
+        let mut cluster = cassandra(3, 3);
         cluster.apply(set_copies(1));
         for key in keys() {
-            let value = if key.0 % 2 == 0 {
-                Value::text("new")
+            let change = if key.0 % 2 == 0 {
+                cluster.write("new")
             } else {
-                Value::Tombstone
+                cluster.delete()
             };
-            cluster.operate(operation(A, key, KeyOperation::write(value), None));
+            change.key(key).at("a").outcome();
         }
         if cleans_up {
             cluster.apply(cleanup());
@@ -96,29 +118,30 @@ fn lowering_n_deletes_nothing_until_a_cleanup() {
 
         for key in keys() {
             let expected = cluster.held(cluster.owners(key)[0], key);
-            let answers = [A, B, C].map(|node| cluster.read(node, key, One));
+            let answers =
+                ["a", "b", "c"].map(|node| cluster.read().key(key).at(node).level(One).value());
             let outdated = answers
                 .iter()
                 .filter(|answer| *answer == former_replicas_give);
             assert_eq!(outdated.count(), 2);
-            assert_eq!(cluster.read(A, key, All), expected);
+            assert_eq!(cluster.read().key(key).at("a").level(All).value(), expected);
         }
     }
 }
 
 #[test]
 fn lowering_n_hides_a_write_that_the_remaining_replica_missed() {
-    let mut cluster = Cluster::cassandra(3, 3);
+    let mut cluster = cassandra(3, 3);
     for key in keys() {
-        cluster.write_without(key, C);
+        cluster.write_without(key, "c");
     }
     cluster.apply(set_copies(1));
     cluster.apply(Command::Repair(None));
     cluster.wait(SimDuration::secs(1));
     let hidden: Vec<KeyId> = keys()
-        .filter(|key| cluster.read(A, *key, All) == "old")
+        .filter(|key| cluster.read().key(*key).at("a").level(All).value() == "old")
         .collect();
-    assert_eq!(hidden, cluster.keys_of(C));
+    assert_eq!(hidden, cluster.keys_of("c"));
     assert_eq!(cluster.lost_writes(), 0);
 
     let mut cleaned = cluster.fork();
@@ -127,5 +150,5 @@ fn lowering_n_hides_a_write_that_the_remaining_replica_missed() {
     assert_eq!(lost, hidden.len() as u64);
 
     cluster.apply(set_copies(3));
-    assert!(keys().all(|key| cluster.read(A, key, All) == "new"));
+    assert!(keys().all(|key| cluster.read().key(key).at("a").level(All).value() == "new"));
 }

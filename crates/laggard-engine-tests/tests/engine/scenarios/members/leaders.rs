@@ -1,31 +1,21 @@
 //! Replicas join and leave under a protocol with a leader (`docs/members.md#under-a-primary`).
 
 use laggard_sim::{
-    ConnectedReplicas, KeyId, NodeId, OperationOutcome, SimDuration,
-    action::{ClientOperation, Command, KeyOperation, MemberChange, ReplicaWait},
-    data::Value,
-    net::PartitionShape,
+    ConnectedReplicas, NodeId, OperationOutcome, SimDuration,
+    action::{Command, MemberChange, ReplicaWait},
 };
+use laggard_testkit::Cluster;
 
-use super::{A, B, C, Cluster, D, add, crash, keys, operation, remove};
-
-const KEY: KeyId = KeyId(0);
-
-fn read_at(cluster: &mut Cluster, node: NodeId) -> OperationOutcome {
-    cluster.operate(operation(node, KEY, KeyOperation::Read, None))
-}
+use super::{Members as _, add, filled, keys, removal};
 
 fn connected(cluster: &Cluster) -> ConnectedReplicas {
-    let primary = cluster.simulation().view().replicas.remove(A.index());
+    let mut replicas = cluster.simulation().view().replicas;
+    let primary = replicas.remove(cluster.node("a").index());
     primary.member.expect("a member").connected
 }
 
 fn rejoin(node: NodeId) -> Command {
     Command::Members(MemberChange::Rejoin(node))
-}
-
-fn write_at(node: NodeId) -> ClientOperation {
-    operation(node, KEY, KeyOperation::write(Value::text("new")), None)
 }
 
 #[test]
@@ -38,10 +28,10 @@ fn a_new_replica_copies_first_then_follows_and_can_leave_again() {
         "system: postgres\ncluster: {replication: {postgres: {failover: patroni}}}",
         "system: mariadb",
     ] {
-        let mut cluster = Cluster::new(settings);
+        let mut cluster = filled(settings);
         cluster.apply(add("d"));
         assert!(!cluster.simulation().settled(), "{settings}");
-        let early = read_at(&mut cluster, D);
+        let early = cluster.read().at("d").outcome();
         assert!(
             !matches!(&early, OperationOutcome::Found(held) if held.is_empty()),
             "{settings}"
@@ -52,11 +42,15 @@ fn a_new_replica_copies_first_then_follows_and_can_leave_again() {
             "{settings}"
         );
 
-        cluster.apply(remove(B));
-        assert!(cluster.operate(write_at(A)).is_ok(), "{settings}");
+        cluster.remove("b");
+        assert!(cluster.write("new").at("a").outcome().is_ok(), "{settings}");
         cluster.wait(SimDuration::secs(1));
-        assert_eq!(cluster.owners(KEY), [A, C, D], "{settings}");
-        assert_eq!(cluster.holders(KEY, "new"), 3, "{settings}");
+        assert_eq!(
+            cluster.owners("k0"),
+            cluster.nodes(&["a", "c", "d"]),
+            "{settings}"
+        );
+        assert_eq!(cluster.holders("k0", "new"), 3, "{settings}");
         assert!(cluster.simulation().converged(), "{settings}");
         assert_eq!(
             cluster.simulation().convergence_blocker(),
@@ -69,66 +63,76 @@ fn a_new_replica_copies_first_then_follows_and_can_leave_again() {
 #[test]
 fn a_change_needs_a_primary_and_cannot_remove_it() {
     for settings in ["system: redis", "system: mongodb", "system: postgres"] {
-        let mut cluster = Cluster::new(settings);
-        assert!(cluster.refusal(remove(A)).contains("promote another"));
-        cluster.apply(crash(A));
+        let mut cluster = filled(settings);
+        assert!(
+            cluster
+                .refusal(removal(cluster.node("a")))
+                .contains("promote another")
+        );
+        cluster.crash("a");
         assert!(cluster.refusal(add("d")).contains("no primary runs"));
     }
 }
 
 #[test]
 fn members_that_hold_the_committed_writes_cannot_all_be_removed() {
-    let mut cluster = Cluster::new("system: mongodb\ncluster: {replicas: 5}");
-    cluster.apply(Command::partition(PartitionShape::Groups(vec![vec![
-        A, B, C,
-    ]])));
-    assert!(cluster.operate(write_at(A)).is_ok());
-    cluster.apply(remove(B));
-    assert!(cluster.refusal(remove(C)).contains("catch up"));
+    let mut cluster = filled("system: mongodb\ncluster: {replicas: 5}");
+    cluster.split(&[&["a", "b", "c"]]);
+    assert!(cluster.write("new").at("a").outcome().is_ok());
+    cluster.remove("b");
+    assert!(
+        cluster
+            .refusal(removal(cluster.node("c")))
+            .contains("catch up")
+    );
 }
 
 #[test]
 fn a_new_redis_replica_is_connected_at_once_but_counts_for_wait_only_with_its_copy() {
     let counted = |cluster: &mut Cluster| {
-        let wait = Some(ReplicaWait {
+        let wait = ReplicaWait {
             replicas: 3,
             timeout: SimDuration::millis(100),
-        });
-        match cluster.operate(ClientOperation {
-            wait,
-            ..write_at(A)
-        }) {
+        };
+        match cluster.write("new").at("a").waiting_for(wait).outcome() {
             OperationOutcome::Waited { replicas, .. } => replicas,
             other => panic!("{other:?}"),
         }
     };
-    let mut cluster = Cluster::new("system: redis");
+    let mut cluster = filled("system: redis");
     cluster.apply(add("d"));
-    assert_eq!(cluster.simulation().follows(D), Some(A));
+    assert_eq!(
+        cluster.simulation().follows(cluster.node("d")),
+        Some(cluster.node("a"))
+    );
     assert_eq!(counted(&mut cluster), 2);
     assert_eq!(connected(&cluster).count(), 3);
-    assert_eq!(connected(&cluster).syncing, [D]);
+    assert_eq!(connected(&cluster).syncing, cluster.nodes(&["d"]));
     cluster.finish_change();
     assert_eq!(counted(&mut cluster), 3);
-    assert_eq!(connected(&cluster).online, [B, C, D]);
+    assert_eq!(connected(&cluster).online, cluster.nodes(&["b", "c", "d"]));
 
-    cluster.apply(remove(B));
-    cluster.apply(Command::partition(PartitionShape::Isolate(C)));
+    cluster.remove("b");
+    cluster.isolate("c");
     cluster.wait(SimDuration::secs(50));
-    assert_eq!(connected(&cluster).online, [C, D]);
+    assert_eq!(connected(&cluster).online, cluster.nodes(&["c", "d"]));
     cluster.wait(SimDuration::secs(20));
-    assert_eq!(connected(&cluster).online, [D]);
+    assert_eq!(connected(&cluster).online, cluster.nodes(&["d"]));
 }
 
 #[test]
 fn only_a_replica_that_has_left_and_still_runs_can_return() {
-    let mut redis = Cluster::new("system: redis");
-    assert!(redis.refusal(rejoin(B)).contains("already"));
-    redis.apply(remove(B));
-    redis.apply(crash(B));
-    assert!(redis.try_to(rejoin(B)).is_err());
+    let mut redis = filled("system: redis");
+    assert!(redis.refusal(rejoin(redis.node("b"))).contains("already"));
+    redis.remove("b");
+    redis.crash("b");
+    assert!(redis.try_to(rejoin(redis.node("b"))).is_err());
 
-    let mut postgres = Cluster::new("system: postgres");
-    postgres.apply(remove(B));
-    assert!(postgres.refusal(rejoin(B)).contains("add a new replica"));
+    let mut postgres = filled("system: postgres");
+    postgres.remove("b");
+    assert!(
+        postgres
+            .refusal(rejoin(postgres.node("b")))
+            .contains("add a new replica")
+    );
 }

@@ -6,23 +6,22 @@ use laggard_sim::{
     action::{
         Command,
         ConsistencyLevel::{All, One, Quorum},
-        HealTarget, KeyOperation, MemberChange, Membership, NodeFault,
+        MemberChange, Membership, NodeFault,
     },
-    data::Value,
-    net::PartitionShape,
 };
+use laggard_testkit::Cluster;
 
-use super::{A, B, C, Cluster, D, KEYS, add, cleanup, crash, keys, operation, remove};
+use super::{KEYS, Members as _, add, cassandra, cleanup, filled, keys, removal};
 
-/// Writes the keys of `D` to it and one other replica, and the other keys to all replicas.
+/// Writes the keys of `d` to it and one other replica, and the other keys to all replicas.
 fn write_on_d_and_one_other(cluster: &mut Cluster) {
     for key in keys() {
         let mut others = cluster.owners(key);
-        others.retain(|node| *node != D);
+        others.retain(|node| *node != cluster.node("d"));
         if others.len() == 2 {
             cluster.write_without(key, others[key.index() % 2]);
         } else {
-            cluster.write(A, key, All);
+            cluster.write("new").key(key).at("a").level(All).outcome();
         }
     }
 }
@@ -43,58 +42,72 @@ fn assert_half_are_left_on_one(cluster: &Cluster, written: usize, gap: GapKind) 
 
     let mut reader = cluster.fork();
     let missed: Vec<KeyId> = keys()
-        .filter(|key| reader.read(A, *key, Quorum) == "old")
+        .filter(|key| reader.read().key(*key).at("a").level(Quorum).value() == "old")
         .collect();
     assert!(!missed.is_empty() && missed.iter().all(|key| left_on_one.contains(key)));
-    assert!(keys().all(|key| reader.read(A, key, All) == "new"));
+    assert!(keys().all(|key| reader.read().key(key).at("a").level(All).value() == "new"));
 }
 
 #[test]
 fn a_decommission_keeps_the_number_of_copies_and_takes_about_a_minute() {
-    let mut cluster = Cluster::cassandra(4, 3);
+    let mut cluster = cassandra(4, 3);
     cluster.write_on_two_of_three();
-    cluster.apply(remove(D));
+    cluster.remove("d");
     let took = cluster.finish_change();
     assert!(
         (SimDuration::secs(60)..SimDuration::secs(66)).contains(&took),
         "{took}"
     );
     assert!(keys().all(|key| cluster.holders(key, "new") == 2));
-    assert_eq!(cluster.simulation().membership(D), Membership::Left);
+    assert_eq!(
+        cluster.simulation().membership(cluster.node("d")),
+        Membership::Left
+    );
     assert_eq!(cluster.simulation().convergence_blocker(), None);
     assert!(
         cluster
-            .refusal(Command::Fault(NodeFault::Restart, D))
+            .refusal(Command::Fault(NodeFault::Restart, cluster.node("d")))
             .contains("d has left")
     );
 }
 
 #[test]
 fn a_decommission_below_n_must_be_forced() {
-    let mut cluster = Cluster::cassandra(3, 3);
-    assert!(cluster.refusal(remove(C)).contains("fewer than N = 3"));
+    let mut cluster = cassandra(3, 3);
+    assert!(
+        cluster
+            .refusal(removal(cluster.node("c")))
+            .contains("fewer than N = 3")
+    );
     cluster.apply(Command::Members(MemberChange::Remove {
-        node: C,
+        node: cluster.node("c"),
         force: true,
     }));
     cluster.finish_change();
-    assert!(cluster.write(A, KeyId(0), Quorum).is_ok());
-    assert!(cluster.write(A, KeyId(0), All).is_refusal());
+    let write = cluster.write("new").key("k0").at("a").level(Quorum);
+    assert!(write.outcome().is_ok());
+    let write = cluster.write("new").key("k0").at("a").level(All);
+    assert!(write.outcome().is_refusal());
 }
 
 #[test]
 fn without_cassandra_n_shrinks_and_the_leaving_replica_hands_its_writes_over() {
-    let mut cluster = Cluster::new("");
-    cluster.apply(Command::partition(PartitionShape::Isolate(C)));
-    assert!(cluster.write(C, KeyId(0), One).is_ok());
-    cluster.apply(Command::Heal(HealTarget::All));
-    for node in [C, B] {
-        cluster.apply(remove(node));
+    let mut cluster = filled("");
+    cluster.isolate("c");
+    let write = cluster.write("new").key("k0").at("c").level(One);
+    assert!(write.outcome().is_ok());
+    cluster.heal();
+    for node in ["c", "b"] {
+        cluster.remove(node);
         cluster.finish_change();
     }
     assert_eq!(cluster.simulation().settings().copies, 1);
-    assert_eq!(cluster.read(A, KeyId(0), All), "new");
-    assert!(cluster.refusal(remove(A)).contains("no other replica"));
+    assert_eq!(cluster.read().key("k0").at("a").level(All).value(), "new");
+    assert!(
+        cluster
+            .refusal(removal(cluster.node("a")))
+            .contains("no other replica")
+    );
 }
 
 #[test]
@@ -104,30 +117,28 @@ fn a_former_owner_brings_deleted_keys_back_unless_it_was_cleaned_up() {
         ("5s", true, false),
         ("1h", false, false),
     ] {
-        let mut cluster = Cluster::new(&format!(
+        let mut cluster = filled(&format!(
             "system: cassandra
 cluster: {{replication: {{leaderless: {{tombstones: {{gc_grace: {gc_grace}, compact_every: 1s}}}}}}}}"
         ));
         cluster.apply(add("d"));
         cluster.finish_change();
-        let moved = cluster.keys_of(D);
+        let moved = cluster.keys_of("d");
         if cleans_up {
             cluster.apply(cleanup());
         }
         for key in keys() {
-            cluster.operate(operation(
-                A,
-                key,
-                KeyOperation::write(Value::Tombstone),
-                Some(All),
-            ));
+            cluster.delete().key(key).at("a").level(All).outcome();
         }
-        cluster.apply(remove(D));
+        cluster.remove("d");
         cluster.finish_change();
 
         for key in keys() {
             let is_back = come_back && moved.contains(&key);
-            assert_eq!(cluster.read(A, key, All) == "old", is_back);
+            assert_eq!(
+                cluster.read().key(key).at("a").level(All).value() == "old",
+                is_back
+            );
             assert_eq!(cluster.holders(key, "old"), if is_back { 3 } else { 0 });
         }
     }
@@ -135,14 +146,14 @@ cluster: {{replication: {{leaderless: {{tombstones: {{gc_grace: {gc_grace}, comp
 
 #[test]
 fn removing_a_dead_node_copies_from_one_survivor_which_may_lack_the_write() {
-    let mut cluster = Cluster::cassandra(4, 3);
+    let mut cluster = cassandra(4, 3);
     write_on_d_and_one_other(&mut cluster);
-    let written = cluster.keys_of(D).len();
-    cluster.apply(crash(D));
-    cluster.apply(remove(D));
+    let written = cluster.keys_of("d").len();
+    cluster.crash("d");
+    cluster.remove("d");
     assert!(
         cluster
-            .try_to(Command::Fault(NodeFault::Restart, D))
+            .try_to(Command::Fault(NodeFault::Restart, cluster.node("d")))
             .is_err()
     );
     cluster.finish_change();
@@ -151,27 +162,30 @@ fn removing_a_dead_node_copies_from_one_survivor_which_may_lack_the_write() {
 
 #[test]
 fn a_cassandra_node_that_has_lost_its_disk_does_not_restart() {
-    let restart = Command::Fault(NodeFault::Restart, A);
-    let mut cluster = Cluster::cassandra(3, 3);
-    cluster.apply(Command::Fault(NodeFault::Destroy, A));
+    let mut cluster = cassandra(3, 3);
+    let restart = Command::Fault(NodeFault::Restart, cluster.node("a"));
+    cluster.destroy("a");
     assert!(cluster.refusal(restart.clone()).contains("replace_address"));
-    let replace = Command::Members(MemberChange::Replace(A));
-    assert_eq!(cluster.simulation().recovery(A), Some(replace));
+    let replace = Command::Members(MemberChange::Replace(cluster.node("a")));
+    assert_eq!(
+        cluster.simulation().recovery(cluster.node("a")),
+        Some(replace)
+    );
 
-    let mut cluster = Cluster::new("system: riak");
-    cluster.apply(Command::Fault(NodeFault::Destroy, A));
+    let mut cluster = filled("system: riak");
+    cluster.destroy("a");
     cluster.apply(restart);
 }
 
 #[test]
 fn a_replacement_copies_from_one_survivor_before_it_serves() {
-    let mut cluster = Cluster::cassandra(4, 3);
+    let mut cluster = cassandra(4, 3);
     write_on_d_and_one_other(&mut cluster);
-    let written = cluster.keys_of(D).len();
-    cluster.apply(Command::Fault(NodeFault::Destroy, D));
-    cluster.apply(Command::Members(MemberChange::Replace(D)));
+    let written = cluster.keys_of("d").len();
+    cluster.destroy("d");
+    cluster.apply(Command::Members(MemberChange::Replace(cluster.node("d"))));
     assert_eq!(
-        cluster.write(D, KeyId(0), One),
+        cluster.write("new").key("k0").at("d").level(One).outcome(),
         OperationOutcome::StillJoining
     );
     cluster.finish_change();
@@ -190,15 +204,15 @@ fn a_replacement_copies_from_one_survivor_before_it_serves() {
 
 #[test]
 fn a_replacement_that_crashes_must_begin_again() {
-    let replace = Command::Members(MemberChange::Replace(C));
-    let mut cluster = Cluster::cassandra(3, 3);
-    cluster.apply(crash(C));
+    let mut cluster = cassandra(3, 3);
+    let replace = Command::Members(MemberChange::Replace(cluster.node("c")));
+    cluster.crash("c");
     cluster.apply(replace.clone());
     cluster.wait(SimDuration::secs(32));
-    cluster.apply(crash(C));
+    cluster.crash("c");
     assert!(
         cluster
-            .try_to(Command::Fault(NodeFault::Restart, C))
+            .try_to(Command::Fault(NodeFault::Restart, cluster.node("c")))
             .is_err()
     );
     cluster.apply(replace);
