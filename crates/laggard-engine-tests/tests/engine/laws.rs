@@ -152,6 +152,7 @@ mod client_network;
 mod convergence;
 mod crdt;
 mod digests;
+mod examples;
 mod experiments;
 mod expiry;
 mod going_back;

@@ -5,18 +5,17 @@ use std::{collections::BTreeMap, mem, sync::Arc};
 
 use laggard_run::check::{AnomalyKind, GuaranteeCounts, Ledger};
 use laggard_sim::{
-    ClientId, EventKind, Fact, KeyId, MessageView, NodeId, OperationId, OperationOutcome,
-    Probability, SimDuration, SimTime, Simulation, WriteId,
+    ClientId, EventKind, Fact, KeyId, MessageView, OperationId, OperationOutcome, Probability,
+    SimDuration, SimTime, Simulation, WriteId,
     action::{
-        AntiEntropy, AntiEntropyMode, Command, ConsistencyLevel, DigestKind, HealTarget,
-        HintHolder, HintRules, MessageFault, ReplicationFactor, SessionGuarantee, TombstoneRules,
+        AntiEntropy, AntiEntropyMode, Command, ConsistencyLevel::Any, DigestKind, HealTarget,
+        MessageFault, SessionGuarantee,
     },
     data::{KeyState, Version},
     net::PartitionShape,
-    scenario::Scenario,
 };
 use laggard_testkit::{
-    expect_at_least,
+    Cluster, expect_at_least,
     generate::{Family, Move, for_plans, racing_updates},
     runs, sampled,
 };
@@ -25,7 +24,7 @@ use proptest::prelude::*;
 use crate::laws::{
     assumptions::{durable, quiesce_with_gossip},
     checked_run::{self, Observer},
-    schedule::{crash, leaderless_policy, owners, plan_of, restart, wait_ms, write},
+    examples::three_empty,
 };
 
 /// What the naive observer knows about a write.
@@ -352,105 +351,73 @@ fn a_held_message_loses_no_write_and_waits_until_it_is_released() {
 /// that has missed both writes.
 #[test]
 fn what_is_still_sent_again_is_not_lost() {
-    let mut scenario = Scenario::with_replicas(3);
-    leaderless_policy(&mut scenario).retransmit = Some(SimDuration::secs(1));
-    let mut checked = CheckedRun::new(&plan_of(scenario, Vec::new()));
-    let name = |a: u16, b: u16| format!("{a} from {b}").into();
-    let partition = |a, b| {
-        Move::Apply(Command::Partition {
-            name: Some(name(a, b)),
-            shape: PartitionShape::Link(NodeId(a), NodeId(b)),
-        })
-    };
-    let heal = |a, b| Move::Apply(Command::Heal(HealTarget::Named(name(a, b))));
-    checked.play(&[partition(0, 1), partition(0, 2), partition(1, 2)]);
-    checked.play(&[
-        Move::Apply(write(0, "first", ConsistencyLevel::One)),
-        wait_ms(10),
-    ]);
-    checked.play(&[
-        Move::Apply(write(1, "second", ConsistencyLevel::One)),
-        wait_ms(500),
-        heal(0, 1),
-        wait_ms(2_000),
-    ]);
-    let first = checked
-        .observer
-        .naive
-        .writes
-        .values()
-        .next()
-        .expect("written")
-        .version
-        .clone();
+    let mut cluster = checked(&three_empty("retransmit: 1s"));
+    for (one, other) in [("a", "b"), ("a", "c"), ("b", "c")] {
+        cluster.apply(Command::Partition {
+            name: Some(format!("{one} from {other}").into()),
+            shape: PartitionShape::Link(cluster.node(one), cluster.node(other)),
+        });
+    }
+    let heal = |name: &str| Command::Heal(HealTarget::Named(name.into()));
+
+    cluster.write("first").at("a").send();
+    cluster.wait_ms(10);
+    cluster.write("second").at("b").send();
+    cluster.wait_ms(500);
+    cluster.apply(heal("a from b"));
+    cluster.wait_ms(2_000);
+    let mut writes = cluster.run.observer.naive.writes.values();
+    let first = writes.next().expect("written").version.clone();
     assert!(
-        !is_held(&checked.simulation, &first),
+        !is_held(cluster.simulation(), &first),
         "both have the second"
     );
-    assert_eq!(
-        checked
-            .ledger
-            .anomalies()
-            .of(AnomalyKind::LostWrite)
-            .map(|lost| lost.count),
-        None
-    );
+    assert_eq!(reported_losses(&cluster), 0);
 
-    checked.play(&[heal(0, 2), wait_ms(2_000)]);
-    assert!(is_held(&checked.simulation, &first), "and there it is");
+    cluster.apply(heal("a from c"));
+    cluster.wait_ms(2_000);
+    assert!(is_held(cluster.simulation(), &first), "and there it is");
 
-    checked.play(&[heal(1, 2), wait_ms(2_000)]);
-    assert_eq!(
-        checked
-            .ledger
-            .anomalies()
-            .of(AnomalyKind::LostWrite)
-            .map(|lost| lost.count),
-        Some(1)
-    );
-    assert_eq!(checked.mistakes, [""; 0]);
+    cluster.apply(heal("b from c"));
+    cluster.wait_ms(2_000);
+    assert_eq!(reported_losses(&cluster), 1);
+    assert_eq!(cluster.run.mistakes, [""; 0]);
+}
+
+/// Starts the same cluster again, with the observer that checks each step.
+fn checked(cluster: &Cluster) -> Cluster<CheckedRun> {
+    Cluster {
+        run: CheckedRun::start(cluster.simulation().scenario(), cluster.run.seed()),
+    }
+}
+
+fn reported_losses(cluster: &Cluster<CheckedRun>) -> u64 {
+    let losses = cluster.run.ledger.anomalies().of(AnomalyKind::LostWrite);
+    losses.map_or(0, |lost| lost.count)
 }
 
 /// The write is acknowledged at level ANY and exists only as a hint, which expires before its
 /// replicas return.
 #[test]
 fn what_only_an_expired_hint_had_is_lost() {
-    let mut scenario = Scenario::with_replicas(3);
-    scenario.settings.set_copies(&ReplicationFactor::InAll(2));
-    leaderless_policy(&mut scenario).hints = Some(HintRules {
-        window: SimDuration::secs(600),
-        holder: HintHolder::Coordinator,
-        replay_every: SimDuration::millis(500),
-    });
-    leaderless_policy(&mut scenario).tombstones = Some(TombstoneRules {
-        gc_grace: SimDuration::secs(2),
-        compact_every: SimDuration::secs(1),
-    });
-    let (owners, others) = owners(&scenario);
-    let mut checked = CheckedRun::new(&plan_of(scenario, Vec::new()));
-    checked.play(&[crash(owners[0]), crash(owners[1])]);
-    checked.play(&[
-        Move::Apply(write(others[0], "kept", ConsistencyLevel::Any)),
-        wait_ms(1_000),
-    ]);
-    let lost = |checked: &CheckedRun| {
-        checked
-            .ledger
-            .anomalies()
-            .of(AnomalyKind::LostWrite)
-            .map(|lost| lost.count)
-    };
+    let hints = "hints: {window: 600s, replay_every: 500ms}";
+    let tombstones = "tombstones: {gc_grace: 2s, compact_every: 1s}";
+    let mut cluster = checked(&three_empty(&format!("n: 2, {hints}, {tombstones}")));
+    let other = cluster.non_owners("x")[0];
+    for owner in cluster.owners("x") {
+        cluster.crash(owner);
+    }
+    cluster.write("kept").at(other).level(Any).send();
+    cluster.wait_ms(1_000);
+    assert_eq!(reported_losses(&cluster), 0, "it is kept");
 
-    assert_eq!(lost(&checked), None, "it is kept");
-
-    checked.play(&[
-        wait_ms(4_000),
-        restart(owners[0]),
-        restart(owners[1]),
-        wait_ms(5_000),
-    ]);
-    assert_eq!(lost(&checked), Some(1));
-    assert_eq!(checked.mistakes, [""; 0]);
+    cluster.wait_ms(4_000);
+    for owner in cluster.owners("x") {
+        cluster.restart(owner);
+    }
+    cluster.wait_ms(5_000);
+    assert_eq!(reported_losses(&cluster), 1);
+    assert_eq!(cluster.run.mistakes, [""; 0]);
 }
 
 #[test]

@@ -1,27 +1,23 @@
 //! Chain replication under crashes, freezes and partitions. Reads at the tail are linearizable, no
 //! acknowledged write is lost, and a server that returns catches up.
 
-use std::sync::Arc;
-
 use laggard_sim::{
-    KeyId, NodeId, NodeStatus, OperationOutcome, Seed, SimDuration, Simulation,
-    action::{ChainPolicy, Command, ConsistencyLevel, NodeFault, Protocol},
+    KeyId, NodeId, NodeStatus, OperationOutcome, SimDuration, Simulation,
+    action::{ChainPolicy, ConsistencyLevel, NodeFault, Protocol, SettingChange},
     data::{ConflictResolution, Value},
     scenario::Scenario,
 };
 use laggard_testkit::{
-    expect_at_least,
-    generate::{Family, Move, Plan, for_plans, run, run_moves},
+    Cluster, expect_at_least,
+    generate::{Family, Move, for_plans, run, run_moves},
     sampled,
 };
 use proptest::prelude::*;
 
 use crate::laws::{
+    examples::example,
     linearizable::linearizable,
-    schedule::{
-        all_facts, at_default_level, crash, outcomes, plan_of, read, restart, values_read, wait_ms,
-        write,
-    },
+    schedule::{at_default_level, outcomes, read, values_read, wait_ms},
 };
 
 /// Returns a chain of `count` servers. Its master removes a server that is silent for 300 ms.
@@ -101,57 +97,47 @@ fn a_chain_settles_whatever_faults_remain() {
     });
 }
 
-fn chain_order(simulation: &Simulation) -> Vec<u16> {
-    simulation.chain().iter().map(|node| node.0).collect()
+fn chain_order(cluster: &Cluster) -> Vec<&str> {
+    let simulation = cluster.simulation();
+    let name = |node: &NodeId| &*simulation.replicas()[node.index()].name;
+    simulation.chain().iter().map(name).collect()
 }
 
-/// Plays the moves on a chain of three. Returns the final state and the values that were read.
-fn play_on_three(moves: Vec<Move>) -> (Simulation, Vec<Vec<String>>) {
-    let plan: Plan = plan_of(chain(3), moves);
-    let facts = all_facts(&plan);
-    (run(&plan, |_, _| {}), values_read(&facts))
+/// Starts the chain a, b, c, which holds `old`. Its clients give up after 400 ms.
+fn chain_of_three() -> Cluster {
+    let mut cluster = example("data: {x: old}\ncluster: {replication: {chain: {timeout: 300ms}}}");
+    cluster.set(SettingChange::Timeout(SimDuration::millis(400)));
+    cluster
 }
 
 /// Each hop takes 80 ms, so the tail has the write after 160 ms.
 #[test]
 fn a_write_is_read_once_the_tail_has_it() {
-    let early = vec![
-        Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One))),
-        wait_ms(100),
-        Move::Apply(at_default_level(read(2, ConsistencyLevel::One))),
-        wait_ms(500),
-    ];
-    let (_, values) = play_on_three(early);
-    assert_eq!(values, [["old"]], "the head and the second have it by then");
-    let late = vec![
-        Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One))),
-        wait_ms(161),
-        Move::Apply(at_default_level(read(2, ConsistencyLevel::One))),
-        wait_ms(500),
-    ];
-    let (_, values) = play_on_three(late);
-    assert_eq!(values, [["new"]]);
+    let read_after = |millis| {
+        let mut cluster = chain_of_three();
+        cluster.write("new").at("a").send();
+        cluster.wait_ms(millis);
+        cluster.read().at("c").value()
+    };
+    assert_eq!(read_after(100), "old", "only a and b have it by then");
+    assert_eq!(read_after(161), "new");
 }
 
 #[test]
 fn a_crashed_server_leaves_the_chain_and_rejoins_as_the_tail() {
-    for (dead, left) in [(0, [1, 2]), (1, [0, 2]), (2, [0, 1])] {
-        let mut moves = vec![
-            Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One))),
-            wait_ms(100),
-            crash(dead),
-            wait_ms(1_000),
-        ];
-        let (simulation, _) = play_on_three(moves.clone());
-        assert_eq!(chain_order(&simulation), left);
-        assert!(
-            left.iter()
-                .all(|node| simulation.held(NodeId(*node), KeyId(0)).newest().is_some())
-        );
-        moves.extend([restart(dead), wait_ms(1_000)]);
-        let (simulation, _) = play_on_three(moves);
-        assert_eq!(chain_order(&simulation), [left[0], left[1], dead]);
-        assert!(simulation.converged() && simulation.settled());
+    for (dead, left) in [("a", ["b", "c"]), ("b", ["a", "c"]), ("c", ["a", "b"])] {
+        let mut cluster = chain_of_three();
+        cluster.write("new").at("a").send();
+        cluster.wait_ms(100);
+        cluster.crash(dead);
+        cluster.wait_ms(1_000);
+        assert_eq!(chain_order(&cluster), left);
+        assert!(left.iter().all(|name| !cluster.held(*name, "x").is_empty()));
+
+        cluster.restart(dead);
+        cluster.wait_ms(1_000);
+        assert_eq!(chain_order(&cluster), [left[0], left[1], dead]);
+        assert!(cluster.simulation().converged() && cluster.simulation().settled());
     }
 }
 
@@ -159,13 +145,14 @@ fn a_crashed_server_leaves_the_chain_and_rejoins_as_the_tail() {
 #[test]
 fn a_server_that_shuts_down_leaves_the_chain_without_a_timeout() {
     for (fault, left) in [
-        (NodeFault::Crash, vec![0, 1, 2]),
-        (NodeFault::Stop, vec![0, 1]),
+        (NodeFault::Crash, vec!["a", "b", "c"]),
+        (NodeFault::Stop, vec!["a", "b"]),
     ] {
-        let stop = Move::Apply(Command::Fault(fault, NodeId(2)));
-        let write = Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One)));
-        let (simulation, _) = play_on_three(vec![stop, write, wait_ms(200)]);
-        assert_eq!(chain_order(&simulation), left, "{fault:?}");
+        let mut cluster = chain_of_three();
+        cluster.fault(fault, "c");
+        cluster.write("new").at("a").send();
+        cluster.wait_ms(200);
+        assert_eq!(chain_order(&cluster), left, "{fault:?}");
     }
 }
 
@@ -173,23 +160,23 @@ fn a_server_that_shuts_down_leaves_the_chain_without_a_timeout() {
 /// the chain.
 #[test]
 fn a_lost_disk_is_filled_again_by_the_others() {
-    for node in 0..3 {
-        let destroy = Move::Apply(Command::Fault(NodeFault::Destroy, NodeId(node)));
-        let reads = (0..3).map(|at| Move::Apply(at_default_level(read(at, ConsistencyLevel::One))));
-        let mut moves = vec![
-            Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One))),
-            wait_ms(400),
-            destroy,
-            restart(node),
-        ];
-        moves.push(wait_ms(1_000));
-        moves.extend(reads);
-        moves.push(wait_ms(500));
-        let (simulation, found) = play_on_three(moves);
-        assert_eq!(found, [["new"], ["new"], ["new"]]);
+    for server in ["a", "b", "c"] {
+        let mut cluster = chain_of_three();
+        cluster.write("new").at("a").send();
+        cluster.wait_ms(400);
+        cluster.destroy(server);
+        cluster.restart(server);
+        cluster.wait_ms(1_000);
+        for asked in ["a", "b", "c"] {
+            cluster.read().at(asked).send();
+        }
+        cluster.wait_ms(500);
+
+        assert_eq!(cluster.values_read(), ["new"; 3]);
+        let simulation = cluster.simulation();
         assert!(simulation.converged());
-        assert_eq!(simulation.status(NodeId(node)), NodeStatus::Up);
-        assert_eq!(chain_order(&simulation).last(), Some(&node));
+        assert_eq!(simulation.status(cluster.node(server)), NodeStatus::Up);
+        assert_eq!(chain_order(&cluster).last(), Some(&server));
     }
 }
 
@@ -197,33 +184,21 @@ fn a_lost_disk_is_filled_again_by_the_others() {
 /// up.
 #[test]
 fn a_server_joins_under_constant_writes() {
-    let mut scenario = chain(3);
-    scenario.settings.timeout = SimDuration::secs(2);
-    let mut moves = vec![crash(1), wait_ms(1_000), restart(1)];
+    let mut cluster = chain_of_three();
+    cluster.set(SettingChange::Timeout(SimDuration::secs(2)));
+    cluster.crash("b");
+    cluster.wait_ms(1_000);
+    cluster.restart("b");
     for number in 0..200 {
-        moves.extend([
-            Move::Apply(at_default_level(write(
-                0,
-                &format!("v{number}"),
-                ConsistencyLevel::One,
-            ))),
-            wait_ms(10),
-        ]);
+        cluster.write(&format!("v{number}")).at("a").send();
+        cluster.wait_ms(10);
     }
+    assert_eq!(chain_order(&cluster), ["a", "c", "b"]);
 
-    let mut simulation = Simulation::new(Arc::new(scenario), Seed(5));
-    let mut facts = Vec::new();
-    run_moves(&mut simulation, &moves, |_, new| {
-        facts.extend_from_slice(new);
-    });
-    assert_eq!(chain_order(&simulation), [0, 2, 1]);
-
-    run_moves(&mut simulation, &[wait_ms(2_000)], |_, new| {
-        facts.extend_from_slice(new);
-    });
-    let written = outcomes(&facts)
-        .iter()
-        .filter(|outcome| matches!(outcome, OperationOutcome::Written(_)))
-        .count();
-    assert_eq!(written, 200, "each is answered");
+    cluster.wait_ms(2_000);
+    let written = cluster
+        .outcomes()
+        .into_iter()
+        .filter(OperationOutcome::is_ok);
+    assert_eq!(written.count(), 200, "each is answered");
 }

@@ -4,12 +4,15 @@ use std::sync::Arc;
 
 use laggard_run::check::Ledger;
 use laggard_sim::{
-    Fact, NodeStatus, Probability, Seed, SimDuration, Simulation,
+    CommandError, Fact, NodeStatus, Probability, Seed, SimDuration, Simulation,
     action::{Command, HealTarget, NodeFault},
     net::{LinkChange, LinkSelector},
     scenario::Scenario,
 };
-use laggard_testkit::generate::{Move, Plan, run_moves};
+use laggard_testkit::{
+    Run,
+    generate::{Move, Plan, run_moves},
+};
 use proptest::{prelude::*, test_runner::TestCaseError};
 
 /// Checks a law after every step of a run.
@@ -97,5 +100,24 @@ impl<O: Observer> CheckedRun<O> {
         let first_mistakes = &self.mistakes[..self.mistakes.len().min(5)];
         prop_assert!(self.mistakes.is_empty(), "{first_mistakes:#?}");
         Ok(())
+    }
+}
+
+impl<O: Observer> Run for CheckedRun<O> {
+    fn simulation(&self) -> &Simulation {
+        &self.simulation
+    }
+
+    fn try_to(&mut self, command: Command) -> Result<(), CommandError> {
+        let mut facts = Vec::new();
+        self.simulation.apply(&command, &mut facts)?;
+        self.ledger.observe_all(&facts, &self.simulation);
+        self.observer
+            .check_step(&self.simulation, &self.ledger, &facts, &mut self.mistakes);
+        Ok(())
+    }
+
+    fn wait(&mut self, span: SimDuration) {
+        self.advance(span);
     }
 }

@@ -12,11 +12,10 @@ use laggard_explain::why_never;
 use laggard_preset::systems::PROFILES;
 use laggard_run::Timeline;
 use laggard_sim::{
-    ClientId, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
+    KeyId, Probability, Seed, SimDuration, Simulation,
     action::{
-        AntiEntropy, AntiEntropyMode, ClientOperation, ClusterSettings, Command, Condition,
-        DigestKind, Durability, HealTarget, KeyOperation, NodeFault, SessionGuarantee,
-        SettingChange, WorkloadSwitch, WritePropagation,
+        AntiEntropy, AntiEntropyMode, ClusterSettings, Command, Condition, DigestKind, Durability,
+        KeyOperation, NodeFault, SessionGuarantee, SettingChange, WorkloadSwitch, WritePropagation,
     },
     data::{ConflictResolution, Value, ValueKind},
     scenario::{Scenario, WorkloadSpec},
@@ -32,6 +31,7 @@ use crate::{
     laws::{
         assumptions::{fully_replicated, quiesce_with_gossip},
         crdt::update,
+        examples::example,
     },
     support::write_action,
 };
@@ -365,59 +365,25 @@ fn where_writes_travel_by_gossip_alone_replicas_converge_once_quiet() {
 /// = 2 and y = 3 then wait for each other, so the replica must store them together.
 #[test]
 fn writes_that_wait_for_each_other_come_together() {
-    let mut scenario = Scenario::with_replicas(3);
-    scenario.keys.push("y".into());
-    let gossip = AntiEntropy {
-        every: SimDuration::millis(200),
-        style: AntiEntropyMode::Push,
-        fan_out: 1,
-        digest: DigestKind::Full,
-    };
-    scenario.settings.anti_entropy = Some(gossip);
-    scenario.clients[0].policy.guarantees = vec![
-        SessionGuarantee::MonotonicWrites,
-        SessionGuarantee::WritesFollowReads,
-    ];
-    let write = |key, value| {
-        let operation = ClientOperation {
-            client: ClientId(0),
-            node: Some(NodeId(0)),
-            key: KeyId(key),
-            action: write_action(Value::Number(value)),
-            level: None,
-            wait: None,
-        };
-        [
-            Move::Apply(Command::Submit(operation)),
-            Move::Advance(SimDuration::millis(500)),
-        ]
-    };
-
-    let mut moves = vec![crate::laws::schedule::isolate(2)];
-    moves.extend(write(1, 1));
-    moves.extend(write(0, 2));
-    moves.extend(write(1, 3));
-    let mut simulation = run(
-        &Plan {
-            scenario,
-            seed: Seed(5),
-            moves,
-        },
-        |_, _| (),
-    );
+    let mut cluster = example(
+        "cluster: {replication: {leaderless: {anti_entropy: {every: 200ms, style: push}}}}
+clients: [{name: ann, guarantees: [monotonic_writes, writes_follow_reads]}]",
+    )
+    .without_records();
+    cluster.apply(Command::AddKey("y".into()));
+    cluster.isolate("c");
+    for (key, value) in [("y", "first"), ("x", "second"), ("y", "third")] {
+        cluster.write(value).key(key).at("a").send();
+        cluster.wait_ms(500);
+    }
     assert!(
-        simulation.settled() && !simulation.converged(),
+        cluster.simulation().settled() && !cluster.simulation().converged(),
         "a partition stands"
     );
 
-    run_moves(
-        &mut simulation,
-        &[Move::Apply(Command::Heal(HealTarget::All))],
-        |_, _| (),
-    );
-
-    assert!(!simulation.settled(), "gossip may bring it all");
-    check_converges_within(&mut simulation, 20).expect("together");
+    cluster.heal();
+    assert!(!cluster.simulation().settled(), "gossip may bring it all");
+    check_converges_within(&mut cluster.run, 20).expect("together");
 }
 
 /// Convergence is promised only after the writes have stopped.

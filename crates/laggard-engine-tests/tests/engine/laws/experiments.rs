@@ -20,26 +20,20 @@ use laggard_run::{
 use laggard_sim::{
     ClientId, EventKind, KeyId, NodeId, OperationId, OperationOutcome, Probability, Seed,
     SimDuration, SimTime, Simulation, WriteId,
-    action::{
-        ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation, NodeFault,
-        WorkloadSwitch,
-    },
+    action::{ClientOperation, Command, HealTarget, KeyOperation, NodeFault, WorkloadSwitch},
     data::KeyState,
-    net::{LinkChange, LinkSelector, PartitionShape},
+    net::{LinkChange, LinkSelector},
     scenario::{PresetChange, Scenario},
 };
 use laggard_testkit::{
-    expect_at_least, for_draws,
+    Cluster, expect_at_least, for_draws,
     generate::{Dice, Family, Move, any_move, any_value, for_plans, node, play_move, play_moves},
     runs,
 };
 use proptest::prelude::*;
 
 use crate::{
-    laws::{
-        assumptions::durable,
-        schedule::{isolate, wait_ms, write},
-    },
+    laws::{assumptions::durable, schedule::wait_ms},
     support::{built_in_preset, write_action},
 };
 
@@ -249,36 +243,24 @@ fn a_suggested_repair_is_sufficient_and_necessary() {
 
 #[test]
 fn gossip_bypasses_a_cut_link_but_an_isolated_replica_needs_a_heal() {
-    let text = "
+    let preset = "
 title: Round a partition
+seed: 1
 cluster: {replication: {leaderless: {anti_entropy: {every: 500ms}}}}
 data: {x: 0}
 ";
-    let scenario = Arc::new(laggard_testkit::scenario(&text));
-    let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(1));
-    let shape = PartitionShape::Link(NodeId(0), NodeId(2));
-    let one = ConsistencyLevel::One;
-    let moves = [
-        Move::Apply(Command::Partition { name: None, shape }),
-        Move::Apply(write(0, "jam", one)),
-        wait_ms(1),
-    ];
-    play_moves(&mut timeline, &moves);
-    assert!(matches!(
-        remedy(&timeline, NodeId(2)),
-        Some(RepairPlan::ByItself(_))
-    ));
+    let mut cluster = Cluster::new(preset);
+    cluster.cut("a", "c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(1);
+    let plan = remedy(&cluster.run, cluster.node("c"));
+    assert!(matches!(plan, Some(RepairPlan::ByItself(_))));
 
-    let mut timeline = Timeline::new(scenario, Seed(1));
-    play_moves(
-        &mut timeline,
-        &[
-            isolate(2),
-            Move::Apply(write(0, "jam", one)),
-            wait_ms(2_000),
-        ],
-    );
-    let Some(RepairPlan::Commands(commands, _)) = remedy(&timeline, NodeId(2)) else {
+    let mut cluster = Cluster::new(preset);
+    cluster.isolate("c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(2_000);
+    let Some(RepairPlan::Commands(commands, _)) = remedy(&cluster.run, cluster.node("c")) else {
         panic!("expected a plan with commands")
     };
     assert_eq!(commands, [Command::Heal(HealTarget::All)]);

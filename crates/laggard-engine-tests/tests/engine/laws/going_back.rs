@@ -7,30 +7,25 @@
 use std::collections::BTreeMap;
 
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, SimDuration, WriteId,
+    EventKind, Fact, KeyId, NodeId, WriteId,
     action::{
-        AntiEntropy, AntiEntropyMode, Command, ConsistencyLevel, DigestKind, HealTarget, HintRules,
-        NodeFault, ReadRepair, TombstoneRules,
+        Command,
+        ConsistencyLevel::{All, Two},
+        NodeFault,
     },
-    data::{ConflictResolution, KeyState, Value, Version},
+    data::{ConflictResolution, KeyState, Version},
     protocol::MessageKind as Kind,
-    scenario::Scenario,
 };
 use laggard_testkit::{
-    expect_at_least,
-    generate::{Family, Move, Plan, for_plans, run},
+    Cluster, expect_at_least,
+    generate::{Family, Plan, for_plans, run},
     sampled,
 };
 use proptest::prelude::*;
 
-use crate::{
-    laws::{
-        assumptions::durable,
-        schedule::{
-            all_facts, crash, isolate, leaderless_policy, plan_of, read, restart, submit, wait_ms,
-        },
-    },
-    support::write_action,
+use crate::laws::{
+    assumptions::durable,
+    examples::{three_empty, three_holding_old},
 };
 
 /// A step in which a replica went back to an older state of a key.
@@ -180,123 +175,68 @@ fn a_replica_goes_back_only_with_a_reported_loss_of_data() {
     expect_at_least(disks, 1, "lost disks");
 }
 
-/// Lets replica 2 miss a delete, heals the partition, and returns the final value of each replica.
-///
-/// `configure` enables a repair mechanism, and `after_heal` is played after the heal.
+/// Deletes the key while c is isolated, and heals the partition 10 s later. Returns what each replica
+/// holds at the end.
 fn after_a_missed_delete(
-    tombstones: Option<TombstoneRules>,
-    configure: impl Fn(&mut Scenario),
-    after_heal: &[Move],
-) -> Vec<String> {
-    let mut scenario = Scenario::with_replicas(3);
-    scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    leaderless_policy(&mut scenario).tombstones = tombstones;
-    configure(&mut scenario);
-    let delete = write_action(Value::Tombstone);
-    let mut moves = vec![
-        isolate(2),
-        Move::Apply(submit(0, delete, ConsistencyLevel::Two)),
-        wait_ms(10_000),
-        Move::Apply(Command::Heal(HealTarget::All)),
-    ];
-    moves.extend_from_slice(after_heal);
-    moves.push(wait_ms(4_000));
-    let end = run(&plan_of(scenario, moves), |_, _| ());
-    let text = |held: &KeyState| {
-        held.versions()
-            .iter()
-            .map(|v| v.value.to_string())
-            .collect::<Vec<_>>()
-            .join("+")
-    };
-
-    (0..3)
-        .map(|node| text(end.held(NodeId(node), KeyId(0))))
-        .collect()
+    repair: &str,
+    tombstones: &str,
+    after_heal: impl FnOnce(&mut Cluster),
+) -> [String; 3] {
+    let mut cluster = three_holding_old(&format!("{repair}, tombstones: {tombstones}"));
+    cluster.isolate("c");
+    cluster.delete().at("a").level(Two).send();
+    cluster.wait_ms(10_000);
+    cluster.heal();
+    after_heal(&mut cluster);
+    cluster.wait_ms(4_000);
+    ["a", "b", "c"].map(|replica| cluster.held(replica, "x"))
 }
-
-const GRACE: TombstoneRules = TombstoneRules {
-    gc_grace: SimDuration::secs(5),
-    compact_every: SimDuration::secs(1),
-};
 
 #[test]
 fn a_purged_tombstone_lets_what_was_deleted_come_back_by_anti_entropy_and_by_read_repair() {
-    let gossip = |scenario: &mut Scenario| {
-        let rounds = AntiEntropy {
-            every: SimDuration::millis(500),
-            style: AntiEntropyMode::PushPull,
-            fan_out: 2,
-            digest: DigestKind::Full,
-        };
-        scenario.settings.anti_entropy = Some(rounds);
-    };
-
-    let repair =
-        |scenario: &mut Scenario| leaderless_policy(scenario).read_repair = ReadRepair::Async;
-    let by_gossip = |tombstones| after_a_missed_delete(tombstones, gossip, &[]);
+    let gossip = "anti_entropy: {every: 500ms, style: push_pull, fan_out: 2}";
+    let by_gossip = |tombstones| after_a_missed_delete(gossip, tombstones, |_| ());
     let by_reading = |tombstones| {
-        after_a_missed_delete(
-            tombstones,
-            repair,
-            &[Move::Apply(read(0, ConsistencyLevel::All))],
-        )
+        after_a_missed_delete("read_repair: async", tombstones, |cluster| {
+            cluster.read().at("a").level(All).send();
+        })
     };
-
-    assert_eq!(by_gossip(Some(GRACE)), ["old"; 3]);
-    assert_eq!(by_reading(Some(GRACE)), ["old"; 3]);
-    assert_eq!(by_gossip(None), ["(deleted)"; 3]);
-    assert_eq!(by_reading(None), ["(deleted)"; 3]);
+    let purged = "{gc_grace: 5s, compact_every: 1s}";
+    assert_eq!(by_gossip(purged), ["old"; 3]);
+    assert_eq!(by_reading(purged), ["old"; 3]);
+    assert_eq!(by_gossip("off"), ["(deleted)"; 3]);
+    assert_eq!(by_reading("off"), ["(deleted)"; 3]);
 
     // After a repair within `gc_grace`, every replica purges the tombstone and the value stays
     // deleted.
-    let in_time = [Move::Apply(Command::Repair(None)), wait_ms(100_000)];
-    let longer = TombstoneRules {
-        gc_grace: SimDuration::secs(60),
-        ..GRACE
-    };
-    assert_eq!(
-        after_a_missed_delete(Some(longer), gossip, &in_time),
-        [""; 3]
-    );
+    let held = after_a_missed_delete(gossip, "{gc_grace: 60s, compact_every: 1s}", |cluster| {
+        cluster.apply(Command::Repair(None));
+        cluster.wait_ms(100_000);
+    });
+    assert_eq!(held, [""; 3]);
 }
 
 /// A hint that is older than `gc_grace` is discarded, so it cannot bring back a deleted value.
 #[test]
 fn a_hint_brings_nothing_back_that_was_deleted_and_forgotten() {
-    let with = |gc_grace| {
-        let mut scenario = Scenario::with_replicas(3);
-        let policy = leaderless_policy(&mut scenario);
-        policy.hints = Some(HintRules {
-            replay_every: SimDuration::millis(500),
-            ..HintRules::default()
-        });
-        policy.tombstones = Some(TombstoneRules {
-            gc_grace,
-            compact_every: SimDuration::secs(1),
-        });
-        let delete = write_action(Value::Tombstone);
-        let moves = vec![
-            crash(2),
-            // Replica 0 stores a hint for replica 2, and crashes with the hint on its disk.
-            Move::Apply(crate::laws::schedule::write(
-                0,
-                "old",
-                ConsistencyLevel::One,
-            )),
-            wait_ms(1_000),
-            crash(0),
-            restart(2),
-            Move::Apply(submit(1, delete, ConsistencyLevel::Two)),
-            wait_ms(10_000),
-            restart(0),
-            wait_ms(3_000),
-        ];
-        let facts = all_facts(&plan_of(scenario.clone(), moves.clone()));
-        let expired = facts
-            .iter()
-            .any(|fact| matches!(fact.kind, EventKind::HintExpired { .. }));
-        let delivered = facts.iter().any(|fact| {
+    // An old hint expires. A younger one is delivered, and loses to the delete.
+    for (gc_grace, expires, held) in [("5s", true, ""), ("600s", false, "(deleted)")] {
+        let mut cluster = three_empty(&format!(
+            "hints: {{replay_every: 500ms}}, tombstones: {{gc_grace: {gc_grace}, compact_every: 1s}}"
+        ));
+        cluster.crash("c");
+        // Replica a stores a hint for c, and crashes with the hint on its disk.
+        cluster.write("old").at("a").send();
+        cluster.wait_ms(1_000);
+        cluster.crash("a");
+        cluster.restart("c");
+        cluster.delete().at("b").level(Two).send();
+        cluster.wait_ms(10_000);
+        cluster.restart("a");
+        cluster.wait_ms(3_000);
+
+        let is_expiry = |fact: &Fact| matches!(fact.kind, EventKind::HintExpired { .. });
+        let is_delivery = |fact: &Fact| {
             matches!(
                 fact.kind,
                 EventKind::HintDelivered {
@@ -304,28 +244,9 @@ fn a_hint_brings_nothing_back_that_was_deleted_and_forgotten() {
                     ..
                 }
             )
-        });
-        let end = run(&plan_of(scenario, moves), |_, _| ());
-        (
-            expired,
-            delivered,
-            end.held(NodeId(2), KeyId(0))
-                .versions()
-                .first()
-                .map(|v| v.value.to_string()),
-        )
-    };
-
-    assert_eq!(
-        with(SimDuration::secs(5)),
-        (true, false, None),
-        "too old to be safe"
-    );
-
-    let kept = Some("(deleted)".to_owned());
-    assert_eq!(
-        with(SimDuration::secs(600)),
-        (false, true, kept),
-        "handed back, and it loses to the delete"
-    );
+        };
+        assert_eq!(cluster.facts().iter().any(is_expiry), expires);
+        assert_eq!(cluster.facts().iter().any(is_delivery), !expires);
+        assert_eq!(cluster.held("c", "x"), held);
+    }
 }

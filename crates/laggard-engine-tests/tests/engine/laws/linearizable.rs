@@ -9,16 +9,17 @@ use std::{cmp::Ordering, collections::BTreeSet, sync::Arc};
 use laggard_sim::{
     Fact, KeyId, NodeId, SimDuration, WriteId,
     action::{
-        Command, ConsistencyLevel, Durability, FailoverMode, HealTarget, KeyOperation,
-        MonitorRules, NodeFault, PrimaryPolicy, PromotionMethod, Protocol, Quorum, ReadPreference,
-        ReadRepair, SettingChange,
+        self, Command,
+        ConsistencyLevel::{self, Quorum},
+        Durability, HealTarget, KeyOperation, NodeFault, PrimaryPolicy, PromotionMethod, Protocol,
+        ReadPreference, ReadRepair, SettingChange,
     },
     data::{ConflictResolution, Value, Version},
     net::{LatencyDistribution, LinkChange, LinkSelector},
     scenario::Scenario,
 };
 use laggard_testkit::{
-    expect_at_least, for_draws,
+    Cluster, expect_at_least, for_draws,
     generate::{Dice, Family, Move, Plan, for_plans},
     sampled,
 };
@@ -26,6 +27,7 @@ use proptest::prelude::*;
 
 use crate::laws::{
     assumptions::durable,
+    examples::{example, three_holding_old},
     overlap::with_strict_quorums_and_exact_clocks,
     schedule::{
         Operation, all_facts, at_default_level, crash, isolate, leaderless_policy, operations,
@@ -164,8 +166,8 @@ fn the_search_knows_what_is_linearizable() {
 fn three_replicas() -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    scenario.settings.write_level = ConsistencyLevel::Quorum;
-    scenario.settings.read_level = ConsistencyLevel::Quorum;
+    scenario.settings.write_level = Quorum;
+    scenario.settings.read_level = Quorum;
     scenario
 }
 
@@ -292,7 +294,7 @@ fn majorities_with_blocking_repair_and_exact_clocks_are_explained_by_some_order(
 
 #[test]
 fn one_primary_that_serves_all_reads_and_never_fails_over_is_linearizable() {
-    for written in [ConsistencyLevel::One, ConsistencyLevel::Quorum] {
+    for written in [ConsistencyLevel::One, Quorum] {
         let mut scenario = primary();
         scenario.settings.write_level = written;
         let SearchResult { reads, wrong } =
@@ -382,7 +384,7 @@ fn rules_are_strict(scenario: &Scenario) -> bool {
     scenario
         .settings
         .leaderless()
-        .is_none_or(|rules| rules.quorum == Quorum::Strict)
+        .is_none_or(|rules| rules.quorum == action::Quorum::Strict)
 }
 
 /// An outside client sees a longer interval of each operation than the simulation does
@@ -426,143 +428,121 @@ fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
 #[test]
 fn a_read_that_answers_before_its_repair_has_arrived_is_not_linearizable() {
     let with = |repair| {
-        let moves = vec![
-            isolate(0),
-            Move::Apply(write(0, "partial", ConsistencyLevel::Quorum)),
-            wait_ms(3_000),
-            Move::Apply(Command::Heal(HealTarget::All)),
-            Move::Apply(read(0, ConsistencyLevel::Quorum)),
-            // A round trip takes 160 ms. A read that does not wait for its repair has been answered
-            // by now, while the repair is still in flight.
-            wait_ms(165),
-            isolate(0),
-            Move::Apply(read(1, ConsistencyLevel::Quorum)),
-            wait_ms(1_000),
-        ];
-        let facts = all_facts(&plan_of(repairing(repair), moves));
-        (values_read(&facts), linearizable(&facts))
+        let mut cluster = three_holding_old(&format!("read_repair: {repair}"));
+        cluster.isolate("a");
+        cluster.write("partial").at("a").level(Quorum).send();
+        cluster.wait_ms(3_000);
+        cluster.heal();
+        cluster.read().at("a").level(Quorum).send();
+        // A round trip takes 160 ms. A read that does not wait for its repair has been answered by
+        // now, while the repair is still in flight.
+        cluster.wait_ms(165);
+        cluster.isolate("a");
+        cluster.read().at("b").level(Quorum).send();
+        cluster.wait_ms(1_000);
+        cluster
     };
+    // R + W > N alone is not linearizable.
+    assert_not_linearizable(&with("off"), &["partial", "old"]);
+    assert_not_linearizable(&with("async"), &["partial", "old"]);
+    // The first read is never answered.
+    assert_linearizable(&with("blocking"), &["old"]);
+}
 
-    let both = vec![vec!["partial".to_owned()], vec!["old".to_owned()]];
-    assert_eq!(
-        with(ReadRepair::Off),
-        (both.clone(), false),
-        "R + W > N alone is not linearizable"
-    );
-    assert_eq!(with(ReadRepair::Async), (both, false));
-    assert_eq!(
-        with(ReadRepair::Blocking),
-        (vec![vec!["old".to_owned()]], true),
-        "the first is never answered"
-    );
+#[track_caller]
+fn assert_linearizable(cluster: &Cluster, values_read: &[&str]) {
+    assert_eq!(cluster.values_read(), values_read);
+    assert!(linearizable(&cluster.facts()));
+}
+
+#[track_caller]
+fn assert_not_linearizable(cluster: &Cluster, values_read: &[&str]) {
+    assert_eq!(cluster.values_read(), values_read);
+    assert!(!linearizable(&cluster.facts()));
+}
+
+/// Starts three replicas that hold `old`, with a as their primary.
+fn under_a_primary(rules: &str) -> Cluster {
+    example(&format!(
+        "data: {{x: old}}\ncluster: {{replication: {{primary: {{{rules}}}}}}}"
+    ))
 }
 
 /// Two writes follow each other, but the first gets its timestamp from a clock that is ahead.
 #[test]
 fn a_skewed_clock_is_not_linearizable_whatever_repairs() {
     let with = |skew| {
-        let mut scenario = repairing(ReadRepair::Blocking);
-        scenario.replicas[0].skew = skew;
-        let mut moves = Vec::new();
-        for command in [
-            write(0, "first", ConsistencyLevel::Quorum),
-            write(1, "second", ConsistencyLevel::Quorum),
-            read(2, ConsistencyLevel::Quorum),
-        ] {
-            moves.extend([Move::Apply(command), wait_ms(500)]);
-        }
-        let facts = all_facts(&plan_of(scenario, moves));
-        (values_read(&facts), linearizable(&facts))
+        let mut cluster = example(&format!(
+            "data: {{x: old}}
+cluster:
+  replicas: [{{name: a, clock: {{skew: {skew}}}}}, b, c]
+  replication: {{leaderless: {{read_repair: blocking}}}}"
+        ));
+        cluster.write("first").at("a").level(Quorum).send();
+        cluster.wait_ms(500);
+        cluster.write("second").at("b").level(Quorum).send();
+        cluster.wait_ms(500);
+        cluster.read().at("c").level(Quorum).send();
+        cluster.wait_ms(500);
+        cluster
     };
-    assert_eq!(with(1_000_000_000), (vec![vec!["first".to_owned()]], false));
-    assert_eq!(with(0), (vec![vec!["second".to_owned()]], true));
+    assert_not_linearizable(&with("1s"), &["first"]);
+    assert_linearizable(&with("0s"), &["second"]);
 }
 
 /// The primary is isolated and another member is promoted. Each serves the clients on its side.
 #[test]
 fn a_failover_is_not_linearizable() {
-    let with = |promoted: bool| {
-        let mut moves = vec![isolate(0), wait_ms(100)];
-        if promoted {
-            moves.push(Move::Apply(Command::Promote(
-                NodeId(1),
-                PromotionMethod::Hand,
-            )));
+    let with = |successor: Option<&str>| {
+        let mut cluster = under_a_primary("reads_from: primary");
+        cluster.isolate("a");
+        cluster.wait_ms(100);
+        if let Some(successor) = successor {
+            cluster.promote(successor);
         }
-
-        moves.extend([
-            wait_ms(1_000),
-            Move::Apply(at_default_level(write(1, "new", ConsistencyLevel::One))),
-            wait_ms(3_000),
-            Move::Apply(at_default_level(read(0, ConsistencyLevel::One))),
-            wait_ms(1_000),
-        ]);
-        let facts = all_facts(&plan_of(primary(), moves));
-        (values_read(&facts), linearizable(&facts))
+        cluster.wait_ms(1_000);
+        cluster.write("new").at("b").send();
+        cluster.wait_ms(3_000);
+        cluster.read().at("a").send();
+        cluster.wait_ms(1_000);
+        cluster
     };
-
-    let old = vec![vec!["old".to_owned()]];
-    assert_eq!(
-        with(true),
-        (old.clone(), false),
-        "the old primary serves what it has"
-    );
-    assert_eq!(with(false), (old, true), "the write is never taken up");
+    // The old primary serves what it has.
+    assert_not_linearizable(&with(Some("b")), &["old"]);
+    // No replica accepts the write.
+    assert_linearizable(&with(None), &["old"]);
 }
 
 /// Monitors promote a replica that lacks a write which only the old primary has acknowledged.
 #[test]
 fn a_failover_by_monitors_loses_what_was_acknowledged() {
     let with = |failover| {
-        let mut scenario = primary();
-        policy(&mut scenario).failover = failover;
-        let moves = vec![
-            isolate(0),
-            Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One))),
-            wait_ms(60_000),
-            Move::Apply(at_default_level(read(1, ConsistencyLevel::One))),
-            wait_ms(1_000),
-        ];
-        let facts = all_facts(&plan_of(scenario, moves));
-        (values_read(&facts), linearizable(&facts))
+        let mut cluster = under_a_primary(&format!("reads_from: primary, failover: {failover}"));
+        cluster.isolate("a");
+        cluster.write("new").at("a").send();
+        cluster.wait_ms(60_000);
+        cluster.read().at("b").send();
+        cluster.wait_ms(1_000);
+        cluster
     };
-
-    let monitors = FailoverMode::Monitors(MonitorRules {
-        down_after: SimDuration::secs(2),
-        quorum: 2,
-        nodes: (0..3).map(NodeId).collect(),
-    });
-    assert_eq!(with(monitors), (vec![vec!["old".to_owned()]], false));
-    assert_eq!(
-        with(FailoverMode::Manual),
-        (Vec::new(), true),
-        "nobody answers"
-    );
+    assert_not_linearizable(&with("{after: 2s, quorum: 2}"), &["old"]);
+    // No replica answers the read.
+    assert_linearizable(&with("off"), &[]);
 }
 
 /// The primary acknowledges a write, and a replica answers a read before it has received the write.
 #[test]
 fn reading_from_replicas_is_not_linearizable() {
     let with = |reads_from| {
-        let mut scenario = primary();
-        policy(&mut scenario).reads_from = reads_from;
-        let moves = vec![
-            Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One))),
-            wait_ms(10),
-            Move::Apply(at_default_level(read(1, ConsistencyLevel::One))),
-            wait_ms(1_000),
-        ];
-        let facts = all_facts(&plan_of(scenario, moves));
-        (values_read(&facts), linearizable(&facts))
+        let mut cluster = under_a_primary(&format!("reads_from: {reads_from}"));
+        cluster.write("new").at("a").send();
+        cluster.wait_ms(10);
+        cluster.read().at("b").send();
+        cluster.wait_ms(1_000);
+        cluster
     };
-    assert_eq!(
-        with(ReadPreference::Any),
-        (vec![vec!["old".to_owned()]], false)
-    );
-    assert_eq!(
-        with(ReadPreference::Primary),
-        (vec![vec!["new".to_owned()]], true)
-    );
+    assert_not_linearizable(&with("any"), &["old"]);
+    assert_linearizable(&with("primary"), &["new"]);
 }
 
 /// Returns the plan with majority quorums, exact clocks and last-write-wins. It must be
@@ -572,8 +552,8 @@ pub(crate) fn majorities(plan: Plan, repair: ReadRepair) -> Plan {
     let settings = &mut plan.scenario.settings;
     settings.conflicts = ConflictResolution::LastWriteWins;
     settings.kinds = [].into();
-    settings.write_level = ConsistencyLevel::Quorum;
-    settings.read_level = ConsistencyLevel::Quorum;
+    settings.write_level = Quorum;
+    settings.read_level = Quorum;
     leaderless_policy(&mut plan.scenario).read_repair = repair;
     for client in &mut plan.scenario.clients {
         client.write_level = None;

@@ -17,15 +17,16 @@ use laggard_sim::{
 };
 use laggard_testkit::{
     for_draws,
-    generate::{Dice, Family, Move, Plan, any_leaderless_cluster, for_plans, run, run_moves},
+    generate::{Dice, Family, Move, Plan, any_leaderless_cluster, for_plans, run},
     sampled,
 };
 use proptest::prelude::*;
 
 use crate::{
     laws::{
+        examples::three_empty,
         randomness::{random_links, twenty_writes},
-        schedule::{all_facts, plan_of, wait_ms, write},
+        schedule::{all_facts, plan_of, wait_ms},
     },
     support::write_action,
 };
@@ -251,18 +252,14 @@ fn a_stored_fact_names_a_write_that_is_new_at_the_replica() {
 #[test]
 fn a_clock_set_to_the_end_of_time_stops_nothing() {
     for offset in [i64::MAX, i64::MIN] {
-        let skew = Command::Skew {
-            node: NodeId(0),
-            offset,
-        };
-        let moves = vec![
-            wait_ms(10),
-            Move::Apply(skew),
-            Move::Apply(write(0, "a", ConsistencyLevel::One)),
-            Move::Apply(write(0, "b", ConsistencyLevel::One)),
-            wait_ms(500),
-        ];
-        let end = run(&plan_of(Scenario::with_replicas(3), moves), |_, _| ());
+        let mut cluster = three_empty("").without_records();
+        cluster.wait_ms(10);
+        let node = cluster.node("a");
+        cluster.apply(Command::Skew { node, offset });
+        cluster.write("a").at("a").send();
+        cluster.write("b").at("a").send();
+        cluster.wait_ms(500);
+        let end = cluster.simulation();
         assert!(end.converged());
         assert_eq!(end.view().replicas[0].skew.signum(), offset.signum());
     }
@@ -283,36 +280,24 @@ fn anti_entropy_without_a_period_is_refused_as_time_would_stand_still() {
 
 #[test]
 fn a_frozen_replica_takes_up_in_order_what_came_meanwhile() {
-    let moves = vec![
-        Move::Apply(Command::Fault(NodeFault::Freeze, NodeId(2))),
-        Move::Apply(write(0, "first", ConsistencyLevel::One)),
-        wait_ms(10),
-        Move::Apply(write(0, "second", ConsistencyLevel::One)),
-        wait_ms(500),
-    ];
-    let mut simulation = run(&plan_of(Scenario::with_replicas(3), moves), |_, _| ());
-    assert_eq!(simulation.held(NodeId(2), KeyId(0)), &KeyState::Empty);
+    let mut cluster = three_empty("");
+    cluster.freeze("c");
+    cluster.write("first").at("a").send();
+    cluster.wait_ms(10);
+    cluster.write("second").at("a").send();
+    cluster.wait_ms(500);
+    assert_eq!(cluster.held("c", "x"), "");
 
-    let mut facts = Vec::new();
-    run_moves(
-        &mut simulation,
-        &[Move::Apply(Command::Fault(NodeFault::Thaw, NodeId(2)))],
-        |_, new| {
-            facts.extend_from_slice(new);
-        },
-    );
-
-    let stored = |fact: &Fact| {
+    let earlier = cluster.facts().len();
+    cluster.thaw("c");
+    let mut stored = Vec::new();
+    for fact in &cluster.facts()[earlier..] {
         if let EventKind::Stored { write, .. } = fact.kind {
-            Some(write)
-        } else {
-            None
+            stored.push(write);
         }
-    };
-
-    let stored: Vec<WriteId> = facts.iter().filter_map(stored).collect();
+    }
     assert_eq!(stored, [WriteId(0), WriteId(1)]);
-    assert!(simulation.converged());
+    assert!(cluster.simulation().converged());
 }
 
 #[test]
@@ -385,16 +370,9 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
 
 #[test]
 fn two_writes_of_one_coordinator_never_share_a_stamp() {
-    let scenario = Scenario::with_replicas(3);
-    let moves = vec![
-        Move::Apply(write(0, "zebra", ConsistencyLevel::One)),
-        Move::Apply(write(0, "apple", ConsistencyLevel::One)),
-        wait_ms(500),
-    ];
-    let end = run(&plan_of(scenario, moves), |_, _| ());
-    assert_eq!(
-        end.held(NodeId(1), KeyId(0)).versions()[0].value,
-        Value::text("apple"),
-        "the later one wins"
-    );
+    let mut cluster = three_empty("");
+    cluster.write("zebra").at("a").send();
+    cluster.write("apple").at("a").send();
+    cluster.wait_ms(500);
+    assert_eq!(cluster.held("b", "x"), "apple", "the later one wins");
 }

@@ -2,31 +2,26 @@
 //! counterexample for each of its premises.
 
 use laggard_sim::{
-    Fact, KeyId, NodeId, OperationOutcome, Probability, SimDuration, WriteId,
+    Fact, NodeId, OperationOutcome, SimDuration, WriteId,
     action::{
-        Command, ConsistencyLevel, Durability, HealTarget, HintRules, KeyOperation, NodeFault,
-        Quorum, ReplicationFactor, SettingChange, TombstoneRules,
+        self, Command,
+        ConsistencyLevel::{All, EachQuorum, LocalQuorum, One, Quorum, Three, Two},
+        Durability, KeyOperation, NodeFault, ReplicationFactor, SettingChange,
     },
-    data::{ClockKind, ConflictResolution, KeyState, Value, Version},
-    net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
+    data::{ClockKind, ConflictResolution, Version},
     scenario::Scenario,
 };
 use laggard_testkit::{
+    Cluster,
     generate::{Family, Move, Plan, for_plans},
     sampled,
 };
 use proptest::prelude::*;
 
-use crate::{
-    laws::{
-        assumptions::durable,
-        schedule::{
-            Operation, all_facts, at_default_level, crash, isolate, leaderless_policy, operations,
-            operations_of, outcomes, owners, plan_of, read, restart, submit, two_zones,
-            values_read, wait_ms, write,
-        },
-    },
-    support::write_action,
+use crate::laws::{
+    assumptions::durable,
+    examples::{east_and_west, example, three_empty, three_holding_old},
+    schedule::{Operation, all_facts, operations_of},
 };
 
 /// The result of comparing acknowledged writes with the reads that began after them.
@@ -120,7 +115,7 @@ pub(crate) fn with_strict_quorums_and_exact_clocks(mut plan: Plan) -> Plan {
         .settings
         .leaderless_mut()
         .expect("leaderless")
-        .quorum = Quorum::Strict;
+        .quorum = action::Quorum::Strict;
     plan.scenario.settings.clocks = ClockKind::Physical;
     for replica in &mut plan.scenario.replicas {
         replica.skew = 0;
@@ -156,43 +151,33 @@ fn where_read_and_write_sets_overlap_no_read_misses_an_acknowledged_write() {
 
 #[test]
 fn where_they_do_not_overlap_a_read_may_miss_one() {
-    let moves = vec![
-        Move::Apply(Command::Partition {
-            name: None,
-            shape: PartitionShape::Isolate(NodeId(2)),
-        }),
-        Move::Apply(write(0, "jam", ConsistencyLevel::Two)),
-        wait_ms(500),
-        Move::Apply(read(2, ConsistencyLevel::One)),
-    ];
-    let facts = all_facts(&plan_of(Scenario::with_replicas(3), moves));
-    let found: Vec<_> = operations(&facts)
-        .into_values()
-        .filter_map(|operation| operation.found)
-        .collect();
+    let mut cluster = three_empty("");
+    cluster.isolate("c");
+    cluster.write("jam").at("a").level(Two).send();
+    cluster.wait_ms(500);
+    cluster.read().at("c").level(One).send();
     assert_eq!(
-        found,
-        [KeyState::Empty],
+        cluster.values_read(),
+        [""],
         "2 + 1 replicas of 3 need not meet"
     );
 }
 
+fn count_misses(cluster: &Cluster) -> usize {
+    misses(&cluster.facts(), cluster.simulation().scenario()).len()
+}
+
 #[test]
 fn a_skewed_clock_breaks_overlap_under_last_write_wins() {
-    let mut scenario = Scenario::with_replicas(3);
-    scenario.replicas[0].skew = 1_000_000_000;
-    let moves = vec![
-        Move::Apply(write(0, "old", ConsistencyLevel::Quorum)),
-        wait_ms(500),
-        Move::Apply(write(1, "new", ConsistencyLevel::Quorum)),
-        wait_ms(400),
-        Move::Apply(read(2, ConsistencyLevel::Quorum)),
-        wait_ms(400),
-    ];
-    let facts = all_facts(&plan_of(scenario.clone(), moves));
-    let missed = misses(&facts, &scenario);
+    let mut cluster = example("cluster: {replicas: [{name: a, clock: {skew: 1s}}, b, c]}");
+    cluster.write("old").at("a").level(Quorum).send();
+    cluster.wait_ms(500);
+    cluster.write("new").at("b").level(Quorum).send();
+    cluster.wait_ms(400);
+    cluster.read().at("c").level(Quorum).send();
+    cluster.wait_ms(400);
     assert_eq!(
-        missed.len(),
+        count_misses(&cluster),
         1,
         "the clock that is ahead wins against the newer write"
     );
@@ -200,61 +185,39 @@ fn a_skewed_clock_breaks_overlap_under_last_write_wins() {
 
 #[test]
 fn partial_writes_break_monotonic_reads_but_not_overlap() {
-    let mut scenario = Scenario::with_replicas(3);
-    scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    let moves = vec![
-        Move::Apply(Command::Partition {
-            name: None,
-            shape: PartitionShape::Isolate(NodeId(0)),
-        }),
-        Move::Apply(write(0, "partial", ConsistencyLevel::Quorum)),
-        wait_ms(3_000),
-        Move::Apply(Command::Heal(HealTarget::All)),
-        // The first read includes the replica with the partial write, and the second read does not.
-        Move::Apply(read(0, ConsistencyLevel::Quorum)),
-        wait_ms(1_000),
-        Move::Apply(Command::Fault(NodeFault::Crash, NodeId(0))),
-        Move::Apply(read(1, ConsistencyLevel::Quorum)),
-        wait_ms(1_000),
-    ];
-    let facts = all_facts(&plan_of(scenario.clone(), moves));
-    assert!(misses(&facts, &scenario).is_empty());
+    let mut cluster = three_holding_old("");
+    cluster.isolate("a");
+    cluster.write("partial").at("a").level(Quorum).send();
+    cluster.wait_ms(3_000);
+    cluster.heal();
 
-    let values: Vec<String> = operations(&facts)
-        .into_values()
-        .filter_map(|operation| operation.found)
-        .map(|held| held.versions()[0].value.to_string())
-        .collect();
-    assert_eq!(
-        values,
-        ["partial", "old"],
-        "a later read returns an older value"
-    );
+    // The first read includes the replica with the partial write, and the second read does not.
+    cluster.read().at("a").level(Quorum).send();
+    cluster.wait_ms(1_000);
+    cluster.crash("a");
+    cluster.read().at("b").level(Quorum).send();
+    cluster.wait_ms(1_000);
+    assert_eq!(count_misses(&cluster), 0);
+    assert_eq!(cluster.values_read(), ["partial", "old"]);
 }
 
 #[test]
 fn an_acknowledgement_counts_once_however_often_it_arrives() {
-    let mut scenario = Scenario::with_replicas(4);
-    let mut profile = LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(10)));
-    profile.duplicate = Probability::ALWAYS;
-    scenario.network = Network::new(4, profile);
-    let moves = vec![
-        Move::Apply(Command::Partition {
-            name: None,
-            shape: PartitionShape::Groups(vec![vec![NodeId(0), NodeId(1)]]),
-        }),
-        Move::Apply(write(0, "jam", ConsistencyLevel::Three)),
-        Move::Apply(read(0, ConsistencyLevel::Three)),
-        wait_ms(5_000),
-    ];
-    let facts = all_facts(&plan_of(scenario, moves));
+    let mut cluster = example(
+        "cluster: {replicas: 4, replication: {leaderless: {n: 4}}}
+network: {latency: 10ms, duplicate: 100%}",
+    );
+    cluster.split(&[&["a", "b"]]);
+    cluster.write("jam").at("a").level(Three).send();
+    cluster.read().at("a").level(Three).send();
+    cluster.wait_ms(5_000);
     let late = OperationOutcome::TimedOut {
         received: 2,
         required: 3,
         lost: None,
     };
     assert_eq!(
-        outcomes(&facts),
+        cluster.outcomes(),
         [late.clone(), late],
         "a duplicated answer does not count as a third replica"
     );
@@ -264,37 +227,34 @@ fn an_acknowledgement_counts_once_however_often_it_arrives() {
 #[test]
 fn sloppy_quorums_break_overlap() {
     let with = |quorum| {
-        let mut scenario = Scenario::with_replicas(5);
-        scenario.settings.copies = 3;
-        scenario.initial = vec![(KeyId(0), Value::text("old"))];
-        leaderless_policy(&mut scenario).quorum = quorum;
-        leaderless_policy(&mut scenario).hints = Some(HintRules::default());
-        let (replicas, others) = owners(&scenario);
-        let moves = vec![
-            crash(replicas[1]),
-            crash(replicas[2]),
-            Move::Apply(write(replicas[0], "new", ConsistencyLevel::Quorum)),
-            wait_ms(1_000),
-            // Now the two replicas that missed the write are up, and the nodes that took it are
-            // down.
-            restart(replicas[1]),
-            restart(replicas[2]),
-            crash(replicas[0]),
-            crash(others[0]),
-            crash(others[1]),
-            Move::Apply(read(replicas[1], ConsistencyLevel::Quorum)),
-            wait_ms(1_000),
-        ];
-        (all_facts(&plan_of(scenario.clone(), moves)), scenario)
+        let rules = format!("n: 3, hints: {{holder: coordinator}}, {quorum}");
+        let mut cluster = example(&format!(
+            "data: {{x: old}}\ncluster: {{replicas: 5, replication: {{leaderless: {{{rules}}}}}}}"
+        ));
+        let owners = cluster.owners("x");
+        cluster.crash(owners[1]);
+        cluster.crash(owners[2]);
+        cluster.write("new").at(owners[0]).level(Quorum).send();
+        cluster.wait_ms(1_000);
+
+        // Now the two replicas that missed the write are up, and the nodes that took it are down.
+        cluster.restart(owners[1]);
+        cluster.restart(owners[2]);
+        cluster.crash(owners[0]);
+        for other in cluster.non_owners("x") {
+            cluster.crash(other);
+        }
+        cluster.read().at(owners[1]).level(Quorum).send();
+        cluster.wait_ms(1_000);
+        cluster
     };
 
-    let (facts, scenario) = with(Quorum::Sloppy);
-    assert_eq!(misses(&facts, &scenario).len(), 1, "{:?}", outcomes(&facts));
-
-    let (facts, scenario) = with(Quorum::Strict);
-    assert!(misses(&facts, &scenario).is_empty());
+    let sloppy = with("sloppy: true");
+    assert_eq!(count_misses(&sloppy), 1, "{:?}", sloppy.outcomes());
+    let strict = with("sloppy: false");
+    assert_eq!(count_misses(&strict), 0);
     assert_eq!(
-        outcomes(&facts)[0],
+        strict.outcomes()[0],
         OperationOutcome::Unavailable {
             required: 2,
             alive: 1
@@ -307,101 +267,66 @@ fn sloppy_quorums_break_overlap() {
 #[test]
 fn a_changed_n_breaks_overlap() {
     let with = |copies: u16| {
-        let mut scenario = Scenario::with_replicas(4);
-        scenario.settings.copies = copies;
-        let (replicas, _) = owners(&scenario);
-        let moves = vec![
-            Move::Apply(write(replicas[0], "jam", ConsistencyLevel::All)),
-            wait_ms(500),
-            Move::Apply(Command::Set(SettingChange::Copies(
-                ReplicationFactor::InAll(4),
-            ))),
-            isolate(replicas[0]),
-            Move::Apply(read((replicas[0] + 1) % 4, ConsistencyLevel::Three)),
-            wait_ms(1_000),
-        ];
-        values_read(&all_facts(&plan_of(scenario, moves)))
+        let mut cluster = example(&format!(
+            "cluster: {{replicas: 4, replication: {{leaderless: {{n: {copies}}}}}}}"
+        ));
+        let owner = cluster.owners("x")[0];
+        let neighbour = NodeId((owner.0 + 1) % 4);
+        cluster.write("jam").at(owner).level(All).send();
+        cluster.wait_ms(500);
+        cluster.set(SettingChange::Copies(ReplicationFactor::InAll(4)));
+        cluster.isolate(owner);
+        cluster.read().at(neighbour).level(Three).value()
     };
-
-    assert_eq!(
-        with(1),
-        [Vec::<String>::new()],
-        "the read misses the only copy"
-    );
-    assert_eq!(with(4), [["jam"]]);
+    assert_eq!(with(1), "", "the read misses the only copy");
+    assert_eq!(with(4), "jam");
 }
 
 /// R + W > N holds at all times, but the write happens while W = 1 and R = 3, and the later read
 /// happens while R = 1 and W = 3.
 #[test]
 fn r_and_w_changed_live_break_overlap() {
-    let with = |then: [ConsistencyLevel; 2]| {
-        let mut scenario = Scenario::with_replicas(3);
-        scenario.initial = vec![(KeyId(0), Value::text("old"))];
-        scenario.settings.write_level = ConsistencyLevel::One;
-        scenario.settings.read_level = ConsistencyLevel::All;
-        let moves = vec![
-            isolate(0),
-            Move::Apply(at_default_level(write(0, "new", ConsistencyLevel::One))),
-            wait_ms(500),
-            Move::Apply(Command::Heal(HealTarget::All)),
-            Move::Apply(Command::Set(SettingChange::WriteLevel(then[0]))),
-            Move::Apply(Command::Set(SettingChange::ReadLevel(then[1]))),
-            Move::Apply(at_default_level(read(1, ConsistencyLevel::One))),
-            wait_ms(1_000),
-        ];
-        values_read(&all_facts(&plan_of(scenario, moves)))
+    let with = |write_level, read_level| {
+        let mut cluster = three_holding_old("write: one, read: all");
+        cluster.isolate("a");
+        cluster.write("new").at("a").send();
+        cluster.wait_ms(500);
+        cluster.heal();
+        cluster.set(SettingChange::WriteLevel(write_level));
+        cluster.set(SettingChange::ReadLevel(read_level));
+        cluster.read().at("b").value()
     };
-
     assert_eq!(
-        with([ConsistencyLevel::All, ConsistencyLevel::One]),
-        [["old"]],
+        with(All, One),
+        "old",
         "acknowledged by one, asked for at another one"
     );
-    assert_eq!(
-        with([ConsistencyLevel::One, ConsistencyLevel::All]),
-        [["new"]]
-    );
+    assert_eq!(with(One, All), "new");
 }
 
-/// Replicas 0 and 1 acknowledge a write, and `loss` is played. Then replica 0 crashes, and a quorum
-/// read follows.
-fn read_after_loss(loss: &[Move], durability: Durability) -> Vec<Fact> {
-    let mut scenario = Scenario::with_replicas(3);
-    scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    leaderless_policy(&mut scenario).durability = durability;
-    let mut moves = vec![
-        isolate(2),
-        Move::Apply(write(0, "new", ConsistencyLevel::Quorum)),
-        wait_ms(500),
-        Move::Apply(Command::Heal(HealTarget::All)),
-    ];
-    moves.extend_from_slice(loss);
-    moves.extend([
-        crash(0),
-        Move::Apply(read(1, ConsistencyLevel::Quorum)),
-        wait_ms(500),
-    ]);
-    all_facts(&plan_of(scenario, moves))
+/// Writes to a and b, and restarts b after `fault`. Returns what a read of b and c then finds.
+fn read_after_loss(fault: NodeFault, durability: &str) -> String {
+    let mut cluster = three_holding_old(&format!("durability: {durability}"));
+    cluster.isolate("c");
+    cluster.write("new").at("a").level(Quorum).send();
+    cluster.wait_ms(500);
+    assert_eq!(cluster.outcomes(), [OperationOutcome::Written(WriteId(1))]);
+
+    cluster.heal();
+    cluster.fault(fault, "b");
+    cluster.restart("b");
+    cluster.wait_ms(100);
+    cluster.crash("a");
+    cluster.read().at("b").level(Quorum).value()
 }
 
 /// A replica acknowledges a write that is only in its memory, and a crash loses it.
 #[test]
 fn a_crash_that_forgets_breaks_overlap() {
-    let loss = [crash(1), restart(1), wait_ms(100)];
-    let synced = |every| Durability::Snapshot { every };
-    let facts = read_after_loss(&loss, synced(SimDuration::secs(10)));
-    assert_eq!(outcomes(&facts)[0], OperationOutcome::Written(WriteId(1)));
-    assert_eq!(values_read(&facts), [["old"]]);
-    assert_eq!(
-        values_read(&read_after_loss(&loss, synced(SimDuration::millis(200)))),
-        [["new"]],
-        "it was synced in time"
-    );
-    assert_eq!(
-        values_read(&read_after_loss(&loss, Durability::Journal)),
-        [["new"]]
-    );
+    let with = |durability| read_after_loss(NodeFault::Crash, durability);
+    assert_eq!(with("{snapshot: 10s}"), "old");
+    assert_eq!(with("{snapshot: 200ms}"), "new", "it was synced in time");
+    assert_eq!(with("journal"), "new");
 }
 
 #[test]
@@ -428,20 +353,8 @@ fn a_preset_says_whether_a_crash_forgets() {
 
 #[test]
 fn a_lost_disk_breaks_overlap() {
-    let loss = [
-        Move::Apply(Command::Fault(NodeFault::Destroy, NodeId(1))),
-        restart(1),
-        wait_ms(100),
-    ];
-    assert_eq!(
-        values_read(&read_after_loss(&loss, Durability::Journal)),
-        [["old"]]
-    );
-    let kept = [crash(1), restart(1), wait_ms(100)];
-    assert_eq!(
-        values_read(&read_after_loss(&kept, Durability::Journal)),
-        [["new"]]
-    );
+    assert_eq!(read_after_loss(NodeFault::Destroy, "journal"), "old");
+    assert_eq!(read_after_loss(NodeFault::Crash, "journal"), "new");
 }
 
 /// Two of three replicas acknowledge a delete and later purge its tombstone. The third never
@@ -449,43 +362,23 @@ fn a_lost_disk_breaks_overlap() {
 #[test]
 fn a_purged_tombstone_breaks_overlap() {
     let with = |tombstones| {
-        let mut scenario = Scenario::with_replicas(3);
-        scenario.initial = vec![(KeyId(0), Value::text("old"))];
-        leaderless_policy(&mut scenario).tombstones = tombstones;
-        let action = write_action(Value::Tombstone);
-        let moves = vec![
-            isolate(2),
-            Move::Apply(submit(0, action, ConsistencyLevel::Quorum)),
-            wait_ms(10_000),
-            Move::Apply(Command::Heal(HealTarget::All)),
-            Move::Apply(read(1, ConsistencyLevel::Quorum)),
-            wait_ms(500),
-            crash(0),
-            Move::Apply(read(1, ConsistencyLevel::Quorum)),
-            wait_ms(500),
-        ];
-        let facts = all_facts(&plan_of(scenario, moves));
-        assert_eq!(
-            outcomes(&facts)[0],
-            OperationOutcome::Written(WriteId(1)),
-            "the delete was acknowledged"
-        );
+        let mut cluster = three_holding_old(&format!("tombstones: {tombstones}"));
+        cluster.isolate("c");
+        cluster.delete().at("a").level(Quorum).send();
+        cluster.wait_ms(10_000);
+        assert_eq!(cluster.outcomes(), [OperationOutcome::Written(WriteId(1))]);
 
-        values_read(&facts)
+        cluster.heal();
+        cluster.read().at("b").level(Quorum).send();
+        cluster.wait_ms(500);
+        cluster.crash("a");
+        cluster.read().at("b").level(Quorum).send();
+        cluster.wait_ms(500);
+        cluster.values_read()
     };
-
-    let grace = TombstoneRules {
-        gc_grace: SimDuration::secs(5),
-        compact_every: SimDuration::secs(1),
-    };
-    assert_eq!(with(Some(grace))[1], ["old"], "it is back");
-
-    let longer = TombstoneRules {
-        gc_grace: SimDuration::secs(60),
-        ..grace
-    };
-    for kept in [None, Some(longer)] {
-        assert_eq!(with(kept), [["(deleted)"], ["(deleted)"]]);
+    assert_eq!(with("{gc_grace: 5s, compact_every: 1s}")[1], "old");
+    for kept in ["off", "{gc_grace: 60s, compact_every: 1s}"] {
+        assert_eq!(with(kept), ["(deleted)"; 2]);
     }
 }
 
@@ -493,39 +386,25 @@ fn a_purged_tombstone_breaks_overlap() {
 /// overlapping levels.
 #[test]
 fn a_skewed_clock_breaks_overlap_at_every_level() {
-    let with = |(written, asked): (ConsistencyLevel, ConsistencyLevel), skew| {
-        let mut scenario = two_zones();
-        scenario.replicas[0].skew = skew;
-        let moves = vec![
-            Move::Apply(write(0, "older", written)),
-            wait_ms(500),
-            Move::Apply(write(1, "newer", written)),
-            wait_ms(500),
-            Move::Apply(read(2, asked)),
-            wait_ms(500),
-        ];
-        let facts = all_facts(&plan_of(scenario.clone(), moves));
-        (misses(&facts, &scenario).len(), values_read(&facts))
-    };
-
-    for levels in [
-        (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum),
-        (ConsistencyLevel::LocalQuorum, ConsistencyLevel::LocalQuorum),
-        (ConsistencyLevel::EachQuorum, ConsistencyLevel::LocalQuorum),
-        (ConsistencyLevel::LocalQuorum, ConsistencyLevel::EachQuorum),
-        (ConsistencyLevel::EachQuorum, ConsistencyLevel::EachQuorum),
-        (ConsistencyLevel::All, ConsistencyLevel::One),
-        (ConsistencyLevel::One, ConsistencyLevel::All),
+    for (written, asked) in [
+        (Quorum, Quorum),
+        (LocalQuorum, LocalQuorum),
+        (EachQuorum, LocalQuorum),
+        (LocalQuorum, EachQuorum),
+        (EachQuorum, EachQuorum),
+        (All, One),
+        (One, All),
     ] {
-        assert_eq!(
-            with(levels, 1_000_000_000),
-            (1, vec![vec!["older".to_owned()]]),
-            "{levels:?}"
-        );
-        assert_eq!(
-            with(levels, 0),
-            (0, vec![vec!["newer".to_owned()]]),
-            "{levels:?}"
-        );
+        for (skew, missed, found) in [("1s", 1, "older"), ("0s", 0, "newer")] {
+            let mut cluster = east_and_west(skew);
+            cluster.write("older").at("a").level(written).send();
+            cluster.wait_ms(500);
+            cluster.write("newer").at("b").level(written).send();
+            cluster.wait_ms(500);
+            cluster.read().at("c").level(asked).send();
+            cluster.wait_ms(500);
+            assert_eq!(count_misses(&cluster), missed, "{written:?}, {asked:?}");
+            assert_eq!(cluster.values_read(), [found], "{written:?}, {asked:?}");
+        }
     }
 }

@@ -2,54 +2,36 @@
 
 use std::collections::BTreeMap;
 
-use laggard_sim::{
-    EventKind, KeyId,
-    action::{Command, ConsistencyLevel, HealTarget, ReadRepair, ReadTargets},
-    data::Value,
-    scenario::Scenario,
-};
+use laggard_sim::{EventKind, action::ConsistencyLevel::Quorum};
 use laggard_testkit::{
-    generate::{Move, Protocols, for_plans},
+    generate::{Protocols, for_plans},
     sampled,
 };
 use proptest::prelude::*;
 
-use crate::laws::schedule::{
-    all_facts, crash, isolate, leaderless_policy, plan_of, read, values_read, wait_ms, write,
-};
+use crate::laws::{examples::three_holding_old, schedule::all_facts};
 
-/// Leaves a partial write at replica 0 and reads it there. Then crashes that replica and reads at
+/// Leaves a partial write at replica a and reads it there. Then crashes that replica and reads at
 /// the other two. Returns the results of both reads.
-fn partial_then_gone(repair: ReadRepair, asks: ReadTargets) -> Vec<Vec<String>> {
-    let mut scenario = Scenario::with_replicas(3);
-    scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    leaderless_policy(&mut scenario).read_repair = repair;
-    leaderless_policy(&mut scenario).asks = asks;
-    let moves = vec![
-        isolate(0),
-        Move::Apply(write(0, "partial", ConsistencyLevel::Quorum)),
-        wait_ms(3_000),
-        Move::Apply(Command::Heal(HealTarget::All)),
-        Move::Apply(read(0, ConsistencyLevel::Quorum)),
-        wait_ms(1_000),
-        crash(0),
-        Move::Apply(read(1, ConsistencyLevel::Quorum)),
-        wait_ms(1_000),
-    ];
-    values_read(&all_facts(&plan_of(scenario, moves)))
+fn partial_then_gone(repair: &str, asks: &str) -> Vec<String> {
+    let mut cluster = three_holding_old(&format!("read_repair: {repair}, asks: {asks}"));
+    cluster.isolate("a");
+    cluster.write("partial").at("a").level(Quorum).send();
+    cluster.wait_ms(3_000);
+    cluster.heal();
+    cluster.read().at("a").level(Quorum).send();
+    cluster.wait_ms(1_000);
+    cluster.crash("a");
+    cluster.read().at("b").level(Quorum).send();
+    cluster.wait_ms(1_000);
+    cluster.values_read()
 }
 
 #[test]
 fn blocking_repair_keeps_quorum_reads_from_going_back_and_without_they_do() {
-    for asks in [ReadTargets::All, ReadTargets::Exactly] {
-        assert_eq!(
-            partial_then_gone(ReadRepair::Off, asks),
-            [["partial"], ["old"]]
-        );
-        assert_eq!(
-            partial_then_gone(ReadRepair::Blocking, asks),
-            [["partial"], ["partial"]]
-        );
+    for asks in ["all", "exactly"] {
+        assert_eq!(partial_then_gone("off", asks), ["partial", "old"]);
+        assert_eq!(partial_then_gone("blocking", asks), ["partial", "partial"]);
     }
 }
 

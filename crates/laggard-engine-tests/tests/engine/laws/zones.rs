@@ -5,23 +5,25 @@
 //! Local quorums of different zones need not overlap.
 
 use laggard_sim::{
-    Fact, KeyId, NodeId, OperationOutcome, SimDuration,
-    action::{Command, ConsistencyLevel, HealTarget},
+    KeyId, NodeId, OperationOutcome, SimDuration,
+    action::{
+        Command,
+        ConsistencyLevel::{self, All, EachQuorum, LocalOne, LocalQuorum, Quorum},
+        HealTarget,
+    },
     data::{ConflictResolution, Value},
     net::{LinkChange, LinkSelector, PartitionShape},
 };
 use laggard_testkit::{
-    expect_at_least, for_draws,
+    Cluster, expect_at_least, for_draws,
     generate::{Dice, Move, any_delay},
 };
 use proptest::prelude::*;
 
 use crate::laws::{
+    examples::east_and_west,
     overlap::judge,
-    schedule::{
-        all_facts, crash, isolate, outcomes, plan_of, read, restart, two_zones, values_read,
-        wait_ms, write,
-    },
+    schedule::{all_facts, crash, isolate, plan_of, read, restart, two_zones, wait_ms, write},
 };
 
 const EAST: [u16; 3] = [0, 1, 2];
@@ -39,65 +41,50 @@ fn partition() -> Move {
 /// each is down.
 fn behind_a_partition(
     write_level: ConsistencyLevel,
-    at: u16,
+    at: &str,
     read_level: ConsistencyLevel,
-) -> Vec<Fact> {
-    let mut scenario = two_zones();
-    scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    let moves = vec![
-        partition(),
-        crash(2),
-        crash(5),
-        Move::Apply(write(0, "new", write_level)),
-        wait_ms(3_000),
-        Move::Apply(read(at, read_level)),
-        wait_ms(3_000),
-    ];
-    all_facts(&plan_of(scenario, moves))
+) -> Cluster {
+    let mut cluster = east_and_west("0s");
+    cluster.split(&[&["a", "b", "c"], &["d", "e", "f"]]);
+    cluster.crash("c");
+    cluster.crash("f");
+    cluster.write("new").at("a").level(write_level).send();
+    cluster.wait_ms(3_000);
+    cluster.read().at(at).level(read_level).send();
+    cluster.wait_ms(3_000);
+    cluster
 }
 
 #[test]
 fn local_quorums_of_one_zone_overlap_whatever_stands_between_the_zones() {
-    let facts = behind_a_partition(
-        ConsistencyLevel::LocalQuorum,
-        1,
-        ConsistencyLevel::LocalQuorum,
-    );
-    let outcomes = outcomes(&facts);
+    let cluster = behind_a_partition(LocalQuorum, "b", LocalQuorum);
+    let outcomes = cluster.outcomes();
     assert!(
         matches!(outcomes[0], OperationOutcome::Written(_)),
         "{outcomes:?}"
     );
-    assert_eq!(values_read(&facts), [["new"]]);
+    assert_eq!(cluster.values_read(), ["new"]);
 }
 
 #[test]
 fn local_quorums_of_two_zones_need_not_meet() {
-    let facts = behind_a_partition(
-        ConsistencyLevel::LocalQuorum,
-        3,
-        ConsistencyLevel::LocalQuorum,
-    );
-    let outcomes = outcomes(&facts);
+    let cluster = behind_a_partition(LocalQuorum, "d", LocalQuorum);
+    let outcomes = cluster.outcomes();
     assert!(
         matches!(outcomes[0], OperationOutcome::Written(_)),
         "{outcomes:?}"
     );
     assert_eq!(
-        values_read(&facts),
-        [["old"]],
+        cluster.values_read(),
+        ["old"],
         "acknowledged in the east, unknown in the west"
     );
 }
 
 #[test]
 fn an_each_quorum_is_not_acknowledged_while_a_zone_is_behind_a_partition() {
-    let facts = behind_a_partition(
-        ConsistencyLevel::EachQuorum,
-        3,
-        ConsistencyLevel::LocalQuorum,
-    );
-    let outcomes = outcomes(&facts);
+    let cluster = behind_a_partition(EachQuorum, "d", LocalQuorum);
+    let outcomes = cluster.outcomes();
     assert_eq!(
         outcomes[0],
         OperationOutcome::TimedOut {
@@ -111,34 +98,23 @@ fn an_each_quorum_is_not_acknowledged_while_a_zone_is_behind_a_partition() {
 /// One replica of each zone misses the write.
 #[test]
 fn an_each_quorum_write_is_seen_by_local_quorums_of_every_zone_and_not_by_single_replicas() {
-    let read_at = |at: u16, level| {
-        let mut scenario = two_zones();
-        scenario.initial = vec![(KeyId(0), Value::text("old"))];
-        let moves = vec![
-            crash(2),
-            crash(5),
-            Move::Apply(write(0, "new", ConsistencyLevel::EachQuorum)),
-            wait_ms(1_000),
-            restart(2),
-            restart(5),
-            Move::Apply(read(at, level)),
-            wait_ms(1_000),
-        ];
-        values_read(&all_facts(&plan_of(scenario, moves)))
+    let read_at = |at: &str, level| {
+        let mut cluster = east_and_west("0s");
+        cluster.crash("c");
+        cluster.crash("f");
+        cluster.write("new").at("a").level(EachQuorum).send();
+        cluster.wait_ms(1_000);
+        cluster.restart("c");
+        cluster.restart("f");
+        cluster.read().at(at).level(level).value()
     };
-
-    for at in 0..6 {
-        assert_eq!(
-            read_at(at, ConsistencyLevel::LocalQuorum),
-            [["new"]],
-            "at {at}"
-        );
+    for at in ["a", "b", "c", "d", "e", "f"] {
+        assert_eq!(read_at(at, LocalQuorum), "new", "at {at}");
     }
-
-    for at in [2, 5] {
+    for at in ["c", "f"] {
         assert_eq!(
-            read_at(at, ConsistencyLevel::LocalOne),
-            [["old"]],
+            read_at(at, LocalOne),
+            "old",
             "one replica is no quorum of its zone"
         );
     }
@@ -229,7 +205,6 @@ struct Totals {
 
 #[test]
 fn levels_that_overlap_over_zones_miss_nothing() {
-    use ConsistencyLevel::{All, EachQuorum, LocalOne, LocalQuorum, Quorum};
     for (write_level, read_level, reader) in [
         (LocalQuorum, LocalQuorum, Reader::InTheEast),
         (EachQuorum, LocalQuorum, Reader::Anywhere),
@@ -249,7 +224,6 @@ fn levels_that_overlap_over_zones_miss_nothing() {
 
 #[test]
 fn levels_that_do_not_overlap_over_zones_miss_something() {
-    use ConsistencyLevel::{EachQuorum, LocalOne, LocalQuorum};
     for (write_level, read_level, reader) in [
         (LocalQuorum, LocalQuorum, Reader::InTheWest),
         (EachQuorum, LocalOne, Reader::Anywhere),

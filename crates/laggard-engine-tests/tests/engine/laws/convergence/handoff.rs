@@ -5,20 +5,18 @@ use std::{collections::BTreeMap, sync::Arc};
 use laggard_explain::why_never;
 use laggard_run::Timeline;
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId,
+    EventKind, Fact, KeyId, NodeId, Probability, SimDuration, SimTime, WriteId,
     action::{
-        AntiEntropy, AntiEntropyMode, Command, ConsistencyLevel, CoordinatorRule, DigestKind,
-        Durability, HealTarget, HintHolder, HintRules, NodeFault, Quorum, ReadRepair, ReadTargets,
-        TombstoneRules, WritePropagation,
+        Command, ConsistencyLevel::All, CoordinatorRule, Durability, HealTarget, HintHolder,
+        HintRules, NodeFault, Quorum, ReadRepair, ReadTargets, WritePropagation,
     },
     data::{ConflictResolution, Version},
-    net::{LinkChange, LinkSelector, PartitionShape},
+    net::{LinkChange, LinkSelector},
     protocol::primary::DiscardReason,
-    scenario::Scenario,
 };
 use laggard_testkit::{
-    expect_at_least,
-    generate::{Family, Move, Plan, for_plans, play_move, play_moves, run, run_moves},
+    Cluster, expect_at_least,
+    generate::{Family, Move, Plan, for_plans, play_moves, run, run_moves},
     sampled,
 };
 use proptest::prelude::*;
@@ -27,7 +25,7 @@ use super::{
     CONVERGED, MergePolicy, POLICIES, all_hold_the_same, check_converges_within,
     never::suggested_commands, quiesce, remove_repair_commands, with_policy,
 };
-use crate::laws::schedule::{crash, isolate, leaderless_policy, restart, wait_ms, write};
+use crate::laws::{examples::three_empty, schedule::leaderless_policy};
 
 /// Returns the plan with direct replication, no repair of any kind, no crashes, and a fixed N.
 fn without_repair(mut plan: Plan) -> Plan {
@@ -198,264 +196,226 @@ fn every_hint_is_delivered_unless_a_disk_is_destroyed() {
     expect_at_least(kept, 100, "hints");
 }
 
-/// Plays `moves` and ends all faults. Asserts that the replicas still differ an hour later, and
-/// that the suggested fix is a manual repair.
-fn assert_never_converges(scenario: Scenario, moves: &[Move]) {
-    let recovery = quiesce(&scenario, Probability::NEVER);
-    let mut timeline = Timeline::new(Arc::new(scenario), Seed(5));
-    play_moves(&mut timeline, moves);
-    play_moves(&mut timeline, &recovery);
-    play_move(&mut timeline, &Move::Advance(SimDuration::secs(30)));
+/// Asserts that the replicas still differ an hour later, and that the suggested fix is a manual
+/// repair.
+#[track_caller]
+fn assert_never_converges(mut cluster: Cluster) {
+    cluster.wait_ms(30_000);
+    let suggested = suggested_commands(&cluster.run);
     assert!(
-        matches!(&suggested_commands(&timeline)[..], [Command::Repair(_)]),
-        "{:?}",
-        suggested_commands(&timeline)
+        matches!(suggested[..], [Command::Repair(_)]),
+        "{suggested:?}"
     );
-    assert!(timeline.simulation().settled() && !all_hold_the_same(timeline.simulation()));
-    play_move(&mut timeline, &Move::Advance(SimDuration::secs(3_600)));
-    assert!(!all_hold_the_same(timeline.simulation()), "never");
+    assert!(cluster.simulation().settled() && !all_hold_the_same(cluster.simulation()));
+    cluster.wait_ms(3_600_000);
+    assert!(!all_hold_the_same(cluster.simulation()), "never");
 }
 
-fn with_hints(hints: HintRules) -> Scenario {
-    let mut scenario = Scenario::with_replicas(3);
-    leaderless_policy(&mut scenario).hints = Some(hints);
-    scenario
+#[track_caller]
+fn assert_converges_within(cluster: &Cluster, seconds: u64) {
+    check_converges_within(&mut cluster.simulation().clone(), seconds)
+        .expect("the replicas converge");
 }
+
+const LONG_HINTS: &str = "hints: {window: 1000000s, replay_every: 1s}";
+const SHORT_HINTS: &str = "hints: {window: 10s, replay_every: 1s}";
 
 #[test]
 fn hints_do_not_converge_if_the_hint_is_lost_or_never_stored() {
-    let written = || Move::Apply(write(0, "jam", ConsistencyLevel::One));
-
     // The holder's disk is destroyed, with the hint and the holder's own copy.
-    let destroyed = Move::Apply(Command::Fault(NodeFault::Destroy, NodeId(0)));
-    let moves = [crash(2), written(), wait_ms(3_000), destroyed];
-    assert_never_converges(with_hints(HINTS), &moves);
+    let mut cluster = three_empty(LONG_HINTS);
+    cluster.crash("c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(3_000);
+    cluster.destroy("a");
+    cluster.restart("a");
+    cluster.restart("c");
+    assert_never_converges(cluster);
 
     // The target had been down for longer than the hint window when the write came.
-    let short = HintRules {
-        window: SimDuration::secs(10),
-        ..HINTS
-    };
-    let moves = [crash(2), wait_ms(11_000), written(), wait_ms(3_000)];
-    assert_never_converges(with_hints(short), &moves);
+    let mut cluster = three_empty(SHORT_HINTS);
+    cluster.crash("c");
+    cluster.wait_ms(11_000);
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(3_000);
+    cluster.restart("c");
+    assert_never_converges(cluster);
 
     // The coordinator crashes before the write times out, so it never stores a hint.
-    let moves = [
-        isolate(2),
-        written(),
-        wait_ms(500),
-        crash(0),
-        wait_ms(3_000),
-    ];
-    assert_never_converges(with_hints(HINTS), &moves);
+    let mut cluster = three_empty(LONG_HINTS);
+    cluster.isolate("c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(500);
+    cluster.crash("a");
+    cluster.wait_ms(3_000);
+    cluster.heal();
+    cluster.restart("a");
+    assert_never_converges(cluster);
 
     // The hint becomes older than `gc_grace`. It is discarded, because it could bring back deleted
     // data.
-    let mut scenario = with_hints(HINTS);
-    leaderless_policy(&mut scenario).tombstones = Some(TombstoneRules {
-        gc_grace: SimDuration::secs(20),
-        compact_every: SimDuration::secs(5),
-    });
-    let moves = [crash(2), written(), wait_ms(30_000)];
-    assert_never_converges(scenario, &moves);
+    let mut cluster = three_empty(&format!(
+        "{LONG_HINTS}, tombstones: {{gc_grace: 20s, compact_every: 5s}}"
+    ));
+    cluster.crash("c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(30_000);
+    cluster.restart("c");
+    assert_never_converges(cluster);
 }
 
 #[test]
 fn the_same_schedules_converge_where_the_premise_holds() {
-    let written = || Move::Apply(write(0, "jam", ConsistencyLevel::One));
-    for moves in [
-        vec![crash(2), written(), wait_ms(3_000), crash(0), restart(0)],
-        vec![crash(2), wait_ms(9_000), written(), wait_ms(3_000)],
-        vec![
-            isolate(2),
-            written(),
-            wait_ms(3_500),
-            crash(0),
-            wait_ms(3_000),
-        ],
-    ] {
-        let scenario = with_hints(HintRules {
-            window: SimDuration::secs(10),
-            ..HINTS
-        });
-        let recovery = quiesce(&scenario, Probability::NEVER);
-        let mut simulation = run(
-            &Plan {
-                scenario,
-                seed: Seed(5),
-                moves,
-            },
-            |_, _| (),
-        );
-        run_moves(&mut simulation, &recovery, |_, _| ());
-        check_converges_within(&mut simulation, 30).expect("hints are enough");
-    }
+    let mut cluster = three_empty(SHORT_HINTS);
+    cluster.crash("c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(3_000);
+    cluster.crash("a");
+    cluster.restart("a");
+    cluster.restart("c");
+    assert_converges_within(&cluster, 30);
+
+    let mut cluster = three_empty(SHORT_HINTS);
+    cluster.crash("c");
+    cluster.wait_ms(9_000);
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(3_000);
+    cluster.restart("c");
+    assert_converges_within(&cluster, 30);
+
+    let mut cluster = three_empty(SHORT_HINTS);
+    cluster.isolate("c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(3_500);
+    cluster.crash("a");
+    cluster.wait_ms(3_000);
+    cluster.heal();
+    cluster.restart("a");
+    assert_converges_within(&cluster, 30);
 }
 
 /// A coordinator keeps the writes that it has to resend only in memory.
 #[test]
 fn retransmission_does_not_survive_a_crash_of_the_coordinator() {
-    let mut scenario = Scenario::with_replicas(3);
-    leaderless_policy(&mut scenario).retransmit = Some(SimDuration::millis(500));
-    let written = || Move::Apply(write(0, "jam", ConsistencyLevel::One));
-    let moves = [
-        isolate(2),
-        written(),
-        wait_ms(3_200),
-        crash(0),
-        wait_ms(500),
-    ];
-    assert_never_converges(scenario.clone(), &moves);
+    let mut cluster = three_empty("retransmit: 500ms");
+    cluster.isolate("c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(3_200);
+    cluster.crash("a");
+    cluster.wait_ms(500);
+    cluster.heal();
+    cluster.restart("a");
+    assert_never_converges(cluster);
 
-    let moves = [
-        isolate(2),
-        written(),
-        wait_ms(3_000),
-        Move::Apply(Command::Fault(NodeFault::Freeze, NodeId(0))),
-    ];
-    let recovery = quiesce(&scenario, Probability::NEVER);
-    let mut simulation = run(
-        &Plan {
-            scenario,
-            seed: Seed(5),
-            moves: moves.into(),
-        },
-        |_, _| (),
-    );
-    run_moves(&mut simulation, &recovery, |_, _| ());
-    check_converges_within(&mut simulation, 30).expect("a frozen process forgets nothing");
+    // A frozen process forgets nothing.
+    let mut cluster = three_empty("retransmit: 500ms");
+    cluster.isolate("c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(3_000);
+    cluster.freeze("a");
+    cluster.heal();
+    cluster.thaw("a");
+    assert_converges_within(&cluster, 30);
 }
 
 /// If a fault blocks the repair, the diagnosis suggests undoing that fault.
 #[test]
 fn the_diagnosis_names_the_fault_that_blocks_the_repair() {
-    let check_suggestion = |scenario: &Scenario, moves: &[Move], undo: Command| {
-        let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(5));
-        play_moves(&mut timeline, moves);
-        play_move(&mut timeline, &wait_ms(5_000));
-        let [suggestion] = &suggested_commands(&timeline)[..] else {
-            panic!("{:?}", suggested_commands(&timeline))
-        };
-
-        // A manual repair that bypasses the fault is also a valid suggestion.
-        let repairs = matches!(suggestion, Command::Repair(_));
-        assert!(
-            repairs || std::mem::discriminant(suggestion) == std::mem::discriminant(&undo),
-            "{suggestion:?}, not {undo:?}"
-        );
-
-        play_move(&mut timeline, &Move::Apply(undo));
-        assert_eq!(why_never(&CONVERGED, &timeline), None);
-
-        play_move(&mut timeline, &wait_ms(20_000));
-        assert!(all_hold_the_same(timeline.simulation()));
+    let set_loss = |scope, loss| Command::SetLink {
+        scope,
+        change: LinkChange::Loss(loss),
     };
 
-    let written = || Move::Apply(write(0, "jam", ConsistencyLevel::One));
-    let partition = vec![isolate(2), written()];
-    let heal = Command::Heal(HealTarget::All);
-    let hints = with_hints(HINTS);
-    check_suggestion(&hints, &partition, heal.clone());
-    check_suggestion(
-        &hints,
-        &[crash(2), written()],
-        Command::Fault(NodeFault::Restart, NodeId(2)),
+    let mut cluster = three_empty(LONG_HINTS);
+    cluster.isolate("c");
+    cluster.write("jam").at("a").send();
+    assert_suggests(Command::Heal(HealTarget::All), cluster);
+
+    let mut cluster = three_empty(LONG_HINTS);
+    cluster.crash("c");
+    cluster.write("jam").at("a").send();
+    assert_suggests(
+        Command::Fault(NodeFault::Restart, cluster.node("c")),
+        cluster,
     );
-    let holder = [
-        isolate(2),
-        written(),
-        wait_ms(3_500),
-        crash(0),
-        wait_ms(500),
-        Move::Apply(heal.clone()),
-    ];
-    check_suggestion(
-        &hints,
-        &holder,
-        Command::Fault(NodeFault::Restart, NodeId(0)),
+
+    let mut cluster = three_empty(LONG_HINTS);
+    cluster.isolate("c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(3_500);
+    cluster.crash("a");
+    cluster.wait_ms(500);
+    cluster.heal();
+    assert_suggests(
+        Command::Fault(NodeFault::Restart, cluster.node("a")),
+        cluster,
     );
+
+    let mut cluster = three_empty(LONG_HINTS);
     let link = LinkSelector::OneWay {
-        from: NodeId(0),
-        to: NodeId(2),
+        from: cluster.node("a"),
+        to: cluster.node("c"),
     };
-    let lossy = |loss| Command::SetLink {
-        scope: link,
-        change: LinkChange::Loss(loss),
+    cluster.apply(set_loss(link, Probability::ALWAYS));
+    cluster.write("jam").at("a").send();
+    assert_suggests(set_loss(link, Probability::NEVER), cluster);
+
+    let mut cluster = three_empty("retransmit: 500ms");
+    cluster.isolate("c");
+    cluster.write("jam").at("a").send();
+    assert_suggests(Command::Heal(HealTarget::All), cluster);
+
+    // No repair is needed here, because the message waits at the frozen replica.
+    let mut cluster = three_empty("");
+    cluster.freeze("c");
+    cluster.write("jam").at("a").send();
+    assert_suggests(Command::Fault(NodeFault::Thaw, cluster.node("c")), cluster);
+
+    // A partition between two other replicas is not the cause.
+    let mut cluster = three_empty("anti_entropy: {every: 200ms, style: push_pull}");
+    cluster.cut("a", "b");
+    cluster.apply(set_loss(LinkSelector::All, Probability::ALWAYS));
+    cluster.write("jam").at("a").send();
+    assert_suggests(set_loss(LinkSelector::All, Probability::NEVER), cluster);
+}
+
+/// Asserts that the diagnosis suggests a command like `undo`, and that `undo` lets the replicas agree.
+#[track_caller]
+fn assert_suggests(undo: Command, mut cluster: Cluster) {
+    cluster.wait_ms(5_000);
+    let suggested = suggested_commands(&cluster.run);
+    let [suggestion] = &suggested[..] else {
+        panic!("{suggested:?}")
     };
-    check_suggestion(
-        &hints,
-        &[Move::Apply(lossy(Probability::ALWAYS)), written()],
-        lossy(Probability::NEVER),
+    // A manual repair that bypasses the fault is also a valid suggestion.
+    let repairs = matches!(suggestion, Command::Repair(_));
+    assert!(
+        repairs || std::mem::discriminant(suggestion) == std::mem::discriminant(&undo),
+        "{suggestion:?}, not {undo:?}"
     );
 
-    let mut retransmitting = Scenario::with_replicas(3);
-    leaderless_policy(&mut retransmitting).retransmit = Some(SimDuration::millis(500));
-    check_suggestion(&retransmitting, &partition, heal.clone());
-    // No repair is needed here, because the message waits at the frozen replica.
-    let frozen = [
-        Move::Apply(Command::Fault(NodeFault::Freeze, NodeId(2))),
-        written(),
-    ];
-    check_suggestion(
-        &Scenario::with_replicas(3),
-        &frozen,
-        Command::Fault(NodeFault::Thaw, NodeId(2)),
-    );
-    // A partition between two other replicas is not the cause.
-    let mut lossy_gossip = Scenario::with_replicas(3);
-    lossy_gossip.settings.anti_entropy = Some(AntiEntropy {
-        every: SimDuration::millis(200),
-        style: AntiEntropyMode::PushPull,
-        fan_out: 1,
-        digest: DigestKind::Full,
-    });
-    let all = |loss| Command::SetLink {
-        scope: LinkSelector::All,
-        change: LinkChange::Loss(loss),
-    };
-    let link = PartitionShape::Link(NodeId(0), NodeId(1));
-    let partition_elsewhere = [
-        Move::Apply(Command::Partition {
-            name: None,
-            shape: link,
-        }),
-        Move::Apply(all(Probability::ALWAYS)),
-        written(),
-    ];
-    check_suggestion(&lossy_gossip, &partition_elsewhere, all(Probability::NEVER));
+    cluster.apply(undo);
+    assert_eq!(why_never(&CONVERGED, &cluster.run), None);
+    cluster.wait_ms(20_000);
+    assert!(all_hold_the_same(cluster.simulation()));
 }
 
 /// With read repair alone, the replicas converge only after a client reads the key.
 #[test]
 fn read_repair_alone_converges_only_after_a_read() {
-    let mut scenario = Scenario::with_replicas(3);
-    leaderless_policy(&mut scenario).read_repair = ReadRepair::Async;
-    let moves = [
-        isolate(2),
-        Move::Apply(write(0, "jam", ConsistencyLevel::One)),
-        wait_ms(3_000),
-    ];
-    assert_never_converges(scenario.clone(), &moves);
+    let after_a_missed_write = || {
+        let mut cluster = three_empty("read_repair: async");
+        cluster.isolate("c");
+        cluster.write("jam").at("a").send();
+        cluster.wait_ms(3_000);
+        cluster.heal();
+        cluster
+    };
+    assert_never_converges(after_a_missed_write());
 
-    let recovery = quiesce(&scenario, Probability::NEVER);
-    let mut simulation = run(
-        &Plan {
-            scenario,
-            seed: Seed(5),
-            moves: moves.into(),
-        },
-        |_, _| (),
-    );
-    run_moves(&mut simulation, &recovery, |_, _| ());
-    run_moves(
-        &mut simulation,
-        &[Move::Apply(crate::laws::schedule::read(
-            0,
-            ConsistencyLevel::All,
-        ))],
-        |_, _| (),
-    );
-    check_converges_within(&mut simulation, 10).expect("read repair");
+    let mut cluster = after_a_missed_write();
+    cluster.read().at("a").level(All).send();
+    assert_converges_within(&cluster, 10);
 }
 
 /// A clean shutdown keeps all data, however rarely the disk is synced.

@@ -3,49 +3,29 @@
 //! limit.
 
 use laggard_sim::{
-    ClientId, EventKind, KeyId, NodeId, Probability, SimDuration, Simulation,
-    action::{
-        AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, DigestKind,
-        FailureDetectorRules, HealTarget, HintRules, TombstoneRules,
-    },
-    data::Value,
-    net::{LinkChange, LinkSelector, PartitionShape},
-    scenario::Scenario,
+    EventKind, Probability, Simulation,
+    action::Command,
+    net::{LinkChange, LinkSelector},
 };
 use laggard_testkit::{
-    expect_at_least,
-    generate::{Family, Move, for_plans, run, run_moves},
+    Cluster, expect_at_least,
+    generate::{Family, for_plans, run, run_moves},
     sampled,
 };
 use proptest::prelude::*;
 
-use crate::{
-    laws::schedule::{isolate, plan_of, wait_ms, write},
-    support::write_action,
+use crate::laws::{
+    examples::{three_empty, three_holding_old},
+    schedule::wait_ms,
 };
 
-fn with_push_gossip(every: SimDuration) -> Scenario {
-    let mut scenario = Scenario::with_replicas(3);
-    scenario.settings.anti_entropy = Some(AntiEntropy {
-        every,
-        style: AntiEntropyMode::Push,
-        fan_out: 1,
-        digest: DigestKind::Full,
-    });
-    scenario
-}
-
-fn after(scenario: Scenario, moves: Vec<Move>) -> Simulation {
-    run(&plan_of(scenario, moves), |_, _| ())
-}
-
-/// Returns moves after which replica 2 has missed a write and is still isolated.
-fn missed_write() -> Vec<Move> {
-    vec![
-        isolate(2),
-        Move::Apply(write(0, "jam", ConsistencyLevel::One)),
-        wait_ms(6_000),
-    ]
+/// Returns a cluster in which c has missed a write and is still isolated.
+fn after_a_missed_write(rules: &str) -> Cluster<Simulation> {
+    let mut cluster = three_empty(rules).without_records();
+    cluster.isolate("c");
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(6_000);
+    cluster
 }
 
 /// A clone of the simulation has no cached answers. It must give the same answers as the original,
@@ -111,22 +91,15 @@ fn hints_stay_as_they_are_once_no_status_may_change() {
 #[test]
 fn gossip_gets_through_some_day_unless_all_messages_are_lost() {
     for (percent, is_settled) in [(99, false), (100, true)] {
-        let change = LinkChange::Loss(Probability::percent(percent));
-        let lossy = [
-            Command::SetLink {
-                scope: LinkSelector::All,
-                change,
-            },
-            Command::Heal(HealTarget::All),
-        ];
-        let mut moves = missed_write();
-        moves.extend(lossy.map(Move::Apply));
-        let simulation = after(with_push_gossip(SimDuration::secs(3_600)), moves);
-        assert_eq!(
-            (simulation.converged(), simulation.settled()),
-            (false, is_settled),
-            "{percent} % loss"
-        );
+        let mut cluster = after_a_missed_write("anti_entropy: {every: 1h, style: push}");
+        cluster.apply(Command::SetLink {
+            scope: LinkSelector::All,
+            change: LinkChange::Loss(Probability::percent(percent)),
+        });
+        cluster.heal();
+        let simulation = cluster.simulation();
+        assert!(!simulation.converged(), "{percent} % loss");
+        assert_eq!(simulation.settled(), is_settled, "{percent} % loss");
     }
 }
 
@@ -134,77 +107,36 @@ fn gossip_gets_through_some_day_unless_all_messages_are_lost() {
 /// simulation uses up its steps on heartbeats long before then.
 #[test]
 fn a_copy_that_runs_out_of_steps_does_not_say_settled() {
-    let mut scenario = Scenario::with_replicas(3);
-    let rules = scenario.settings.leaderless_mut().expect("leaderless");
-    rules.hints = Some(HintRules {
-        replay_every: SimDuration::secs(3_600),
-        ..HintRules::default()
-    });
-    rules.failure_detector = Some(FailureDetectorRules {
-        timeout: SimDuration::secs(10),
-        gossip_every: SimDuration::millis(100),
-    });
-    let mut simulation = after(scenario, missed_write());
-    assert!(simulation.settled(), "the partition stands");
-    run_moves(
-        &mut simulation,
-        &[Move::Apply(Command::Heal(HealTarget::All))],
-        |_, _| (),
+    let mut cluster = after_a_missed_write(
+        "hints: {replay_every: 1h}, failure_detector: {timeout: 10s, gossip_every: 100ms}",
     );
-    assert!(!simulation.settled());
-    run_moves(&mut simulation, &[wait_ms(7_300_000)], |_, _| ());
-    assert!(simulation.converged() && simulation.settled());
+    assert!(cluster.simulation().settled(), "the partition stands");
+    cluster.heal();
+    assert!(!cluster.simulation().settled());
+    cluster.wait_ms(7_300_000);
+    assert!(cluster.simulation().converged() && cluster.simulation().settled());
 }
 
 #[test]
 fn a_hint_that_expires_in_ten_days_is_foreseen() {
-    for tombstones in [None, Some(TombstoneRules::default())] {
-        let mut scenario = Scenario::with_replicas(3);
-        let rules = scenario.settings.leaderless_mut().expect("leaderless");
-        rules.hints = Some(HintRules::default());
-        rules.tombstones = tombstones;
-        let simulation = after(
-            scenario,
-            missed_write()
-                .into_iter()
-                .chain([wait_ms(60_000)])
-                .collect(),
-        );
-        assert_eq!(simulation.status_may_change(), tombstones.is_some());
+    for (tombstones, expires) in [("off", false), ("{gc_grace: 10d}", true)] {
+        let mut cluster = after_a_missed_write(&format!("hints: {{}}, tombstones: {tombstones}"));
+        cluster.wait_ms(60_000);
+        assert_eq!(cluster.simulation().status_may_change(), expires);
     }
 }
 
-/// Replica 2 can send its old value, but never receives the tombstone.
+/// Replica c can send its old value, but never receives the tombstone.
 #[test]
 fn a_value_that_resurrects_in_ten_days_is_foreseen() {
-    for tombstones in [None, Some(TombstoneRules::default())] {
-        let mut scenario = with_push_gossip(SimDuration::secs(1));
-        scenario.initial = vec![(KeyId(0), Value::text("old"))];
-        scenario
-            .settings
-            .leaderless_mut()
-            .expect("leaderless")
-            .tombstones = tombstones;
-        let cut = |from| {
-            let shape = PartitionShape::OneWay {
-                from: NodeId(from),
-                to: NodeId(2),
-            };
-            Move::Apply(Command::Partition { name: None, shape })
-        };
-
-        let delete = Command::Submit(ClientOperation {
-            client: ClientId(0),
-            node: Some(NodeId(0)),
-            key: KeyId(0),
-            action: write_action(Value::Tombstone),
-            level: None,
-            wait: None,
-        });
-        let simulation = after(
-            scenario,
-            vec![cut(0), cut(1), Move::Apply(delete), wait_ms(10_000)],
-        );
-        assert_eq!(simulation.settled(), tombstones.is_none());
+    for (tombstones, is_settled) in [("off", true), ("{gc_grace: 10d}", false)] {
+        let mut cluster = three_holding_old(&format!(
+            "anti_entropy: {{every: 1s, style: push}}, tombstones: {tombstones}"
+        ));
+        cluster.cut_one_way("a", "c");
+        cluster.cut_one_way("b", "c");
+        cluster.delete().at("a").send();
+        cluster.wait_ms(10_000);
+        assert_eq!(cluster.simulation().settled(), is_settled);
     }
 }

@@ -9,14 +9,8 @@ use laggard_explain::{
 };
 use laggard_run::Timeline;
 use laggard_sim::{
-    ClientId, KeyId, NodeId, Seed, SimDuration, Simulation,
-    action::{
-        ClientOperation, Command, ConsistencyLevel, FailoverMode, HealTarget, NodeFault,
-        PrimaryPolicy, Protocol, SettingChange, TombstoneRules, WritePropagation,
-    },
-    data::{ConflictResolution, Value},
-    net::PartitionShape,
-    scenario::Scenario,
+    SimDuration, Simulation,
+    action::{Command, HealTarget, NodeFault, SettingChange, WritePropagation},
 };
 use laggard_testkit::{
     expect_at_least,
@@ -26,13 +20,10 @@ use laggard_testkit::{
 use proptest::{prelude::*, test_runner::TestCaseError};
 
 use super::CONVERGED;
-use crate::{
-    laws::{
-        assumptions::durable,
-        experiments::all_fixes,
-        schedule::{isolate, wait_ms, write},
-    },
-    support::write_action,
+use crate::laws::{
+    assumptions::durable,
+    examples::{example, three_empty},
+    experiments::all_fixes,
 };
 
 /// Returns true if a copy of the simulation converges within this time after the commands.
@@ -171,96 +162,69 @@ fn never_converges_is_true_of_replica_sets_and_the_suggested_fix_works() {
 /// replication.
 #[test]
 fn a_replica_set_without_a_primary_says_what_would_make_one() {
-    let suggest = |policy: PrimaryPolicy, commands: &[Command]| {
-        let mut scenario = Scenario::with_replicas(3);
-        scenario.settings.protocol = Protocol::Primary(Box::new(policy));
-        scenario.settings.conflicts = ConflictResolution::LogOrder;
-        let mut timeline = Timeline::new(Arc::new(scenario), Seed(5));
-        for command in commands {
-            play_move(&mut timeline, &Move::Apply(command.clone()));
-            play_move(&mut timeline, &wait_ms(500));
-        }
-        play_move(&mut timeline, &wait_ms(30_000));
-        suggested_commands(&timeline)
-    };
+    let manual = "cluster: {replication: {primary: {}}}";
+    let elected = "cluster: {replication: {primary: {election: {timeout: 2s}}}}";
 
-    let partition = |from, to| Command::Partition {
-        name: None,
-        shape: PartitionShape::Link(NodeId(from), NodeId(to)),
-    };
-    let jam = write(0, "jam", ConsistencyLevel::One);
-    let manual = PrimaryPolicy::of(3);
-    let orphaned = [
-        Command::Fault(NodeFault::Crash, NodeId(2)),
-        jam.clone(),
-        Command::Fault(NodeFault::Crash, NodeId(0)),
-        Command::Fault(NodeFault::Restart, NodeId(2)),
-    ];
-    let elected = PrimaryPolicy {
-        failover: FailoverMode::Members {
-            timeout: SimDuration::secs(2),
-        },
-        ..manual.clone()
-    };
+    let mut cluster = example(manual);
+    cluster.crash("c");
+    cluster.wait_ms(500);
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(500);
+    cluster.crash("a");
+    cluster.wait_ms(500);
+    cluster.restart("c");
+    cluster.wait_ms(30_500);
     assert_eq!(
-        suggest(manual.clone(), &orphaned),
-        [Command::Fault(NodeFault::Restart, NodeId(0))],
+        suggested_commands(&cluster.run),
+        [Command::Fault(NodeFault::Restart, cluster.node("a"))]
     );
 
-    let alone = [
-        Command::Fault(NodeFault::Crash, NodeId(2)),
-        jam.clone(),
-        Command::Fault(NodeFault::Crash, NodeId(1)),
-    ];
+    let mut cluster = example(elected);
+    cluster.crash("c");
+    cluster.wait_ms(500);
+    cluster.write("jam").at("a").send();
+    cluster.wait_ms(500);
+    cluster.crash("b");
+    cluster.wait_ms(30_500);
     assert_eq!(
-        suggest(elected.clone(), &alone),
-        [Command::Fault(NodeFault::Restart, NodeId(2))],
+        suggested_commands(&cluster.run),
+        [Command::Fault(NodeFault::Restart, cluster.node("c"))]
     );
 
-    let split: Vec<Command> = vec![partition(0, 2), jam, partition(0, 1), partition(1, 2)];
-    assert_eq!(suggest(elected, &split), [Command::Heal(HealTarget::All)],);
-    assert_eq!(suggest(manual, &split), [Command::Heal(HealTarget::All)]);
+    for preset in [elected, manual] {
+        let mut cluster = example(preset);
+        cluster.cut("a", "c");
+        cluster.wait_ms(500);
+        cluster.write("jam").at("a").send();
+        cluster.wait_ms(500);
+        cluster.cut("a", "b");
+        cluster.wait_ms(500);
+        cluster.cut("b", "c");
+        cluster.wait_ms(30_500);
+        assert_eq!(
+            suggested_commands(&cluster.run),
+            [Command::Heal(HealTarget::All)]
+        );
+    }
 }
 
 /// Only the crashed replica has the tombstone. After its restart it purges the tombstone, and the
 /// replicas are equal.
 #[test]
 fn convergence_may_wait_for_the_purge_of_a_tombstone() {
-    let mut scenario = Scenario::with_replicas(3);
-    let rules = scenario.settings.leaderless_mut().expect("leaderless");
-    rules.tombstones = Some(TombstoneRules {
-        gc_grace: SimDuration::secs(10),
-        compact_every: SimDuration::secs(1),
-    });
-    let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
-    let delete = ClientOperation {
-        client: ClientId(0),
-        node: Some(NodeId(2)),
-        key: KeyId(0),
-        action: write_action(Value::Tombstone),
-        level: None,
-        wait: None,
-    };
-    let moves = [
-        isolate(2),
-        Move::Apply(Command::Submit(delete)),
-        wait_ms(1_000),
-        Move::Apply(Command::Fault(NodeFault::Crash, NodeId(2))),
-        Move::Apply(Command::Heal(HealTarget::All)),
-        wait_ms(5_000),
-    ];
-    for step in &moves {
-        play_move(&mut timeline, step);
-    }
+    let mut cluster = three_empty("tombstones: {gc_grace: 10s, compact_every: 1s}");
+    cluster.isolate("c");
+    cluster.delete().at("c").send();
+    cluster.wait_ms(1_000);
+    cluster.crash("c");
+    cluster.heal();
+    cluster.wait_ms(5_000);
     assert_eq!(
-        suggested_commands(&timeline),
-        [Command::Fault(NodeFault::Restart, NodeId(2))]
+        suggested_commands(&cluster.run),
+        [Command::Fault(NodeFault::Restart, cluster.node("c"))]
     );
 
-    play_move(
-        &mut timeline,
-        &Move::Apply(Command::Fault(NodeFault::Restart, NodeId(2))),
-    );
-    play_move(&mut timeline, &wait_ms(12_000));
-    assert!(timeline.simulation().converged(), "all have nothing");
+    cluster.restart("c");
+    cluster.wait_ms(12_000);
+    assert!(cluster.simulation().converged(), "all have nothing");
 }
