@@ -16,8 +16,9 @@ use proptest::prelude::*;
 
 use crate::laws::{
     examples::example,
+    facts::{outcomes, values_read},
     linearizable::linearizable,
-    schedule::{at_default_level, outcomes, read, values_read, wait_ms},
+    plan_parts::{at_default_level, read, wait_ms},
 };
 
 /// Returns a chain of `count` servers. Its master removes a server that is silent for 300 ms.

@@ -33,7 +33,7 @@ use laggard_testkit::{
 use proptest::prelude::*;
 
 use crate::{
-    laws::{assumptions::durable, schedule::wait_ms},
+    laws::{assumptions::durable, plan_parts::wait_ms},
     support::{built_in_preset, write_action},
 };
 

@@ -28,10 +28,10 @@ use proptest::prelude::*;
 use crate::laws::{
     assumptions::durable,
     examples::{example, three_holding_old},
+    facts::{Operation, all_facts, operations, values_read},
     overlap::with_strict_quorums_and_exact_clocks,
-    schedule::{
-        Operation, all_facts, at_default_level, crash, isolate, leaderless_policy, operations,
-        plan_of, read, restart, values_read, wait_ms, write,
+    plan_parts::{
+        at_default_level, crash, isolate, leaderless_policy, plan_of, read, restart, wait_ms, write,
     },
 };
 

@@ -25,8 +25,9 @@ use proptest::prelude::*;
 use crate::{
     laws::{
         examples::three_empty,
+        facts::all_facts,
+        plan_parts::{plan_of, wait_ms},
         randomness::{random_links, twenty_writes},
-        schedule::{all_facts, plan_of, wait_ms},
     },
     support::write_action,
 };

@@ -21,7 +21,7 @@ use proptest::prelude::*;
 use crate::laws::{
     assumptions::durable,
     examples::{east_and_west, example, three_empty, three_holding_old},
-    schedule::{Operation, all_facts, operations_of},
+    facts::{Operation, all_facts, operations_of},
 };
 
 /// The result of comparing acknowledged writes with the reads that began after them.

@@ -22,10 +22,11 @@ use proptest::prelude::*;
 
 use crate::{
     laws::{
+        facts::all_facts,
         overlap::{Judged, judge},
-        schedule::{
-            all_facts, at_default_level, crash, isolate, leaderless_policy, plan_of, read, restart,
-            submit, write,
+        plan_parts::{
+            at_default_level, crash, isolate, leaderless_policy, plan_of, read, restart, submit,
+            write,
         },
     },
     support::write_action,

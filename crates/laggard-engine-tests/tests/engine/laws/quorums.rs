@@ -9,7 +9,7 @@ use laggard_testkit::{
 };
 use proptest::prelude::*;
 
-use crate::laws::{examples::three_holding_old, schedule::all_facts};
+use crate::laws::{examples::three_holding_old, facts::all_facts};
 
 /// Leaves a partial write at replica a and reads it there. Then crashes that replica and reads at
 /// the other two. Returns the results of both reads.

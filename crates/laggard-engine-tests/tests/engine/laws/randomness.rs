@@ -26,7 +26,7 @@ use laggard_testkit::{
 };
 use proptest::prelude::*;
 
-use crate::laws::schedule::{
+use crate::laws::plan_parts::{
     crash, leaderless_policy, owners, plan_of, restart, submit, wait_ms, write,
 };
 

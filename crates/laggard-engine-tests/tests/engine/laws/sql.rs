@@ -21,7 +21,7 @@ use laggard_testkit::{
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use crate::laws::schedule::wait_ms;
+use crate::laws::plan_parts::wait_ms;
 
 const KEYS: u32 = 2;
 

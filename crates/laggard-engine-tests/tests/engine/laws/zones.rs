@@ -22,8 +22,9 @@ use proptest::prelude::*;
 
 use crate::laws::{
     examples::east_and_west,
+    facts::all_facts,
     overlap::judge,
-    schedule::{all_facts, crash, isolate, plan_of, read, restart, two_zones, wait_ms, write},
+    plan_parts::{crash, isolate, plan_of, read, restart, two_zones, wait_ms, write},
 };
 
 const EAST: [u16; 3] = [0, 1, 2];

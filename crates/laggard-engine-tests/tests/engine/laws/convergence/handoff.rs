@@ -25,7 +25,7 @@ use super::{
     CONVERGED, MergePolicy, POLICIES, all_hold_the_same, check_converges_within,
     never::suggested_commands, quiesce, remove_repair_commands, with_policy,
 };
-use crate::laws::{examples::three_empty, schedule::leaderless_policy};
+use crate::laws::{examples::three_empty, plan_parts::leaderless_policy};
 
 /// Returns the plan with direct replication, no repair of any kind, no crashes, and a fixed N.
 fn without_repair(mut plan: Plan) -> Plan {

@@ -16,7 +16,7 @@ use proptest::prelude::*;
 
 use crate::laws::{
     examples::{three_empty, three_holding_old},
-    schedule::wait_ms,
+    plan_parts::wait_ms,
 };
 
 /// Returns a cluster in which c has missed a write and is still isolated.
