@@ -3,9 +3,7 @@
 
 use laggard_sim::{
     KeyId, NodeId, NodeStatus, OperationOutcome, SimDuration, Simulation,
-    action::{ChainPolicy, ConsistencyLevel, NodeFault, Protocol, SettingChange},
-    data::{ConflictResolution, Value},
-    scenario::Scenario,
+    action::{ConsistencyLevel, NodeFault, SettingChange},
 };
 use laggard_testkit::{
     Cluster, expect_at_least,
@@ -20,19 +18,6 @@ use crate::laws::{
     linearizable::linearizable,
     plan_parts::{at_default_level, read, wait_ms},
 };
-
-/// Returns a chain of `count` servers. Its master removes a server that is silent for 300 ms.
-fn chain(count: u16) -> Scenario {
-    let mut scenario = Scenario::with_replicas(usize::from(count));
-    scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    scenario.settings.copies = count;
-    scenario.settings.protocol = Protocol::Chain(ChainPolicy {
-        timeout: SimDuration::millis(300),
-    });
-    scenario.settings.conflicts = ConflictResolution::LogOrder;
-    scenario.settings.timeout = SimDuration::millis(400);
-    scenario
-}
 
 #[test]
 fn a_chain_is_linearizable_under_faults_and_converges() {

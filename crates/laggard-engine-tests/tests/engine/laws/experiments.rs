@@ -26,7 +26,7 @@ use laggard_sim::{
     scenario::{PresetChange, Scenario},
 };
 use laggard_testkit::{
-    Cluster, expect_at_least, for_draws,
+    Cluster, built_in, expect_at_least, for_draws,
     generate::{Dice, Family, Move, any_move, any_value, for_plans, node, play_move, play_moves},
     runs,
 };
@@ -34,7 +34,7 @@ use proptest::prelude::*;
 
 use crate::{
     laws::{assumptions::durable, plan_parts::wait_ms},
-    support::{built_in_preset, write_action},
+    support::write_action,
 };
 
 /// The key that these tests diagnose.
@@ -477,7 +477,7 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
         prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 8..=40),
     );
     for name in laggard_testkit::preset_names() {
-        let scenario = Arc::new(built_in_preset(name));
+        let scenario = Arc::new(built_in(name));
 
         // Presets with a workload or with many replicas would take too long.
         if scenario.workload.is_some() || scenario.replicas.len() > 9 {

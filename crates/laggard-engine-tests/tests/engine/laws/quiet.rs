@@ -10,13 +10,11 @@ use laggard_sim::{
     scenario::Scenario,
 };
 use laggard_testkit::{
-    expect_at_least, for_draws,
+    built_in, expect_at_least, for_draws,
     generate::{Dice, Move, Protocols, SYSTEMS, cache, for_plans, run, run_moves},
     runs,
 };
 use proptest::prelude::*;
-
-use crate::support::built_in_preset;
 
 fn preset(cluster: &str, latency: &str, script: &str) -> Arc<Scenario> {
     Arc::new(laggard_testkit::scenario(&format!(
@@ -221,7 +219,7 @@ fn a_hundred_idle_hours_take_hardly_more_steps_than_one_in_any_system() {
 
 #[test]
 fn the_hours_of_cassandras_hint_window_are_passed_over() {
-    let scenario = Arc::new(built_in_preset("cassandra-hints"));
+    let scenario = Arc::new(built_in("cassandra-hints"));
     assert!(assert_same_run(&scenario, scenario.seed, "as written"));
     for seed in 1..=20 {
         let (_, steps) = laggard_explain::measure(&scenario, Seed(seed));

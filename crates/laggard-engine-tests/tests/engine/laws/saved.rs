@@ -15,14 +15,13 @@ use laggard_sim::{
     net::PartitionShape,
 };
 use laggard_testkit::{
-    expect_at_least, for_draws,
+    built_in, expect_at_least, for_draws,
     generate::{Move, Plan, Protocols, for_plans, plans, play_move},
     runs, sample,
 };
 use proptest::prelude::*;
 
 use super::replay::{facts, visible_state};
-use crate::support::built_in_preset;
 
 /// Returns true if the screen can issue this command. Other commands need not fit into a preset.
 fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
@@ -158,7 +157,7 @@ fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact
 
 #[test]
 fn a_saved_session_keeps_the_version_that_a_write_names() {
-    let scenario = Arc::new(built_in_preset("dynamodb-global"));
+    let scenario = Arc::new(built_in("dynamodb-global"));
     let mut timeline = Timeline::new(Arc::clone(&scenario), scenario.seed);
     for (value, write) in [
         (Value::Number(1), 0),

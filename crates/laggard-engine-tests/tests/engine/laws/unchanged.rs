@@ -9,13 +9,14 @@ use std::{fmt::Write as _, hash::Hasher, sync::Arc};
 
 use fnv::FnvHasher;
 use laggard_run::Timeline;
-use laggard_testkit::generate::{Protocols, plans, play_move};
+use laggard_testkit::{
+    built_in,
+    generate::{Protocols, plans, play_move},
+};
 use proptest::{
     strategy::Strategy,
     test_runner::{Config, RngSeed, TestRunner},
 };
-
-use crate::support::built_in_preset;
 
 /// A 64-bit FNV-1a hash, which is the same on every machine and with every compiler.
 struct Digest(FnvHasher);
@@ -83,7 +84,7 @@ fn presets_and_random_sessions_go_as_they_went_before() {
     };
 
     for name in laggard_testkit::preset_names() {
-        let scenario = Arc::new(built_in_preset(name));
+        let scenario = Arc::new(built_in(name));
         let mut simulated = Digest::new();
         let mut judged = Digest::new();
         let report = laggard_explain::run(&scenario, scenario.seed, |timeline, fact| {
