@@ -95,7 +95,7 @@ fn introduces(scenario: &Scenario, term: &GlossaryTerm) -> bool {
 #[cfg(test)]
 mod tests {
     use laggard_sim::{Seed, scenario::StepAction};
-    use laggard_testkit::{runs, sample};
+    use laggard_testkit::runs;
 
     use super::*;
     use crate::presets::{builtin_text, find, lesson_names, problems_of};
@@ -161,7 +161,7 @@ mod tests {
             let scenario = find(&name).expect("built in");
             let lesson = scenario.lesson.as_ref().expect("a lesson");
             unknown.retain(|term| lesson.terms.iter().all(|name| name != term.name));
-            for problem in sample(problems_of(&scenario).expect("valid"), 4) {
+            for problem in problems_of(&scenario).expect("valid") {
                 for seed in 0..runs(1, 12) {
                     let question = problem.question(Seed(seed.into())).expect("valid");
                     let mut texts = vec![problem.title.as_str(), question.text.as_str()];

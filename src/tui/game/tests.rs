@@ -155,7 +155,7 @@ fn the_gallery_shows_the_first_turn() {
 #[test]
 fn every_page_fits_80_by_24() {
     let mut screen = screen(Motion::Reduced);
-    for level in sample(0..builtin_level_names().count(), 12) {
+    for level in sample(0..builtin_level_names().count(), 6) {
         screen.choose(GameChoice::Level(level));
         assert_fits(&mut screen);
         screen.choose(GameChoice::Begin);

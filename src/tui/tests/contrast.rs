@@ -138,7 +138,7 @@ fn the_check_refuses_dark_red_text_but_not_a_dark_red_bar() {
 
 #[test]
 fn all_text_can_be_read_in_the_steps_views_and_panels_of_the_presets() {
-    for (name, _) in sample(builtin_presets(), 25) {
+    for (name, _) in sample(builtin_presets(), 11) {
         let mut stage = Stage::built_in(name);
         for _ in 0..8 {
             stage.keys("n|");
@@ -157,7 +157,7 @@ fn all_text_can_be_read_in_the_shared_states() {
 
 #[test]
 fn values_that_name_very_dark_or_light_colours_can_be_read() {
-    for replicas in sample([3, 5, 9, 25], 4) {
+    for replicas in [3, 5, 9, 25] {
         let mut stage = Stage::after(replicas, "Wnavy⏎2pWwhite⏎|3Wblack⏎2r·");
         check_views_and_panels("named colours", &mut stage);
         stage.keys("P ||||||");

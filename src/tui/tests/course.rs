@@ -288,7 +288,7 @@ fn with_goal(name: &str, goal: &str) -> Scenario {
 fn keys_reach_each_goal() {
     let with_goals = lesson_names().filter(|name| lesson(name).goal.is_some());
     assert!(with_goals.eq(GOAL_KEYS.iter().map(|(name, _)| *name)));
-    for (name, keys) in sample(GOAL_KEYS, 3) {
+    for (name, keys) in GOAL_KEYS {
         check_goal_is_reached(&mut attempt(lesson(name)), name, keys);
     }
 }

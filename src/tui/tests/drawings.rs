@@ -209,7 +209,7 @@ script: [write: {key: k0, value: 1}, write: {key: k7, value: 1}, {say: Two keys 
 
 #[test]
 fn each_drawing_fits_the_smallest_and_the_largest_screens_or_gives_way() {
-    for lesson in laggard_testkit::sample(["lesson-clocks", "lesson-merging", "lesson-gossip"], 3) {
+    for lesson in ["lesson-clocks", "lesson-merging", "lesson-gossip"] {
         let mut stage = Stage::built_in(lesson);
         while stage.snapshot().script.upcoming.is_some() {
             go_on(&mut stage, "a");

@@ -40,7 +40,7 @@ fn of_yaml(preset: &str) -> Stage {
 
 #[test]
 fn every_action_that_changes_the_run_is_named_by_the_next_caption() {
-    for (index, (name, _)) in sample((0_u64..).zip(builtin_presets()), 12) {
+    for (index, (name, _)) in sample((0_u64..).zip(builtin_presets()), 6) {
         let mut stage = Stage::built_in(name);
         let mut random = index;
         let mut pressed = String::new();

@@ -98,7 +98,7 @@ fn back_goes_an_event_back_and_forward_returns() {
 
 #[test]
 fn in_every_lesson_forward_returns_to_each_sentence_that_back_has_left() {
-    for name in laggard_testkit::sample(lesson_names(), 9) {
+    for name in laggard_testkit::sample(lesson_names(), 5) {
         let mut stage = with_remote(Stage::built_in(&name));
         let place = |stage: &Stage| {
             let snapshot = stage.snapshot();

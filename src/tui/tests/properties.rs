@@ -23,7 +23,7 @@ const TYPED: &str = "千代田区の値";
 /// Calls `check` for each sampled state: at every size in its own view, and at two sizes in each
 /// other view.
 fn everywhere(mut check: impl FnMut(&mut Stage, (u16, u16), &str)) {
-    for (name, mut stage) in play_sample(states(), 23) {
+    for (name, mut stage) in play_sample(states(), 13) {
         let own = stage.ui.view;
         for &view in View::VARIANTS {
             let sizes = if view == own {

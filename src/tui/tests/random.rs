@@ -107,7 +107,7 @@ fn open(which: usize) -> Stage {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: laggard_testkit::runs(2, 24),
+        cases: laggard_testkit::runs(4, 24),
         rng_seed: proptest::test_runner::RngSeed::Fixed(24),
         failure_persistence: None,
         ..ProptestConfig::default()

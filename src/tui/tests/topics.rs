@@ -75,8 +75,7 @@ fn each_topic_of_a_lecture_takes_at_most_eight_keys() {
 
 #[test]
 fn the_palette_and_help_find_each_setting_by_its_name_and_its_synonyms() {
-    for preset in laggard_testkit::sample(["favorite-color", "redis-failover", "postgres-price"], 3)
-    {
+    for preset in ["favorite-color", "redis-failover", "postgres-price"] {
         let mut stage = Stage::built_in(preset);
         for opener in [":", "?"] {
             stage.keys(opener);
@@ -105,8 +104,7 @@ fn the_palette_and_help_find_each_setting_by_its_name_and_its_synonyms() {
 
 #[test]
 fn each_term_says_what_enter_does_and_enter_does_it() {
-    for preset in laggard_testkit::sample(["favorite-color", "postgres-price", "lesson-quorum"], 3)
-    {
+    for preset in ["favorite-color", "postgres-price", "lesson-quorum"] {
         let mut stage = Stage::built_in(preset);
         for term in TERMS.iter() {
             stage.keys("?");
@@ -214,7 +212,7 @@ fn turns() -> impl Strategy<Value = Vec<(SettingRow, &'static str)>> {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: laggard_testkit::runs(8, 200),
+        cases: laggard_testkit::runs(16, 200),
         rng_seed: proptest::test_runner::RngSeed::Fixed(5),
         failure_persistence: None,
         ..ProptestConfig::default()

@@ -22,7 +22,7 @@ use crate::why::support::scenario;
 fn a_fix_that_needs_the_other_side_shows_its_failures() {
     let mut crossings = 0;
     let mut failures = Vec::new();
-    for seed in 0..runs(30, 2_000) {
+    for seed in 0..runs(60, 2_000) {
         let text = random_preset(seed.into());
         let preset = scenario(&text);
         let original = laggard_run::run(&preset, preset.seed).timeline;

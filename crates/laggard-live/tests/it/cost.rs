@@ -214,7 +214,6 @@ fn peak_bytes_of_run(text: &str, seed: Seed) -> u64 {
 }
 
 #[test]
-#[ignore = "slow"]
 fn looking_ahead_on_links_with_a_long_tail_takes_bounded_memory() {
     // Only some seeds leave a message in flight for so long that the look ahead meets a flood.
     for (system, median, seed) in [
