@@ -27,6 +27,7 @@ mod grid_laws;
 mod help;
 mod hold;
 mod joining;
+mod key_scenes;
 mod keys;
 mod last_action;
 mod live;

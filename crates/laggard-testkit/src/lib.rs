@@ -1,11 +1,10 @@
 //! Helpers for the tests of several crates: the number of random cases, the presets of the
-//! repository, the table of keys, programs for replicas, and the workload of the benchmarks.
+//! repository, programs for replicas, and the workload of the benchmarks.
 
 #[cfg(feature = "engine")]
 mod cluster;
 #[cfg(feature = "engine")]
 pub mod generate;
-pub mod keys;
 mod missing;
 mod presets;
 #[cfg(feature = "engine")]

@@ -9,9 +9,9 @@ use laggard_sim::{
     action::Condition,
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction},
 };
-use laggard_testkit::{keys::GOAL_KEYS, sample};
+use laggard_testkit::sample;
 
-use super::stage::Stage;
+use super::{key_scenes::GOAL_KEYS, stage::Stage};
 use crate::{
     course::parts::{CLOSING, Part},
     presets::lesson_names,

@@ -6,15 +6,12 @@ use std::{collections::BTreeSet, mem};
 use laggard_live::sentences::Refusal;
 use laggard_sim::action::{NodeStatus, SessionGuarantee};
 use laggard_term::platform::events::{KeyCode, KeyEvent, KeyModifiers};
-use laggard_testkit::{
-    keys::{
-        Binding, ENDINGS, Effect, Layer, Opens, Row, Scene, has_line, keys_of, pressed_bindings,
-    },
-    test_each_scene,
-};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
+    key_scenes::{
+        Binding, ENDINGS, Effect, Opens, Row, Scene, has_line, keys_of, pressed_bindings, scenes,
+    },
     pictures::{crowded, monitored},
     stage::{Stage, favourite_colour},
 };
@@ -24,7 +21,48 @@ use crate::tui::{
     state::{Effect as UiEffect, ListKind, Overlay, Toggle},
 };
 
-test_each_scene!(play);
+/// Defines one test for each scene.
+macro_rules! test_each_scene {
+    ($($name:ident,)*) => {
+        $(
+            #[test]
+            fn $name() {
+                let scene = scenes().find(|scene| scene.name == stringify!($name));
+                play(scene.expect("a scene with the name of the test"));
+            }
+        )*
+
+        #[test]
+        fn every_scene_has_a_test() {
+            let names: Vec<&str> = scenes().map(|scene| scene.name).collect();
+            assert_eq!(names, [$(stringify!($name)),*], "update `test_each_scene!`");
+        }
+    };
+}
+
+test_each_scene!(
+    keys_that_write_and_read,
+    keys_that_break_and_mend,
+    keys_that_change_the_members,
+    keys_of_time,
+    keys_that_pick_a_replica,
+    the_key_of_a_failover,
+    keys_that_turn_the_view,
+    keys_of_the_program,
+    keys_of_the_table_of_operations,
+    keys_of_the_timeline,
+    keys_of_the_settings,
+    keys_of_messages_in_flight,
+    keys_of_the_palette,
+    the_palette_and_help_find_by_every_word_in_any_order,
+    keys_of_a_typed_line,
+    keys_of_lists,
+    keys_of_help,
+    keys_of_a_question,
+    keys_of_the_clipboard,
+    keys_of_a_remote,
+    the_key_of_a_remote_at_a_question,
+);
 
 fn play(scene: &Scene) {
     let mut stage = open(scene.opens);
@@ -168,19 +206,6 @@ fn check_effect(stage: &mut Stage, what: &str, keys: &str, effect: Effect) {
     }
 }
 
-fn keymap_layer(layer: Layer) -> KeymapLayer {
-    match layer {
-        Layer::Main => KeymapLayer::Main,
-        Layer::Prompt => KeymapLayer::Prompt,
-        Layer::Choice => KeymapLayer::Choice,
-        Layer::Help => KeymapLayer::Help,
-        Layer::Question => KeymapLayer::Question,
-        Layer::Events => KeymapLayer::Events,
-        Layer::Remote => KeymapLayer::Remote,
-        Layer::RemoteQuestion => KeymapLayer::RemoteQuestion,
-    }
-}
-
 /// Returns the names that the table of keys uses for a chord. A range has one for each character.
 fn chord_names(chord: KeyChord) -> Vec<String> {
     match chord {
@@ -213,13 +238,13 @@ fn every_chord_of_the_key_table_has_a_row() {
         chord,
     } in pressed_bindings()
     {
-        pressed.insert((keymap_layer(layer), action, chord.to_owned()));
+        pressed.insert((layer, action, chord.to_owned()));
     }
 
     let missing: Vec<_> = bound.difference(&pressed).collect();
     assert!(
         missing.is_empty(),
-        "no scene of laggard_testkit::keys presses (layer, action, key): {missing:#?}"
+        "no scene in `key_scenes` presses (layer, action, key): {missing:#?}"
     );
     let unknown: Vec<_> = pressed.difference(&bound).collect();
     assert!(
@@ -239,7 +264,7 @@ fn every_layer_can_quit_and_suspend() {
         {
             let mut stage = open(ending.opens);
             press_all(&mut stage, ending.keys);
-            assert_eq!(stage.ui.layer(), keymap_layer(layer));
+            assert_eq!(stage.ui.layer(), layer);
             let text = stage.text(80, 24);
             assert!(text.contains(ending.text), "{text}");
 

@@ -1,11 +1,7 @@
 //! Keys that change the view, and keys that control the program itself.
 
-use super::{
-    Layer::{Events, Main},
-    Opens, PAUSE, Scene, close, hides,
-    laboratory::TWO_KEYS,
-    lead, redraws, shows,
-};
+use super::{Opens, PAUSE, Scene, close, hides, laboratory::TWO_KEYS, lead, redraws, shows};
+use crate::tui::keys::KeymapLayer::{Events, Main};
 
 pub(super) const SCENES: &[Scene] = &[
     Scene {

@@ -1,11 +1,7 @@
 //! Keys in a prompt, in a list and in help.
 
-use super::{
-    Layer::{Choice, Help, Prompt},
-    Opens, PAUSE, Scene, close, copies, hides,
-    laboratory::TWO_KEYS,
-    lead, moves, shows,
-};
+use super::{Opens, PAUSE, Scene, close, copies, hides, laboratory::TWO_KEYS, lead, moves, shows};
+use crate::tui::keys::KeymapLayer::{Choice, Help, Prompt};
 
 pub(super) const SCENES: &[Scene] = &[
     Scene {

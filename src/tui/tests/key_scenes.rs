@@ -1,7 +1,7 @@
 //! The table of key tests. It has a row for each chord of each action, in each layer that binds the
 //! chord. The row says what pressing the chord changes on the screen.
 //!
-//! `src/tui/tests/keys.rs` plays the rows. It also compares them with the program's key table,
+//! The module `keys` plays the rows. It also compares them with the program's key table,
 //! so a new action, chord or layer needs a new row in a scene that suits it.
 
 mod endings;
@@ -13,20 +13,22 @@ mod question;
 mod typing;
 mod views;
 
-pub use endings::{ENDINGS, Ending};
-pub use goals::GOAL_KEYS;
+pub(super) use endings::ENDINGS;
+pub(super) use goals::GOAL_KEYS;
+
+use crate::tui::keys::KeymapLayer;
 
 /// One session of the program, and the keys that are pressed in it.
-pub struct Scene {
+pub(super) struct Scene {
     /// The name of the scene's test.
-    pub name: &'static str,
-    pub opens: Opens,
-    pub rows: &'static [Row],
+    pub(super) name: &'static str,
+    pub(super) opens: Opens,
+    pub(super) rows: &'static [Row],
 }
 
 /// What the program opens at the start of a scene.
 #[derive(Clone, Copy)]
-pub enum Opens {
+pub(crate) enum Opens {
     /// A preset with this text.
     Preset(&'static str),
     /// A preset with this text, with a presenter's remote switched on.
@@ -37,7 +39,7 @@ pub enum Opens {
 
 /// One step of a scene.
 #[derive(Clone, Copy)]
-pub enum Row {
+pub(super) enum Row {
     /// Keys that only prepare the next row, and their effect.
     ///
     /// Each character is one key. A symbol such as `⏎` or `↓` stands for a special key, and a
@@ -49,30 +51,17 @@ pub enum Row {
 
 /// One chord of an action in one layer.
 #[derive(Clone, Copy)]
-pub struct Binding {
-    pub layer: Layer,
+pub(crate) struct Binding {
+    pub(super) layer: KeymapLayer,
     /// The command name of the action.
-    pub action: &'static str,
+    pub(super) action: &'static str,
     /// The chord, written as for [`keys_of`].
-    pub chord: &'static str,
-}
-
-/// The layers of the program's key map. This crate cannot depend on the program, so it repeats them.
-#[derive(Clone, Copy, Debug)]
-pub enum Layer {
-    Main,
-    Prompt,
-    Choice,
-    Help,
-    Question,
-    Events,
-    Remote,
-    RemoteQuestion,
+    pub(super) chord: &'static str,
 }
 
 /// The change that a row waits for.
 #[derive(Clone, Copy)]
-pub enum Effect {
+pub(super) enum Effect {
     /// A line with these words, in this order, appears. There was no such line before.
     Shows(&'static [&'static str]),
     /// The lines with these words, in this order, disappear. There was such a line before.
@@ -88,7 +77,12 @@ pub enum Effect {
 /// Stops the clock.
 const PAUSE: Row = lead(" ", &["PAUSED"]);
 
-const fn press(layer: Layer, action: &'static str, chord: &'static str, effect: Effect) -> Row {
+const fn press(
+    layer: KeymapLayer,
+    action: &'static str,
+    chord: &'static str,
+    effect: Effect,
+) -> Row {
     Row::Press(
         Binding {
             layer,
@@ -101,7 +95,7 @@ const fn press(layer: Layer, action: &'static str, chord: &'static str, effect: 
 
 /// Returns a row whose chord makes `words` appear.
 const fn shows(
-    layer: Layer,
+    layer: KeymapLayer,
     action: &'static str,
     chord: &'static str,
     words: &'static [&'static str],
@@ -111,7 +105,7 @@ const fn shows(
 
 /// Returns a row whose chord makes `words` disappear.
 const fn hides(
-    layer: Layer,
+    layer: KeymapLayer,
     action: &'static str,
     chord: &'static str,
     words: &'static [&'static str],
@@ -120,15 +114,15 @@ const fn hides(
 }
 
 /// Returns a row whose chord moves the text cursor.
-const fn moves(layer: Layer, action: &'static str, chord: &'static str, columns: i32) -> Row {
+const fn moves(layer: KeymapLayer, action: &'static str, chord: &'static str, columns: i32) -> Row {
     press(layer, action, chord, Effect::Moves(columns))
 }
 
-const fn redraws(layer: Layer) -> Row {
+const fn redraws(layer: KeymapLayer) -> Row {
     press(layer, "redraw", ":redraw", Effect::Redraws)
 }
 
-const fn copies(layer: Layer, chord: &'static str) -> Row {
+const fn copies(layer: KeymapLayer, chord: &'static str) -> Row {
     press(layer, "copy", chord, Effect::Copies)
 }
 
@@ -143,7 +137,7 @@ const fn close(keys: &'static str, words: &'static [&'static str]) -> Row {
 }
 
 /// Returns all scenes.
-pub fn scenes() -> impl Iterator<Item = &'static Scene> {
+pub(super) fn scenes() -> impl Iterator<Item = &'static Scene> {
     let by_module = [
         laboratory::SCENES,
         views::SCENES,
@@ -155,54 +149,8 @@ pub fn scenes() -> impl Iterator<Item = &'static Scene> {
     by_module.into_iter().flatten()
 }
 
-/// Defines one test for each scene, which calls `$play(&scene)`.
-#[macro_export]
-macro_rules! test_each_scene {
-    ($play:ident) => {
-        $crate::test_each_scene!(
-            $play:
-            keys_that_write_and_read,
-            keys_that_break_and_mend,
-            keys_that_change_the_members,
-            keys_of_time,
-            keys_that_pick_a_replica,
-            the_key_of_a_failover,
-            keys_that_turn_the_view,
-            keys_of_the_program,
-            keys_of_the_table_of_operations,
-            keys_of_the_timeline,
-            keys_of_the_settings,
-            keys_of_messages_in_flight,
-            keys_of_the_palette,
-            the_palette_and_help_find_by_every_word_in_any_order,
-            keys_of_a_typed_line,
-            keys_of_lists,
-            keys_of_help,
-            keys_of_a_question,
-            keys_of_the_clipboard,
-            keys_of_a_remote,
-            the_key_of_a_remote_at_a_question,
-        );
-    };
-    ($play:ident: $($name:ident,)*) => {
-        $(
-            #[test]
-            fn $name() {
-                let scene = $crate::keys::scenes().find(|scene| scene.name == stringify!($name));
-                $play(scene.expect("a scene with the name of the test"));
-            }
-        )*
-
-        #[test]
-        fn every_scene_has_a_test() {
-            let scenes: Vec<&str> = $crate::keys::scenes().map(|scene| scene.name).collect();
-            assert_eq!(scenes, [$(stringify!($name)),*], "update `test_each_scene!`");
-        }
-    };
-}
-
 /// Returns every binding that a scene or an ending presses.
-pub fn pressed_bindings() -> Vec<Binding> {
+pub(super) fn pressed_bindings() -> Vec<Binding> {
     let mut bindings = Vec::new();
     for row in scenes().flat_map(|scene| scene.rows) {
         if let Row::Press(binding, _) = row {
@@ -239,7 +187,7 @@ const SPECIAL_KEYS: [(&str, char); 18] = [
 
 /// Returns the string of keys for a chord such as `w`, `Enter` or `Ctrl-O`. The chord `:name` runs
 /// an action from the palette.
-pub fn keys_of(chord: &str) -> String {
+pub(super) fn keys_of(chord: &str) -> String {
     if chord.len() > 1 && chord.starts_with(':') {
         return format!("{chord}⏎");
     }
@@ -253,7 +201,7 @@ pub fn keys_of(chord: &str) -> String {
 }
 
 /// Returns true if a line of `text` contains all `words`, in their order.
-pub fn has_line(text: &str, words: &[&str]) -> bool {
+pub(super) fn has_line(text: &str, words: &[&str]) -> bool {
     text.lines().any(|line| contains_in_order(line, words))
 }
 

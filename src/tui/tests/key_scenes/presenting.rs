@@ -1,13 +1,9 @@
 //! Keys that a presenter uses: the clipboard and the remote.
 
 use super::{
-    Layer::{Main, Remote, RemoteQuestion},
-    Opens, PAUSE, Scene, copies, hides,
-    laboratory::TWO_KEYS,
-    lead,
-    question::ASKS,
-    shows,
+    Opens, PAUSE, Scene, copies, hides, laboratory::TWO_KEYS, lead, question::ASKS, shows,
 };
+use crate::tui::keys::KeymapLayer::{Main, Remote, RemoteQuestion};
 
 pub(super) const SCENES: &[Scene] = &[
     Scene {

@@ -1,30 +1,25 @@
 //! Keys that quit or suspend the program, in every layer.
 
-use super::{
-    Binding,
-    Layer::{self, Choice, Help, Main, Prompt, Question},
-    Opens,
-    laboratory::TWO_KEYS,
-    question::ASKS,
-};
+use super::{Binding, Opens, laboratory::TWO_KEYS, question::ASKS};
+use crate::tui::keys::KeymapLayer::{self, Choice, Help, Main, Prompt, Question};
 
 /// A layer of the key map, how to reach it, and the chords that quit the program there.
-pub struct Ending {
-    pub layer: Layer,
-    pub opens: Opens,
+pub(crate) struct Ending {
+    pub(crate) layer: KeymapLayer,
+    pub(crate) opens: Opens,
     /// The keys that open the layer.
-    pub keys: &'static str,
+    pub(crate) keys: &'static str,
     /// Text that is on the screen while the layer is open.
-    pub text: &'static str,
-    pub quits: &'static [&'static str],
+    pub(crate) text: &'static str,
+    pub(crate) quits: &'static [&'static str],
 }
 
 impl Ending {
     /// The chord that suspends the program in every layer.
-    pub const SUSPEND: &str = "Ctrl-Z";
+    pub(crate) const SUSPEND: &str = "Ctrl-Z";
 
     /// Returns the bindings that quit or suspend the program in this layer.
-    pub fn bindings(&self) -> Vec<Binding> {
+    pub(crate) fn bindings(&self) -> Vec<Binding> {
         let binding = |action, chord| Binding {
             layer: self.layer,
             action,
@@ -43,7 +38,7 @@ impl Ending {
 const Q_AND_CTRL_C: &[&str] = &["q", "Ctrl-C"];
 
 /// One ending for each layer that binds these keys itself.
-pub static ENDINGS: [Ending; 5] = [
+pub(crate) static ENDINGS: [Ending; 5] = [
     Ending {
         layer: Main,
         opens: Opens::Preset(TWO_KEYS),

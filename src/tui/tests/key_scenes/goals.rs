@@ -4,7 +4,7 @@
 ///
 /// An attempt starts with the clock paused. A `|` lets at least one second pass, and much more on a
 /// busy machine. So a key that must come before some event is pressed while the clock is paused.
-pub const GOAL_KEYS: &[(&str, &str)] = &[
+pub(crate) const GOAL_KEYS: &[(&str, &str)] = &[
     ("lesson-copies", "pw ||"),
     ("lesson-conflicts", "w2w |"),
     ("lesson-gossip", "w2w ||||||||"),

@@ -1,9 +1,7 @@
 //! Keys while the class is asked a question.
 
-use super::{
-    Layer::{Choice, Main, Question},
-    Opens, Scene, close, hides, lead, shows,
-};
+use super::{Opens, Scene, close, hides, lead, shows};
+use crate::tui::keys::KeymapLayer::{Choice, Main, Question};
 
 /// A preset with two questions. The first has five choices.
 pub(super) const ASKS: &str = "\

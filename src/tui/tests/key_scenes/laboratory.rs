@@ -1,6 +1,7 @@
 //! Keys that act on the simulation: reads and writes, faults, the network and time.
 
-use super::{Layer::Main, Opens, PAUSE, Scene, close, hides, lead, shows};
+use super::{Opens, PAUSE, Scene, close, hides, lead, shows};
+use crate::tui::keys::KeymapLayer::Main;
 
 /// A preset with two keys, two clients and three replicas. A message takes 2 s, or 3 s between oslo and tokyo.
 pub(super) const TWO_KEYS: &str = "\
