@@ -1,21 +1,16 @@
 //! Checks exported images and handouts in a real browser, and recordings in the asciinema player.
 
-use std::{env, fs, path::Path, process::Command};
+use std::{env, fs, path::Path};
 
 use laggard_testkit::missing;
 use serde_json::json;
 use tempfile::NamedTempFile;
 
-use crate::{recording, support::chromium::Browser};
-
-fn laggard(arguments: &[&str]) -> String {
-    let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .args(arguments)
-        .output()
-        .expect("a program");
-    assert!(output.status.success(), "{output:?}");
-    String::from_utf8(output.stdout).expect("UTF-8")
-}
+use crate::{
+    binary::{RunToEnd as _, laggard},
+    recording,
+    support::chromium::Browser,
+};
 
 fn page_file(html: &str) -> NamedTempFile {
     let file = NamedTempFile::with_suffix(".html").expect("a file");
@@ -55,7 +50,7 @@ fn a_browser_draws_every_letter_in_its_column() {
         };
         show(
             &mut browser,
-            &laggard(&["export", preset, "--format", "svg", "--at", at]),
+            &laggard(["export", preset, "--format", "svg", "--at", at]).printed(),
         );
         let found = browser.run(MEASURE);
         assert!(found["letters"].as_u64() > Some(150), "{found}");
@@ -131,7 +126,7 @@ fn a_handout_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked()
     let Some(mut browser) = Browser::phone() else {
         return;
     };
-    let page = page_file(&laggard(&["handout", "replicas", "--format", "html"]));
+    let page = page_file(&laggard(["handout", "replicas", "--format", "html"]).printed());
     browser.lose_network(&json!(true));
 
     // Rome has missed Ann's second write.
@@ -176,7 +171,7 @@ fn a_handout_in_landscape_has_one_page_for_each_step() {
         ),
         (&["handout", "lag", "--format", "html", "--answers"], "div"),
     ] {
-        let page = page_file(&laggard(arguments));
+        let page = page_file(&laggard(arguments).printed());
         browser.open(&format!("file://{}", page.path().display()));
         let steps = browser.run(&format!("document.querySelectorAll('{steps}').length"));
         assert_eq!(steps, browser.count_landscape_pages(), "{arguments:?}");

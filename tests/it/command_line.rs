@@ -13,44 +13,14 @@ use std::{
     fs,
     io::{BufRead as _, BufReader, Write as _},
     path::{MAIN_SEPARATOR, Path, PathBuf},
-    process::{Command, Output, Stdio},
+    process::{Output, Stdio},
 };
 
 use laggard::presets::builtin_presets;
 use laggard_testkit::sample;
 use serde_json::Value;
 
-const LAGGARD: &str = env!("CARGO_BIN_EXE_laggard");
-
-fn command() -> Command {
-    let mut command = Command::new(LAGGARD);
-    command
-        .stdin(Stdio::null())
-        .env_remove("NO_COLOR")
-        .env("RUST_BACKTRACE", "0");
-    command
-}
-
-fn laggard<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> Output {
-    command().args(arguments).output().expect("a program")
-}
-
-fn piped(arguments: &[&str], input: &[u8]) -> Output {
-    let mut child = command()
-        .args(arguments)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .expect("a program");
-    child
-        .stdin
-        .take()
-        .expect("a pipe")
-        .write_all(input)
-        .expect("it reads");
-    child.wait_with_output().expect("a program")
-}
+use crate::binary::{RunToEnd as _, laggard, raw_command};
 
 fn out(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).expect("UTF-8")
@@ -63,25 +33,13 @@ fn errors(output: &Output) -> String {
 /// Returns the output of a command that must succeed and print nothing to standard error.
 #[track_caller]
 fn succeeds(arguments: &[&str]) -> String {
-    let output = laggard(arguments);
-    assert_eq!(
-        (output.status.code(), &*errors(&output)),
-        (Some(0), ""),
-        "{arguments:?}"
-    );
-    out(&output)
+    laggard(arguments).printed_cleanly(0)
 }
 
 /// Returns the error message of a command that must exit with status 2 and print no result.
 #[track_caller]
 fn refused<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> String {
-    let output = laggard(arguments);
-    let message = errors(&output);
-    assert_eq!(output.status.code(), Some(2), "{message}");
-    assert_eq!(out(&output), "");
-    assert!(message.starts_with("error: "), "{message}");
-    assert!(!message.contains("panicked"), "{message}");
-    message
+    laggard(arguments).refusal()
 }
 
 /// Returns an empty folder for one test.
@@ -161,14 +119,18 @@ fn another_seed_changes_the_facts_and_the_same_seed_does_not() {
 
 #[test]
 fn a_preset_is_read_from_standard_input() {
-    let output = piped(&["run", "-"], b"title: My own\n");
+    let output = laggard(["run", "-"])
+        .write_stdin("title: My own\n")
+        .finish();
     assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
     assert!(
         out(&output).starts_with("My own  (seed "),
         "{}",
         out(&output)
     );
-    let output = piped(&["run", "-"], b"title: My own\nreplicas: 3\n");
+    let output = laggard(["run", "-"])
+        .write_stdin("title: My own\nreplicas: 3\n")
+        .finish();
     assert_eq!(output.status.code(), Some(2));
     assert!(
         errors(&output).contains("standard input:2:1"),
@@ -179,7 +141,7 @@ fn a_preset_is_read_from_standard_input() {
 
 #[test]
 fn a_reader_that_goes_away_ends_the_program_quietly() {
-    let mut child = command()
+    let mut child = raw_command()
         .args(["run", "sixty-four", "--json"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -226,7 +188,7 @@ fn check_ends_with_the_worst_of_its_presets() {
         (&["refused", "holds"], 2),
     ] {
         let arguments = std::iter::once("check").chain(presets.iter().map(|name| &*files[name]));
-        let output = laggard(arguments);
+        let output = laggard(arguments).finish();
         let out = out(&output);
         let errors = errors(&output);
         assert_eq!(
@@ -253,6 +215,7 @@ fn a_course_is_in_order_however_a_shell_lists_it() {
         .collect();
     let check = |lessons: &[String]| {
         laggard(std::iter::once("check").chain(lessons.iter().map(String::as_str)))
+            .finish()
             .status
             .code()
     };
@@ -271,7 +234,7 @@ fn a_failed_check_is_named_with_its_line() {
     ] {
         let preset = file(&folder, "preset.yaml", text);
         for verb in ["run", "check"] {
-            let printed = out(&laggard([verb, &*preset]));
+            let printed = out(&laggard([verb, &*preset]).finish());
             let finding = printed
                 .lines()
                 .find(|printed| printed.starts_with(word))
@@ -307,11 +270,7 @@ fn configured(name: &str, text: Option<&[u8]>, arguments: &[&str]) -> (Option<i3
     if let Some(text) = text {
         fs::write(folder.join("laggard/config.yaml"), text).expect("a file");
     }
-    let output = command()
-        .env("XDG_CONFIG_HOME", &folder)
-        .args(arguments)
-        .output()
-        .expect("a program");
+    let output = laggard(arguments).env("XDG_CONFIG_HOME", &folder).finish();
     (
         output.status.code(),
         errors(&output)
@@ -619,7 +578,7 @@ fn a_workload_of_years_gets_a_warning_before_it_begins() {
         "export - --format svg",
         "handout - --format html",
     ] {
-        let mut program = command();
+        let mut program = raw_command();
         program
             .args(line.split(' '))
             .stdin(Stdio::piped())
@@ -646,11 +605,7 @@ fn a_workload_of_years_gets_a_warning_before_it_begins() {
 
 #[test]
 fn only_a_file_can_be_watched() {
-    let link = command()
-        .args(["link", "quorum"])
-        .output()
-        .expect("a program")
-        .stdout;
+    let link = laggard(["link", "quorum"]).finish().stdout;
     let link = String::from_utf8_lossy(&link);
     let link = link.trim();
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/presets/quorum.yaml");
@@ -664,7 +619,7 @@ fn only_a_file_can_be_watched() {
         &[file, "--linear"],
     ] {
         let input = fs::File::open(file).expect("a preset");
-        let output = command()
+        let output = raw_command()
             .args(words)
             .arg("--watch")
             .stdin(input)

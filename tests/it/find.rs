@@ -4,7 +4,6 @@ use std::{
     fs,
     num::NonZeroUsize,
     path::{Path, PathBuf},
-    process::{Command as Program, Output},
     sync::Arc,
 };
 
@@ -17,6 +16,8 @@ use laggard_sim::{
 };
 use laggard_testkit::{runs, sample};
 use strum::VariantArray;
+
+use crate::binary::{RunToEnd as _, laggard};
 
 const QUORUM: &str =
     "system: cassandra\ncluster: {replication: {leaderless: {write: quorum, read: quorum}}}";
@@ -212,14 +213,6 @@ fn folder(name: &str) -> PathBuf {
     folder
 }
 
-fn laggard(folder: &Path, arguments: &[&str]) -> Output {
-    Program::new(env!("CARGO_BIN_EXE_laggard"))
-        .args(arguments)
-        .current_dir(folder)
-        .output()
-        .expect("a program")
-}
-
 #[test]
 fn threads_do_not_change_the_result() {
     let folder = folder("threads");
@@ -229,20 +222,19 @@ fn threads_do_not_change_the_result() {
     ];
     for (goal, preset) in sample(cases, 2) {
         let on = |threads| {
-            laggard(
-                &folder,
-                &[
-                    "find",
-                    goal,
-                    preset,
-                    "--runs",
-                    "800",
-                    "-o",
-                    "-",
-                    "--threads",
-                    threads,
-                ],
-            )
+            laggard([
+                "find",
+                goal,
+                preset,
+                "--runs",
+                "800",
+                "-o",
+                "-",
+                "--threads",
+                threads,
+            ])
+            .current_dir(&folder)
+            .finish()
         };
         let one = on("1");
         let three = on("3");
@@ -254,7 +246,13 @@ fn threads_do_not_change_the_result() {
 #[test]
 fn the_file_passes_check_and_no_file_is_replaced() {
     let folder = folder("files");
-    let status = |arguments: &[&str]| laggard(&folder, arguments).status.code();
+    let status = |arguments: &[&str]| {
+        laggard(arguments)
+            .current_dir(&folder)
+            .finish()
+            .status
+            .code()
+    };
     let find = ["find", "stale read", "lesson-quorum", "--set", "levels=one"];
     assert_eq!([status(&find), status(&find)], [Some(0); 2]);
     let files = [
@@ -304,19 +302,20 @@ fn malformed_and_trivial_goals_are_refused() {
         "split brain",
     ];
     for goal in malformed.into_iter().chain(pointless) {
-        let output = laggard(&folder, &["find", goal, "favorite-color"]);
+        let output = laggard(["find", goal, "favorite-color"])
+            .current_dir(&folder)
+            .finish();
         assert!(
             output.status.code() == Some(2) && output.stdout.is_empty(),
             "{goal}: {output:?}"
         );
     }
     assert_eq!(
-        laggard(
-            &folder,
-            &["find", "stale read", "quorum", "--faults", "fire"]
-        )
-        .status
-        .code(),
+        laggard(["find", "stale read", "quorum", "--faults", "fire"])
+            .current_dir(&folder)
+            .finish()
+            .status
+            .code(),
         Some(2)
     );
 }

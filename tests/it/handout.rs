@@ -1,7 +1,7 @@
 //! Tests of handouts: the worksheet, the separate answers, and the HTML page with a time slider.
 //! `browser.rs` opens that page in a browser.
 
-use std::{process::Command, sync::LazyLock};
+use std::sync::LazyLock;
 
 use laggard::{
     course::parts::{CLOSING_TITLE, Part},
@@ -12,56 +12,49 @@ use laggard_support::text::escape_xml;
 use laggard_testkit::sample;
 use regex_lite::Regex;
 
-/// The page of the first lesson.
-static FIRST_PAGE: LazyLock<String> = LazyLock::new(|| laggard("handout 2 --format html"));
+use crate::binary::{RunToEnd as _, laggard};
 
-fn laggard(arguments: &str) -> String {
-    let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .args(arguments.split(' '))
-        .env("LAGGARD_PAGE", "")
-        .output();
-    let output = output.expect("a program");
-    assert!(
-        output.status.success() && output.stderr.is_empty(),
-        "{arguments}: {output:?}"
-    );
-    String::from_utf8(output.stdout).expect("UTF-8")
+/// The page of the first lesson.
+static FIRST_PAGE: LazyLock<String> = LazyLock::new(|| printed("handout 2 --format html"));
+
+fn printed(line: &str) -> String {
+    laggard(line.split(' ')).printed_cleanly(0)
 }
 
 #[test]
 fn a_lesson_on_paper() {
-    insta::assert_snapshot!(laggard("handout quorum"));
+    insta::assert_snapshot!(printed("handout quorum"));
 }
 
 #[test]
 fn a_handout_links_to_the_web_page_only_if_its_address_is_known() {
     for format in ["markdown", "html"] {
         let command = format!("handout lag --format {format}");
-        assert!(!laggard(&command).contains("in your browser"));
-        let linked = laggard(&format!("{command} --page https://example.org/lab"));
+        assert!(!printed(&command).contains("in your browser"));
+        let linked = printed(&format!("{command} --page https://example.org/lab"));
         assert!(linked.contains("https://example.org/lab#lesson%20lag"));
     }
 }
 
 #[test]
 fn its_answers_apart() {
-    insta::assert_snapshot!(laggard("handout lesson-quorum --answers"));
+    insta::assert_snapshot!(printed("handout lesson-quorum --answers"));
 }
 
 #[test]
 fn a_part_on_paper_has_each_of_its_lessons_and_the_final_answers_close_the_course() {
     let part = Part::all().pop().expect("a part");
-    let sheet = laggard(&format!("handout {}", part.name()));
+    let sheet = printed(&format!("handout {}", part.name()));
     let titles = sheet.lines().filter(|line| line.starts_with("# "));
     assert_eq!(titles.count(), part.lessons.len());
-    let answers = laggard(&format!("handout {} --answers", part.name()));
+    let answers = printed(&format!("handout {} --answers", part.name()));
     assert!(answers.contains(CLOSING_TITLE));
 }
 
 #[test]
 fn a_part_in_html_has_a_picture_for_each_question_and_then_the_terms() {
-    let sheet = laggard("handout part1 --format html");
-    let answers = laggard("handout part1 --format html --answers");
+    let sheet = printed("handout part1 --format html");
+    let answers = printed("handout part1 --format html --answers");
     let (lessons, terms) = sheet.split_once("<h2>Terms</h2>").expect("the terms");
     let mut questions = 0;
     for name in Part::named("part1").expect("a part").lessons {
@@ -94,11 +87,11 @@ fn a_part_in_html_has_a_picture_for_each_question_and_then_the_terms() {
 
 #[test]
 fn the_answers_have_the_drawings_that_the_sentences_speak_of() {
-    let answers = laggard("handout clocks --answers");
+    let answers = printed("handout clocks --answers");
     for drawn in ["(2) receive", "[1 2 0] write", "concurrent with v4"] {
         assert!(answers.contains(drawn), "{drawn}\n{answers}");
     }
-    assert!(laggard("handout gossip --answers").contains("11 hashes and 1 of 32 keys"));
+    assert!(printed("handout gossip --answers").contains("11 hashes and 1 of 32 keys"));
 }
 
 /// The sentences after a question count as revealing its answer, except for a sentence that leads
@@ -133,9 +126,9 @@ fn no_worksheet_reveals_an_answer() {
             spoilers.extend(explanation.iter().flatten().cloned());
         }
         spoilers.extend(prompts.last().cloned().flatten());
-        let sheet = plain(&laggard(&format!("handout {name}")));
-        let answers = plain(&laggard(&format!("handout {name} --answers")));
-        let page = plain(&laggard(&format!("handout {name} --format html")));
+        let sheet = plain(&printed(&format!("handout {name}")));
+        let answers = plain(&printed(&format!("handout {name} --answers")));
+        let page = plain(&printed(&format!("handout {name} --format html")));
         let open_page = covered.replace_all(&page, "");
         for text in &spoilers {
             assert!(
@@ -200,7 +193,7 @@ fn elements(page: &str) -> Vec<(String, String)> {
 
 #[test]
 fn the_page_has_every_sentence_and_question_and_loads_nothing_external() {
-    let page = laggard("handout quorum --format html");
+    let page = printed("handout quorum --format html");
     assert!(page.len() < 300_000, "{} bytes", page.len());
     let elements = elements(&page);
     let count = |name: &str, with: &str| {
@@ -240,14 +233,14 @@ fn the_page_has_every_sentence_and_question_and_loads_nothing_external() {
 
 #[test]
 fn a_sentence_that_compares_two_runs_has_both_below_it() {
-    let page = laggard("handout tests/cases/scripts/handout-compare.yaml --format html");
+    let page = printed("handout tests/cases/scripts/handout-compare.yaml --format html");
     let figures = elements(&page)
         .into_iter()
         .filter(|(name, with)| name == "figure" && with.contains("compared"));
     assert_eq!(figures.count(), 2);
     for seed in sample(0..20, 20) {
         let handout = |how: &str| {
-            laggard(&format!(
+            printed(&format!(
                 "handout tests/cases/scripts/handout-compare.yaml --seed {seed}{how}"
             ))
         };
@@ -313,18 +306,7 @@ fn every_moment_that_the_page_speaks_of_is_in_it() {
 
 #[test]
 fn an_unknown_lesson_or_a_wrong_option_is_refused() {
-    let refused = |arguments: &[&str]| {
-        let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
-            .args(arguments)
-            .output()
-            .expect("a program");
-        assert_eq!(
-            (output.status.code(), output.stdout.len()),
-            (Some(2), 0),
-            "{output:?}"
-        );
-        String::from_utf8(output.stderr).expect("UTF-8")
-    };
+    let refused = |arguments: &[&str]| laggard(arguments).refusal();
     assert!(refused(&["handout", "99"]).contains("the lessons are 1 to "));
     assert!(refused(&["handout", "lesson-qorum"]).contains("did you mean `quorum`?"));
     assert!(refused(&["lesson", "1", "qorum"]).contains("did you mean `quorum`?"));
@@ -341,12 +323,9 @@ fn an_unknown_lesson_or_a_wrong_option_is_refused() {
 fn a_list_on_paper_has_its_lessons_in_its_order() {
     let folder = tempfile::tempdir().expect("a folder");
     std::fs::write(folder.path().join("week.txt"), "redis\nsessions\n").expect("written");
-    let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .args(["handout", "week.txt"])
+    let sheet = laggard(["handout", "week.txt"])
         .current_dir(&folder)
-        .output()
-        .expect("a program");
-    let sheet = String::from_utf8_lossy(&output.stdout);
+        .printed();
     let titles: Vec<_> = sheet
         .lines()
         .filter(|line| line.starts_with("# "))

@@ -1,12 +1,6 @@
 //! The homework of the course, graded by the real program.
 
-use std::{
-    collections::BTreeSet,
-    fs,
-    io::Write as _,
-    path::Path,
-    process::{Command, Output, Stdio},
-};
+use std::{collections::BTreeSet, fs, path::Path, process::Output};
 
 use laggard::{
     course::{lessons::lesson_name, parts::Part},
@@ -14,6 +8,8 @@ use laggard::{
 };
 use laggard_practice::{Homework, LessonProblems, Syllabus, letter};
 use laggard_sim::Seed;
+
+use crate::binary::{RunToEnd as _, laggard};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -43,12 +39,10 @@ fn solved(lessons: &[String], student: &str) -> Homework {
 
 /// Runs `laggard grade` in `folder`, with the seed of [`solved`].
 fn run_grade(arguments: &str, folder: &Path) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .args(["grade", "--seed", "2027", "--format", "csv"])
+    laggard(["grade", "--seed", "2027", "--format", "csv"])
         .args(arguments.split(' '))
         .current_dir(folder)
-        .output()
-        .expect("it runs")
+        .finish()
 }
 
 /// Returns the table for all files in `folder`.
@@ -467,20 +461,15 @@ fn a_homework_in_lines_is_continued_and_graded() {
     let homework = solved(&["lesson-histories".to_owned()], "ann");
     let mut transcript = String::new();
     for sitting in homework.questions.chunks(2) {
-        let mut child = Command::new(env!("CARGO_BIN_EXE_laggard"))
-            .args("lesson histories --student ann --seed 2027 --linear".split(' '))
-            .current_dir(&folder)
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .spawn()
-            .expect("it runs");
-        let input = child.stdin.as_mut().expect("a pipe");
+        let mut input = String::new();
         for question in sitting {
-            writeln!(input, "{}\nn", letter(question.answer)).expect("written");
+            input.push(letter(question.answer));
+            input.push_str("\nn\n");
         }
-        writeln!(input, "N").expect("written");
-        let output = child.wait_with_output().expect("it ends");
-        transcript += &String::from_utf8_lossy(&output.stdout);
+        transcript += &laggard("lesson histories --student ann --seed 2027 --linear".split(' '))
+            .current_dir(&folder)
+            .write_stdin(input + "N\n")
+            .printed();
     }
     insta::assert_snapshot!(transcript);
     assert!(grade("histories", folder.path()).contains("ann,pass,4,4"));

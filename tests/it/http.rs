@@ -18,6 +18,8 @@ use std::{
     process::{Child, Command, Stdio},
 };
 
+use crate::binary::raw_command;
+
 /// The access code of the class, as an HTTP header.
 const CLASS: &str = "Authorization: Bearer GREEN7";
 
@@ -48,7 +50,7 @@ impl Server {
 
     /// Starts a server that keeps its journal in `state`. Without that folder it keeps no journal.
     fn with_state(arguments: &[&str], state: Option<&Path>) -> Self {
-        let command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+        let command = raw_command();
         Self::spawn(command, arguments, state)
     }
 

@@ -3,60 +3,29 @@
 mod etcd;
 mod models;
 
-use std::{
-    fs,
-    io::Write as _,
-    process::{Command, Output, Stdio},
-};
+use std::{fmt::Write as _, fs};
 
+use assert_cmd::Command;
 use serde_json::Value;
 
-fn command(arguments: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command
-        .current_dir(env!("CARGO_MANIFEST_DIR"))
-        .arg("judge")
-        .args(arguments)
-        .env("RUST_BACKTRACE", "0");
-    command
-}
+use crate::binary::{RunToEnd as _, laggard};
 
-fn judge(arguments: &[&str], input: &[u8]) -> Output {
-    let mut child = command(arguments)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .expect("a program");
-    // A program that refuses its arguments may end without reading.
-    let _ = child.stdin.take().expect("a pipe").write_all(input);
-    child.wait_with_output().expect("a program")
+fn judge(arguments: &[&str], input: &[u8]) -> Command {
+    let mut command = laggard(["judge"]);
+    command.args(arguments).write_stdin(input);
+    command
 }
 
 /// Returns the output of a command that must exit with `exit` and print nothing to standard error.
 #[track_caller]
 fn ends(exit: i32, arguments: &[&str], input: &str) -> String {
-    let output = judge(arguments, input.as_bytes());
-    let errors = String::from_utf8(output.stderr).expect("UTF-8");
-    assert_eq!(
-        (output.status.code(), &*errors),
-        (Some(exit), ""),
-        "{arguments:?}"
-    );
-    String::from_utf8(output.stdout).expect("UTF-8")
+    judge(arguments, input.as_bytes()).printed_cleanly(exit)
 }
 
 /// Returns the error message for input that must be refused.
 #[track_caller]
 fn refused(arguments: &[&str], input: &[u8]) -> String {
-    let output = judge(arguments, input);
-    let errors = String::from_utf8(output.stderr).expect("UTF-8");
-    assert_eq!(output.status.code(), Some(2), "{errors}");
-    assert!(
-        output.stdout.is_empty() && errors.starts_with("error: ") && !errors.contains("panicked"),
-        "{errors}"
-    );
-    errors
+    judge(arguments, input).refusal()
 }
 
 #[test]
@@ -344,7 +313,6 @@ fn one_violated_key_ends_the_race_and_json_says_which() {
 
 #[test]
 fn many_keys_are_summed_up_and_the_violated_are_shown() {
-    use std::fmt::Write as _;
     let mut text = String::new();
     for key in 0..200 {
         let read = if key == 77 { 5 } else { key };
@@ -433,16 +401,7 @@ expect: [{history: linearizable}]
 ";
     let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("two-deletes.yaml");
     fs::write(&file, preset).expect("a file");
-    let printed = |arguments: &[&str]| {
-        let mut program = Command::new(env!("CARGO_BIN_EXE_laggard"));
-        let output = program
-            .args(arguments)
-            .arg(&file)
-            .output()
-            .expect("a program");
-        assert!(output.status.success(), "{output:?}");
-        String::from_utf8(output.stdout).expect("UTF-8")
-    };
+    let printed = |arguments: &[&str]| laggard(arguments).arg(&file).printed();
     printed(&["check"]);
     let history = printed(&["export", "--format", "edn"]);
     let verdict = ends(0, &["-", "--model", "register"], &history);

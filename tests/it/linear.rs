@@ -5,33 +5,17 @@ use std::{
     fs,
     io::{BufRead as _, BufReader, Write as _},
     path::Path,
-    process::{Command, Output, Stdio},
+    process::Stdio,
 };
 
-fn command(arguments: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command
-        .args(arguments)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
-    command.env("RUST_BACKTRACE", "0");
-    command
-}
-
-fn converse(mut command: Command, input: &[u8]) -> Output {
-    let mut child = command.spawn().expect("a program");
-    // A program that refuses its arguments may exit without reading.
-    let _ = child.stdin.take().expect("a pipe").write_all(input);
-    child.wait_with_output().expect("a program")
-}
+use crate::binary::{RunToEnd as _, laggard, raw_command};
 
 const LESSON: &[u8] =
     b"status\nw red\nwait 1s\n2\nr\nwhy\ng\np\nw\nwait 5s\nP\nrun until converged\nstatus\n";
 
 #[test]
 fn the_same_lines_have_the_same_bytes_whatever_the_environment() {
-    let plain = converse(command(&["--linear"]), LESSON);
+    let plain = laggard(["--linear"]).write_stdin(LESSON).finish();
     assert_eq!((plain.status.code(), &*plain.stderr), (Some(0), &b""[..]));
     let text = String::from_utf8(plain.stdout.clone()).expect("UTF-8");
     for words in [
@@ -49,19 +33,24 @@ fn the_same_lines_have_the_same_bytes_whatever_the_environment() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("linear-config");
     fs::create_dir_all(folder.join("laggard")).expect("a folder");
     fs::write(folder.join("laggard/config.yaml"), "thme: nonsense\n").expect("a file");
-    let mut other = command(&["--linear", "favorite-color"]);
+    let mut other = laggard(["--linear", "favorite-color"]);
     other
         .env("XDG_CONFIG_HOME", &folder)
         .env("TERM", "dumb")
         .env("LC_ALL", "C")
         .env("LAGGARD_THEME", "nonsense");
-    let other = converse(other, LESSON);
+    let other = other.write_stdin(LESSON).finish();
     assert_eq!((other.status.code(), other.stdout), (Some(0), plain.stdout));
 }
 
 #[test]
 fn each_line_is_answered_before_the_next_is_read() {
-    let mut child = command(&["--linear", "quorum"]).spawn().expect("a program");
+    let mut child = raw_command()
+        .args(["--linear", "quorum"])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("a program");
     let mut input = child.stdin.take().expect("a pipe");
     let mut lines = BufReader::new(child.stdout.take().expect("a pipe"))
         .lines()
@@ -95,7 +84,7 @@ fn quit_and_the_end_of_the_input_end_it_well() {
         b"status",
         b"\xff\xfd\n\x00\x1b[2J\nw\r\n",
     ] {
-        let output = converse(command(&["--linear"]), input);
+        let output = laggard(["--linear"]).write_stdin(input).finish();
         let text = String::from_utf8(output.stdout).expect("UTF-8");
         assert_eq!(
             (output.status.code(), &*output.stderr),
@@ -121,7 +110,7 @@ fn conflicting_arguments_are_refused() {
         (&["--linear", "--remote"], "cannot be used with"),
         (&["--mouse", "--no-mouse"], "cannot be used with"),
     ] {
-        let output = converse(command(arguments), b"");
+        let output = laggard(arguments).finish();
         let message = String::from_utf8(output.stderr).expect("UTF-8");
         assert_eq!(output.status.code(), Some(2), "{message}");
         assert!(
@@ -142,7 +131,9 @@ fn a_replica_takes_no_key_and_no_command_away_by_its_name() {
     )
     .expect("a file");
     let answers = |lines: &[u8]| {
-        let output = converse(command(&["--linear", file.to_str().expect("UTF-8")]), lines);
+        let output = laggard(["--linear", file.to_str().expect("UTF-8")])
+            .write_stdin(lines)
+            .finish();
         assert_eq!(output.status.code(), Some(0));
         String::from_utf8(output.stdout).expect("UTF-8")
     };
@@ -170,10 +161,9 @@ fn a_replica_takes_no_key_and_no_command_away_by_its_name() {
 
 #[test]
 fn an_explanation_ends_with_its_key() {
-    let output = converse(
-        command(&["sessions", "--linear"]),
-        b"write x key=zz\nprevious-key\nwhy 2\ntell-back\n",
-    );
+    let output = laggard(["sessions", "--linear"])
+        .write_stdin("write x key=zz\nprevious-key\nwhy 2\ntell-back\n")
+        .finish();
     assert!(
         output.status.success(),
         "{}",
@@ -183,8 +173,9 @@ fn an_explanation_ends_with_its_key() {
 
 #[test]
 fn a_share_without_a_unit_is_refused_wherever_it_is_typed() {
-    let lines = b"set loss 1\nlink-faults 0.05\nset duplication 1\nset loss 0\nset loss 5%\n";
-    let printed = String::from_utf8(converse(command(&["--linear"]), lines).stdout).expect("UTF-8");
+    let lines = "set loss 1\nlink-faults 0.05\nset duplication 1\nset loss 0\nset loss 5%\n";
+    let printed =
+        String::from_utf8(laggard(["--linear"]).write_stdin(lines).finish().stdout).expect("UTF-8");
     for (words, times) in [
         (
             "`1` has no unit; write `100%` or `1%`, whichever is meant",
@@ -210,7 +201,9 @@ fn the_status_lists_every_value_that_the_replicas_keep() {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/couchdb/conflict-in-words.yaml");
     for seed in laggard_testkit::sample(1..=20, 10).map(|seed: u8| seed.to_string()) {
         let arguments = ["--linear", "--seed", &seed, preset.to_str().expect("UTF-8")];
-        let output = converse(command(&arguments), b"n\nwait 10s\nstatus\n");
+        let output = laggard(arguments)
+            .write_stdin("n\nwait 10s\nstatus\n")
+            .finish();
         let text = String::from_utf8(output.stdout).expect("UTF-8");
         let (_, status) = text.rsplit_once("CONVERGED on x").expect("a status");
         assert!(status.contains("2 values"), "{status}");

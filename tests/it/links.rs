@@ -1,7 +1,5 @@
 //! Links on the command line. `crates/laggard-web/test.js` opens them in the web page.
 
-use std::process::{Command, Output};
-
 use laggard::{
     link::{LinkError, RunLink},
     presets::builtin_presets,
@@ -9,13 +7,7 @@ use laggard::{
 use laggard_live::{ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction};
 use laggard_sim::{Seed, scenario::Scenario};
 
-fn laggard(arguments: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .args(arguments)
-        .env_remove("LAGGARD_PAGE")
-        .output()
-        .expect("a program")
-}
+use crate::binary::{RunToEnd as _, laggard};
 
 fn laboratory(scenario: Scenario, seed: Seed, request: LaboratoryRequest) -> Laboratory {
     let options = LaboratoryOptions {
@@ -81,7 +73,7 @@ fn a_printed_link_runs_as_its_preset_does() {
         ("lesson-cap", "0"),
         ("assets/first-lesson.yaml", "3"),
     ] {
-        let link = laggard(&[
+        let link = laggard([
             "link",
             preset,
             "--seed",
@@ -89,14 +81,15 @@ fn a_printed_link_runs_as_its_preset_does() {
             "--page",
             "https://example.org/lab/#old",
         ])
+        .finish()
         .stdout;
         let link = String::from_utf8(link).expect("UTF-8");
         assert!(
             link.starts_with("https://example.org/lab/#") && !link.contains("#old"),
             "{link}"
         );
-        let linked = laggard(&["run", link.trim()]);
-        let direct = laggard(&["run", preset, "--seed", seed]);
+        let linked = laggard(["run", link.trim()]).finish();
+        let direct = laggard(["run", preset, "--seed", seed]).finish();
         assert!(!linked.stdout.is_empty(), "{linked:?}");
         assert_eq!(linked.status.code(), direct.status.code(), "{link}");
         // The last line may repeat the arguments.
@@ -117,7 +110,7 @@ fn a_link_only_opens_a_run_and_says_if_its_version_is_another() {
         "#--serve%20quorum",
         "#lesson --serve",
     ] {
-        let refused = laggard(&[link]);
+        let refused = laggard([link]).finish();
         assert_eq!(
             (refused.status.code(), refused.stdout.len()),
             (Some(2), 0),
@@ -128,8 +121,9 @@ fn a_link_only_opens_a_run_and_says_if_its_version_is_another() {
             "{link}: {refused:?}"
         );
     }
-    let names_a_version =
-        |link: &str| String::from_utf8_lossy(&laggard(&[link]).stdout).contains("from version");
+    let names_a_version = |link: &str| {
+        String::from_utf8_lossy(&laggard([link]).finish().stdout).contains("from version")
+    };
     assert!(names_a_version("#--linear%20quorum&v=0.0.1"));
     assert!(!names_a_version(&format!(
         "#--linear%20quorum&v={}",

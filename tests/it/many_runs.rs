@@ -5,10 +5,12 @@ mod cures;
 #[cfg(unix)]
 mod shards;
 
-use std::process::{Command, Output, Stdio};
+use std::process::Output;
 
 use laggard_testkit::sample;
 use serde_json::Value;
+
+use crate::binary::{RunToEnd as _, laggard};
 
 /// A sweep in which message loss makes the runs differ. Its second axis has a value with a comma.
 const SWEEP: [&str; 6] = [
@@ -20,29 +22,13 @@ const SWEEP: [&str; 6] = [
     "network.latency=1s,{uniform: {min: 1ms, max: 1s}}",
 ];
 
-fn command(arguments: &[&[&str]]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command
-        .args(arguments.concat())
-        .stdin(Stdio::null())
-        .current_dir(env!("CARGO_MANIFEST_DIR"));
-    command
-}
-
 fn output(arguments: &[&[&str]]) -> Output {
-    command(arguments).output().expect("a program")
+    laggard(arguments.concat()).finish()
 }
 
 #[track_caller]
 fn printed(arguments: &[&[&str]]) -> String {
-    let output = output(arguments);
-    assert_eq!(
-        output.status.code(),
-        Some(0),
-        "{arguments:?}: {}",
-        String::from_utf8_lossy(&output.stderr)
-    );
-    String::from_utf8(output.stdout).expect("text")
+    laggard(arguments.concat()).printed()
 }
 
 /// The exit status and the message of a call that fails.

@@ -8,7 +8,7 @@
 use std::{
     env, fs,
     io::{self, Write as _},
-    process::{Command, Stdio},
+    process::Stdio,
     sync::{
         Mutex,
         atomic::{AtomicU64, Ordering},
@@ -21,6 +21,8 @@ use laggard::presets::{builtin_presets, builtin_text};
 use laggard_sim::{RandomPurpose, RandomStream, Seed};
 use laggard_testkit::runs;
 use rand::Rng as _;
+
+use crate::binary::raw_command;
 
 /// The maximum memory that a preset may use, in megabytes.
 const MAX_MEMORY_MB: u64 = 300;
@@ -80,7 +82,7 @@ struct Played {
 }
 
 fn play(number: u64) -> Played {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+    let mut command = raw_command();
     command
         .args(["check", "-"])
         .stdin(Stdio::piped())

@@ -4,11 +4,11 @@
 use std::{
     io::{BufRead as _, BufReader, Read as _, Write as _},
     net::TcpStream,
-    process::{Child, Command, Stdio},
+    process::{Child, Stdio},
     time::Duration,
 };
 
-use crate::support::namespace::is_inside;
+use crate::{binary::raw_command, support::namespace::is_inside};
 
 /// A private address that exists only in the test's network namespace.
 const ADDRESS: &str = "192.168.77.5";
@@ -23,7 +23,7 @@ struct Server {
 
 impl Server {
     fn start() -> Self {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+        let mut command = raw_command();
         let mut child = command
             .args(["serve", "user-profile", "lan:8080"])
             .env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"))

@@ -16,6 +16,8 @@ use laggard_sim::{
 };
 use laggard_testkit::sample;
 
+use crate::binary::{RunToEnd as _, laggard};
+
 fn shipped() -> Vec<NamedLevel> {
     builtin_level_names()
         .map(|name| builtin_level(name).unwrap_or_else(|| panic!("{name} is no preset")))
@@ -451,13 +453,6 @@ fn a_fix_meets_the_same_attack_and_shows_its_price() {
 
 #[test]
 fn the_name_of_a_preset_leads_to_the_level_with_a_similar_name() {
-    let output = std::process::Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .args(["play", "quorum"])
-        .output();
-    let output = output.expect("a program");
-    assert_eq!(output.status.code(), Some(2));
-    assert!(
-        String::from_utf8_lossy(&output.stderr).contains("`quorum-holds`"),
-        "{output:?}"
-    );
+    let message = laggard(["play", "quorum"]).refusal();
+    assert!(message.contains("`quorum-holds`"), "{message}");
 }

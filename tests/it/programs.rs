@@ -1,14 +1,12 @@
 //! The real program with `--program`, and `laggard grade lab`.
 
-use std::{
-    fmt::Write as _,
-    fs,
-    io::Write as _,
-    process::{Command, Stdio},
-};
+use std::{fmt::Write as _, fs};
 
+use assert_cmd::Command;
 use laggard_program::TEMPLATE;
 use tempfile::TempDir;
+
+use crate::binary::{RunToEnd as _, laggard};
 
 /// A correct replica. Its `on_tick` begins on line 22.
 const GOSSIP: &str = "\
@@ -88,10 +86,8 @@ impl Folder {
     }
 
     fn command(&self, arguments: &str) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-        command
-            .args(shell_words::split(arguments).expect("a command line"))
-            .current_dir(self.0.path());
+        let mut command = laggard(shell_words::split(arguments).expect("a command line"));
+        command.current_dir(self.0.path());
         command
     }
 
@@ -99,7 +95,7 @@ impl Folder {
     fn transcript(&self, lines: &[&str]) -> String {
         let mut text = String::new();
         for line in lines {
-            let output = self.command(line).output().expect("it runs");
+            let output = self.command(line).finish();
             let errors = String::from_utf8_lossy(&output.stderr);
             let results = String::from_utf8_lossy(&output.stdout);
             let status = output.status.code().expect("an exit status");
@@ -123,7 +119,7 @@ fn without_python_the_error_says_what_to_install() {
     folder.write("replica.py", TEMPLATE);
     for line in ["run lab-1 --program replica.py", "grade lab replica.py"] {
         let mut command = folder.command(line);
-        let output = command.env("PATH", "").output().expect("it runs");
+        let output = command.env("PATH", "").finish();
         let error = String::from_utf8_lossy(&output.stderr);
         assert_eq!(output.status.code(), Some(2), "{line}");
         assert!(error.contains("needs Python 3.9 or later"), "{error}");
@@ -153,7 +149,7 @@ fn no_link_runs_a_program() {
         links.push(format!("#{command}&--program=mark.py"));
     }
     for link in links {
-        let output = folder.command("").arg(&link).output().expect("it runs");
+        let output = folder.command("").arg(&link).finish();
         let error = String::from_utf8_lossy(&output.stderr);
         let is_refused = error.contains("link") || error.contains("unexpected argument");
         assert!(
@@ -216,12 +212,9 @@ fn a_saved_session_needs_its_program_again() {
     let folder = Folder::new();
     folder.write("replica.py", TEMPLATE);
     let mut command = folder.command("--linear --program replica.py");
-    command.stdin(Stdio::piped()).stdout(Stdio::piped());
-    let mut child = command.spawn().expect("it runs");
-    let mut input = child.stdin.take().expect("a pipe");
-    write!(input, "copy-command\nw\nwait 3s\ncopy-command\nsave\n").expect("written");
-    drop(input);
-    let output = child.wait_with_output().expect("it ends");
+    let output = command
+        .write_stdin("copy-command\nw\nwait 3s\ncopy-command\nsave\n")
+        .finish();
     insta::assert_snapshot!(String::from_utf8_lossy(&output.stdout));
 }
 

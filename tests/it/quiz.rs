@@ -12,6 +12,8 @@ use laggard_testkit::missing;
 use regex_lite::Regex;
 use serde_json::Value;
 
+use crate::binary::{RunToEnd as _, laggard};
+
 /// The write succeeds if at most `4 - w` replicas crash. That is so in 3 of the 14 cases.
 const LESSON: &str = r#"
 title: Reads/writes
@@ -60,12 +62,10 @@ print(json.dumps([
 fn handout(arguments: &str) -> Output {
     let folder = tempfile::tempdir().expect("a folder");
     fs::write(folder.path().join("spare.yaml"), LESSON).expect("a file");
-    Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .arg("handout")
+    laggard(["handout"])
         .args(arguments.split(' '))
         .current_dir(&folder)
-        .output()
-        .expect("a program")
+        .finish()
 }
 
 fn quiz(arguments: &str) -> String {

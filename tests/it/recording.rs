@@ -1,24 +1,14 @@
 //! `laggard export --format cast`: what a terminal shows at each marker of a recording.
 
-use std::{num::NonZero, process::Command};
+use std::num::NonZero;
 
 use serde_json::Value;
 
+use crate::binary::{RunToEnd as _, laggard};
+
 /// Returns a recording of the default preset.
 pub(crate) fn export() -> String {
-    let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .args([
-            "export",
-            "favorite-color",
-            "--format",
-            "cast",
-            "--size",
-            "80x24",
-        ])
-        .output()
-        .expect("a program");
-    assert!(output.status.success(), "{output:?}");
-    String::from_utf8(output.stdout).expect("UTF-8")
+    laggard("export favorite-color --format cast --size 80x24".split(' ')).printed()
 }
 
 /// Returns the frames that a terminal shows at each marker of a recording and at its end, and the

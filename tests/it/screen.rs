@@ -24,9 +24,10 @@ use std::{fs, path::PathBuf};
 use portable_pty::CommandBuilder;
 use tempfile::TempDir;
 
-use crate::support::pty::{Pty, Terminal};
-
-const LAGGARD: &str = env!("CARGO_BIN_EXE_laggard");
+use crate::{
+    binary::LAGGARD,
+    support::pty::{Pty, Terminal},
+};
 
 /// The working directory of one test's programs. It also holds their state and configuration.
 struct Home(TempDir);

@@ -4,7 +4,7 @@
 use std::{
     env, fs,
     path::{Path, PathBuf},
-    process::{Command, Output},
+    process::Output,
 };
 
 use laggard::link::RunLink;
@@ -19,6 +19,8 @@ use laggard_sim::{KeyId, NodeId, Seed, SimDuration, Simulation, scenario::Scenar
 use laggard_testkit::{runs, sample};
 use serde_json::Value;
 
+use crate::binary::{RunToEnd as _, laggard};
+
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
 fn samples() -> PathBuf {
@@ -27,19 +29,16 @@ fn samples() -> PathBuf {
 
 /// Runs the program in the folder of the samples. `words` is split at spaces, and `more` is passed
 /// as it is.
-fn laggard(words: &str, more: &[&str]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command
-        .current_dir(samples())
-        .args(words.split(' '))
+fn run_on_samples(words: &str, more: &[&str]) -> Output {
+    laggard(words.split(' '))
         .args(more)
-        .output()
-        .expect("a program")
+        .current_dir(samples())
+        .finish()
 }
 
 #[track_caller]
 fn report(words: &str, more: &[&str]) -> Value {
-    let output = laggard(&format!("staleness --json {words}"), more);
+    let output = run_on_samples(&format!("staleness --json {words}"), more);
     assert!(output.status.success(), "{output:?}");
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
@@ -279,7 +278,9 @@ fn a_missing_unit_or_series_is_asked_for() {
     );
     assert!(open("ping.txt", "", None).expect("read").series.notes[0].contains("1 of 60"));
     assert_eq!(
-        laggard("staleness --file wrk.txt", &[]).status.code(),
+        run_on_samples("staleness --file wrk.txt", &[])
+            .status
+            .code(),
         Some(2)
     );
 }
@@ -339,7 +340,7 @@ fn the_report_names_its_main_assumption_and_warns_of_few_values() {
     let file = temporary_file("steady.txt", "20.1\n21.4\n19.9\n22.0\n20.6\n");
     let printed = |chance: &str| {
         let words = "staleness --trials 1000 --unit ms --chance";
-        text(&laggard(words, &[chance, "--file", &file]).stdout)
+        text(&run_on_samples(words, &[chance, "--file", &file]).stdout)
     };
     let strict = printed("99.9%");
     let (above_tables, _) = strict.split_once("read after").expect("a table");
@@ -368,7 +369,7 @@ fn any_number_of_threads_prints_the_same_within_80_columns() {
     ];
     for source in sample(sources, 3) {
         let print = |threads| {
-            laggard(
+            run_on_samples(
                 &format!("staleness --trials 20000 {source} --threads"),
                 &[threads],
             )
@@ -412,7 +413,9 @@ fn the_simulation_agrees_with_the_model_until_messages_are_lost() {
         "at once only the writer's replica has it"
     );
     assert_eq!(
-        laggard("staleness redis-failover", &[]).status.code(),
+        run_on_samples("staleness redis-failover", &[])
+            .status
+            .code(),
         Some(2)
     );
 }
@@ -489,13 +492,13 @@ fn the_command_line_opens_files_of_latencies_and_a_link_does_not() {
         |preset: &str| number(&report("--runs 0 --trials 1000", &[preset])["fresh_after_ms"]);
     assert_near(visible_after(&path), 20.0, 0.0);
     assert_near(
-        visible_after(text(&laggard("link", &[&path]).stdout).trim()),
+        visible_after(text(&run_on_samples("link", &[&path]).stdout).trim()),
         20.0,
         0.0,
     );
 
     let change = "network.latency={measured: {file: ping.txt}}";
-    let changed = laggard(
+    let changed = run_on_samples(
         "run --set",
         &[
             change,
@@ -515,7 +518,7 @@ fn the_command_line_opens_files_of_latencies_and_a_link_does_not() {
         ..Scenario::with_replicas(3)
     };
     let link = format!("laggard.html{}", RunLink::to_preset(&scenario, Seed(0)));
-    let refused = laggard("run", &[&link]);
+    let refused = run_on_samples("run", &[&link]);
     assert!(
         refused.status.code() == Some(2) && text(&refused.stderr).contains("a latency file cannot"),
         "{refused:?}"

@@ -13,39 +13,24 @@ mod sql;
 pub(crate) mod support;
 mod writes;
 
-use std::{
-    io::Write as _,
-    process::{Command, Output, Stdio},
-};
+use std::process::Output;
 
 use laggard_explain::{EventCategory, Narrator};
 use laggard_sim::Seed;
 use serde_json::Value;
 
-fn laggard(preset: &str, arguments: &[&str]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command
-        .args(["run", "-"])
+use crate::binary::{RunToEnd as _, laggard};
+
+fn run(preset: &str, arguments: &[&str]) -> Output {
+    laggard(["run", "-"])
         .args(arguments)
-        .env("RUST_BACKTRACE", "0");
-    let mut child = command
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .expect("a program");
-    child
-        .stdin
-        .take()
-        .expect("a pipe")
-        .write_all(preset.as_bytes())
-        .expect("it reads");
-    child.wait_with_output().expect("a program")
+        .write_stdin(preset)
+        .finish()
 }
 
 /// Returns the explanation of `what`, and the changes that prevent it.
 fn why(preset: &str, what: &str) -> (String, Vec<String>) {
-    let output = laggard(preset, &["--why", what, "--json"]);
+    let output = run(preset, &["--why", what, "--json"]);
     assert!(output.status.success(), "{output:?}");
     let printed: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     let list = |name: &str| printed[name].as_array().expect("a list").clone();
@@ -63,7 +48,7 @@ fn why(preset: &str, what: &str) -> (String, Vec<String>) {
 
 /// How many acknowledged writes are lost with this change.
 fn lost(preset: &str, set: &str) -> u64 {
-    let output = laggard(preset, &["--json", "--set", set]);
+    let output = run(preset, &["--json", "--set", set]);
     let last = output
         .stdout
         .trim_ascii_end()
@@ -101,7 +86,7 @@ fn a_wrong_subject_or_setting_is_refused_with_a_hint() {
         (&["--set", "cluster.clock=hlc"], "clocks"),
         (&["--set", "levels"], "PATH=VALUE"),
     ] {
-        let output = laggard(preset, arguments);
+        let output = run(preset, arguments);
         let message = String::from_utf8(output.stderr).expect("UTF-8");
         assert!(
             output.status.code() == Some(2) && message.contains(words),
@@ -128,14 +113,14 @@ fn a_version_is_asked_for_by_the_name_that_people_see() {
     let (printed, _) = why(&two_keys, "y:v1");
     assert!(printed.starts_with("You wrote 8 (v1) to y"), "{printed}");
     assert!(printed.contains("8 (y:v2) replaced it"), "{printed}");
-    let refusal = laggard(&two_keys, &["--why", "v1"]).stderr;
+    let refusal = run(&two_keys, &["--why", "v1"]).stderr;
     assert!(String::from_utf8_lossy(&refusal).contains("as in x:v1"));
 }
 
 #[test]
 fn a_time_after_the_end_of_the_run_is_refused() {
     let preset = include_str!("../cases/lost-writes/clock-decides-unheard.yaml");
-    let output = laggard(preset, &["--why", "last-read", "--at", "99999d"]);
+    let output = run(preset, &["--why", "last-read", "--at", "99999d"]);
     let printed = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(2), "{printed}");
     assert!(printed.contains("the run ends at "), "{printed}");
@@ -155,7 +140,7 @@ fn a_write_that_is_not_lost_is_explained_itself_and_no_replica_in_its_place() {
 /// Returns the number of printed lines, the number of dropped messages that those lines report, and
 /// the number of messages that the run really dropped.
 fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64, u64) {
-    let output = laggard(preset, &["--seed", &seed.to_string()]);
+    let output = run(preset, &["--seed", &seed.to_string()]);
     let text = String::from_utf8(output.stdout).expect("UTF-8");
     let count = |line: &str| {
         line.split_once(" more times")?

@@ -1,10 +1,11 @@
 //! What a new author sees: the lesson template, and the messages of `check`.
 
-use super::{Path, command, errors, file, folder, fs, laggard, out};
+use super::{Path, errors, file, folder, fs, out};
+use crate::binary::{RunToEnd as _, laggard};
 
 /// Returns the output of `check` for a preset that must fail.
 fn found(folder: &Path, text: &str) -> String {
-    let output = laggard(["check", &file(folder, "lesson.yaml", text)]);
+    let output = laggard(["check", &file(folder, "lesson.yaml", text)]).finish();
     assert_eq!(
         output.status.code(),
         Some(1),
@@ -19,12 +20,10 @@ fn found(folder: &Path, text: &str) -> String {
 fn new_writes_a_lesson_that_is_true_and_never_over_another_file() {
     let folder = folder("new-lesson");
     let new = |arguments: &[&str]| {
-        command()
-            .arg("new")
+        laggard(["new"])
             .args(arguments)
             .current_dir(&folder)
-            .output()
-            .expect("a program")
+            .finish()
     };
     for (arguments, name) in [
         (&[][..], "my-lesson.yaml"),
@@ -40,11 +39,7 @@ fn new_writes_a_lesson_that_is_true_and_never_over_another_file() {
         );
         let text = fs::read_to_string(folder.join(name)).expect("the lesson");
         assert!(text.contains(&format!("laggard {name}")), "{text}");
-        let checked = command()
-            .args(["check", name])
-            .current_dir(&folder)
-            .output()
-            .expect("a program");
+        let checked = laggard(["check", name]).current_dir(&folder).finish();
         assert_eq!(
             checked.status.code(),
             Some(0),
@@ -85,7 +80,7 @@ fn a_claim_that_is_true_at_every_moment_of_a_lesson_is_refused() {
     // The rule applies only to lessons.
     let other =
         format!("{LESSON}{story}").replace("lesson: {minutes: 1, predict: P, rule: R}\n", "");
-    let output = laggard(["check", &file(&folder, "other.yaml", other)]);
+    let output = laggard(["check", &file(&folder, "other.yaml", other)]).finish();
     assert_eq!(output.status.code(), Some(0), "{}", out(&output));
 }
 
@@ -133,7 +128,7 @@ fn a_question_needs_exactly_one_right_choice() {
 
     for steps in [read, "{judge: {a: converged}, answer: a}"] {
         let text = preset("a: old, b: new", steps);
-        let output = laggard(["check", &file(&folder, "answered.yaml", text)]);
+        let output = laggard(["check", &file(&folder, "answered.yaml", text)]).finish();
         assert_eq!(output.status.code(), Some(0), "{}", out(&output));
     }
 }
@@ -158,7 +153,8 @@ fn an_endless_wait_is_reported_with_its_cause_and_a_fix() {
             "mended.yaml",
             format!("{world}  - repair: oslo\n  - until: converged\n"),
         ),
-    ]);
+    ])
+    .finish();
     assert_eq!(output.status.code(), Some(0), "{}", out(&output));
 }
 
@@ -177,7 +173,7 @@ fn a_course_uses_no_word_before_the_lesson_that_introduces_it() {
     let first = lesson("first", "replica", "A quorum.");
     let second = lesson("second", "quorum", "A replica.");
     let printed = |course: [&String; 2]| {
-        let output = laggard(["check", course[0], course[1]]);
+        let output = laggard(["check", course[0], course[1]]).finish();
         (output.status.code(), out(&output))
     };
     let (code, text) = printed([&first, &second]);

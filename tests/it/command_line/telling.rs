@@ -5,7 +5,8 @@ use std::{fs, path::Path};
 use laggard::presets::builtin_presets;
 use serde_json::Value;
 
-use super::{command, out, refused, succeeds};
+use super::{out, refused, succeeds};
+use crate::binary::{RunToEnd as _, laggard};
 
 #[test]
 fn list_names_every_preset_with_its_title() {
@@ -89,8 +90,7 @@ fn the_manual_and_the_help_name_the_subcommands_and_exit_statuses() {
 
 #[test]
 fn systems_are_printed_side_by_side_or_one_under_the_other() {
-    let wide = command().arg("systems").env("COLUMNS", "200").output();
-    let wide = out(&wide.expect("a program"));
+    let wide = laggard(["systems"]).env("COLUMNS", "200").printed();
     let head = wide.lines().next().expect("a line");
     for name in ["dynamo", "cassandra", "riak"] {
         assert!(head.contains(name), "{head}");
@@ -102,11 +102,7 @@ fn systems_are_printed_side_by_side_or_one_under_the_other() {
             "{text}"
         );
     }
-    let narrow = command()
-        .arg("systems")
-        .env("COLUMNS", "60")
-        .output()
-        .expect("a program");
+    let narrow = laggard(["systems"]).env("COLUMNS", "60").finish();
     let narrow = out(&narrow);
     assert!(narrow.starts_with("dynamo ("), "{narrow}");
     assert!(

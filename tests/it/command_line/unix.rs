@@ -2,7 +2,8 @@
 
 use std::{ffi::OsStr, fs, os::unix::ffi::OsStrExt as _, process::Stdio};
 
-use super::{command, errors, refused};
+use super::{errors, refused};
+use crate::binary::raw_command;
 
 #[test]
 fn arguments_that_are_no_text_are_refused() {
@@ -36,7 +37,7 @@ fn a_full_disk_is_not_passed_over_in_silence() {
         .write(true)
         .open("/dev/full")
         .expect("a device");
-    let output = command()
+    let output = raw_command()
         .arg("systems")
         .stdout(full)
         .stderr(Stdio::piped())

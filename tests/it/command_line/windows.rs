@@ -7,13 +7,14 @@ use laggard::presets::builtin_text;
 use laggard_live::encode_journal;
 use laggard_sim::{RunPosition, Seed};
 
-use super::{command, errors, file, out};
+use super::{errors, file, out};
+use crate::binary::raw_command;
 
 /// The exit status of a command, and everything that it printed.
 type Outcome = (Option<i32>, String);
 
 fn run_in(folder: &Path, arguments: &str, input: Stdio) -> Outcome {
-    let output = command()
+    let output = raw_command()
         .args(arguments.split(' '))
         .current_dir(folder)
         .env("XDG_STATE_HOME", folder.join("state"))

@@ -5,6 +5,7 @@ use std::{fs, path::Path, process::Command};
 use laggard_testkit::runs;
 
 use super::Server;
+use crate::binary::{RunToEnd as _, laggard, raw_command};
 
 const PHONES: u32 = 60;
 
@@ -35,12 +36,9 @@ fn a_long_class_is_resumed_and_replayed_byte_for_byte() {
     drop(server);
 
     let journal = state.join("laggard/session-1.journal");
-    let mut export = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    let exported = export
-        .args(["export", "--format", "csv"])
+    let exported = laggard(["export", "--format", "csv"])
         .arg(&journal)
-        .output()
-        .expect("the program");
+        .finish();
     assert!(
         String::from_utf8_lossy(&exported.stdout).trim() == before,
         "{}",
@@ -66,12 +64,9 @@ fn a_long_class_is_resumed_and_replayed_byte_for_byte() {
 fn resume_without_a_session_begins_the_named_preset_or_refuses() {
     let state = Path::new(env!("CARGO_TARGET_TMPDIR")).join("no-session");
     let _ = fs::remove_dir_all(&state);
-    let mut serve = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    let refused = serve
-        .args(["serve", "--resume"])
+    let refused = laggard(["serve", "--resume"])
         .env("XDG_STATE_HOME", &state)
-        .output()
-        .expect("the program");
+        .finish();
     assert_eq!(refused.status.code(), Some(2));
     let other = Server::with_state(&["quorum"], Some(&state));
     assert_eq!(other.ask("PUT /kv/mine", "1").0, 200);
@@ -86,7 +81,7 @@ fn resume_without_a_session_begins_the_named_preset_or_refuses() {
 
 /// Returns the command that resumes the last session on a free port, without further options.
 fn resume() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+    let mut command = raw_command();
     command.args(["serve", "--resume", "user-profile", "0"]);
     command
 }

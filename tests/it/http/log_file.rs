@@ -3,9 +3,10 @@
 use std::{fs, path::Path, process::Command};
 
 use super::{CLASS, Server};
+use crate::binary::raw_command;
 
 fn command_with_log(path: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+    let mut command = raw_command();
     command.env("LAGGARD_LOG", path);
     command
 }

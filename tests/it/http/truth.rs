@@ -1,17 +1,16 @@
 //! The server's own verdict must agree with that of an outside checker, which sees only the
 //! responses.
 
-use std::{
-    fmt::Write as _,
-    io::Write as _,
-    process::{Command, Stdio},
-};
+use std::fmt::Write as _;
 
 use laggard_sim::{RandomPurpose, RandomStream, Seed};
 use laggard_testkit::runs;
 use serde_json::Value;
 
-use crate::http::Server;
+use crate::{
+    binary::{RunToEnd as _, laggard},
+    http::Server,
+};
 
 const OPERATIONS: usize = 50;
 
@@ -67,21 +66,10 @@ fn operate(server: &Server, rng: &mut RandomStream, levels: &[&str], value: usiz
 
 /// Returns the verdict of `laggard judge` on whether `history` is linearizable.
 fn judged(history: &str) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command.args(["judge", "--model", "register", "--json", "-"]);
-    let mut judge = command
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .expect("the program");
-    judge
-        .stdin
-        .take()
-        .expect("a pipe")
-        .write_all(history.as_bytes())
-        .expect("it is read");
-    let said = judge.wait_with_output().expect("a verdict").stdout;
-    let said: Value = serde_json::from_slice(&said).expect("JSON");
+    let output = laggard(["judge", "--model", "register", "--json", "-"])
+        .write_stdin(history)
+        .finish();
+    let said: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     said["verdict"].as_str().expect("a word").to_owned()
 }
 

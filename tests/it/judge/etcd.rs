@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::{ends, refused};
+use crate::binary::RunToEnd as _;
 
 const ARGUMENTS: [&str; 3] = ["-", "--model", "cas-register"];
 
@@ -262,7 +263,7 @@ fn each_kind_of_request_counts_for_what_it_shows() {
     ] {
         let first = (txn(&[], &[put("a", "1", 7)], &[]), done(2));
         let report = report(&[vec![first], calls].concat(), 0);
-        let output = super::judge(&ARGUMENTS, report.as_bytes());
+        let output = super::judge(&ARGUMENTS, report.as_bytes()).finish();
         assert_eq!(output.status.code(), Some(exit), "{report}{output:?}");
     }
 }

@@ -4,6 +4,7 @@
 use std::fmt::Write as _;
 
 use super::{ends, judge, refused};
+use crate::binary::RunToEnd as _;
 
 const MODELS: [&str; 5] = ["register", "cas-register", "kv", "set", "counter"];
 
@@ -216,7 +217,7 @@ fn the_model_that_a_refusal_names_reads_the_history() {
         .chain([counter])
         .map(|history| (history, true));
     for (history, has_model) in fitting.chain(unfit.map(|operations| (log(operations), false))) {
-        let run = |model: &str| judge(&["-", "--model", model], history.as_bytes());
+        let run = |model: &str| judge(&["-", "--model", model], history.as_bytes()).finish();
         for output in MODELS
             .map(run)
             .into_iter()

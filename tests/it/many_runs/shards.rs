@@ -12,7 +12,10 @@ use std::{
 use laggard_sim::{RandomPurpose, Seed};
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::many_runs::{SWEEP, command, failure, output, printed};
+use crate::{
+    binary::raw_command,
+    many_runs::{SWEEP, failure, output, printed},
+};
 
 fn empty_folder(name: &str) -> String {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR"))
@@ -36,7 +39,8 @@ fn files(folder: &str, ending: &str) -> Vec<PathBuf> {
 }
 
 fn start(arguments: &[&[&str]]) -> Child {
-    command(arguments)
+    raw_command()
+        .args(arguments.concat())
         .stdout(Stdio::null())
         .stderr(Stdio::null())
         .spawn()
@@ -210,8 +214,9 @@ fn a_signal_never_ends_a_shard_with_0() {
 
 #[test]
 fn a_closed_pipe_ends_a_shard_quietly_and_a_folder_that_cannot_be_made_is_worth_a_second_try() {
-    let mut endless = command(&[&SWEEP, &["--seeds", "1..999999999", "--shard", "0/2"]]);
-    let mut child = endless
+    let mut child = raw_command()
+        .args(SWEEP)
+        .args(["--seeds", "1..999999999", "--shard", "0/2"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
@@ -224,7 +229,9 @@ fn a_closed_pipe_ends_a_shard_quietly_and_a_folder_that_cannot_be_made_is_worth_
     assert!(first.starts_with("{\"seed\":2,"), "{first}");
     assert_eq!(child.wait_with_output().expect("an end").stderr, b"");
     if let Ok(full) = fs::File::create("/dev/full") {
-        let status = command(&[&SWEEP, &["--shard", "0/2"]])
+        let status = raw_command()
+            .args(SWEEP)
+            .args(["--shard", "0/2"])
             .stdout(full)
             .stderr(Stdio::null())
             .status();

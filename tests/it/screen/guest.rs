@@ -1,15 +1,11 @@
 //! The program restores the terminal however it ends, and supports the shell's job control.
 
-use std::{
-    fs,
-    process::{Command, Stdio},
-    thread,
-    time::Duration,
-};
+use std::{fs, thread, time::Duration};
 
 use rustix::process::Signal;
 
 use super::{Home, LAGGARD, Pty, shows, start};
+use crate::binary::raw_command;
 
 /// Presses Ctrl-Z, and waits for the shell.
 #[track_caller]
@@ -187,10 +183,7 @@ fn control_z_without_a_shell_says_why_it_does_nothing() {
 
 #[test]
 fn without_a_terminal_the_program_names_run_and_ends_with_2() {
-    let output = Command::new(LAGGARD)
-        .stdin(Stdio::null())
-        .output()
-        .expect("a program");
+    let output = raw_command().output().expect("a program");
     assert_eq!(output.status.code(), Some(2));
     assert!(output.stdout.is_empty());
     let text = String::from_utf8_lossy(&output.stderr).into_owned();

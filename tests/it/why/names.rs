@@ -1,19 +1,17 @@
 //! Output for people names a version `v2`, or `cart:v2` if the run has several keys. Write IDs such
 //! as `w1` appear only in output for programs.
 
-use std::{
-    collections::BTreeMap,
-    io::Write as _,
-    process::{Command, Stdio},
-    sync::Arc,
-};
+use std::{collections::BTreeMap, sync::Arc};
 
 use laggard::presets::builtin_presets;
 use laggard_sim::{EventKind, KeyId, NodeId, WriteId};
 use laggard_testkit::sample;
 use regex_lite::Regex;
 
-use crate::why::support::scenario;
+use crate::{
+    binary::{RunToEnd as _, laggard},
+    why::support::scenario,
+};
 
 #[test]
 fn versions_count_the_writes_of_their_key_in_the_order_of_acceptance() {
@@ -74,17 +72,7 @@ script:
 
 /// Returns all that the program prints, errors included.
 fn printed(arguments: &[&str], input: &str) -> String {
-    let mut child = Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .args(arguments)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .expect("a program");
-    let mut stdin = child.stdin.take().expect("a pipe");
-    stdin.write_all(input.as_bytes()).expect("it reads");
-    drop(stdin);
-    let output = child.wait_with_output().expect("a program");
+    let output = laggard(arguments).write_stdin(input).finish();
     String::from_utf8([output.stdout, output.stderr].concat()).expect("UTF-8")
 }
 

@@ -1,0 +1,74 @@
+//! Starts the compiled program, without the variables of the developer's shell that change its output.
+
+use std::{
+    ffi::OsStr,
+    process::{self, Output, Stdio},
+};
+
+use assert_cmd::Command;
+
+/// The path of the program, for a test that starts it from a shell or in a pseudo-terminal.
+pub(crate) const LAGGARD: &str = env!("CARGO_BIN_EXE_laggard");
+
+/// Returns the command `laggard ARGUMENTS`, which a method of [`RunToEnd`] runs.
+pub(crate) fn laggard(arguments: impl IntoIterator<Item = impl AsRef<OsStr>>) -> Command {
+    let mut command = Command::from_std(raw_command());
+    command.args(arguments);
+    command
+}
+
+/// Returns the command for a test that talks to the running program, or redirects its streams.
+pub(crate) fn raw_command() -> process::Command {
+    let mut command = process::Command::new(LAGGARD);
+    command
+        .stdin(Stdio::null())
+        .env_remove("NO_COLOR")
+        .env("LAGGARD_PAGE", "")
+        .env("RUST_BACKTRACE", "0");
+    command
+}
+
+/// Runs a command, and waits for its end.
+pub(crate) trait RunToEnd {
+    /// Returns the exit status and both streams, and checks nothing.
+    fn finish(&mut self) -> Output;
+
+    /// Returns the standard output of a command that must succeed.
+    fn printed(&mut self) -> String;
+
+    /// Returns the standard output of a command that must exit with `status`, and must print
+    /// nothing to standard error.
+    fn printed_cleanly(&mut self, status: i32) -> String;
+
+    /// Returns the error message of a command that must exit with status 2 and print no result.
+    fn refusal(&mut self) -> String;
+}
+
+impl RunToEnd for Command {
+    #[track_caller]
+    fn finish(&mut self) -> Output {
+        self.output().expect("the program starts")
+    }
+
+    #[track_caller]
+    fn printed(&mut self) -> String {
+        text(&self.assert().success().get_output().stdout)
+    }
+
+    #[track_caller]
+    fn printed_cleanly(&mut self, status: i32) -> String {
+        text(&self.assert().code(status).stderr("").get_output().stdout)
+    }
+
+    #[track_caller]
+    fn refusal(&mut self) -> String {
+        let message = text(&self.assert().code(2).stdout("").get_output().stderr);
+        assert!(message.starts_with("error: "), "{message}");
+        assert!(!message.contains("panicked"), "{message}");
+        message
+    }
+}
+
+fn text(bytes: &[u8]) -> String {
+    str::from_utf8(bytes).expect("UTF-8").to_owned()
+}
