@@ -288,7 +288,7 @@ network: {latency: 20ms}
 clients: [{name: ann, at: a}, {name: bob, at: b}, {name: cat, at: c}]
 workload: {rate: 100/s, reads: 60%, keys: [x, y, z]}
 ";
-    let scenario = laggard_preset::parse("bench.yaml", yaml.as_bytes()).expect("a preset");
+    let scenario = laggard_testkit::scenario(yaml);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut judge = ConsistencyChecker::default();
     println!(

@@ -9,7 +9,7 @@ pub(crate) const KEYS: usize = laggard_testkit::W1_KEYS;
 /// Returns W1 on this many replicas, with exponential delays of the given mean.
 pub(crate) fn w1(replicas: usize, mean: SimDuration) -> Arc<Scenario> {
     let text = laggard_testkit::w1_preset(replicas, Duration::from_nanos(mean.0));
-    Arc::new(laggard_preset::parse("w1", text.as_bytes()).expect("W1 is a valid preset"))
+    Arc::new(laggard_testkit::scenario(&text))
 }
 
 /// Returns the number of steps in which W1 or W2 delivers this many messages.

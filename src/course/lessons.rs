@@ -95,7 +95,7 @@ fn introduces(scenario: &Scenario, term: &GlossaryTerm) -> bool {
 #[cfg(test)]
 mod tests {
     use laggard_sim::{Seed, scenario::StepAction};
-    use laggard_testkit::runs;
+    use laggard_testkit::{runs, scenario};
 
     use super::*;
     use crate::presets::{builtin_text, find, lesson_names, problems_of};
@@ -143,7 +143,7 @@ mod tests {
     fn opening_with(old: &str, new: &str) -> Scenario {
         let text = builtin_text("lesson-why").expect("built in");
         assert!(text.contains(old), "{old}");
-        laggard_preset::parse("planted", text.replace(old, new).as_bytes()).expect("a lesson")
+        scenario(&text.replace(old, new))
     }
 
     #[test]

@@ -153,6 +153,7 @@ mod tests {
 
     use laggard_sim::SimTime;
     use laggard_term::theme::{ColourDepth, ThemeKind, UNICODE};
+    use laggard_testkit::built_in;
     use strum::VariantArray;
 
     use super::*;
@@ -162,7 +163,7 @@ mod tests {
     #[test]
     fn an_exported_frame_shows_no_keys_and_nothing_of_the_future() {
         for (name, _) in laggard_testkit::sample(builtin_presets(), 9) {
-            let scenario = Arc::new(crate::presets::find(name).expect("built in"));
+            let scenario = Arc::new(built_in(name));
             let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
             let mut finished = report.timeline.restarted();
             finished.replay_to(&report.timeline, report.timeline.end());

@@ -14,20 +14,13 @@ use laggard_sim::{
     action::{Command, SessionGuarantee},
     scenario::{Scenario, StepAction},
 };
-use laggard_testkit::{runs, sample};
+use laggard_testkit::{runs, sample, scenario};
 use strum::VariantArray;
 
 use crate::binary::{RunToEnd as _, laggard};
 
 const QUORUM: &str =
     "system: cassandra\ncluster: {replication: {leaderless: {write: quorum, read: quorum}}}";
-
-fn parse(text: &str) -> Arc<Scenario> {
-    Arc::new(
-        laggard_preset::parse("test", text.as_bytes())
-            .unwrap_or_else(|why| panic!("{why}\n{text}")),
-    )
-}
 
 fn search(goal: &str, preset: &str, faults: &[FaultKind], runs: u64) -> SearchOutcome {
     let threads = NonZeroUsize::new(2).expect("not zero");
@@ -37,7 +30,11 @@ fn search(goal: &str, preset: &str, faults: &[FaultKind], runs: u64) -> SearchOu
         faults: faults.to_vec(),
         threads,
     };
-    let search = ScriptSearch::new(goal, &parse(&format!("title: Test\n{preset}\n")), options);
+    let search = ScriptSearch::new(
+        goal,
+        &Arc::new(scenario(&format!("title: Test\n{preset}\n"))),
+        options,
+    );
     search
         .and_then(|search| search.run(&|_| ()))
         .unwrap_or_else(|why| panic!("{goal} in {preset}: {why}"))
@@ -50,7 +47,7 @@ fn found(goal: &str, preset: &str, faults: &[FaultKind]) -> Arc<Scenario> {
     let SearchOutcome::Found { preset: saved, .. } = search(goal, preset, faults, budget) else {
         panic!("{goal} is not found in {preset}")
     };
-    let scenario = parse(&saved.text);
+    let scenario = Arc::new(scenario(&saved.text));
     let report = laggard_explain::run(&scenario, scenario.seed, |_, _| ());
     assert!(
         report.exit_code() == 0 && !report.findings.is_empty(),

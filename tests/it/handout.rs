@@ -9,7 +9,7 @@ use laggard::{
 };
 use laggard_sim::scenario::StepAction;
 use laggard_support::text::escape_xml;
-use laggard_testkit::sample;
+use laggard_testkit::{built_in, sample};
 use regex_lite::Regex;
 
 use crate::binary::{RunToEnd as _, laggard};
@@ -58,7 +58,7 @@ fn a_part_in_html_has_a_picture_for_each_question_and_then_the_terms() {
     let (lessons, terms) = sheet.split_once("<h2>Terms</h2>").expect("the terms");
     let mut questions = 0;
     for name in Part::named("part1").expect("a part").lessons {
-        let scenario = laggard::presets::find(&name).expect("built in");
+        let scenario = built_in(&name);
         let steps = scenario.script.iter();
         let asked = steps
             .filter(|step| matches!(step.action, StepAction::Predict { .. }))
@@ -107,7 +107,7 @@ fn no_worksheet_reveals_an_answer() {
             .replace('\\', "")
     };
     for name in sample(lesson_names(), 30) {
-        let scenario = laggard::presets::find(&name).expect("built in");
+        let scenario = built_in(&name);
         let mut spoilers = vec![scenario.lesson.as_ref().expect("a lesson").rule.clone()];
         let prompts: Vec<_> = scenario
             .script
@@ -202,9 +202,7 @@ fn the_page_has_every_sentence_and_question_and_loads_nothing_external() {
             .filter(|(element, attributes)| element == name && attributes.contains(with))
             .count()
     };
-    let script = laggard::presets::find("lesson-quorum")
-        .expect("built in")
-        .script;
+    let script = built_in("lesson-quorum").script;
     let count_steps =
         |is: fn(&StepAction) -> bool| script.iter().filter(|step| is(&step.action)).count();
     let sentences = count_steps(|action| matches!(action, StepAction::Say(_)));

@@ -12,7 +12,7 @@ use laggard_sim::{
     Seed,
     protocol::program::{CallResult, Program, ProgramCall},
 };
-use laggard_testkit::repository;
+use laggard_testkit::{built_in, repository};
 
 const STAGES: [&str; 5] = ["lab-1", "lab-2", "lab-3", "lab-4", "lab-5"];
 const SEEDS: [Seed; 3] = [Seed(1), Seed(2), Seed(3)];
@@ -23,7 +23,7 @@ fn check(path: &Path, failing_stage: Option<&str>) {
     let program = ChildProgram::load(path).unwrap_or_else(|error| panic!("{error}"));
     let program = Arc::new(program);
     for stage in STAGES {
-        let preset = laggard::presets::find(stage).expect("built in");
+        let preset = built_in(stage);
         let scenario = Arc::new(preset.with_program(program.clone()).expect("suitable"));
         let must_fail = failing_stage == Some(stage);
         for seed in SEEDS {
@@ -121,7 +121,7 @@ impl Program for Restarting {
 fn a_run_is_the_same_when_new_processes_continue_it() {
     let path = repository().join("tests/programs/right/log.py");
     let facts_with = |program: Arc<dyn Program>| {
-        let preset = laggard::presets::find("lab-5").expect("built in");
+        let preset = built_in("lab-5");
         let scenario = Arc::new(preset.with_program(program).expect("suitable"));
         let mut facts = Vec::new();
         let report = laggard_explain::run(&scenario, Seed(1), |_, fact| facts.push(fact.clone()));

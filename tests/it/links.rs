@@ -6,6 +6,7 @@ use laggard::{
 };
 use laggard_live::{ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction};
 use laggard_sim::{Seed, scenario::Scenario};
+use laggard_testkit::{built_in, scenario};
 
 use crate::binary::{RunToEnd as _, laggard};
 
@@ -22,7 +23,7 @@ fn laboratory(scenario: Scenario, seed: Seed, request: LaboratoryRequest) -> Lab
 }
 
 fn link_to_the_middle(name: &str, seed: Seed) -> (Laboratory, String) {
-    let scenario = laggard::presets::find(name).expect("built in");
+    let scenario = built_in(name);
     let half = LaboratoryRequest::RunScriptTo(scenario.script.len().div_ceil(2));
     let mut shared = laboratory(scenario, seed, half);
     let link = RunLink::to_moment(&shared.snapshot()).unwrap_or_else(|why| panic!("{name}: {why}"));
@@ -40,7 +41,7 @@ fn the_link_of_a_moment_opens_that_moment_of_every_preset() {
             "a built-in preset is named, not carried"
         );
         let text = parsed.preset_text().expect("complete").expect("a session");
-        let session = laggard_preset::parse("link", text.as_bytes()).expect("a preset");
+        let session = scenario(&text);
         assert_eq!(session.seed, seed);
         let before = shared.snapshot();
         let after = laboratory(session, seed, LaboratoryRequest::ToEnd).snapshot();

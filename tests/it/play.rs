@@ -7,14 +7,13 @@ use laggard_game::{
     GameChoice, GamePosition, GameProgress, GameRun, GameSession, NamedLevel, TextTone,
     check_level, solution_text,
 };
-use laggard_preset::problem::RenderStyle;
 use laggard_run::{Timeline, check::Verdict};
 use laggard_sim::{
     NodeId, RandomPurpose, Seed,
     action::{Command, NodeStatus},
     scenario::Scenario,
 };
-use laggard_testkit::sample;
+use laggard_testkit::{sample, scenario};
 
 use crate::binary::{RunToEnd as _, laggard};
 
@@ -22,11 +21,6 @@ fn shipped() -> Vec<NamedLevel> {
     builtin_level_names()
         .map(|name| builtin_level(name).unwrap_or_else(|| panic!("{name} is no preset")))
         .collect()
-}
-
-fn preset(text: &str) -> Arc<Scenario> {
-    let scenario = laggard_preset::parse("level", text.as_bytes());
-    Arc::new(scenario.unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain))))
 }
 
 /// Returns a level in which Ann writes at replica a, her write reaches b after 100 ms and c after
@@ -186,8 +180,10 @@ fn the_search_plays_as_many_games_as_one_counts_by_hand() {
         // A slow link delays the write only if the write has not been sent yet.
         ("moves: 1, allow: [{do: slow, at: [c]}]", 5, 1),
     ] {
-        let text = solution_text(&preset(&small_level(&format!("least: 1, {STALE}, {play}"))))
-            .expect("a level");
+        let text = solution_text(&Arc::new(scenario(&small_level(&format!(
+            "least: 1, {STALE}, {play}"
+        )))))
+        .expect("a level");
         let line = text.lines().nth(1).expect("a summary");
         let numbers: Vec<u64> = line
             .split([' ', ','])
@@ -199,9 +195,9 @@ fn the_search_plays_as_many_games_as_one_counts_by_hand() {
 
 #[test]
 fn a_released_message_arrives_before_the_script_continues() {
-    let scenario = preset(&small_level(&format!(
+    let scenario = Arc::new(scenario(&small_level(&format!(
         "least: 1, {STALE}, moves: 2, allow: [hold, release]"
-    )));
+    ))));
     let at_c = first_position(&scenario).pass();
     let held = at_c.play(at_c.offers()[0]);
     assert!(held.clone().finish().is_won());
@@ -255,9 +251,9 @@ fn check_refuses_what_a_level_claims_wrongly() {
             vec![true, false],
         ),
     ] {
-        let results = check_level(&preset(&small_level(&format!(
+        let results = check_level(&Arc::new(scenario(&small_level(&format!(
             "moves: 2, allow: [drop], {play}"
-        ))));
+        )))));
         assert_eq!(
             results
                 .iter()
@@ -273,7 +269,7 @@ fn check_refuses_what_a_level_claims_wrongly() {
 fn a_run_that_is_cut_off_proves_nothing() {
     let text = small_level(&format!("least: never, {STALE}, moves: 1, allow: [drop]"))
         .replace("1s,", "3650d,");
-    let results = check_level(&preset(&text));
+    let results = check_level(&Arc::new(scenario(&text)));
     assert!(
         matches!(results[..], [ref one] if matches!(one.verdict, Verdict::Unknown(_))),
         "{results:?}"
@@ -365,10 +361,10 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
     let play = format!(
         "least: never, {STALE}, moves: 2, allow: [{{do: clock, at: [b], by: 1ms}}, {{do: partition, at: [b], for: 0s}}]"
     );
-    let scenario = preset(&small_level(&play).replace(
+    let scenario = Arc::new(scenario(&small_level(&play).replace(
         "pause: 1s",
         "pause: 200ms, read: {by: ben, key: x}, pause: 1s",
-    ));
+    )));
     let timed_answers = |position: GamePosition| {
         let timeline = position.finish().run.timeline;
         timeline
@@ -394,9 +390,9 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
 #[test]
 fn the_end_of_a_move_does_not_undo_a_fault_of_the_script() {
     let play = format!("least: never, {STALE}, moves: 1, allow: [{{do: crash, at: [b], for: 3s}}]");
-    let first = first_position(&preset(
+    let first = first_position(&Arc::new(scenario(
         &small_level(&play).replace("pause: 1s", "pause: 1s, destroy: b, pause: 5s"),
-    ));
+    )));
     let end = first.play(first.offers()[0]);
     assert_eq!(
         end.run.timeline.simulation().status(NodeId(1)),
@@ -427,9 +423,9 @@ fn a_move_before_a_timer_that_a_fix_removes_keeps_its_time() {
 #[test]
 fn a_fix_meets_the_same_attack_and_shows_its_price() {
     let fixes = "cures: [{say: A, set: ['network.latency=300ms']}, {say: B, set: [levels=all]}]";
-    let mut session = session(preset(&small_level(&format!(
+    let mut session = session(Arc::new(scenario(&small_level(&format!(
         "least: 1, {STALE}, moves: 1, allow: [drop], {fixes}"
-    ))));
+    )))));
     session.choose(GameChoice::Pass);
     let drop = session.page().choices[1].1;
     session.choose(drop);

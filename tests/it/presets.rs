@@ -8,11 +8,7 @@ use laggard_explain::run;
 use laggard_live::check_goal;
 use laggard_run::{RunReport, check::Verdict};
 use laggard_sim::{Fact, Seed, scenario::Scenario};
-use laggard_testkit::sample;
-
-fn preset(name: &str) -> Arc<Scenario> {
-    Arc::new(laggard::presets::find(name).unwrap_or_else(|problems| panic!("{problems}")))
-}
+use laggard_testkit::{built_in, sample, scenario};
 
 fn other_seeds() -> impl Iterator<Item = Seed> {
     sample(1_000..1_020, 20).map(Seed)
@@ -54,7 +50,7 @@ fn unmet(name: &str, seed: Seed, report: &RunReport) -> Vec<String> {
 #[test]
 fn every_preset_keeps_its_expectations_and_gives_the_same_facts_twice() {
     for (name, _) in builtin_presets() {
-        let scenario = preset(name);
+        let scenario = Arc::new(built_in(name));
         assert!(!scenario.expect.is_empty(), "{name} expects nothing");
         let (report, facts) = go(&scenario, scenario.seed);
         assert!(!facts.is_empty(), "{name} does nothing");
@@ -69,7 +65,7 @@ fn every_preset_keeps_its_expectations_and_gives_the_same_facts_twice() {
 fn every_preset_keeps_its_expectations_under_other_seeds() {
     let mut broken = Vec::new();
     for (name, _) in builtin_presets() {
-        let scenario = preset(name);
+        let scenario = Arc::new(built_in(name));
         for seed in other_seeds() {
             let (report, _) = go(&scenario, seed);
             broken.extend(unmet(name, seed, &report));
@@ -80,14 +76,14 @@ fn every_preset_keeps_its_expectations_under_other_seeds() {
 
 #[test]
 fn a_lossy_network_gives_different_facts_under_another_seed() {
-    let scenario = preset("lossy-network");
+    let scenario = Arc::new(built_in("lossy-network"));
     assert!(go(&scenario, Seed(1)).1 != go(&scenario, Seed(2)).1);
 }
 
 #[test]
 fn every_goal_needs_an_action_and_can_be_reached_under_every_seed() {
     for (name, _) in builtin_presets() {
-        let scenario = preset(name);
+        let scenario = Arc::new(built_in(name));
         let Some(goal) = &scenario.goal else { continue };
         for seed in other_seeds().chain([scenario.seed]) {
             assert_eq!(
@@ -102,8 +98,7 @@ fn every_goal_needs_an_action_and_can_be_reached_under_every_seed() {
 const CLUSTER: &str = "title: T\ndata: {x: old}\nclients: [{name: ann, at: a}, {name: ben, at: b}]\nnetwork: {latency: 100ms}\n";
 
 fn scenario_of(rest: &str) -> Arc<Scenario> {
-    let scenario = laggard_preset::parse("test", format!("{CLUSTER}{rest}").as_bytes());
-    Arc::new(scenario.unwrap_or_else(|problems| panic!("{problems}")))
+    Arc::new(scenario(&format!("{CLUSTER}{rest}")))
 }
 
 #[test]

@@ -16,7 +16,7 @@ use laggard_preset::{
 };
 use laggard_run::check::{ProbeOutcome, ReadProbe};
 use laggard_sim::{KeyId, NodeId, Seed, SimDuration, Simulation, scenario::Scenario};
-use laggard_testkit::{runs, sample};
+use laggard_testkit::{built_in, runs, sample, scenario};
 use serde_json::Value;
 
 use crate::binary::{RunToEnd as _, laggard};
@@ -435,7 +435,7 @@ fn a_wait_with_too_many_events_is_given_up_after_a_few_runs() {
 /// the model for a latency file.
 #[test]
 fn the_simulation_agrees_with_the_paper_where_every_replica_is_remote() {
-    let scenario = laggard_preset::parse("test", EXPONENTIAL.as_bytes()).expect("a preset");
+    let scenario = scenario(EXPONENTIAL);
     let probe = ReadProbe::new(&scenario, KeyId(0));
     let simulation = Simulation::new(scenario.into(), Seed(0));
     let others: Vec<NodeId> = simulation
@@ -469,7 +469,7 @@ script:
 fn a_measured_latency_becomes_quantiles_and_every_line_keeps_its_number() {
     let expanded = expand_preset("test", MEASURED, &samples()).expect("files");
     assert_eq!(expanded.notes.len(), 2);
-    let scenario = laggard_preset::parse("test", expanded.text.as_bytes()).expect("a preset");
+    let scenario = scenario(&expanded.text);
     assert_eq!(scenario.script[0].line, 13);
     let median = |to| {
         scenario
@@ -532,8 +532,7 @@ fn a_link_takes_half_of_a_measured_time_and_an_apply_all_of_it() {
         let expanded = laggard_preset::latencies::expand_change(&change)
             .expect("a file")
             .text;
-        laggard::presets::find("postgres-saved-profile")
-            .expect("built in")
+        built_in("postgres-saved-profile")
             .with_changes(std::slice::from_ref(&expanded))
             .expect("a preset");
         expanded

@@ -17,6 +17,7 @@ use std::process::Output;
 
 use laggard_explain::{EventCategory, Narrator};
 use laggard_sim::Seed;
+use laggard_testkit::scenario;
 use serde_json::Value;
 
 use crate::binary::{RunToEnd as _, laggard};
@@ -152,7 +153,7 @@ fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64, u64) {
     };
     let stopped = text.lines().filter(|line| line.contains("stopped it"));
     let mut dropped = 0;
-    laggard_explain::run(&support::scenario(preset), Seed(seed), |timeline, fact| {
+    laggard_explain::run(&scenario(preset).into(), Seed(seed), |timeline, fact| {
         let line = Narrator { timeline }.line(fact);
         if line.is_some_and(|line| line.category == EventCategory::MessageDropped) {
             dropped += 1;

@@ -376,6 +376,8 @@ mod tests {
 
     use std::sync::Arc;
 
+    use laggard_testkit::scenario;
+
     use super::*;
     use crate::diagnosis::Diagnosis;
 
@@ -393,8 +395,7 @@ data: {{x: 0}}
 script:
 {script}"
         );
-        let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes())
-            .unwrap_or_else(|problems| panic!("{problems:?}"));
+        let scenario = scenario(&yaml);
         let seed = scenario.seed;
         let timeline = crate::headless::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         let subject = DiagnosisSubject::Replica(NodeId(node), KeyId(0));
@@ -429,7 +430,7 @@ script:
     fn a_replica_without_a_copy_is_neither_stale_nor_fresh() {
         let yaml = "title: Few\ncluster: {replicas: [a, b, c], replication: {leaderless: {n: 1}}}\ndata: {x: 0}\n\
                     script:\n  - write: {by: you, key: x, value: 1}\n";
-        let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
+        let scenario = scenario(yaml);
         let seed = scenario.seed;
         let timeline = crate::headless::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         let explained = |node| {

@@ -8,20 +8,13 @@ use laggard_history::{
 };
 use laggard_run::check::run_history::{RunOperation, Unmodelled};
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_testkit::sample;
+use laggard_testkit::{sample, scenario};
 
 use super::*;
 
-fn scenario(text: &str) -> Arc<Scenario> {
-    Arc::new(
-        laggard_preset::parse("test.yaml", text.as_bytes())
-            .unwrap_or_else(|problems| panic!("{problems:?}")),
-    )
-}
-
 fn presets() -> impl Iterator<Item = (&'static str, Arc<Scenario>)> {
     sample(laggard_testkit::preset_names(), 5)
-        .map(|name| (name, scenario(laggard_testkit::preset_text(name))))
+        .map(|name| (name, Arc::new(scenario(laggard_testkit::preset_text(name)))))
 }
 
 fn written(scenario: &Arc<Scenario>, format: ExportFormat) -> String {
@@ -126,7 +119,7 @@ fn every_preset_is_a_log_that_shiviz_reads() {
 #[test]
 fn a_receive_comes_after_its_send() {
     let log = written(
-        &scenario(laggard_testkit::preset_text("split-brain")),
+        &Arc::new(scenario(laggard_testkit::preset_text("split-brain"))),
         ExportFormat::Shiviz,
     );
     let lines: Vec<&str> = log.lines().skip(2).collect();
@@ -166,7 +159,7 @@ fn a_receive_comes_after_its_send() {
 
 #[test]
 fn names_with_blanks_and_names_given_twice_are_hosts_of_their_own() {
-    let mut scenario = Scenario::clone(&scenario(TIMEOUTS));
+    let mut scenario = Scenario::clone(&Arc::new(scenario(TIMEOUTS)));
     for (replica, name) in scenario.replicas.iter_mut().zip(["a b", "a_b", "c"]) {
         replica.name = name.into();
     }
@@ -254,7 +247,7 @@ script:
 
 #[test]
 fn a_process_whose_outcome_is_unknown_does_nothing_more() {
-    let run = ExportedRun::from_scenario(&scenario(TIMEOUTS), Seed(1), ExportFormat::Edn);
+    let run = ExportedRun::from_scenario(&Arc::new(scenario(TIMEOUTS)), Seed(1), ExportFormat::Edn);
     let text = run.text(ExportFormat::Edn, Some("k")).expect("a register");
     let mine: Vec<&str> = text
         .lines()
@@ -302,7 +295,8 @@ fn a_process_whose_outcome_is_unknown_does_nothing_more() {
 
 #[test]
 fn a_history_knows_who_was_asked_and_who_answered() {
-    let run = ExportedRun::from_scenario(&scenario(TIMEOUTS), Seed(1), ExportFormat::Json);
+    let run =
+        ExportedRun::from_scenario(&Arc::new(scenario(TIMEOUTS)), Seed(1), ExportFormat::Json);
     let exported: Vec<String> = run
         .history
         .operations
@@ -368,13 +362,13 @@ fn table(text: &str) -> Vec<Vec<String>> {
 
 #[test]
 fn every_preset_is_a_table_with_a_line_for_each_operation() {
-    for (name, scenario) in presets().chain([("timeouts", scenario(TIMEOUTS))]) {
+    for (name, scenario) in presets().chain([("timeouts", Arc::new(scenario(TIMEOUTS)))]) {
         let run = ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Csv);
         let rows = table(&run.text(ExportFormat::Csv, None).expect("a table"));
         assert_eq!(rows.len(), run.history.operations.len() + 1, "{name}");
         assert!(rows.iter().all(|row| row.len() == rows[0].len()), "{name}");
     }
-    let rows = table(&written(&scenario(TIMEOUTS), ExportFormat::Csv));
+    let rows = table(&written(&Arc::new(scenario(TIMEOUTS)), ExportFormat::Csv));
     let value = rows[0]
         .iter()
         .position(|field| field == "value")
@@ -465,7 +459,7 @@ fn a_failed_operation_has_no_version_and_a_point_of_its_own_for_everything() {
 #[test]
 fn what_no_model_knows_is_refused_with_its_reason() {
     let edn = |name: &str, key: Option<&str>| {
-        let scenario = scenario(laggard_testkit::preset_text(name));
+        let scenario = Arc::new(scenario(laggard_testkit::preset_text(name)));
         ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Edn)
             .text(ExportFormat::Edn, key)
     };
@@ -489,7 +483,7 @@ fn what_no_model_knows_is_refused_with_its_reason() {
 #[test]
 fn the_same_preset_and_seed_give_the_same_bytes() {
     for name in ["split-brain", "favorite-color", "redis-failover"] {
-        let scenario = scenario(laggard_testkit::preset_text(name));
+        let scenario = Arc::new(scenario(laggard_testkit::preset_text(name)));
         for format in [
             ExportFormat::Shiviz,
             ExportFormat::Edn,

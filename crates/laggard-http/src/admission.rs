@@ -219,17 +219,14 @@ mod tests {
     use hyper::service::Service as _;
     use hyper_util::service::TowerToHyperService;
     use laggard_live::{ClockState, LaboratoryOptions, StaleReadAction, spawn};
+    use laggard_testkit::built_in;
 
     use super::*;
     use crate::routes;
 
     #[tokio::test(start_paused = true)]
     async fn an_idle_session_ends_with_its_client_and_an_open_page_keeps_its_slot() {
-        let scenario = laggard_preset::parse(
-            "user-profile",
-            laggard_testkit::preset_text("user-profile").as_bytes(),
-        )
-        .expect("a preset");
+        let scenario = built_in("user-profile");
         let seed = scenario.seed;
         let first_stale_read = StaleReadAction::Ignore;
         let (handle, _task) = spawn(

@@ -3,7 +3,7 @@
 use std::{ops::ControlFlow, sync::Arc};
 
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_testkit::sample;
+use laggard_testkit::{sample, scenario};
 
 use crate::{
     presets::{find, lesson_names},
@@ -212,7 +212,7 @@ fn every_key_of_the_laboratory_is_understood() {
 #[test]
 fn a_wait_gives_up_when_messages_pile_up() {
     let text = "title: Slow links\nsystem: redis";
-    let scenario = laggard_preset::parse("slow", text.as_bytes()).expect("a preset");
+    let scenario = scenario(text);
     let text = transcript(scenario, "set latency 30d\nwait 10d");
     assert!(text.contains("faster than the links"), "{text}");
 }
@@ -220,7 +220,7 @@ fn a_wait_gives_up_when_messages_pile_up() {
 #[test]
 fn a_wait_passes_over_quiet_time() {
     let text = "title: Idle\nsystem: redis";
-    let scenario = laggard_preset::parse("idle", text.as_bytes()).expect("a preset");
+    let scenario = scenario(text);
     let text = transcript(scenario, "wait 100h");
     assert!(text.contains("It is 100:00:00.00"), "{text}");
 }

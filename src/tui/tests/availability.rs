@@ -13,6 +13,7 @@ use laggard_sim::{
     data::{CrdtUpdate, Value, ValueKind},
     net::PartitionShape,
 };
+use laggard_testkit::built_in;
 use proptest::prelude::*;
 
 use super::stage::{Stage, favourite_colour};
@@ -131,7 +132,7 @@ proptest! {
         preset in prop::sample::select(&PRESETS[..]),
         steps in prop::collection::vec(step(), 1..9),
     ) {
-        let scenario = crate::presets::find(preset).expect("built in");
+        let scenario = built_in(preset);
         let (seed, key) = (scenario.seed, scenario.focus);
         let mut run = Timeline::new(Arc::new(scenario), seed);
         for step in &steps {

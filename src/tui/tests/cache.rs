@@ -2,6 +2,7 @@
 
 use laggard_live::{Snapshot, TraceSide};
 use laggard_sim::{cache::CacheStrategy, scenario::Scenario};
+use laggard_testkit::scenario;
 
 use super::{
     course::go_on,
@@ -27,7 +28,7 @@ pub(super) fn shop(cluster: &str, cache: &str) -> Scenario {
          clients: [{{name: ann, timeout: 1min}}, {{name: ben, timeout: 1min}}]\n\
          data: {{price: 10}}"
     );
-    laggard_preset::parse("the shop", preset.as_bytes()).expect("a valid preset")
+    scenario(&preset)
 }
 
 /// Ben reads, and his fill is held. Then Ann writes 12, and her delete arrives.
@@ -296,7 +297,7 @@ fn a_step_names_its_replica_if_the_ring_is_in_the_way_of_its_wire() {
 cluster: {replicas: 4, replication: {leaderless: {n: 2}}}
 cache: {}
 data: {v: 1, w: 1, x: 1, y: 1, z: 1}";
-    let scenario = laggard_preset::parse("ring", preset.as_bytes()).expect("a valid preset");
+    let scenario = scenario(preset);
     let mut stage = Stage::played(scenario, "3w||");
     stage.assert_shows(&["ring ", "commit at c"]);
 }

@@ -18,7 +18,7 @@ use laggard_sim::{
     data::KeyState,
     protocol::{MemberNews, ReplicaRole},
 };
-use laggard_testkit::sample;
+use laggard_testkit::{sample, scenario};
 use unicode_width::UnicodeWidthStr;
 
 use super::stage::{Stage, favourite_colour};
@@ -114,7 +114,7 @@ network: {latency: 200ms}
 data: {x: 0}
 workload: {rate: 50/s, reads: 50%}
 ";
-    let mut stage = Stage::new(laggard_preset::parse("busy", preset.as_bytes()).expect("valid"));
+    let mut stage = Stage::new(scenario(preset));
     let mut captions = BTreeSet::new();
     for _ in 0..100 {
         stage.wait(50);

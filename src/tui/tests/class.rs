@@ -118,7 +118,7 @@ fn both_rounds_of_a_vote_are_kept_when_the_next_lesson_opens() {
                   - {predict: Which, choices: {a: new, b: old}}\n\
                   - {read: {key: x}, answer: b}\n\
                   - say: Done.\n";
-    let scenario = laggard_preset::parse("votes", preset.as_bytes()).expect("a preset");
+    let scenario = laggard_testkit::scenario(preset);
     let mut stage = Stage::played(scenario, "n|");
     stage.ui.class.join(None, "ada", "ada").expect("a place");
     for (choice, keys) in [(0, "a3b2v"), (1, "5⏎|")] {
@@ -180,9 +180,8 @@ fn phones_receive_the_answer_of_every_question_or_that_the_script_gives_none() {
     let has_question =
         |name: &&str| builtin_text(name).is_some_and(|text| text.contains("predict"));
     let asking = builtin_presets().map(|(name, _)| name).filter(has_question);
-    let built_in = sample(asking, 6).map(|name| crate::presets::find(name).expect("built in"));
-    let unanswered =
-        laggard_preset::parse("unanswered.yaml", UNANSWERED.as_bytes()).expect("a preset");
+    let built_in = sample(asking, 6).map(laggard_testkit::built_in);
+    let unanswered = laggard_testkit::scenario(UNANSWERED);
     for scenario in built_in.chain([unanswered]) {
         let name = scenario.title.clone();
         let mut stage = Stage::new(scenario);

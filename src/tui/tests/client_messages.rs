@@ -5,6 +5,7 @@ use laggard_sim::{
     action::Command,
     net::{ClientCut, ClientMessage, PartitionShape},
 };
+use laggard_testkit::scenario;
 
 use super::stage::Stage;
 
@@ -20,7 +21,7 @@ network: {{latency: 100ms}}
 clients: {clients}
 data: {{colour: blue}}"
     );
-    Stage::new(laggard_preset::parse("colour.yaml", preset.as_bytes()).expect("a preset"))
+    Stage::new(scenario(&preset))
 }
 
 #[test]
@@ -102,7 +103,7 @@ fn a_retry_that_meets_its_first_attempt_stays_in_the_caption() {
              script: [freeze: a, write: {{key: claim, value: mine, if_absent: true}}, \
              {{thaw: a, after: 1500ms}}]}}"
         );
-        let scenario = laggard_preset::parse("claim.yaml", preset.as_bytes()).expect("a preset");
+        let scenario = scenario(&preset);
         let mut stage = Stage::played(scenario, "n");
         stage.wait_for_script();
         let caption = stage.snapshot().caption();

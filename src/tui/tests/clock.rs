@@ -12,6 +12,7 @@ use laggard_sim::{
     protocol::primary::MemberRole,
 };
 use laggard_term::platform::events::KeyCode;
+use laggard_testkit::scenario;
 use proptest::prelude::*;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
 
@@ -219,7 +220,7 @@ fn undo_and_a_saved_session_keep_the_times_of_writes_during_a_pause() {
 
     let text = encode_session(&typed.scenario, typed.seed, typed.run.log(), typed.end);
     let text = text.expect("a session");
-    let session = laggard_preset::parse("session", text.as_bytes()).expect("valid");
+    let session = scenario(&text);
     stage.request(LaboratoryRequest::Load(Arc::new(session), typed.seed));
     let positions = |snapshot: &Snapshot| -> Vec<_> {
         snapshot

@@ -2,6 +2,7 @@
 
 use laggard_live::{CompareWith, ComparisonKind, LaboratoryRequest, Snapshot};
 use laggard_sim::{SimDuration, SimTime, scenario::PresetChange};
+use laggard_testkit::scenario;
 
 use super::stage::Stage;
 use crate::tui::{
@@ -169,7 +170,7 @@ fn the_runs_are_stacked_where_their_cards_would_be_too_narrow() {
 /// converged.
 fn converged_beside(change: &str) -> Stage {
     let preset = "{title: t, cluster: {replicas: 3}, network: {latency: 2s}, data: {x: blue}}";
-    let scenario = laggard_preset::parse("the preset", preset.as_bytes()).expect("valid");
+    let scenario = scenario(preset);
     let mut stage = Stage::new(scenario);
     let other = CompareWith::Change(PresetChange::new(change, change));
     stage.request(LaboratoryRequest::Comparison(Some(other)));

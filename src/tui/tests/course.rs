@@ -9,7 +9,7 @@ use laggard_sim::{
     action::Condition,
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction},
 };
-use laggard_testkit::sample;
+use laggard_testkit::{built_in, sample, scenario};
 
 use super::{key_scenes::GOAL_KEYS, stage::Stage};
 use crate::{
@@ -24,7 +24,7 @@ const MAX_PRESSES: usize = 12;
 const LONGEST_WAIT_MS: u64 = 5_000;
 
 fn lesson(name: &str) -> Scenario {
-    crate::presets::find(name).expect("built in")
+    built_in(name)
 }
 
 /// Presses `n`, or `answer` and Enter at a question, and waits for the script's next sentence.
@@ -281,7 +281,7 @@ fn with_goal(name: &str, goal: &str) -> Scenario {
         &format!("problems: [{name}]"),
         &format!("goal: {{say: Try it., solution: [], {goal}}}"),
     );
-    laggard_preset::parse(name, text.as_bytes()).expect("a lesson")
+    scenario(&text)
 }
 
 #[test]

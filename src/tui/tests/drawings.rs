@@ -3,6 +3,7 @@
 use laggard_live::drawings::{Exchange, Merge, clocked_events};
 use laggard_sim::data::CausalOrder;
 use laggard_term::theme::{ASCII, ColourDepth, ThemeKind};
+use laggard_testkit::scenario;
 
 use super::{course::go_on, stage::Stage};
 
@@ -199,7 +200,7 @@ cluster: {replicas: 2, replication: {leaderless: {n: 2, write: one, replicate: g
 data: {k0: 0, k1: 0, k2: 0, k3: 0, k4: 0, k5: 0, k6: 0, k7: 0}
 script: [write: {key: k0, value: 1}, write: {key: k7, value: 1}, {say: Two keys differ., show: exchange}]
 ";
-    let scenario = laggard_preset::parse("trees", preset.as_bytes()).expect("a preset");
+    let scenario = scenario(preset);
     let mut stage = Stage::new(scenario);
     go_on(&mut stage, "a");
     let exchange = Exchange::next(&stage.snapshot()).expect("an exchange");
@@ -231,7 +232,7 @@ clients: [{{name: ann, at: oslo}}, {{name: ben, at: lima}}]
 data: {{x: egg}}
 script: [{script}]"
     );
-    let scenario = laggard_preset::parse("list", preset.as_bytes()).expect("a preset");
+    let scenario = scenario(&preset);
     let mut stage = Stage::new(scenario);
     go_on(&mut stage, "a");
     stage.text(80, 24)

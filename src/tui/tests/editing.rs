@@ -6,6 +6,7 @@ use std::sync::Arc;
 use laggard_live::{LinkCut, Snapshot, encode_session};
 use laggard_sim::{NodeId, OperationOutcome, RunPosition, SimDuration, action::Command};
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
+use laggard_testkit::scenario;
 use proptest::prelude::*;
 use ratatui::layout::{Position, Rect};
 
@@ -370,7 +371,7 @@ fn press_and_check(stage: &mut Stage, key: char) -> Result<(), TestCaseError> {
 
 /// Plays a saved session up to `end`.
 fn replayed(text: &str, end: RunPosition) -> Snapshot {
-    let scenario = laggard_preset::parse("saved", text.as_bytes()).expect("a valid preset");
+    let scenario = scenario(text);
     let (seed, focus) = (scenario.seed, scenario.focus);
     let mut report = laggard_explain::run(&Arc::new(scenario), seed, |_, _| ());
     assert_eq!(report.failed_steps, 0);

@@ -5,6 +5,7 @@ use laggard_sim::{
     action::{CausalContext, ClientOperation, Command, KeyOperation},
     data::Value,
 };
+use laggard_testkit::scenario;
 
 use super::stage::Stage;
 
@@ -16,7 +17,7 @@ data: {token: none}";
 
 #[test]
 fn a_card_shows_the_time_left_and_then_that_the_key_has_expired() {
-    let scenario = laggard_preset::parse("token.yaml", PRESET.as_bytes()).expect("a preset");
+    let scenario = scenario(PRESET);
     let mut stage = Stage::new(scenario);
     let write = KeyOperation::Write {
         value: Value::text("abc"),

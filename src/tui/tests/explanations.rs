@@ -8,6 +8,7 @@ use laggard_sim::{
     action::{Command, KeyOperation},
     scenario::{Scenario, StepAction},
 };
+use laggard_testkit::scenario;
 
 use super::{course::go_on, stage::Stage};
 use crate::{
@@ -17,8 +18,8 @@ use crate::{
 
 /// Plays a script with a stale read at db2 to its last sentence.
 fn after_the_stale_read(seed: u64) -> Stage {
-    let preset = include_bytes!("../../../tests/cases/stale-reads/the-read-just-judged.yaml");
-    let scenario = laggard_preset::parse("case", preset).expect("a preset");
+    let preset = include_str!("../../../tests/cases/stale-reads/the-read-just-judged.yaml");
+    let scenario = scenario(preset);
     let mut stage = Stage::new(Scenario {
         seed: Seed(seed),
         ..scenario

@@ -8,6 +8,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::Scenario,
 };
+use laggard_testkit::{built_in, scenario};
 
 use super::stage::Stage;
 use crate::{presets::lesson_names, tui::frame::coach};
@@ -17,7 +18,7 @@ const SEEDS: std::ops::Range<u64> = 0..20;
 fn preset(name: &str, seed: u64) -> Scenario {
     Scenario {
         seed: Seed(seed),
-        ..crate::presets::find(name).expect("built in")
+        ..built_in(name)
     }
 }
 
@@ -89,7 +90,7 @@ script:
   - read: {{by: bob, key: x, level: {level}}}
 {then}"
     );
-    Stage::new(laggard_preset::parse("stale", text.as_bytes()).expect("valid"))
+    Stage::new(scenario(&text))
 }
 
 #[test]

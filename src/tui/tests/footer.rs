@@ -2,7 +2,7 @@
 
 use laggard_run::script::LessonPrompt;
 use laggard_sim::scenario::Drawing;
-use laggard_testkit::sample;
+use laggard_testkit::{sample, scenario};
 use ratatui::layout::Rect;
 
 use super::stage::{Stage, rows};
@@ -118,7 +118,7 @@ script:
   - say: Short again.
 "
     );
-    let scenario = laggard_preset::parse("long", preset.as_bytes()).expect("valid");
+    let scenario = scenario(&preset);
     assert!(play_through("long", Stage::new(scenario), 80, 24) < 16);
 }
 
@@ -135,7 +135,7 @@ script:
   - {{read: {{key: x}}, answer: e}}
 "
     );
-    let scenario = laggard_preset::parse("long", preset.as_bytes()).expect("valid");
+    let scenario = scenario(&preset);
     assert!(play_through("long", Stage::new(scenario), 80, 24) >= 10);
 }
 

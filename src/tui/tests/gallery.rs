@@ -7,7 +7,7 @@ use laggard_term::{
     svg::{AnimatedSvg, svg},
     theme::{ColourDepth, ThemeKind},
 };
-use laggard_testkit::sample;
+use laggard_testkit::{built_in, sample};
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -15,7 +15,7 @@ use ratatui::{
 };
 
 use super::stage::Stage;
-use crate::{presets::builtin_text, tui::frame::still::render_for_export};
+use crate::tui::frame::still::render_for_export;
 
 /// One screen in the book.
 struct Plate {
@@ -157,8 +157,7 @@ impl Plate {
 }
 
 fn stage(preset: &str) -> Stage {
-    let text = builtin_text(preset).expect("built in");
-    let scenario = laggard_preset::parse(preset, text.as_bytes()).expect("valid");
+    let scenario = built_in(preset);
     let mut stage = Stage::for_newcomer(scenario);
     stage.theme(ThemeKind::Dark, ColourDepth::True);
     stage

@@ -44,7 +44,7 @@ fn scenario(replicas: usize, system: &str, more: &str) -> Scenario {
          clients: [{{name: ann}}, {{name: ben}}]\n\
          data: {{color: blue}}\n{more}"
     );
-    laggard_preset::parse("improvised", text.as_bytes()).expect("a valid preset")
+    laggard_testkit::scenario(&text)
 }
 
 /// Returns groups of keys. The picture is checked after each group.

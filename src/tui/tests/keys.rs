@@ -6,6 +6,7 @@ use std::{collections::BTreeSet, mem};
 use laggard_live::sentences::Refusal;
 use laggard_sim::action::{NodeStatus, SessionGuarantee};
 use laggard_term::platform::events::{KeyCode, KeyEvent, KeyModifiers};
+use laggard_testkit::scenario;
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
@@ -92,7 +93,7 @@ fn play(scene: &Scene) {
 fn open(opens: Opens) -> Stage {
     match opens {
         Opens::Preset(text) => {
-            let scenario = laggard_preset::parse("a preset", text.as_bytes()).expect("a preset");
+            let scenario = scenario(text);
             let mut stage = Stage::new(scenario);
             stage.ui.preset = Some("preset.yaml".into());
             stage

@@ -1,7 +1,7 @@
 //! The caption names the user's last action, its advice is true, and a wait says how long it takes.
 
 use laggard_live::caption::CaptionKind;
-use laggard_testkit::sample;
+use laggard_testkit::{sample, scenario};
 
 use super::{captions::caption, stage::Stage};
 use crate::{presets::builtin_presets, tui::frame::caption::is_from_script};
@@ -35,7 +35,7 @@ const ACTIONS: [&str; 24] = [
 ];
 
 fn of_yaml(preset: &str) -> Stage {
-    Stage::new(laggard_preset::parse("test", preset.as_bytes()).expect("valid"))
+    Stage::new(scenario(preset))
 }
 
 #[test]

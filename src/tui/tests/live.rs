@@ -14,6 +14,7 @@ use laggard_term::{
     backdrop::BackgroundQuery,
     theme::{ColourDepth, Theme, ThemeKind, UNICODE},
 };
+use laggard_testkit::{built_in, scenario};
 
 use crate::{
     course::bookmark::BookmarkWriter,
@@ -31,7 +32,7 @@ const SLOW_INPUT: Duration = Duration::from_secs(2);
 
 /// Opens the default preset, as `laggard` without arguments does.
 fn open_default(backdrop: BackgroundQuery) -> Emulator {
-    let scenario = crate::presets::find(DEFAULT_PRESET).expect("built in");
+    let scenario = built_in(DEFAULT_PRESET);
     let ui = new_ui().with_preset(DEFAULT_PRESET);
     start(scenario, ui, StaleReadAction::Invite, backdrop)
 }
@@ -46,7 +47,7 @@ fn open_paused() -> Emulator {
 
 /// Opens the text of a preset. Its clock does not wait for a newcomer.
 fn open(preset: &str, motion: Motion) -> Emulator {
-    let scenario = laggard_preset::parse("a preset", preset.as_bytes()).expect("a preset");
+    let scenario = scenario(preset);
     let mut ui = new_ui();
     ui.options.motion = motion;
     start(

@@ -2,6 +2,7 @@
 
 use laggard_live::Snapshot;
 use laggard_sim::{NodeId, action::Membership};
+use laggard_testkit::{built_in, scenario};
 use strum::VariantArray;
 
 use super::stage::Stage;
@@ -31,7 +32,7 @@ const PROTOCOLS: [&str; 8] = [
 ];
 
 fn opened(preset: &str, keys: &str) -> Stage {
-    let scenario = laggard_preset::parse("ring", preset.as_bytes()).expect("a valid preset");
+    let scenario = scenario(preset);
     Stage::played(scenario, keys)
 }
 
@@ -159,7 +160,7 @@ fn a_joining_replica_takes_writes_but_no_reads_until_it_has_the_old_keys() {
 
 #[test]
 fn the_header_adds_an_acknowledgement_exactly_if_the_write_waits_for_it() {
-    let zoned = crate::presets::find("lesson-ring").expect("built in").text;
+    let zoned = built_in("lesson-ring").text;
     let zoned = zoned.replace("{n: {eu: 2},", "{n: {eu: 2, us: 2},");
     let mut extras = Vec::new();
     for (preset, keys) in [
@@ -232,7 +233,7 @@ fn the_ribbon_of_a_new_replica_begins_when_it_joins() {
 #[test]
 fn the_arrows_of_the_settings_let_replicas_join_and_leave_a_run_that_cannot_restart() {
     use Membership::{Joining, Leaving, Member};
-    let mut scenario = laggard_preset::parse("ring", RING.as_bytes()).expect("a valid preset");
+    let mut scenario = scenario(RING);
     scenario.text = "".into();
     let mut stage = Stage::played(scenario, "3w|K►");
     assert_eq!(

@@ -74,7 +74,7 @@ fn scenario(replicas: usize, system: &str, extra: Extra) -> Scenario {
          data: {{color: blue}}\n{cache}",
         names.join(", ")
     );
-    laggard_preset::parse("improvised", text.as_bytes()).expect("a valid preset")
+    laggard_testkit::scenario(&text)
 }
 
 /// Returns a few keys that belong together. `|` waits for a second, and `·` draws a frame. For

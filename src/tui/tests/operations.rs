@@ -5,6 +5,7 @@ use std::{fmt::Write, ops::RangeInclusive, sync::Arc};
 use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::action::KeyOperation;
+use laggard_testkit::scenario;
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use super::stage::rows;
@@ -48,7 +49,7 @@ script:
   - {{judge: {{a: {{history: causal}}, b: {{not: {{history: causal}}}}}}, answer: a}}
 "
     );
-    let scenario = Arc::new(laggard_preset::parse("bars", preset.as_bytes()).expect("a preset"));
+    let scenario = Arc::new(scenario(&preset));
     let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
     let (at, question) = &report.said[0];
     let mut run = report.timeline.restarted();

@@ -9,7 +9,7 @@ use laggard_term::{
     svg::svg,
     theme::{ColourDepth, ThemeKind},
 };
-use laggard_testkit::repository;
+use laggard_testkit::{built_in, repository};
 
 use super::{gallery::check_drawn, stage::Stage};
 
@@ -25,7 +25,7 @@ fn with_source(stage: &str, source: &str) -> Scenario {
     let path = folder.path().join("replica.py");
     fs::write(&path, source).expect("a file");
     let program = ChildProgram::load(&path).unwrap_or_else(|error| panic!("{error}"));
-    let preset = crate::presets::find(stage).expect("built in");
+    let preset = built_in(stage);
     preset.with_program(Arc::new(program)).expect("suitable")
 }
 
@@ -104,6 +104,6 @@ fn a_stage_ends_with_its_result() {
 
 #[test]
 fn a_stage_without_a_program_ends_with_the_command_for_one() {
-    let preset = crate::presets::find("lab-1").expect("built in");
+    let preset = built_in("lab-1");
     played_to_end(preset).assert_shows(&["A built-in protocol ran this stage."]);
 }

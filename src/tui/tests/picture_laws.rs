@@ -8,7 +8,7 @@ use laggard_sim::{
     data::{KeyState, Value},
 };
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
-use laggard_testkit::sample;
+use laggard_testkit::{built_in, sample};
 use laggard_widgets::{absence::absence_word, cluster::ClusterPicture};
 use ratatui::{
     buffer::Buffer,
@@ -230,7 +230,7 @@ impl<'a> Picture<'a> {
 /// Calls `check` at each sentence of a preset, and at one moment between each pair of consecutive
 /// sentences.
 fn for_each_moment(name: &str, mut check: impl FnMut(&Snapshot)) {
-    let scenario = Arc::new(crate::presets::find(name).expect("built in"));
+    let scenario = Arc::new(built_in(name));
     let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
     let mut playback = report.timeline.restarted();
     for (position, said) in &report.said {

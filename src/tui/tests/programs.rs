@@ -8,7 +8,10 @@ use laggard_sim::{
     protocol::program::{NotForPrograms, Program},
     scenario::Scenario,
 };
-use laggard_testkit::programs::{Faulty, Gossip, Template};
+use laggard_testkit::{
+    programs::{Faulty, Gossip, Template},
+    scenario,
+};
 
 use super::stage::Stage;
 
@@ -22,7 +25,7 @@ script:
   - read: {by: ann, key: x}";
 
 fn preset() -> Scenario {
-    laggard_preset::parse("mine.yaml", PRESET.as_bytes()).expect("a preset")
+    scenario(PRESET)
 }
 
 /// Opens a cluster of three replicas that run `program`, and presses `keys`.

@@ -4,14 +4,14 @@
 use laggard_live::LaboratoryRequest;
 use laggard_run::CommandSource;
 use laggard_sim::{NodeId, action::Command, net::PartitionShape};
+use laggard_testkit::built_in;
 
 use super::stage::Stage;
-use crate::{presets::builtin_text, tui::frame::coach};
+use crate::tui::frame::coach;
 
 /// Opens a built-in preset without its script.
 pub(crate) fn stage(preset: &str) -> Stage {
-    let text = builtin_text(preset).expect("a built-in preset");
-    let mut scenario = laggard_preset::parse(preset, text.as_bytes()).expect("valid");
+    let mut scenario = built_in(preset);
     scenario.script.clear();
     Stage::new(scenario)
 }

@@ -1,5 +1,7 @@
 //! Writes that a client sends again, in the picture, the Timeline and the explanation.
 
+use laggard_testkit::scenario;
+
 use super::{course::go_on, stage::Stage};
 
 const PRESET: &str = "title: A like
@@ -51,7 +53,7 @@ fn the_picture_shows_the_attempts_that_the_lesson_speaks_of() {
 
 #[test]
 fn retries_from_the_session_count_twice_and_the_explanation_offers_a_key() {
-    let scenario = laggard_preset::parse("like.yaml", PRESET.as_bytes()).expect("a preset");
+    let scenario = scenario(PRESET);
     let mut stage = Stage::new(scenario);
     stage.run("session");
     stage.keys("▼▼▼▼▼▼▼⏎");

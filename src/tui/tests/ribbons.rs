@@ -10,6 +10,7 @@ use laggard_term::{
     platform::events::{KeyCode, MouseButton, MouseEventKind},
     theme::{ColourDepth, Theme, ThemeKind, UNICODE},
 };
+use laggard_testkit::{built_in, scenario};
 use laggard_widgets::ribbons::{Ribbons, RibbonsLayout};
 use ratatui::{
     buffer::Buffer,
@@ -90,7 +91,7 @@ fn assert_true_colours(name: &str, timeline: &Timeline) -> usize {
 fn in_every_preset_each_column_has_the_colour_of_the_value_held_then() {
     let mut compared = 0;
     for (name, _) in crate::presets::builtin_presets() {
-        let scenario = Arc::new(crate::presets::find(name).expect("built in"));
+        let scenario = Arc::new(built_in(name));
         let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
         compared += assert_true_colours(name, &report.timeline);
     }
@@ -282,7 +283,7 @@ fn an_open_question_hides_its_replica_and_the_verdicts() {
 #[test]
 fn under_load_a_frame_changes_only_the_newest_columns() {
     let preset = "{title: Busy, cluster: {replicas: 5}, network: {latency: 400ms}, workload: {rate: 200/s, reads: 50%, keys: 3}}";
-    let scenario = laggard_preset::parse("busy.yaml", preset.as_bytes()).expect("a preset");
+    let scenario = scenario(preset);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
     let mut series = laggard_live::SnapshotSeries::default();
@@ -331,7 +332,7 @@ network: {latency: 20ms}
 data: {x: 0}
 workload: {rate: 100/s, reads: 10%}
 ";
-    let mut stage = Stage::new(laggard_preset::parse("busy", preset.as_bytes()).expect("valid"));
+    let mut stage = Stage::new(scenario(preset));
     stage.keys("3z||·⇥");
     let text = stage.text(80, 24);
     assert!(text.contains("height: versions behind"), "{text}");

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use laggard_live::{KeyAtReplica, Snapshot};
 use laggard_run::script::LessonPrompt;
+use laggard_testkit::scenario;
 
 use super::{stage::Stage, truth::text_of};
 use crate::tui::keys::Action;
@@ -78,7 +79,7 @@ script:
   - {say: It is unused., claim: {replica: a, key: order, holds: paid}}
   - {say: The order is paid., claim: {replica: a, key: order, holds: paid}}
 ";
-    let scenario = laggard_preset::parse("keys.yaml", preset.as_bytes()).expect("a preset");
+    let scenario = scenario(preset);
     let mut stage = Stage::new(scenario);
     for (words, key) in [
         ("What is the coupon?", "coupon"),

@@ -2,6 +2,7 @@
 //! out a failover by hand.
 
 use laggard_live::sentences::Refusal;
+use laggard_testkit::built_in;
 
 use super::{regions::stage, stage::Stage, truth::text_of};
 use crate::{
@@ -217,7 +218,7 @@ fn each_database_has_only_its_own_settings() {
 
 #[test]
 fn lines_set_the_delay_of_one_standby_and_tell_its_state() {
-    let scenario = crate::presets::find("postgres-saved-profile").expect("built in");
+    let scenario = built_in("postgres-saved-profile");
     let seed = scenario.seed;
     let mut said = String::new();
     let mut repl = Repl::new(scenario.into(), seed);

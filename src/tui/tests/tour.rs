@@ -1,8 +1,10 @@
 //! Plays every built-in preset to its end on the screen.
 
+use laggard_testkit::built_in;
+
 use super::stage::Stage;
 use crate::{
-    presets::{builtin_presets, builtin_text},
+    presets::builtin_presets,
     tui::{frame::caption::Caption, keys::KeymapLayer},
 };
 
@@ -44,8 +46,7 @@ fn check_frames(name: &str, stage: &mut Stage) {
 #[ignore = "slow"]
 fn every_preset_can_be_played_through_and_looked_at_at_every_size() {
     for (name, _) in builtin_presets() {
-        let text = builtin_text(name).expect("built in");
-        let mut stage = Stage::new(laggard_preset::parse(name, text.as_bytes()).expect("valid"));
+        let mut stage = Stage::new(built_in(name));
         let steps = stage.snapshot().script.steps;
         let mut stuck = 0;
         check_frames(name, &mut stage);

@@ -1,5 +1,7 @@
 //! A cluster whose zones do not fit side by side.
 
+use laggard_testkit::scenario;
+
 use super::stage::Stage;
 
 const THREE_ZONES: &str = "
@@ -26,7 +28,7 @@ script:
 
 /// Returns three zones, of which the last is cut off and has answered a stale read.
 pub(super) fn three_zones() -> Stage {
-    let scenario = laggard_preset::parse("zones", THREE_ZONES.as_bytes()).expect("a valid preset");
+    let scenario = scenario(THREE_ZONES);
     Stage::played(scenario, "n||")
 }
 

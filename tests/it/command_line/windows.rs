@@ -6,6 +6,7 @@ use std::{fs, path::Path, process::Stdio};
 use laggard::presets::builtin_text;
 use laggard_live::encode_journal;
 use laggard_sim::{RunPosition, Seed};
+use laggard_testkit::scenario;
 
 use super::{errors, file, out};
 use crate::binary::raw_command;
@@ -58,7 +59,7 @@ fn assert_any_editor_will_do(arguments: &str, name: &str, text: &str) -> String 
 #[test]
 fn every_kind_of_input_may_have_a_byte_order_mark_and_crlf() {
     let story = preset("favorite-color");
-    let scenario = laggard_preset::parse("story", story.as_bytes()).expect("valid");
+    let scenario = scenario(story);
     let journal = encode_journal(&scenario, Seed(1), &[], RunPosition::default());
     let history = include_str!("../../../assets/histories/set.edn");
     for (arguments, name, text) in [

@@ -1,5 +1,7 @@
 //! A replay with a changed setting keeps a command's place among the events of its instant.
 
+use std::sync::Arc;
+
 use laggard_explain::fixes::FixOutcome;
 use laggard_run::{CommandSource, Timeline, check::AnomalyKind};
 use laggard_sim::{
@@ -7,8 +9,9 @@ use laggard_sim::{
     action::{ClientOperation, Command, KeyOperation, SessionGuarantee},
     data::Value,
 };
+use laggard_testkit::scenario;
 
-use crate::why::support::{scenario, tested, try_everything};
+use crate::why::support::{tested, try_everything};
 
 const TWO_FAR_REPLICAS: &str = "
 title: A write reaches d and e at one instant
@@ -44,7 +47,7 @@ fn submit(timeline: &mut Timeline, client: ClientId, node: NodeId, action: KeyOp
 /// fix if the reads came before both arrivals, or after both.
 #[test]
 fn reads_stay_between_two_arrivals_of_the_same_instant() {
-    let mut timeline = Timeline::new(scenario(TWO_FAR_REPLICAS), Seed(1));
+    let mut timeline = Timeline::new(Arc::new(scenario(TWO_FAR_REPLICAS)), Seed(1));
     timeline.advance_to(SimTime::ZERO + SimDuration::millis(7));
     let write = KeyOperation::write(Value::Number(1));
     submit(&mut timeline, WRITER, A, write);

@@ -19,9 +19,9 @@ use laggard_sim::{
     action::{Command, KeyOperation, SessionGuarantee},
     data::Value,
 };
-use laggard_testkit::{random_preset, runs};
+use laggard_testkit::{random_preset, runs, scenario};
 
-use crate::why::support::{printed_changes, scenario};
+use crate::why::support::printed_changes;
 
 /// Options that the simulation accepts more widely, each with the only real systems that have it.
 const OWNERS: [(&str, &[&str]); 14] = [

@@ -5,18 +5,15 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard::presets::builtin_presets;
 use laggard_sim::{EventKind, KeyId, NodeId, WriteId};
-use laggard_testkit::sample;
+use laggard_testkit::{built_in, sample, scenario};
 use regex_lite::Regex;
 
-use crate::{
-    binary::{RunToEnd as _, laggard},
-    why::support::scenario,
-};
+use crate::binary::{RunToEnd as _, laggard};
 
 #[test]
 fn versions_count_the_writes_of_their_key_in_the_order_of_acceptance() {
     for (name, _) in builtin_presets() {
-        let scenario = Arc::new(laggard::presets::find(name).expect("built in"));
+        let scenario = Arc::new(built_in(name));
         let initial = scenario.initial.iter().map(|(key, _)| (*key, 1));
         let mut counts: BTreeMap<KeyId, u32> = initial.collect();
         laggard_explain::run(&scenario, scenario.seed, |timeline, fact| {
@@ -38,7 +35,7 @@ fn versions_count_the_writes_of_their_key_in_the_order_of_acceptance() {
 fn a_version_keeps_its_name_while_a_replica_holds_it() {
     // Replica c keeps the second version of x. The ledger forgets that write, because b lacks too
     // many later ones.
-    let scenario = scenario(
+    let scenario = Arc::new(scenario(
         "
 title: Long ago
 data: {x: 0, y: 0}
@@ -54,7 +51,7 @@ script:
   - workload: start
   - pause: 15s
 ",
-    );
+    ));
     let timeline = laggard_explain::run(&scenario, scenario.seed, |_, _| {}).timeline;
     let ledger = timeline.ledger();
     let simulation = timeline.simulation();

@@ -1,6 +1,8 @@
 //! The law of fixes under a partition, over random presets: a fix that needs the other side shows
 //! its failures, or says that it depends on a client without a home.
 
+use std::sync::Arc;
+
 use laggard_explain::{
     diagnosis::DiagnosisSubject,
     fixes::{FixSearch, TestedFix},
@@ -14,9 +16,7 @@ use laggard_sim::{
     action::Command,
     net::{ClientMessage, ClientRoute},
 };
-use laggard_testkit::{random_preset, runs};
-
-use crate::why::support::scenario;
+use laggard_testkit::{random_preset, runs, scenario};
 
 #[test]
 fn a_fix_that_needs_the_other_side_shows_its_failures() {
@@ -24,7 +24,7 @@ fn a_fix_that_needs_the_other_side_shows_its_failures() {
     let mut failures = Vec::new();
     for seed in 0..runs(60, 2_000) {
         let text = random_preset(seed.into());
-        let preset = scenario(&text);
+        let preset = Arc::new(scenario(&text));
         let original = laggard_run::run(&preset, preset.seed).timeline;
         let mut commands = original.log().iter();
         if !commands.any(|logged| matches!(logged.command, Command::Partition { .. })) {

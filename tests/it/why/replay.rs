@@ -11,8 +11,9 @@ use laggard_sim::{
     Seed, SimDuration,
     scenario::{PresetChange, Scenario},
 };
+use laggard_testkit::scenario;
 
-use crate::why::support::{run_with, scenario, seeds};
+use crate::why::support::{run_with, seeds};
 
 fn perform(laboratory: &mut Laboratory, request: LaboratoryRequest) {
     drop(laboratory.handle(request));
@@ -94,7 +95,7 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
         (TWO_CLIENTS, "title=The same"),
     ];
     for (preset, set) in cases {
-        let scenario = scenario(preset);
+        let scenario = Arc::new(scenario(preset));
         let change = PresetChange::new(set, set);
         for seed in seeds() {
             let mut laboratory = played(&scenario, seed, &change);
@@ -117,7 +118,9 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
 fn a_command_that_still_waits_in_the_comparison_is_counted() {
     let change = PresetChange::new("cluster.replication.primary.acks=majority", "a majority");
     let mut laboratory = played(
-        &scenario(include_str!("../../cases/stale-reads/replica-fix.yaml")),
+        &Arc::new(scenario(include_str!(
+            "../../cases/stale-reads/replica-fix.yaml"
+        ))),
         Seed(1),
         &change,
     );

@@ -1,6 +1,8 @@
 //! Explanations for PostgreSQL and MariaDB: the fixes in the database's own terms, their costs, and
 //! the administrator's orders that repair a standby.
 
+use std::sync::Arc;
+
 use laggard_explain::{
     diagnosis::{Diagnosis, DiagnosisSubject, RepairPlan},
     fixes::FixOutcome,
@@ -13,8 +15,9 @@ use laggard_sim::{
     KeyId, NodeId, SimDuration,
     action::{AdminTask, Command},
 };
+use laggard_testkit::scenario;
 
-use crate::why::support::{runs, scenario, tested, try_everything};
+use crate::why::support::{runs, tested, try_everything};
 
 fn saved_profile(system: &str) -> String {
     format!(
@@ -151,7 +154,7 @@ fn the_mildest_order_that_helps_a_standby_is_found() {
 
 #[test]
 fn postgresql_is_another_name_for_postgres() {
-    let read = |system| scenario(&format!("{{title: T, system: {system}}}"));
+    let read = |system| Arc::new(scenario(&format!("{{title: T, system: {system}}}")));
     assert_eq!(read("postgresql").settings, read("postgres").settings);
 }
 

@@ -8,15 +8,8 @@ use laggard_explain::{
 };
 use laggard_preset::WithChanges as _;
 use laggard_run::{Timeline, check::AnomalyKind};
-use laggard_sim::{
-    Seed,
-    scenario::{PresetChange, Scenario},
-};
-
-pub(crate) fn scenario(preset: &str) -> Arc<Scenario> {
-    let scenario = laggard_preset::parse("case.yaml", preset.as_bytes());
-    Arc::new(scenario.unwrap_or_else(|problems| panic!("{problems}")))
-}
+use laggard_sim::{Seed, scenario::PresetChange};
+use laggard_testkit::scenario;
 
 /// Returns two seeds, or twenty if `RUNS` is set.
 pub(crate) fn seeds() -> impl Iterator<Item = Seed> {
@@ -24,7 +17,7 @@ pub(crate) fn seeds() -> impl Iterator<Item = Seed> {
 }
 
 pub(crate) fn runs(preset: &str) -> impl Iterator<Item = Timeline> {
-    let scenario = scenario(preset);
+    let scenario = Arc::new(scenario(preset));
     seeds().map(move |seed| laggard_explain::run(&scenario, seed, |_, _| {}).timeline)
 }
 

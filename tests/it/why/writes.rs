@@ -9,6 +9,7 @@ use laggard_explain::{
 };
 use laggard_run::Timeline;
 use laggard_sim::{NodeId, OperationOutcome, WriteId};
+use laggard_testkit::built_in;
 
 use crate::why::support::{run_with, runs};
 
@@ -129,7 +130,7 @@ fn a_condition_refuses_the_older_write_that_came_later() {
 #[test]
 fn every_replica_that_a_write_reached_holds_it_or_has_a_reason() {
     for (name, _) in laggard_testkit::sample(builtin_presets(), 3) {
-        let scenario = Arc::new(laggard::presets::find(name).expect("built in"));
+        let scenario = Arc::new(built_in(name));
         if scenario.workload.is_some() {
             continue;
         }

@@ -266,6 +266,7 @@ mod tests {
     use std::sync::Arc;
 
     use laggard_sim::SimTime;
+    use laggard_testkit::scenario;
 
     use super::*;
 
@@ -283,7 +284,7 @@ script:
   - write: {{by: ann, key: x, value: 1}}
   - pause: 100ms"
         );
-        let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
+        let scenario = scenario(&yaml);
         let seed = scenario.seed;
         let mut timeline = crate::headless::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         timeline.seek_time(SimTime(10_000_000));

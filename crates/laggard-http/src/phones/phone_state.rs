@@ -341,16 +341,13 @@ mod tests {
         ClientId, KeyId, Seed,
         action::{ClientOperation, Command, ConsistencyLevel, KeyOperation},
     };
+    use laggard_testkit::built_in;
 
     use super::*;
 
     #[test]
     fn an_unanswered_read_shows_no_value() {
-        let scenario = laggard_preset::parse(
-            "favorite-color",
-            laggard_testkit::preset_text("favorite-color").as_bytes(),
-        )
-        .expect("a preset");
+        let scenario = built_in("favorite-color");
         let start = LaboratoryOptions {
             seed: Seed(1),
             first_stale_read: StaleReadAction::Ignore,

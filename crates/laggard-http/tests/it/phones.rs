@@ -18,6 +18,7 @@ use laggard_sim::{
     RunPosition, Seed, SimDuration,
     scenario::{PhoneAccess, PredictionChoice, Scenario, StepAction},
 };
+use laggard_testkit::{built_in, scenario};
 use serde_json::Value;
 use tokio::runtime::{Builder, Runtime};
 
@@ -282,8 +283,7 @@ fn play_script(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepState
 fn every_question_and_claim_of_every_story_is_the_same_with_phones() {
     let mut stories = Vec::new();
     for name in laggard_testkit::preset_names() {
-        let scenario = laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
-            .expect("a preset");
+        let scenario = built_in(name);
         if !scenario
             .script
             .iter()
@@ -328,7 +328,7 @@ fn story(phones: &str) -> Scenario {
          data: {{color: blue}}, script: [{{write: {{key: color, value: green}}}}, {{pause: 2s}}, {{crash: lima}}, \
          {{say: End.}}]}}"
     );
-    laggard_preset::parse("story", text.as_bytes()).expect("a preset")
+    scenario(&text)
 }
 
 fn ok(body: &str) -> Answer {
@@ -446,11 +446,7 @@ fn phones_write_the_key_on_the_screen_before_and_after_a_story_and_where_the_pre
 #[test]
 fn phones_and_metrics_follow_the_key_that_the_screen_shows() {
     let text = "{title: T, cluster: {replicas: [oslo, lima]}, network: {latency: 1s}, data: {color: blue, size: big}}";
-    let class = Class::open(
-        &laggard_preset::parse("keys", text.as_bytes()).expect("a preset"),
-        Seed(1),
-        &["ada"],
-    );
+    let class = Class::open(&scenario(text), Seed(1), &["ada"]);
     let ada = &class.phones[0].1;
     let read =
         || serde_json::from_str::<Value>(&class.ask("POST /class", ada, "{}").1).expect("JSON");
@@ -472,15 +468,7 @@ fn phones_and_metrics_follow_the_key_that_the_screen_shows() {
 
 #[test]
 fn phones_use_up_no_action_of_a_goal() {
-    let class = Class::open(
-        &laggard_preset::parse(
-            "lesson-conflicts",
-            laggard_testkit::preset_text("lesson-conflicts").as_bytes(),
-        )
-        .expect("a preset"),
-        Seed(1),
-        &["ada"],
-    );
+    let class = Class::open(&built_in("lesson-conflicts"), Seed(1), &["ada"]);
     class.request(LaboratoryRequest::Try);
     class.use_every_address("list");
     let commands = class.request(LaboratoryRequest::Frame).commands;

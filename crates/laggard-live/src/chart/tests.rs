@@ -11,6 +11,7 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
+use laggard_testkit::scenario;
 
 use super::*;
 
@@ -182,7 +183,7 @@ fn a_replica_that_crashes_while_it_is_frozen_is_frozen_no_longer() {
 fn the_chart_of_a_long_busy_run_stays_small_and_ends_in_the_present_values() {
     let preset =
         "{title: Busy, network: {latency: 5ms}, workload: {rate: 1000/s, reads: 0%, keys: [x]}}";
-    let scenario = laggard_preset::parse("busy.yaml", preset.as_bytes()).expect("a preset");
+    let scenario = scenario(preset);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut cache = ChartCache::default();
     // The last jumps are too long to follow step by step.

@@ -87,6 +87,8 @@ fn find_answer(after: &[ScriptStep], choices: &[PredictionChoice]) -> Option<Pre
 
 #[cfg(test)]
 mod tests {
+    use laggard_testkit::scenario;
+
     use super::*;
 
     const LESSON: &str = "title: T\ncluster: {replicas: [oslo, lima]}\ndata: {color: blue}\n\
@@ -98,7 +100,7 @@ mod tests {
         - {say: Three., claim: diverged}\n";
 
     fn rows(next: usize) -> String {
-        let scenario = laggard_preset::parse("lesson", LESSON.as_bytes()).expect("a lesson");
+        let scenario = scenario(LESSON);
         let rows = speaker_notes(&scenario, next);
         rows.iter()
             .map(|(head, text)| format!("{head}: {text}"))

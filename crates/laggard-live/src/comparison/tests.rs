@@ -165,7 +165,7 @@ proptest! {
     #[test]
     fn where_nothing_differs_both_are_one_run(actions in prop::collection::vec(action(), 1..40), as_change in any::<bool>()) {
         let text = "title: Plain\ncluster: {replicas: [a, b, c]}\nnetwork: {latency: 500ms}\ndata: {x: 0}\n";
-        let scenario = Arc::new(laggard_preset::parse("plain", text.as_bytes()).expect("a preset"));
+        let scenario = Arc::new(laggard_testkit::scenario(text));
         let mut main = Timeline::new(Arc::clone(&scenario), Seed(7));
         let (with, own) = if as_change {
             (CompareWith::Change(PresetChange { set: vec!["title=Other".into()], description: "another title".into() }), 0)

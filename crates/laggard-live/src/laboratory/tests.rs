@@ -23,8 +23,8 @@ fn start() -> LaboratoryOptions {
 }
 
 fn scenario() -> Arc<Scenario> {
-    let text = b"title: a test\ncluster: {replicas: 3}\nworkload: {rate: 100/s}\n";
-    Arc::new(laggard_preset::parse("a test", text).expect("a preset"))
+    let text = "title: a test\ncluster: {replicas: 3}\nworkload: {rate: 100/s}\n";
+    Arc::new(laggard_testkit::scenario(text))
 }
 
 fn write(value: &str) -> LaboratoryRequest {
@@ -159,7 +159,7 @@ fn a_saved_session_is_opened_once_it_has_been_played() {
     let log = played.timeline().log();
     let end = played.timeline().position();
     let text = encode_session(&scenario(), Seed(1), log, end).expect("it has words");
-    let session = Arc::new(laggard_preset::parse("a session", text.as_bytes()).expect("a preset"));
+    let session = Arc::new(laggard_testkit::scenario(&text));
     let mut laboratory = sliced();
     for stopped in [true, false] {
         drop(laboratory.handle(LaboratoryRequest::Load(Arc::clone(&session), Seed(1))));

@@ -60,7 +60,7 @@ script:
 ";
 
 fn scenario() -> Arc<Scenario> {
-    Arc::new(laggard_preset::parse("cities.yaml", PRESET.as_bytes()).expect("a preset"))
+    Arc::new(laggard_testkit::scenario(PRESET))
 }
 
 fn names() -> DisplayNames {

@@ -17,6 +17,7 @@ use laggard_sim::{
     data::Value,
     scenario::Scenario,
 };
+use laggard_testkit::scenario;
 
 use crate::support::write_action;
 
@@ -28,7 +29,7 @@ const KNOWN_ALLOCATIONS: u64 = 344;
 #[test]
 fn a_message_allocates_no_more_than_it_did() {
     let text = laggard_testkit::w1_preset(5, Duration::from_millis(10));
-    let scenario = laggard_preset::parse("w1", text.as_bytes()).expect("W1 is a valid preset");
+    let scenario = scenario(&text);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(42));
     let mut run_to = |messages: u64| {
         // Each message takes one step. Each write also takes one step, and causes eight messages.
@@ -48,7 +49,7 @@ fn a_message_allocates_no_more_than_it_did() {
 /// anomalies. `rest` is appended to the preset.
 fn slow_cluster(rest: &str) -> Arc<Scenario> {
     let text = format!("title: Costs\ncluster: {{replicas: 3}}\nnetwork: {{latency: 4s}}\n{rest}");
-    Arc::new(laggard_preset::parse("costs", text.as_bytes()).expect("a preset"))
+    Arc::new(scenario(&text))
 }
 
 fn write() -> KeyOperation {
@@ -209,7 +210,7 @@ fn keyframes_of_many_clients_stay_within_their_memory() {
 
 /// Returns the most bytes that a run of a preset holds at once.
 fn peak_bytes_of_run(text: &str, seed: Seed) -> u64 {
-    let scenario = Arc::new(laggard_preset::parse("costs", text.as_bytes()).expect("a preset"));
+    let scenario = Arc::new(scenario(text));
     measure(|| drop(laggard_explain::run(&scenario, seed, |_, _| ()))).bytes_max
 }
 

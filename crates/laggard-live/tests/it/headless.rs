@@ -215,8 +215,7 @@ script:
   - write: {by: ann, key: x, value: 1, wait: {replicas: 1, timeout: 0s}}
   - read: {by: ann, key: x}
 ";
-    let (report, _) =
-        run_all(laggard_preset::parse("waits.yaml", text.as_bytes()).expect("a preset"));
+    let (report, _) = run_all(laggard_testkit::scenario(text));
     assert_eq!(
         findings(&report),
         [(9, VerdictKind::Violated)],

@@ -11,8 +11,8 @@ use laggard_sim::{
     ClientId, KeyId, NodeId, RunPosition, SimDuration, SimTime,
     action::{ClientOperation, Command, KeyOperation, NodeFault},
     data::Value,
-    scenario::Scenario,
 };
+use laggard_testkit::scenario;
 
 use crate::support::write_action;
 
@@ -34,12 +34,8 @@ const SCRIPT: &str = "script:
   - say: The end.
 ";
 
-fn preset(text: &str) -> Arc<Scenario> {
-    Arc::new(laggard_preset::parse("a test", text.as_bytes()).unwrap_or_else(|why| panic!("{why}")))
-}
-
 fn open(text: &str) -> Laboratory {
-    let scenario = preset(text);
+    let scenario = Arc::new(scenario(text));
     let start = LaboratoryOptions {
         seed: scenario.seed,
         first_stale_read: StaleReadAction::Ignore,
@@ -87,7 +83,7 @@ fn wait(millis: u64) -> Request {
 }
 
 fn reload(laboratory: &mut Laboratory, text: &str) -> Snapshot {
-    let scenario = preset(text);
+    let scenario = Arc::new(scenario(text));
     drop(laboratory.handle(Request::Reload(Arc::clone(&scenario), scenario.seed)));
     let snapshot = laboratory.snapshot();
     assert!(Arc::ptr_eq(&snapshot.scenario, &scenario));

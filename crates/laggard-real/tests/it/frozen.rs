@@ -10,6 +10,8 @@ use std::{
     time::Duration,
 };
 
+use laggard_testkit::scenario;
+
 use crate::{server::Server, tool::wait};
 
 const ATTEMPTS: [usize; 3] = [1, 2, 4];
@@ -70,7 +72,7 @@ script:
 expect: [{{read: last, returns: {count}}}]
 "
     );
-    let scenario = Arc::new(laggard_preset::parse("frozen", preset.as_bytes()).expect("a preset"));
+    let scenario = Arc::new(scenario(&preset));
     let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
     assert_eq!(
         report.exit_code(),

@@ -6,6 +6,7 @@ use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{SimDuration, SimTime};
 use laggard_term::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
+use laggard_testkit::scenario;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::Widget};
 
 use crate::tui::{state::Ui, tests::stage::rows};
@@ -28,7 +29,7 @@ impl Moment {
 
     fn play(preset: &str, steps: &[&str], rewind_to: Option<SimTime>) -> Self {
         let text = format!("title: A test\n{preset}\nscript: [{}]\n", steps.join(", "));
-        let scenario = laggard_preset::parse("test", text.as_bytes()).expect("a valid preset");
+        let scenario = scenario(&text);
         let scenario = Arc::new(scenario);
         let report = laggard_explain::run(&scenario, scenario.seed, |_, _| ());
         assert_eq!(report.failed_steps, 0, "{text}");

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use laggard_live::{AccessCodes, ClockMode, ServerInfo};
+use laggard_testkit::scenario;
 
 use crate::tui::{
     state::Effect,
@@ -93,8 +94,8 @@ impl Reader<'_> {
                     return;
                 };
                 let block = rest.split("```").nth(1).expect("a code block");
-                let preset = block.trim_start_matches("yaml").as_bytes();
-                Stage::for_newcomer(laggard_preset::parse(file, preset).expect("a valid preset"))
+                let preset = block.trim_start_matches("yaml");
+                Stage::for_newcomer(scenario(preset))
             }
             _ => return,
         };

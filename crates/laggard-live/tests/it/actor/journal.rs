@@ -17,18 +17,14 @@ use laggard_sim::{
     NodeId, Seed,
     action::{CausalContext, ClientSpec, KeyOperation},
     data::Value,
-    scenario::Scenario,
 };
-use laggard_testkit::{lesson_names, sample};
+use laggard_testkit::{built_in, lesson_names, sample};
 use proptest::{
     prelude::Rng as _,
     test_runner::{RngAlgorithm, TestRng},
 };
 
-use crate::{
-    actor::support::{TestActor, latency, read, write},
-    support::built_in_preset,
-};
+use crate::actor::support::{TestActor, latency, read, write};
 
 /// Returns an empty folder for the journals of one test.
 fn folder(name: &str) -> JournalFolder {
@@ -37,10 +33,6 @@ fn folder(name: &str) -> JournalFolder {
         .join(name);
     let _ = fs::remove_dir_all(&folder);
     JournalFolder(folder)
-}
-
-fn preset(name: &str) -> Scenario {
-    built_in_preset(name)
 }
 
 fn files(folder: &JournalFolder) -> Vec<PathBuf> {
@@ -67,7 +59,7 @@ async fn kill_and_resume(
         .expect("a session")
         .open()
         .expect("a valid journal");
-    let mut actor = TestActor::with_journal(preset("quorum"), folder, class);
+    let mut actor = TestActor::with_journal(built_in("quorum"), folder, class);
     actor.handle.resume(Arc::new(run), file);
     actor
         .until(|snapshot| {
@@ -94,7 +86,7 @@ async fn the_run_comes_back_after_commands_undos_and_branches() {
     for seed in sample(0..40, 10) {
         let folder = folder("random");
         let class = Arc::default();
-        let mut actor = TestActor::with_journal(preset("split-brain"), &folder, &class);
+        let mut actor = TestActor::with_journal(built_in("split-brain"), &folder, &class);
         let mut rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
         actor.execute(latency(90)).await;
         for _ in 0..3 {
@@ -163,8 +155,8 @@ async fn a_lesson_resumes_correctly_after_a_kill_at_or_between_any_sentences() {
     for name in sample(lesson_names(), 11) {
         let folder = folder("lessons");
         let class = Arc::default();
-        let mut uninterrupted = TestActor::new(preset(name));
-        let mut killed = TestActor::with_journal(preset(name), &folder, &class);
+        let mut uninterrupted = TestActor::new(built_in(name));
+        let mut killed = TestActor::with_journal(built_in(name), &folder, &class);
         loop {
             let expected = next_sentence(&mut uninterrupted).await;
             if killed
@@ -210,7 +202,7 @@ async fn a_lesson_resumes_correctly_after_a_kill_at_or_between_any_sentences() {
 async fn an_attempt_at_a_goal_goes_on() {
     let folder = folder("attempt");
     let class = Arc::default();
-    let mut actor = TestActor::with_journal(preset("lesson-copies"), &folder, &class);
+    let mut actor = TestActor::with_journal(built_in("lesson-copies"), &folder, &class);
     actor.request(Request::Try).await;
     let before = actor
         .execute(latency(90))
@@ -251,7 +243,7 @@ fn call(client: &str, key: &str, value: Value) -> ExternalCall {
 
 #[tokio::test(start_paused = true)]
 async fn every_text_that_a_call_accepts_can_be_saved_in_a_preset() {
-    let actor = TestActor::new(preset("user-profile"));
+    let actor = TestActor::new(built_in("user-profile"));
     let characters = ('\0'..='\u{a1}')
         .chain('\u{2000}'..='\u{202f}')
         .chain(['\u{feff}', '\u{fffe}', '\u{ffff}', '😀']);
@@ -286,7 +278,7 @@ async fn every_text_that_a_call_accepts_can_be_saved_in_a_preset() {
 async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() {
     let folder = folder("torn");
     let class = Arc::default();
-    let mut actor = TestActor::with_journal(preset("quorum"), &folder, &class);
+    let mut actor = TestActor::with_journal(built_in("quorum"), &folder, &class);
     for value in ["a", "b", "c"] {
         actor.execute(write(0, value)).await;
     }
@@ -330,7 +322,7 @@ async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() 
 async fn old_journals_are_deleted_but_a_running_one_stays() {
     let folder = folder("many");
     let class = Arc::default();
-    let mut running = TestActor::with_journal(preset("quorum"), &folder, &class);
+    let mut running = TestActor::with_journal(built_in("quorum"), &folder, &class);
     running.after(5_000).await;
     assert_eq!(
         files(&folder).len(),
@@ -341,7 +333,7 @@ async fn old_journals_are_deleted_but_a_running_one_stays() {
     running.execute(latency(90)).await;
     let first = files(&folder);
     for _ in 0..30 {
-        let mut actor = TestActor::with_journal(preset("quorum"), &folder, &class);
+        let mut actor = TestActor::with_journal(built_in("quorum"), &folder, &class);
         actor.execute(latency(90)).await;
         kill(actor).await;
     }

@@ -17,10 +17,11 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::{PredictionChoice, StepAction, StepTiming},
 };
+use laggard_testkit::built_in;
 
 use crate::{
     actor::support::{TestActor, X, all_held, ms, read, scripted, submit, wall_ms, write},
-    support::{built_in_preset, write_action},
+    support::write_action,
 };
 
 const CONVERGED: Condition = Condition::Converged { within: None };
@@ -553,7 +554,7 @@ struct LessonPosition {
 #[test]
 fn a_resumed_lesson_equals_an_uninterrupted_one() {
     for name in laggard_testkit::sample(laggard_testkit::lesson_names(), 5) {
-        let scenario = Arc::new(built_in_preset(name));
+        let scenario = Arc::new(built_in(name));
         let start = LaboratoryOptions {
             seed: scenario.seed,
             first_stale_read: StaleReadAction::Pause,

@@ -6,11 +6,12 @@ use laggard_sim::{
     SimDuration,
     action::{Command, SettingChange},
 };
+use laggard_testkit::scenario;
 
 use crate::actor::support::TestActor;
 
 fn start(preset: &str) -> TestActor {
-    TestActor::new(laggard_preset::parse("preset", preset.as_bytes()).expect("a preset"))
+    TestActor::new(scenario(preset))
 }
 
 #[tokio::test(start_paused = true)]
