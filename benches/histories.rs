@@ -17,19 +17,8 @@ use laggard_history::{
     History, HistoryOutcome, HistoryValue, ObjectModel, RecordedOperation, SourceLines,
     linear::{Budget, ObjectVerdict, judge},
 };
-
-/// A random number generator (`SplitMix64`) that gives the same numbers on every machine.
-struct Rng(u64);
-
-impl Rng {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.0;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (mixed ^ (mixed >> 31)) % bound
-    }
-}
+use laggard_testkit::TestRng;
+use rand::{RngExt as _, SeedableRng as _};
 
 /// The mix of operations in a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -59,22 +48,22 @@ struct Call {
 }
 
 fn generate(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) -> History {
-    let mut rng = Rng(clients * 1_000 + keys);
+    let mut rng = TestRng::seed_from_u64(clients * 1_000 + keys);
     let mut free = vec![0_u64; usize::try_from(clients).expect("few")];
     let mut calls: Vec<Call> = Vec::new();
     for n in 0..count {
         let client = (0..free.len())
             .min_by_key(|client| free[*client])
             .expect("a client");
-        let invoked = free[client] + rng.below(10);
-        let takes_effect = invoked + 1 + rng.below(50);
-        let returned = takes_effect + 1 + rng.below(50);
+        let invoked = free[client] + rng.random_range(0..10);
+        let takes_effect = invoked + rng.random_range(1..=50);
+        let returned = takes_effect + rng.random_range(1..=50);
         free[client] = returned + 1;
         let mut recorded = RecordedOperation {
             process: client.to_string(),
             function: String::new(),
             key: Some(HistoryValue::Integer(
-                i64::try_from(rng.below(keys)).expect("few"),
+                i64::try_from(rng.random_range(0..keys)).expect("few"),
             )),
             argument: HistoryValue::Nil,
             result: HistoryValue::Nil,
@@ -147,17 +136,20 @@ enum Lie {
     Late,
 }
 
-fn ask(load: Load, n: u64, recorded: &mut RecordedOperation, rng: &mut Rng) {
+fn ask(load: Load, n: u64, recorded: &mut RecordedOperation, rng: &mut TestRng) {
     let number = |n: u64| HistoryValue::Integer(i64::try_from(n).expect("small"));
-    let roll = rng.below(100);
+    let roll = rng.random_range(0..100);
     let (function, argument) = match load {
         Load::Unique if roll < 50 => ("read", HistoryValue::Nil),
         Load::Unique => ("write", number(n + 1)),
         Load::Etcd if roll < 34 => ("read", HistoryValue::Nil),
-        Load::Etcd if roll < 67 => ("write", number(rng.below(5))),
+        Load::Etcd if roll < 67 => ("write", number(rng.random_range(0..5))),
         Load::Etcd => (
             "cas",
-            HistoryValue::List(vec![number(rng.below(5)), number(rng.below(5))]),
+            HistoryValue::List(vec![
+                number(rng.random_range(0..5)),
+                number(rng.random_range(0..5)),
+            ]),
         ),
         Load::Append if roll < 40 => ("get", HistoryValue::Nil),
         Load::Append if roll < 41 => ("put", HistoryValue::Text(String::new())),
@@ -167,7 +159,7 @@ fn ask(load: Load, n: u64, recorded: &mut RecordedOperation, rng: &mut Rng) {
     };
     function.clone_into(&mut recorded.function);
     recorded.argument = argument;
-    if load == Load::Etcd && rng.below(100) == 0 {
+    if load == Load::Etcd && rng.random_range(0..100) == 0 {
         recorded.outcome = HistoryOutcome::Unknown;
         recorded.returned = None;
         recorded.lines.returned = None;

@@ -35,8 +35,7 @@
 #![warn(missing_docs)]
 
 mod backtracking;
-#[cfg(test)]
-mod dice;
+
 mod fnv;
 pub mod formats;
 mod history;

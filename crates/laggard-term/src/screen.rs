@@ -165,7 +165,7 @@ impl Screen {
 
 #[cfg(test)]
 mod tests {
-    use rand::{RngExt as _, SeedableRng as _, rngs::SmallRng};
+    use rand::RngExt as _;
     use ratatui::style::{Color, Modifier, Style};
 
     use super::*;
@@ -318,7 +318,7 @@ mod tests {
         ];
         let width = 24;
         let height = 6;
-        let mut rng = SmallRng::seed_from_u64(5);
+        let mut rng = laggard_testkit::rng();
         let mut index = |count: usize| rng.random_range(0..count);
         let mut screen = RecordedScreen::new(width, height);
         for round in 0..60 {

@@ -7,17 +7,21 @@
 use std::iter::repeat_n;
 use std::ops::RangeInclusive;
 
+use rand::{RngExt as _, SeedableRng as _};
+
+use crate::random::TestRng;
+
 /// Returns the YAML of a valid preset with 2 to 5 replicas, 1 to 3 clients and 4 to 12 steps.
 ///
 /// Any 17 consecutive seeds cover every system and every protocol. Each write has a value of its
 /// own, so a value identifies its write. With every third seed, the network's faults reach the
 /// clients too.
 pub fn random_preset(seed: u64) -> String {
-    let mut rng = SplitMix64(seed);
+    let mut rng = Chooser(TestRng::seed_from_u64(seed));
     let setup = Setup::random(*cycle(&System::ALL, seed), seed % 3 == 2, &mut rng);
     let mut lines = vec![
         format!("title: Random preset {seed}"),
-        format!("seed: {}", rng.next() % 1000),
+        format!("seed: {}", rng.0.random_range(0..1000)),
     ];
     lines.extend(setup.lines(&mut rng));
     lines.push("script:".to_owned());
@@ -134,25 +138,17 @@ fn map(entries: &[String]) -> String {
     format!("{{{}}}", entries.join(", "))
 }
 
-/// The generator of Steele, Lea and Flood (2014).
+/// Makes the random choices of one preset.
 #[derive(Clone)]
-struct SplitMix64(u64);
+struct Chooser(TestRng);
 
-impl SplitMix64 {
-    fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut bits = self.0;
-        bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        bits ^ (bits >> 31)
-    }
-
-    fn one_in(&mut self, cases: u64) -> bool {
-        self.next().is_multiple_of(cases)
+impl Chooser {
+    fn one_in(&mut self, cases: u32) -> bool {
+        self.0.random_ratio(1, cases)
     }
 
     fn pick<T: Copy>(&mut self, items: &[T]) -> T {
-        *cycle(items, self.next())
+        items[self.0.random_range(0..items.len())]
     }
 
     /// Picks a name that differs from `avoided`, unless there is no other.
@@ -240,7 +236,7 @@ impl System {
     }
 
     /// Returns the value of the setting `cluster.replication`.
-    fn replication(self, rng: &mut SplitMix64) -> String {
+    fn replication(self, rng: &mut Chooser) -> String {
         let (protocol, choices): (_, &[&[Choice]]) = match self {
             Self::Dynamo | Self::Cassandra | Self::Riak | Self::Leaderless => {
                 ("leaderless", &[LEADERLESS])
@@ -321,7 +317,7 @@ struct Setup {
 }
 
 impl Setup {
-    fn random(system: System, has_client_faults: bool, rng: &mut SplitMix64) -> Self {
+    fn random(system: System, has_client_faults: bool, rng: &mut Chooser) -> Self {
         let clients_retry = rng.one_in(3);
         // Only a counter shows that a retry was applied twice.
         let has_counter = system.has_counters() && (clients_retry || rng.one_in(8));
@@ -339,7 +335,7 @@ impl Setup {
     }
 
     /// Returns the lines of YAML between the seed and the script.
-    fn lines(&self, rng: &mut SplitMix64) -> Vec<String> {
+    fn lines(&self, rng: &mut Chooser) -> Vec<String> {
         let mut lines = Vec::new();
         if let Some(profile) = self.system.profile() {
             lines.push(format!("system: {profile}"));
@@ -360,7 +356,7 @@ impl Setup {
         lines
     }
 
-    fn replica_list(&self, rng: &mut SplitMix64) -> String {
+    fn replica_list(&self, rng: &mut Chooser) -> String {
         let uses_timestamps = self.system.is_leaderless() || self.system.has_zones();
         let first_zone_size = rng.pick(&[self.replicas.len().div_ceil(2), self.replicas.len() - 1]);
         let mut replicas = Vec::new();
@@ -379,7 +375,7 @@ impl Setup {
         replicas.join(", ")
     }
 
-    fn client(&self, name: Name, rng: &mut SplitMix64) -> String {
+    fn client(&self, name: Name, rng: &mut Chooser) -> String {
         let mut entries = vec![format!("name: {name}")];
         if self.has_client_faults || !self.system.has_one_primary() {
             entries.push(format!("at: {}", rng.pick(self.replicas)));
@@ -398,7 +394,7 @@ impl Setup {
         map(&entries)
     }
 
-    fn data(&self, rng: &mut SplitMix64) -> String {
+    fn data(&self, rng: &mut Chooser) -> String {
         let mut entries = Vec::new();
         for key in self.keys {
             if !rng.one_in(4) {
@@ -419,7 +415,7 @@ impl Setup {
 #[derive(Clone)]
 struct Script<'a> {
     setup: &'a Setup,
-    rng: SplitMix64,
+    rng: Chooser,
     steps: Vec<String>,
     /// The wait before the next step.
     after: Option<&'static str>,
@@ -433,7 +429,7 @@ struct Script<'a> {
 
 impl<'a> Script<'a> {
     /// Returns the steps of a script that consists of whole stories.
-    fn random(setup: &'a Setup, mut rng: SplitMix64) -> Vec<String> {
+    fn random(setup: &'a Setup, mut rng: Chooser) -> Vec<String> {
         let wanted_length = rng.pick(&[*SCRIPT_LENGTH.start(), 7, 9, 10]);
         let mut script = Self {
             setup,
@@ -667,8 +663,8 @@ impl<'a> Script<'a> {
             format!("{{between: [{client}, {replica}]}}"),
             format!("{{from: {replica}, to: {client}}}"),
         ];
-        let choice = self.rng.next();
-        self.step("partition", cycle(&partitions, choice).as_str());
+        let partition = self.rng.pick(&partitions.each_ref());
+        self.step("partition", partition);
         let operation = format!("by: {client}, key: {}", self.key);
         let value = format!("{client}-{}", self.steps.len() + 1);
         if self.key != COUNTER {

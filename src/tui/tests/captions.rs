@@ -18,10 +18,13 @@ use laggard_sim::{
     data::KeyState,
     protocol::{MemberNews, ReplicaRole},
 };
-use laggard_testkit::{sample, scenario};
+use laggard_testkit::{expect_at_least, for_draws, runs, sample, scenario};
 use unicode_width::UnicodeWidthStr;
 
-use super::stage::{Stage, favourite_colour};
+use super::{
+    key_sequences,
+    stage::{Stage, favourite_colour},
+};
 use crate::{
     presets::builtin_presets,
     tui::frame::{
@@ -610,17 +613,12 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
         "P", "c", "C", "z", "Z", "|", "|||", "||||||", "i", "a", ",",
     ];
     let mut kinds = BTreeSet::new();
-    let rounds = u64::from(laggard_testkit::runs(1, 5));
-    for (index, (name, _)) in sample((0_u64..).zip(builtin_presets()), 5) {
-        for round in 0..rounds {
+    for (index, (name, _)) in sample(builtin_presets().enumerate(), 5) {
+        let sequences = key_sequences(KEYS.map(String::from).into(), 60, index);
+        for_draws(runs(1, 5), &sequences, |sequence| {
             let mut stage = Stage::built_in(name);
-            let mut random = index * 1_000 + round;
             let mut pressed = String::new();
-            for _ in 0..60 {
-                random = random
-                    .wrapping_mul(6_364_136_223_846_793_005)
-                    .wrapping_add(1_442_695_040_888_963_407);
-                let keys = KEYS[usize::try_from(random >> 40).expect("24 bits") % KEYS.len()];
+            for keys in sequence {
                 // An anomaly or a step back has stopped the clock.
                 let resume = if keys.starts_with('|') && !stage.snapshot().is_running() {
                     " "
@@ -634,7 +632,8 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
             }
             stage.keys("e");
             check(&stage, &format!("{name} after {pressed:?} and e"));
-        }
+            Ok(())
+        });
     }
     // Random keys seldom lead to a failover, to quorums that overlap, or to a lost write.
     for name in ["mariadb-lost-order", "lesson-quorum", "split-brain"] {
@@ -655,7 +654,8 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
         "Failed",
         "Promoted",
     ] {
-        assert!(kinds.contains(kind), "no {kind} in {kinds:?}");
+        let count = usize::from(kinds.contains(kind));
+        expect_at_least(count, 1, &format!("captions of the kind {kind}"));
     }
 }
 

@@ -1,9 +1,9 @@
 //! The caption names the user's last action, its advice is true, and a wait says how long it takes.
 
 use laggard_live::caption::CaptionKind;
-use laggard_testkit::{sample, scenario};
+use laggard_testkit::{for_draws, sample, scenario};
 
-use super::{captions::caption, stage::Stage};
+use super::{captions::caption, key_sequences, stage::Stage};
 use crate::{presets::builtin_presets, tui::frame::caption::is_from_script};
 
 /// Actions that change the run. The law adds turns of the first few settings.
@@ -40,38 +40,39 @@ fn of_yaml(preset: &str) -> Stage {
 
 #[test]
 fn every_action_that_changes_the_run_is_named_by_the_next_caption() {
-    for (index, (name, _)) in sample((0_u64..).zip(builtin_presets()), 6) {
-        let mut stage = Stage::built_in(name);
-        let mut random = index;
-        let mut pressed = String::new();
-        for _ in 0..40 {
-            random = random
-                .wrapping_mul(6_364_136_223_846_793_005)
-                .wrapping_add(1_442_695_040_888_963_407);
-            let choice = usize::try_from(random >> 40).expect("24 bits") % (2 * ACTIONS.len());
-            let keys = match ACTIONS.get(choice) {
-                Some(keys) => format!("{keys}⎋⎋"),
-                None => format!("K{}►⎋⎋", "▼".repeat(choice % 5)),
-            };
-            let before = stage.snapshot();
-            stage.keys(&keys);
-            pressed += &keys;
+    let actions = ACTIONS.iter().map(|keys| format!("{keys}⎋⎋"));
+    let turns = (0..ACTIONS.len()).map(|turn| format!("K{}►⎋⎋", "▼".repeat(turn % 5)));
+    let choices: Vec<String> = actions.chain(turns).collect();
+    for (index, (name, _)) in sample(builtin_presets().enumerate(), 6) {
+        for_draws(1, &key_sequences(choices.clone(), 40, index), |sequence| {
+            check_captions(name, &sequence);
+            Ok(())
+        });
+    }
+}
 
-            let after = stage.snapshot();
-            let is_same_run = std::sync::Arc::ptr_eq(&before.scenario, &after.scenario);
-            if is_same_run && after.commands.so_far > before.commands.so_far {
-                let (latest, shown) = (after.caption(), caption(&stage));
-                let context = format!("{name} after {pressed:?}: {shown}");
-                let began = after.run.log()[before.run.applied_commands()].position;
-                assert!(after.caption_step() > began.step, "{context}");
-                assert_ne!(latest.kind, CaptionKind::Start, "{context}");
-                if !is_from_script(&after) {
-                    assert!(shown.starts_with(&latest.lead), "{context}");
-                    assert!(shown.lines().count() <= 2, "{context}");
-                }
+fn check_captions(name: &str, sequence: &[String]) {
+    let mut stage = Stage::built_in(name);
+    let mut pressed = String::new();
+    for keys in sequence {
+        let before = stage.snapshot();
+        stage.keys(keys);
+        pressed += keys;
+
+        let after = stage.snapshot();
+        let is_same_run = std::sync::Arc::ptr_eq(&before.scenario, &after.scenario);
+        if is_same_run && after.commands.so_far > before.commands.so_far {
+            let (latest, shown) = (after.caption(), caption(&stage));
+            let context = format!("{name} after {pressed:?}: {shown}");
+            let began = after.run.log()[before.run.applied_commands()].position;
+            assert!(after.caption_step() > began.step, "{context}");
+            assert_ne!(latest.kind, CaptionKind::Start, "{context}");
+            if !is_from_script(&after) {
+                assert!(shown.starts_with(&latest.lead), "{context}");
+                assert!(shown.lines().count() <= 2, "{context}");
             }
-            stage.wait(700);
         }
+        stage.wait(700);
     }
 }
 

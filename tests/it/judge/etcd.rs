@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use rand::RngExt as _;
 use serde_json::{Value, json};
 
 use super::{ends, refused};
@@ -125,14 +126,9 @@ impl CorrectStore {
 
 #[test]
 fn a_correct_store_is_never_accused() {
-    for seed in laggard_testkit::sample(1..=20_u64, 7) {
-        let mut state = seed;
-        let mut below = |bound: u64| {
-            state = state
-                .wrapping_mul(6_364_136_223_846_793_005)
-                .wrapping_add(1_442_695_040_888_963_407);
-            (state >> 33) % bound
-        };
+    let mut rng = laggard_testkit::rng();
+    let mut below = |bound: u64| rng.random_range(0..bound);
+    for slack in laggard_testkit::sample((4..=80).step_by(4), 7) {
         let mut store = CorrectStore::default();
         let mut calls = Vec::new();
         for n in 0..200 {
@@ -174,7 +170,7 @@ fn a_correct_store_is_never_accused() {
                 },
             ));
         }
-        ends(0, &ARGUMENTS, &report(&calls, seed * 4));
+        ends(0, &ARGUMENTS, &report(&calls, slack));
     }
 }
 

@@ -19,7 +19,7 @@ use laggard_sim::{
     action::{Command, KeyOperation, SessionGuarantee},
     data::Value,
 };
-use laggard_testkit::{random_preset, runs, scenario};
+use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
 
 use crate::why::support::printed_changes;
 
@@ -63,16 +63,27 @@ fn every_named_fix_exists_plays_and_removes_the_anomaly() {
     let count = runs(17, 200);
     let mut checked = 0;
     let mut failures = Vec::new();
-    // In these two presets, a failover leaves the missed write behind.
-    for seed in (0..count).chain([1_002, 1_803]) {
-        let text = random_preset(seed.into());
+    for seed in seeds(count) {
+        let text = random_preset(seed);
         match check_preset(&text) {
             Ok(fixes) => checked += fixes,
             Err(failure) => failures.push(format!("{failure}\n{text}")),
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    assert!(checked >= count as usize / 2, "only {checked} fixes");
+    expect_at_least(checked, count as usize / 2, "named fixes");
+}
+
+#[test]
+fn the_law_holds_if_a_failover_leaves_the_missed_write_behind() {
+    for text in [
+        include_str!("law/automatic-failover.yaml"),
+        include_str!("law/manual-failover.yaml"),
+    ] {
+        if let Err(failure) = check_preset(text) {
+            panic!("{failure}\n{text}");
+        }
+    }
 }
 
 /// Checks the answers about the worst problem of a preset, and returns the number of named fixes.

@@ -12,7 +12,6 @@ use super::{
     problem::{Budget, EncodedAction, EncodedOperation, ObjectEncoding},
     search::LinearizationResult,
 };
-use crate::dice::Dice;
 
 const PLENTY: Budget = Budget {
     steps: 10_000_000,

@@ -6,7 +6,7 @@ mod hand_made;
 mod laws;
 
 use super::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, decide};
-use crate::{backtracking::OrderSearchResult, dice::Dice};
+use crate::backtracking::OrderSearchResult;
 
 const PLENTY: u64 = 1_000_000;
 

@@ -1,7 +1,8 @@
 //! Checks thousands of small histories by the definition and by every method, and checks that
 //! witnesses are minimal.
 
-use laggard_testkit::runs;
+use laggard_testkit::{TestRng, expect_at_least, runs, seeds};
+use rand::{RngExt as _, SeedableRng as _};
 
 use super::*;
 use crate::linear::{
@@ -13,18 +14,18 @@ use crate::linear::{
 };
 
 /// The number of kinds of small histories: six objects, with a known initial value and with any.
-pub(super) const KINDS: u64 = 12;
+pub(super) const KINDS: u32 = 12;
 
 /// Generates a small history of one kind. Its intervals are short and use few distinct times, so
 /// that they often share endpoints.
-pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<EncodedOperation>) {
+pub(super) fn history(rng: &mut TestRng, which: u32) -> (ObjectEncoding, Vec<EncodedOperation>) {
     if let Some(which) = which.checked_sub(6) {
-        let (kind, ops) = history(dice, which);
+        let (kind, ops) = history(rng, which);
         return (ObjectEncoding::AnyInitial(Box::new(kind)), ops);
     }
-    let moments = 3 + dice.below(9);
-    let values = 2 + dice.number(3);
-    let count = 1 + dice.below(6);
+    let moments: u64 = rng.random_range(3..=11);
+    let values = rng.random_range(2..=4);
+    let count: u32 = rng.random_range(1..=6);
     let (kind, values) = match which {
         0 | 1 => (ObjectEncoding::Register { initial: 0 }, values),
         2 => (ObjectEncoding::Register { initial: 0 }, 100),
@@ -50,32 +51,36 @@ pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<Encod
                 vec![0, 2],
                 vec![0, 1, 2],
             ];
-            let initial = if dice.below(4) == 0 { vec![0] } else { vec![] };
+            let initial = if rng.random_ratio(1, 4) {
+                vec![0]
+            } else {
+                vec![]
+            };
             (ObjectEncoding::Set { reads, initial }, 6)
         }
     };
     let mut written = vec![0];
     let ops = (0..count).map(|n| {
-        let invoked = dice.below(moments);
-        let known = dice.below(4) != 0;
-        let returned = known.then(|| invoked + dice.below(moments / 2 + 1));
-        let roll = dice.below(6);
+        let invoked = rng.random_range(0..moments);
+        let known = rng.random_ratio(3, 4);
+        let returned = known.then(|| invoked + rng.random_range(0..=moments / 2));
+        let roll = rng.random_range(0..6);
         let act = match (which, roll) {
-            (0 | 3..=5, 0..3) | (1, 0..2) => EncodedAction::Read(dice.number(values)),
-            (2, 0..4) => EncodedAction::Read(
-                written[dice.number(u32::try_from(written.len()).unwrap()) as usize],
-            ),
-            (1, 2..4) => EncodedAction::Cas(dice.number(values), dice.number(values)),
-            (0 | 1, _) => EncodedAction::Write(dice.number(values)),
+            (0 | 3..=5, 0..3) | (1, 0..2) => EncodedAction::Read(rng.random_range(0..values)),
+            (2, 0..4) => EncodedAction::Read(written[rng.random_range(0..written.len())]),
+            (1, 2..4) => {
+                EncodedAction::Cas(rng.random_range(0..values), rng.random_range(0..values))
+            }
+            (0 | 1, _) => EncodedAction::Write(rng.random_range(0..values)),
             (2, _) => {
-                let value = u32::try_from(n).unwrap() + 1;
+                let value = n + 1;
                 written.push(value);
                 EncodedAction::Write(value)
             }
-            (3, 3) => EncodedAction::Write(dice.number(3)),
-            (3, _) => EncodedAction::Append(1 + dice.number(2)),
-            (5, _) | (_, 3 | 4) => EncodedAction::Add(dice.number(3)),
-            (_, _) => EncodedAction::Remove(dice.number(3)),
+            (3, 3) => EncodedAction::Write(rng.random_range(0..3)),
+            (3, _) => EncodedAction::Append(rng.random_range(1..=2)),
+            (5, _) | (_, 3 | 4) => EncodedAction::Add(rng.random_range(0..3)),
+            (_, _) => EncodedAction::Remove(rng.random_range(0..3)),
         };
         EncodedOperation {
             action: act,
@@ -93,10 +98,10 @@ fn rounds() -> u32 {
 }
 
 fn each_small_history(mut look: impl FnMut(u64, &ObjectEncoding, &[EncodedOperation])) {
-    for seed in 0..u64::from(rounds()) * KINDS {
-        let mut dice = Dice(seed);
-        let which = u32::try_from(seed % KINDS).unwrap();
-        let (kind, ops) = history(&mut dice, which);
+    for seed in seeds(rounds() * KINDS) {
+        let mut rng = TestRng::seed_from_u64(seed);
+        let which = u32::try_from(seed % u64::from(KINDS)).unwrap();
+        let (kind, ops) = history(&mut rng, which);
         look(seed, &kind, &ops);
     }
 }
@@ -122,13 +127,13 @@ fn the_search_agrees_with_the_definition_on_thousands_of_small_histories() {
             matches!(kind, ObjectEncoding::Register { initial } if zones::applies(*initial, ops));
         counts[usize::from(zoned)][usize::from(expected)] += 1;
     });
-    assert!(
-        counts
-            .iter()
-            .flatten()
-            .all(|count| *count > rounds() * 5 / 12),
-        "{counts:?}"
-    );
+    for count in counts.into_iter().flatten() {
+        expect_at_least(
+            count,
+            rounds() * 5 / 12,
+            "histories of one method and verdict",
+        );
+    }
 }
 
 #[test]
@@ -193,11 +198,14 @@ fn a_witness_has_no_order_and_nothing_of_it_can_be_spared() {
             );
         }
     });
-    assert!(sizes[1] > 0 && sizes[2] > 0 && sizes[3] > 0, "{sizes:?}");
+    for count in &sizes[1..=3] {
+        expect_at_least(*count, 1, "witnesses of one size");
+    }
 }
 
 #[test]
 fn a_spent_budget_is_no_verdict() {
+    let mut exhausted = 0;
     each_small_history(|seed, kind, ops| {
         let expected = if by_definition(kind, ops) {
             "an order"
@@ -218,9 +226,11 @@ fn a_spent_budget_is_no_verdict() {
             LinearizationResult::NoOrder { .. } => "none",
             LinearizationResult::Exhausted(spent) => {
                 assert_eq!(spent, ExhaustedResource::Steps);
+                exhausted += 1;
                 expected
             }
         };
         assert_eq!(result, expected, "history {seed}: {ops:?}");
     });
+    expect_at_least(exhausted, 1, "searches that spent their budget");
 }

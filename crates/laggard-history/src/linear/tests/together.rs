@@ -1,5 +1,8 @@
 //! Sequential consistency of small histories of two objects, against the definition.
 
+use laggard_testkit::{TestRng, expect_at_least, seeds};
+use rand::{RngExt as _, SeedableRng as _};
+
 use super::{
     super::sequential::{CombinedHistory, ObjectOperation},
     laws::{KINDS, history},
@@ -9,16 +12,16 @@ use crate::backtracking::OrderSearchResult::{NoOrder, Order};
 
 /// Two objects of one kind, used by up to three processes, each of which may do several things at a time.
 fn whole(seed: u64) -> CombinedHistory {
-    let mut dice = Dice(seed);
-    let which = u32::try_from(seed % KINDS).unwrap();
+    let mut rng = TestRng::seed_from_u64(seed);
+    let which = u32::try_from(seed % u64::from(KINDS)).unwrap();
     let mut kinds = Vec::new();
     let mut entries = Vec::new();
     for object in 0..2 {
-        let (kind, ops) = history(&mut dice, which);
+        let (kind, ops) = history(&mut rng, which);
         kinds.push(kind);
         let of = |op: &EncodedOperation| ObjectOperation {
             object,
-            process: Some(dice.number(3) as usize),
+            process: Some(rng.random_range(0..3)),
             op: *op,
         };
         entries.extend(ops.iter().map(of).take(3));
@@ -81,7 +84,7 @@ fn by_definition(CombinedHistory { kinds, entries }: &CombinedHistory) -> bool {
 fn all_objects_together_are_judged_as_the_definition_says() {
     let mut counts = [[0; 2]; 2];
     let rounds = laggard_testkit::runs(240, 1_200);
-    for seed in 0..u64::from(rounds) * KINDS {
+    for seed in seeds(rounds * KINDS) {
         let whole = whole(seed);
         let all: Vec<u32> = (0..).take(whole.entries.len()).collect();
         let expected = by_definition(&whole);
@@ -102,8 +105,7 @@ fn all_objects_together_are_judged_as_the_definition_says() {
             );
         }
     }
-    assert!(
-        counts[0][0] > rounds / 6 && counts[0][1] > rounds / 24 && counts[1][0] > rounds / 6,
-        "{counts:?}"
-    );
+    expect_at_least(counts[0][0], rounds / 6, "violations without a cycle");
+    expect_at_least(counts[0][1], rounds / 24, "violations with a cycle");
+    expect_at_least(counts[1][0], rounds / 6, "consistent histories");
 }

@@ -1,5 +1,8 @@
 //! k-atomicity against its definition.
 
+use laggard_testkit::{TestRng, expect_at_least, seeds};
+use rand::{RngExt as _, SeedableRng as _};
+
 use super::*;
 use crate::models::{UnknownAtomicity, atomic, smallest_k};
 
@@ -65,29 +68,27 @@ fn by_definition(calls: &[RegisterOperation], k: usize) -> bool {
     })
 }
 
-fn history(dice: &mut Dice) -> Vec<RegisterOperation> {
-    let count = 2 + dice.below(7);
+fn history(rng: &mut TestRng) -> Vec<RegisterOperation> {
+    let count: u32 = rng.random_range(2..=8);
     let mut writes = Vec::new();
-    let mut now = 0;
-    let calls = (0..u32::try_from(count).unwrap_or(0)).map(|place| {
-        now += dice.below(3);
-        let did = match dice.below(2) {
+    let mut now: u64 = 0;
+    let calls = (0..count).map(|place| {
+        now += rng.random_range(0..3);
+        let did = match rng.random_range(0..2) {
             0 => {
                 writes.push(place);
                 RegisterAction::Write
             }
-            _ if writes.is_empty() || dice.below(5) == 0 => RegisterAction::Read(None),
-            _ => RegisterAction::Read(Some(
-                writes[dice.number(u32::try_from(writes.len()).unwrap_or(1)) as usize],
-            )),
+            _ if writes.is_empty() || rng.random_ratio(1, 5) => RegisterAction::Read(None),
+            _ => RegisterAction::Read(Some(writes[rng.random_range(0..writes.len())])),
         };
-        let known = did != RegisterAction::Write || dice.below(6) != 0;
+        let known = did != RegisterAction::Write || rng.random_ratio(5, 6);
         RegisterOperation {
             session: place,
             key: 0,
             action: did,
             invoked: now,
-            returned: known.then(|| now + dice.below(4)),
+            returned: known.then(|| now + rng.random_range(0..4)),
             slack: 0,
             writer: 0,
         }
@@ -98,8 +99,8 @@ fn history(dice: &mut Dice) -> Vec<RegisterOperation> {
 #[test]
 fn k_agrees_with_its_definition_on_thousands_of_small_histories() {
     let mut smallest = [0; 5];
-    for seed in 0..10_000 {
-        let calls = history(&mut Dice(seed));
+    for seed in seeds(10_000) {
+        let calls = history(&mut TestRng::seed_from_u64(seed));
         let judged = RegisterHistory::full(&calls).all;
         for k in 1..=3 {
             let expected = if by_definition(&calls, k) {
@@ -115,16 +116,15 @@ fn k_agrees_with_its_definition_on_thousands_of_small_histories() {
         }
         smallest[smallest_k(&judged, 4, PLENTY).unwrap_or(0)] += 1;
     }
-    assert!(
-        smallest[1..4].iter().all(|count| *count > 100),
-        "{smallest:?}"
-    );
+    for count in &smallest[1..4] {
+        expect_at_least(*count, 100, "histories with one value of k");
+    }
 }
 
 #[test]
 fn what_rules_a_k_out_has_nothing_to_spare() {
-    for seed in 0..3_000 {
-        let calls = history(&mut Dice(seed));
+    for seed in seeds(3_000) {
+        let calls = history(&mut TestRng::seed_from_u64(seed));
         for k in 1..=2 {
             if by_definition(&calls, k) {
                 continue;

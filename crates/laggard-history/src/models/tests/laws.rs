@@ -1,6 +1,7 @@
 //! Thousands of small histories, each judged by the definitions and by the quick methods.
 
-use laggard_testkit::runs;
+use laggard_testkit::{TestRng, expect_at_least, runs, seeds};
+use rand::{RngExt as _, SeedableRng as _};
 use strum::VariantArray;
 
 use super::*;
@@ -8,19 +9,21 @@ use super::*;
 /// Generates a small history. A session mostly performs one operation at a time, and sometimes two.
 /// Intervals are short and use few distinct times, so that they often share endpoints. Some
 /// outcomes are unknown.
-fn history(dice: &mut Dice) -> Vec<RegisterOperation> {
-    let sessions = 2 + dice.number(3);
-    let keys = 1 + dice.number(2);
-    let count = 2 + dice.below(7);
-    let overlapping = dice.below(4) == 0;
+fn history(rng: &mut TestRng) -> Vec<RegisterOperation> {
+    let sessions: u32 = rng.random_range(2..=4);
+    let keys = rng.random_range(1..=2);
+    let count = rng.random_range(2..=8);
+    let overlapping = rng.random_ratio(1, 4);
     let mut free = [0_u64; 4];
     let mut calls: Vec<RegisterOperation> = Vec::new();
     for _ in 0..count {
-        let session = dice.number(sessions);
-        let key = dice.number(keys);
+        let session = rng.random_range(0..sessions);
+        let key = rng.random_range(0..keys);
         let own = &mut free[session as usize];
-        let invoked = *own + dice.below(3);
-        let returned = (dice.below(6) != 0).then(|| invoked + dice.below(4));
+        let invoked = *own + rng.random_range(0..3);
+        let returned = rng
+            .random_ratio(5, 6)
+            .then(|| invoked + rng.random_range(0..4));
         *own = if overlapping {
             invoked + 1
         } else {
@@ -31,12 +34,12 @@ fn history(dice: &mut Dice) -> Vec<RegisterOperation> {
             .filter(|(_, call)| call.is_write() && call.key == key)
             .map(|(place, _)| place)
             .collect();
-        let did = match dice.below(5) {
+        let did = match rng.random_range(0..5) {
             0 | 1 => RegisterAction::Write,
             2 => RegisterAction::Read(None),
             _ => RegisterAction::Read(
                 writes
-                    .get(usize::try_from(dice.below(4)).unwrap_or(0))
+                    .get(rng.random_range(0..4_usize))
                     .or(writes.last())
                     .copied(),
             ),
@@ -59,8 +62,8 @@ fn histories() -> u32 {
 }
 
 fn each_small_history(mut look: impl FnMut(u64, &[RegisterOperation])) {
-    for seed in 0..u64::from(histories()) {
-        look(seed, &history(&mut Dice(seed)));
+    for seed in seeds(histories()) {
+        look(seed, &history(&mut TestRng::seed_from_u64(seed)));
     }
 }
 
@@ -78,13 +81,13 @@ fn every_model_agrees_with_its_definition_on_thousands_of_small_histories() {
             counts[place][usize::from(expected)] += 1;
         }
     });
-    assert!(
-        counts
-            .iter()
-            .flatten()
-            .all(|count| *count > histories() / 10),
-        "{counts:?}"
-    );
+    for count in counts.into_iter().flatten() {
+        expect_at_least(
+            count,
+            histories() / 10,
+            "histories of one model and verdict",
+        );
+    }
 }
 
 #[test]
@@ -109,12 +112,13 @@ fn what_holds_of_a_stronger_model_holds_of_every_weaker_one() {
     });
     // Random histories are too short to separate causal consistency from PRAM. A handwritten test
     // does that.
-    assert!(
-        told_apart[1..]
-            .iter()
-            .all(|count| *count > histories() / 1_000),
-        "{told_apart:?}"
-    );
+    for count in &told_apart[1..] {
+        expect_at_least(
+            *count,
+            histories() / 1_000,
+            "histories that separate two models",
+        );
+    }
 }
 
 #[test]
@@ -150,7 +154,9 @@ fn a_violation_is_shown_by_calls_of_which_none_can_be_spared() {
             }
         }
     });
-    assert!(sizes[2] > 0 && sizes[3] > 0 && sizes[4] > 0, "{sizes:?}");
+    for count in &sizes[2..=4] {
+        expect_at_least(*count, 1, "violations of one size");
+    }
 }
 
 #[test]
@@ -165,5 +171,5 @@ fn a_spent_budget_is_no_verdict() {
             }
         }
     });
-    assert!(spent > histories() / 10, "{spent}");
+    expect_at_least(spent, histories() / 10, "searches that spent their budget");
 }

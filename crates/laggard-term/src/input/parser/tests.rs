@@ -1,6 +1,7 @@
 //! Tests of the input parser. In the input, `…` stands for a pause.
 
 use crossterm::event::{Event, KeyEvent, MouseButton, MouseEvent, MouseEventKind};
+use rand::RngExt as _;
 use ratatui::layout::Size;
 
 use crate::{input::parser::*, platform::xterm_events::encode_event};
@@ -241,15 +242,11 @@ fn a_torn_answer_is_dropped_and_the_next_key_counts() {
 #[test]
 fn a_pause_resets_the_parser_after_any_input() {
     let alphabet = b"\x1b\x1b\x1b[[]O<?M~;:0123456789uAR \x07\\w\xe7\x95\x8c";
-    let mut state = 24_u64;
+    let mut rng = laggard_testkit::rng();
     let mut parser = InputParser::default();
     for _ in 0..200_000 {
-        state = state
-            .wrapping_mul(6_364_136_223_846_793_005)
-            .wrapping_add(1_442_695_040_888_963_407);
-        let place = usize::try_from(state >> 33).expect("32 bits") % alphabet.len();
-        parser.feed(&[alphabet[place]]);
-        if state >> 60 == 0 {
+        parser.feed(&[alphabet[rng.random_range(0..alphabet.len())]]);
+        if rng.random_ratio(1, 16) {
             parser.on_timeout();
             parser.events.clear();
             assert_eq!(parser.timeout(), None);
