@@ -95,7 +95,7 @@ fn introduces(scenario: &Scenario, term: &GlossaryTerm) -> bool {
 #[cfg(test)]
 mod tests {
     use laggard_sim::{Seed, scenario::StepAction};
-    use laggard_testkit::{runs, scenario};
+    use laggard_testkit::{runs, scenario, seeds};
 
     use super::*;
     use crate::presets::{builtin_text, find, lesson_names, problems_of};
@@ -162,8 +162,8 @@ mod tests {
             let lesson = scenario.lesson.as_ref().expect("a lesson");
             unknown.retain(|term| lesson.terms.iter().all(|name| name != term.name));
             for problem in problems_of(&scenario).expect("valid") {
-                for seed in 0..runs(1, 12) {
-                    let question = problem.question(Seed(seed.into())).expect("valid");
+                for seed in seeds(runs(1, 12)) {
+                    let question = problem.question(Seed(seed)).expect("valid");
                     let mut texts = vec![problem.title.as_str(), question.text.as_str()];
                     for choice in &question.choices {
                         texts.push(&choice.text);

@@ -32,7 +32,8 @@ fn link_to_the_middle(name: &str, seed: Seed) -> (Laboratory, String) {
 
 #[test]
 fn the_link_of_a_moment_opens_that_moment_of_every_preset() {
-    for (seed, (name, _)) in laggard_testkit::sample((0..).map(Seed).zip(builtin_presets()), 5) {
+    let seeds = (laggard_testkit::seeds(1).start..).map(Seed);
+    for (seed, (name, _)) in laggard_testkit::sample(seeds.zip(builtin_presets()), 5) {
         let (mut shared, link) = link_to_the_middle(name, seed);
         let parsed = RunLink::parse(&link).expect("a link");
         assert_eq!(

@@ -18,9 +18,8 @@ use std::{
 };
 
 use laggard::presets::{builtin_presets, builtin_text};
-use laggard_sim::{RandomPurpose, RandomStream, Seed};
-use laggard_testkit::runs;
-use rand::Rng as _;
+use laggard_testkit::{TestRng, runs, seeds};
+use rand::{RngExt as _, SeedableRng as _};
 
 use crate::binary::raw_command;
 
@@ -32,22 +31,18 @@ const POOL: &str = "0 1 2 3 4 7 64 500 1000 99999999 -1 0.5 0s 1ns 1ms 2s 10min 
     delete crash restart freeze thaw isolate heal pareto: exponential: lognormal: normal: zone: skew: drift: +200ppm 10/s \
     5000/s 100000/s redis mongodb cassandra couchdb dynamodb cosmos riak 1000/s";
 
-fn below(draws: &mut RandomStream, bound: usize) -> usize {
-    usize::try_from(draws.next_u64() % bound.max(1) as u64).expect("below a usize")
-}
-
 /// A valid preset with one to four changes.
 fn mutant(number: u64) -> String {
-    let mut draws = Seed(number).stream(RandomPurpose::Prediction, [0, 0]);
+    let mut rng = TestRng::seed_from_u64(number);
     let names: Vec<&str> = builtin_presets().map(|(name, _)| name).collect();
     let pool: Vec<&str> = POOL.split_whitespace().collect();
-    let mut text = builtin_text(names[below(&mut draws, names.len())])
+    let mut text = builtin_text(names[rng.random_range(0..names.len())])
         .expect("a preset")
         .to_owned();
-    for _ in 0..=below(&mut draws, 4) {
+    for _ in 0..=rng.random_range(0..4) {
         let mut lines: Vec<&str> = text.lines().collect();
-        let line = below(&mut draws, lines.len());
-        match below(&mut draws, 8) {
+        let line = rng.random_range(0..lines.len());
+        match rng.random_range(0..8) {
             0 => drop(lines.remove(line)),
             1 => lines.insert(line, lines[line]),
             _ => {
@@ -56,11 +51,11 @@ fn mutant(number: u64) -> String {
                     .split(|c| !is_part(c))
                     .filter(|word| !word.is_empty())
                     .collect();
-                let old = words[below(&mut draws, words.len())];
+                let old = words[rng.random_range(0..words.len())];
                 let from = old.as_ptr() as usize - text.as_ptr() as usize;
                 let before = &text[..from];
                 let after = &text[from + old.len()..];
-                text = [before, pool[below(&mut draws, pool.len())], after].concat();
+                text = [before, pool[rng.random_range(0..pool.len())], after].concat();
                 continue;
             }
         }
@@ -137,15 +132,16 @@ fn whatever_comes_of_a_preset_is_refused_or_judged() {
         let _ = writeln!(io::stderr(), "{}{:?}", mutant(number), play(number));
         return;
     }
-    let next = AtomicU64::new(0);
+    let count = runs(12, 2_000);
+    let numbers = seeds(count);
+    let next = AtomicU64::new(numbers.start);
     let played = Mutex::new(Vec::new());
-    let count = u64::from(runs(12, 2_000));
     thread::scope(|scope| {
         for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
             scope.spawn(|| {
                 loop {
                     let number = next.fetch_add(1, Ordering::Relaxed);
-                    if number >= count {
+                    if number >= numbers.end {
                         break;
                     }
                     let new = play(number);

@@ -9,11 +9,12 @@ use laggard_game::{
 };
 use laggard_run::{Timeline, check::Verdict};
 use laggard_sim::{
-    NodeId, RandomPurpose, Seed,
+    NodeId,
     action::{Command, NodeStatus},
     scenario::Scenario,
 };
-use laggard_testkit::{sample, scenario};
+use laggard_testkit::{TestRng, sample, scenario, seeds};
+use rand::{RngExt as _, SeedableRng as _};
 
 use crate::binary::{RunToEnd as _, laggard};
 
@@ -332,12 +333,11 @@ fn without_a_move_a_game_is_the_plain_run_of_its_preset() {
 #[test]
 fn every_game_is_an_ordinary_run_of_its_commands() {
     for NamedLevel { name, scenario } in shipped() {
-        for seed in sample(0..12, 4) {
-            let mut dice = Seed(seed).stream(RandomPurpose::GossipPhase, [0, 0]);
+        for seed in sample(seeds(12), 4) {
+            let mut rng = TestRng::seed_from_u64(seed);
             let mut position = first_position(&scenario);
             while !position.offers().is_empty() {
-                let index = usize::try_from(dice.below(3 * position.offers().len() as u64))
-                    .expect("few offers");
+                let index = rng.random_range(0..3 * position.offers().len());
                 position = match position.offers().get(index) {
                     Some(offer) => position.play(*offer),
                     None => position.pass(),

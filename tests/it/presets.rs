@@ -8,10 +8,11 @@ use laggard_explain::run;
 use laggard_live::check_goal;
 use laggard_run::{RunReport, check::Verdict};
 use laggard_sim::{Fact, Seed, scenario::Scenario};
-use laggard_testkit::{built_in, sample, scenario};
+use laggard_testkit::{built_in, sample, scenario, seeds};
 
 fn other_seeds() -> impl Iterator<Item = Seed> {
-    sample(1_000..1_020, 20).map(Seed)
+    // The offset avoids the presets' own seeds.
+    sample(seeds(20), 20).map(|seed| Seed(1_000 + seed))
 }
 
 fn go(scenario: &Arc<Scenario>, seed: Seed) -> (RunReport, Vec<Fact>) {

@@ -190,7 +190,7 @@ fn a_file_that_is_cut_anywhere_is_refused_or_lacks_an_answer() {
 
 #[test]
 fn no_homework_asks_a_question_twice() {
-    for seed in 0..30 {
+    for seed in laggard_testkit::seeds(30) {
         let student = "ann".parse().expect("a name");
         let homework = Homework::new(&syllabus(), student, Seed(seed)).expect("valid");
         assert_ne!(homework.questions[0].text, homework.questions[1].text);

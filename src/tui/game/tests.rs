@@ -11,7 +11,7 @@ use laggard_term::{
     svg::svg,
     theme::{ASCII, ColourDepth, Theme, ThemeKind, UNICODE},
 };
-use laggard_testkit::sample;
+use laggard_testkit::{proptest_config, sample};
 use proptest::prelude::*;
 use ratatui::{
     buffer::{Buffer, Cell},
@@ -294,7 +294,7 @@ fn the_log_opens_at_its_end_and_scrolls_to_its_beginning() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(24))]
+    #![proptest_config(proptest_config(24))]
 
     #[test]
     #[ignore = "slow"]

@@ -13,7 +13,7 @@ use laggard_sim::{
     data::{CrdtUpdate, Value, ValueKind},
     net::PartitionShape,
 };
-use laggard_testkit::built_in;
+use laggard_testkit::{built_in, proptest_config, runs};
 use proptest::prelude::*;
 
 use super::stage::{Stage, favourite_colour};
@@ -120,12 +120,7 @@ fn succeeds(simulation: &Simulation, node: NodeId, action: KeyOperation) -> bool
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        cases: laggard_testkit::runs(150, 5_000),
-        rng_seed: proptest::test_runner::RngSeed::Fixed(65),
-        failure_persistence: None,
-        ..ProptestConfig::default()
-    })]
+    #![proptest_config(proptest_config(runs(150, 5_000)))]
 
     #[test]
     fn a_side_can_do_what_it_says(

@@ -12,7 +12,7 @@ use laggard_sim::{
     protocol::primary::MemberRole,
 };
 use laggard_term::platform::events::KeyCode;
-use laggard_testkit::scenario;
+use laggard_testkit::{proptest_config, runs, scenario};
 use proptest::prelude::*;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
 
@@ -317,12 +317,7 @@ fn check_clock(mut stage: Stage, gestures: &[&str]) -> Result<(), TestCaseError>
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        cases: laggard_testkit::runs(24, 300),
-        rng_seed: proptest::test_runner::RngSeed::Fixed(64),
-        failure_persistence: None,
-        ..ProptestConfig::default()
-    })]
+    #![proptest_config(proptest_config(runs(24, 300)))]
 
     #[test]
     fn the_rules_of_the_clock_hold_for_any_keys(

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use laggard_live::{LinkCut, Snapshot, encode_session};
 use laggard_sim::{NodeId, OperationOutcome, RunPosition, SimDuration, action::Command};
 use laggard_term::platform::events::{MouseButton, MouseEventKind};
-use laggard_testkit::scenario;
+use laggard_testkit::{proptest_config, runs, scenario};
 use proptest::prelude::*;
 use ratatui::layout::{Position, Rect};
 
@@ -380,12 +380,7 @@ fn replayed(text: &str, end: RunPosition) -> Snapshot {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        cases: laggard_testkit::runs(10, 500),
-        rng_seed: proptest::test_runner::RngSeed::Fixed(65),
-        failure_persistence: None,
-        ..ProptestConfig::default()
-    })]
+    #![proptest_config(proptest_config(runs(10, 500)))]
 
     #[test]
     fn every_edit_is_one_undo_step_and_replays_from_a_preset_and_from_a_link(

@@ -4,6 +4,7 @@ use laggard_live::{Snapshot, TraceSide, TraceStep};
 use laggard_run::check::run_history::{Point, RunOperation};
 use laggard_sim::scenario::Scenario;
 use laggard_term::theme::{ColourDepth, ColourRole, ThemeKind};
+use laggard_testkit::{proptest_config, runs};
 use proptest::prelude::*;
 use ratatui::{
     buffer::Buffer,
@@ -247,12 +248,7 @@ fn check(scenario: Scenario, size: (u16, u16), phrases: &[String], laws: &[Law])
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        cases: laggard_testkit::runs(10, 200),
-        rng_seed: proptest::test_runner::RngSeed::Fixed(7),
-        failure_persistence: None,
-        ..ProptestConfig::default()
-    })]
+    #![proptest_config(proptest_config(runs(10, 200)))]
 
     #[test]
     fn a_grid_keeps_its_layers_apart_and_shows_the_anomaly(

@@ -12,6 +12,7 @@ use laggard_term::{
     platform::events::{MouseButton, MouseEventKind},
     theme::ColourRole,
 };
+use laggard_testkit::{proptest_config, runs};
 use laggard_widgets::cluster::{Layer, NetworkLayout};
 use proptest::prelude::*;
 use ratatui::{
@@ -544,12 +545,7 @@ fn the_laws_hold_around_a_fork_and_between_many_walls() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        cases: laggard_testkit::runs(12, 300),
-        rng_seed: proptest::test_runner::RngSeed::Fixed(65),
-        failure_persistence: None,
-        ..ProptestConfig::default()
-    })]
+    #![proptest_config(proptest_config(runs(12, 300)))]
 
     #[test]
     fn the_picture_is_true_and_still_whatever_is_pressed(

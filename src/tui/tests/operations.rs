@@ -5,7 +5,7 @@ use std::{fmt::Write, ops::RangeInclusive, sync::Arc};
 use laggard_live::{Snapshot, paused_snapshot};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::action::KeyOperation;
-use laggard_testkit::scenario;
+use laggard_testkit::{proptest_config, scenario};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use super::stage::rows;
@@ -88,7 +88,7 @@ fn precedes(one: &RunOperation, other: &RunOperation) -> Option<bool> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(48))]
+    #![proptest_config(proptest_config(48))]
 
     #[test]
     fn bars_overlap_exactly_if_their_operations_did(steps in vec(operation(), 1..=8)) {

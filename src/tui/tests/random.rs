@@ -4,7 +4,10 @@
 use laggard_term::platform::events::{
     KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEventKind,
 };
-use laggard_testkit::programs::{Faulty, Gossip, Template};
+use laggard_testkit::{
+    programs::{Faulty, Gossip, Template},
+    proptest_config, runs,
+};
 use proptest::prelude::*;
 
 use super::{
@@ -106,12 +109,7 @@ fn open(which: usize) -> Stage {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        cases: laggard_testkit::runs(4, 24),
-        rng_seed: proptest::test_runner::RngSeed::Fixed(24),
-        failure_persistence: None,
-        ..ProptestConfig::default()
-    })]
+    #![proptest_config(proptest_config(runs(4, 24)))]
 
     #[test]
     fn no_sequence_of_events_panics_or_drops_a_program(

@@ -8,6 +8,7 @@ use laggard_sim::{
     action::Protocol,
     data::{ConflictResolution, ValueKind},
 };
+use laggard_testkit::{proptest_config, runs};
 use proptest::prelude::*;
 
 use super::stage::Stage;
@@ -211,12 +212,7 @@ fn turns() -> impl Strategy<Value = Vec<(SettingRow, &'static str)>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        cases: laggard_testkit::runs(16, 200),
-        rng_seed: proptest::test_runner::RngSeed::Fixed(5),
-        failure_persistence: None,
-        ..ProptestConfig::default()
-    })]
+    #![proptest_config(proptest_config(runs(16, 200)))]
 
     #[test]
     fn any_combination_of_the_first_rows_takes_writes_and_can_be_saved(turns in turns()) {

@@ -3,8 +3,8 @@
 
 use std::fmt::Write as _;
 
-use laggard_sim::{RandomPurpose, RandomStream, Seed};
-use laggard_testkit::runs;
+use laggard_testkit::{TestRng, expect_at_least, runs, seeds};
+use rand::{RngExt as _, SeedableRng as _};
 use serde_json::Value;
 
 use crate::{
@@ -15,14 +15,14 @@ use crate::{
 const OPERATIONS: usize = 50;
 
 /// Picks one of `words` at random.
-fn any<'a>(rng: &mut RandomStream, words: &[&'a str]) -> &'a str {
-    words[rng.index(words.len())]
+fn any<'a>(rng: &mut TestRng, words: &[&'a str]) -> &'a str {
+    words[rng.random_range(0..words.len())]
 }
 
 /// Randomly isolates a replica, heals the network, lets time pass, or does nothing.
-fn meddle(server: &Server, rng: &mut RandomStream) {
+fn meddle(server: &Server, rng: &mut TestRng) {
     let replica = any(rng, &["oslo", "lima", "tokyo"]);
-    let (what, body) = match rng.index(10) {
+    let (what, body) = match rng.random_range(0..10) {
         0 | 1 => ("isolate", replica),
         2 | 3 => ("heal", "all"),
         4 => ("wait", "3s"),
@@ -34,12 +34,12 @@ fn meddle(server: &Server, rng: &mut RandomStream) {
 }
 
 /// Performs one random operation, and returns its two lines of a Jepsen history.
-fn operate(server: &Server, rng: &mut RandomStream, levels: &[&str], value: usize) -> String {
-    let process = rng.index(4);
+fn operate(server: &Server, rng: &mut TestRng, levels: &[&str], value: usize) -> String {
+    let process = rng.random_range(0..4);
     let at = any(rng, &["oslo", "lima", "tokyo"]);
     let level = any(rng, levels);
     let place = format!("/kv/x?client=c{process}&at={at}&level={level}");
-    let writes = rng.index(3) == 0;
+    let writes = rng.random_range(0..3) == 0;
     let (status, found) = if writes {
         server.ask(&format!("PUT {place}"), &value.to_string())
     } else {
@@ -75,11 +75,11 @@ fn judged(history: &str) -> String {
 
 #[test]
 fn an_outside_checker_finds_the_same_violations() {
-    let sessions = u64::from(runs(2, 10));
+    let sessions = runs(2, 10);
     let mut violated = 0;
-    for seed in 0..sessions {
+    for seed in seeds(sessions) {
         let server = Server::start("user-profile");
-        let mut rng = Seed(seed).stream(RandomPurpose::Workload, [0, 0]);
+        let mut rng = TestRng::seed_from_u64(seed);
         // Half of the sessions use only quorums.
         let levels: &[&str] = if seed % 2 == 0 {
             &["quorum"]
@@ -104,10 +104,8 @@ fn an_outside_checker_finds_the_same_violations() {
             violated += 1;
         }
     }
-    assert!(
-        (1..sessions).contains(&violated),
-        "{violated} of {sessions} sessions: both ways are tried"
-    );
+    expect_at_least(violated, 1, "sessions with a violation");
+    expect_at_least(sessions - violated, 1, "sessions without a violation");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use std::{
     time::Duration,
 };
 
-use laggard_sim::{RandomPurpose, Seed};
+use rand::RngExt as _;
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::{
@@ -63,12 +63,14 @@ fn killed_at_ten_moments_and_cut_into_seven_shards_a_sweep_has_the_same_bytes() 
     let folder = empty_folder("killed");
     let seeds = ["--seeds", "3..2000"];
     let whole = printed(&[&SWEEP, &seeds, &["--format", "jsonl"]]);
-    let mut dice = Seed(37).stream(RandomPurpose::Prediction, [0, 0]);
+    let mut rng = laggard_testkit::rng();
     // Shards are numbered from 1, as in GNU parallel. Each shard is killed ten times during the
     // first four fifths of its work.
     for index in 1..=7 {
         let shard = ["--shard", &format!("{index}/7"), "--out", &folder];
-        let mut moments: Vec<usize> = (0..10).map(|_| dice.index(whole.len() / 9)).collect();
+        let mut moments: Vec<usize> = (0..10)
+            .map(|_| rng.random_range(0..whole.len() / 9))
+            .collect();
         moments.sort_unstable();
         for bytes in moments {
             let mut child = start(&[&SWEEP, &seeds, &shard]);
@@ -81,7 +83,7 @@ fn killed_at_ten_moments_and_cut_into_seven_shards_a_sweep_has_the_same_bytes() 
     let mut shards = files(&folder, "jsonl");
     let shuffled: Vec<PathBuf> = (1..=7)
         .rev()
-        .map(|left| shards.swap_remove(dice.index(left)))
+        .map(|left| shards.swap_remove(rng.random_range(0..left)))
         .collect();
     let shuffled: Vec<&str> = shuffled.iter().filter_map(|path| path.to_str()).collect();
     assert!(printed(&[&["merge", "--format", "jsonl"], &shuffled]) == whole);

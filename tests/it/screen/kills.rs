@@ -3,9 +3,9 @@
 
 use std::{collections::BTreeSet, sync::mpsc, thread, time::Duration};
 
-use laggard_sim::{RandomPurpose, Seed};
 use laggard_testkit::runs;
 use portable_pty::CommandBuilder;
+use rand::RngExt as _;
 use rustix::process::Signal;
 
 use super::{
@@ -98,7 +98,7 @@ fn write_by_hand(pty: &mut Pty, address: &str, value: &str) {
 #[test]
 fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
     let home = home_with_preset();
-    let mut random = Seed(34).stream(RandomPurpose::Prediction, [0, 0]);
+    let mut rng = laggard_testkit::rng();
     let mut acknowledged = BTreeSet::new();
     let (mut pty, mut address) = open(home.command(&SERVE));
     for round in 0..runs(1, 40) {
@@ -117,7 +117,7 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
             });
         }
         drop(sender);
-        acknowledged.extend(answers.iter().take(1 + random.index(20)));
+        acknowledged.extend(answers.iter().take(rng.random_range(1..=20)));
         kill(&pty);
         acknowledged.extend(answers);
 

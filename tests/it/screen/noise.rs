@@ -1,8 +1,8 @@
 //! The program survives constant resizing and floods of random input.
 
 use laggard::presets::builtin_presets;
-use laggard_sim::{RandomPurpose, Seed};
-use laggard_testkit::runs;
+use laggard_testkit::{TestRng, runs, seeds};
+use rand::{RngExt as _, SeedableRng as _};
 
 use super::{Home, Pty, shows, start};
 
@@ -36,7 +36,7 @@ const ENDINGS: &[u8] = b"q\x03\x1a\x1c";
 /// Sends a preset `bursts` bursts of random input, all at once, and checks that the program handles
 /// all of it within 300 MB of memory.
 fn check_noise(session: u64, alphabet: &[u8], bursts: u32) {
-    let mut random = Seed(session).stream(RandomPurpose::Prediction, [0, 0]);
+    let mut rng = TestRng::seed_from_u64(session);
     // Help and the palette can run `quit` by name. So a session lacks either them or Enter.
     let left_out: &[u8] = if session.is_multiple_of(2) {
         b"?:"
@@ -47,13 +47,13 @@ fn check_noise(session: u64, alphabet: &[u8], bursts: u32) {
     alphabet.retain(|byte| !ENDINGS.contains(byte) && !left_out.contains(byte));
     let mut input = Vec::new();
     for _ in 0..bursts {
-        input.extend((0..12).map(|_| alphabet[random.index(alphabet.len())]));
+        input.extend((0..12).map(|_| alphabet[rng.random_range(0..alphabet.len())]));
         // Without Esc, the first prompt that opens would swallow all remaining input.
         input.extend(b"\x1b\x1b\x1b");
     }
 
     let presets: Vec<&str> = builtin_presets().map(|(name, _)| name).collect();
-    let preset = presets[random.index(presets.len())];
+    let preset = presets[rng.random_range(0..presets.len())];
     let home = Home::new();
     // Not every system can limit the memory of a process.
     let mut pty = start(home.limited_command("ulimit -d 300000 2>/dev/null", &[preset]));
@@ -74,14 +74,14 @@ fn random_bytes_are_handled_to_the_last() {
     let bytes: Vec<u8> = (0..=u8::MAX).collect();
     // With `RUNS=all` the input is longer than one read of the terminal.
     let bursts = runs(10, 400);
-    for session in 0..runs(1, 2) {
-        check_noise(session.into(), &bytes, bursts);
+    for session in seeds(runs(1, 2)) {
+        check_noise(session, &bytes, bursts);
     }
 }
 
 #[test]
 fn random_keys_are_handled_to_the_last() {
-    for session in 1..=runs(1, 4) {
-        check_noise(session.into(), KEYS, runs(8, 30));
+    for session in seeds(1 + runs(1, 4)).skip(1) {
+        check_noise(session, KEYS, runs(8, 30));
     }
 }

@@ -16,14 +16,14 @@ use laggard_sim::{
     action::Command,
     net::{ClientMessage, ClientRoute},
 };
-use laggard_testkit::{random_preset, runs, scenario};
+use laggard_testkit::{expect_at_least, random_preset, runs, scenario, seeds};
 
 #[test]
 fn a_fix_that_needs_the_other_side_shows_its_failures() {
     let mut crossings = 0;
     let mut failures = Vec::new();
-    for seed in 0..runs(60, 2_000) {
-        let text = random_preset(seed.into());
+    for seed in seeds(runs(60, 2_000)) {
+        let text = random_preset(seed);
         let preset = Arc::new(scenario(&text));
         let original = laggard_run::run(&preset, preset.seed).timeline;
         let mut commands = original.log().iter();
@@ -47,7 +47,7 @@ fn a_fix_that_needs_the_other_side_shows_its_failures() {
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    assert!(crossings > 0, "no fix has crossed a partition");
+    expect_at_least(crossings, 1, "fixes that cross a partition");
 }
 
 /// Returns the number of operations that the fix sends across a partition.

@@ -10,6 +10,7 @@ use laggard_sim::{
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
 };
+use laggard_testkit::{proptest_config, runs};
 use proptest::prelude::*;
 
 use super::*;
@@ -144,7 +145,7 @@ fn reads_one() -> CompareWith {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(laggard_testkit::runs(48, 256)))]
+    #![proptest_config(proptest_config(runs(48, 256)))]
 
     #[test]
     fn the_other_run_is_the_same_whatever_way_the_playhead_came(actions in prop::collection::vec(action(), 1..40)) {

@@ -5,6 +5,7 @@ use std::{collections::BTreeMap, fs};
 use laggard_practice::{Problem, Question, letter, read_problems};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::Seed;
+use laggard_testkit::{expect_at_least, runs, seeds};
 
 use crate::{evidence, solvers::solve};
 
@@ -53,12 +54,12 @@ fn check_lesson(lesson: &str) {
 
 fn check_problem(problem: &Problem) {
     let title = &problem.title;
-    let seeds = laggard_testkit::runs(2, ALL_SEEDS);
+    let count = runs(2, ALL_SEEDS);
     let mut letters = BTreeMap::new();
     let mut texts = BTreeMap::new();
-    for seed in 0..seeds {
+    for seed in seeds(count) {
         let question = problem
-            .question(Seed(seed.into()))
+            .question(Seed(seed))
             .unwrap_or_else(|error| panic!("{title}, seed {seed}: {error}"));
         let answer = &question.choices[question.answer].text;
         assert_eq!(
@@ -72,7 +73,7 @@ fn check_problem(problem: &Problem) {
         *letters.entry(letter(question.answer).into()).or_default() += 1;
         *texts.entry(answer.clone()).or_default() += 1;
     }
-    if seeds >= ALL_SEEDS {
+    if count >= ALL_SEEDS {
         check_best_guess(&format!("{title}: letter"), &letters);
         check_best_guess(&format!("{title}: text"), &texts);
     }
@@ -95,5 +96,10 @@ fn check_best_guess(label: &str, counts: &BTreeMap<String, u32>) {
     let (guess, count) = counts.iter().max_by_key(|(_, count)| **count).unwrap();
     let finding = format!("{label} {guess:?} is right in {count} of {cases} cases");
     println!("{finding}");
-    assert!(100 * count <= MAX_GUESS_PERCENT * cases, "{finding}");
+    let fewest_misses = cases * (100 - MAX_GUESS_PERCENT) / 100;
+    expect_at_least(
+        cases - count,
+        fewest_misses,
+        &format!("other answers ({finding})"),
+    );
 }

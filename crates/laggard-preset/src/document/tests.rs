@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
+use laggard_testkit::proptest_config;
 use proptest::prelude::*;
 use serde_yaml::Value;
 
@@ -421,6 +422,8 @@ fn a_number_beyond_all_bounds_is_still_a_number() {
 }
 
 proptest! {
+    #![proptest_config(proptest_config(256))]
+
     #[test]
     fn the_tree_matches_that_of_serde_yaml(tree in tree(), windows: bool) {
         let mut yaml = String::new();

@@ -234,11 +234,14 @@ fn parse_latencies(text: &str) -> Option<LatencyHistogram> {
 
 #[cfg(test)]
 mod tests {
+    use laggard_testkit::proptest_config;
     use proptest::prelude::*;
 
     use super::*;
 
     proptest! {
+        #![proptest_config(proptest_config(256))]
+
         #[test]
         fn a_row_is_read_as_it_was_written_and_no_part_of_it_is_a_row(
             settings in prop::collection::vec(("[a-z.]{1,4}", "(\\PC|\n|,\"reads\":){0,6}"), 0..3),

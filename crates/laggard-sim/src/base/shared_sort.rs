@@ -58,11 +58,14 @@ fn rearrange(mut sources: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
 
 #[cfg(test)]
 mod tests {
+    use laggard_testkit::proptest_config;
     use proptest::{collection::vec, prelude::*};
 
     use super::*;
 
     proptest! {
+        #![proptest_config(proptest_config(256))]
+
         #[test]
         fn the_order_is_that_of_the_standard_sort(keys in vec(0..8_u8, 0..50)) {
             let mut expected: Vec<(usize, u8)> = keys.into_iter().enumerate().collect();

@@ -340,6 +340,7 @@ impl VersionVector {
 mod tests {
     use std::cmp::Ordering::{Equal, Greater, Less};
 
+    use laggard_testkit::proptest_config;
     use proptest::prelude::*;
 
     use super::*;
@@ -465,6 +466,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(proptest_config(256))]
+
         #[test]
         fn join_is_the_least_upper_bound(a in any_vector(), b in any_vector(), c in any_vector()) {
             let ab = joined(&a, &b);

@@ -138,6 +138,7 @@ pub fn parse_size(text: &str) -> Result<u64, UnitError> {
 
 #[cfg(test)]
 mod tests {
+    use laggard_testkit::proptest_config;
     use proptest::prelude::*;
 
     use super::*;
@@ -255,6 +256,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(proptest_config(256))]
+
         #[test]
         fn a_written_duration_reads_back(nanoseconds: u64) {
             prop_assert_eq!(parse_duration(&write_duration(nanoseconds)), Ok(nanoseconds));

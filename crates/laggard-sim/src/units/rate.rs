@@ -69,6 +69,7 @@ fn common_divisor(mut a: u128, mut b: u128) -> u128 {
 
 #[cfg(test)]
 mod tests {
+    use laggard_testkit::proptest_config;
     use proptest::prelude::*;
 
     use super::*;
@@ -112,6 +113,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(proptest_config(256))]
+
         #[test]
         fn no_text_makes_the_reader_panic(text in r"[-+]?[0-9.]{0,40}/?[0-9.]{0,40}\PC{0,4}") {
             let _ = parse_rate(&text);

@@ -65,6 +65,7 @@ pub fn parse_drift(text: &str) -> Result<i32, UnitError> {
 
 #[cfg(test)]
 mod tests {
+    use laggard_testkit::proptest_config;
     use proptest::prelude::*;
 
     use super::*;
@@ -117,6 +118,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(proptest_config(256))]
+
         #[test]
         fn a_written_share_reads_back(ppm in 0..=MILLION) {
             prop_assert_eq!(parse_share(&write_share(ppm)), Ok(ppm));

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use laggard_support::text::compact_value;
+use laggard_testkit::proptest_config;
 use proptest::prelude::*;
 use ratatui::style::{Color, Modifier, Style};
 
@@ -137,6 +138,8 @@ fn the_seventh_value_takes_the_colour_that_was_off_the_screen_longest() {
 }
 
 proptest! {
+    #![proptest_config(proptest_config(256))]
+
     #[test]
     fn the_first_six_values_always_have_colours_of_their_own(
         rounds in prop::collection::vec(prop::collection::vec(0..12_usize, 0..9), 1..12),

@@ -203,11 +203,14 @@ impl ConsistencyChart<'_> {
 
 #[cfg(test)]
 mod tests {
+    use laggard_testkit::proptest_config;
     use proptest::prelude::*;
 
     use super::*;
 
     proptest! {
+        #![proptest_config(proptest_config(256))]
+
         #[test]
         fn the_axis_has_room_for_its_labels_and_for_the_slowest_write(
             width in 9..200_u16,

@@ -225,6 +225,7 @@ fn round_span(nanos: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use laggard_testkit::proptest_config;
     use proptest::prelude::*;
 
     use super::*;
@@ -264,6 +265,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(proptest_config(256))]
+
         #[test]
         fn each_time_lies_in_its_column(
             width in 8..250_u16,

@@ -18,11 +18,8 @@ use laggard_sim::{
     action::{CausalContext, ClientSpec, KeyOperation},
     data::Value,
 };
-use laggard_testkit::{built_in, lesson_names, sample};
-use proptest::{
-    prelude::Rng as _,
-    test_runner::{RngAlgorithm, TestRng},
-};
+use laggard_testkit::{TestRng, built_in, lesson_names, sample, seeds};
+use rand::{RngExt as _, SeedableRng as _};
 
 use crate::actor::support::{TestActor, latency, read, write};
 
@@ -83,17 +80,17 @@ fn describe_run(snapshot: &Snapshot) -> String {
 
 #[tokio::test(start_paused = true)]
 async fn the_run_comes_back_after_commands_undos_and_branches() {
-    for seed in sample(0..40, 10) {
+    for seed in sample(seeds(40), 10) {
         let folder = folder("random");
         let class = Arc::default();
         let mut actor = TestActor::with_journal(built_in("split-brain"), &folder, &class);
-        let mut rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
+        let mut rng = TestRng::seed_from_u64(seed);
         actor.execute(latency(90)).await;
         for _ in 0..3 {
             for number in 0..15 {
                 let execute = |command| Request::Execute(vec![command], CommandSource::Program);
-                let node = u16::try_from(rng.next_u32() % 3).expect("a small number");
-                let request = match rng.next_u32() % 11 {
+                let node = rng.random_range(0..3);
+                let request = match rng.random_range(0..11) {
                     0..3 => execute(write(node, &format!("v{number}"))),
                     3 => execute(read(node)),
                     4 => Request::Undo,
@@ -104,7 +101,7 @@ async fn the_run_comes_back_after_commands_undos_and_branches() {
                     _ => Request::Play,
                 };
                 actor.request(request).await;
-                actor.after((rng.next_u32() % 300).into()).await;
+                actor.after(rng.random_range(0..300)).await;
             }
 
             let before = actor.request(Request::ToEnd).await;

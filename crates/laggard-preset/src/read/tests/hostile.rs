@@ -1,6 +1,6 @@
 //! For any input, the reader returns either a preset or errors that can be rendered.
 
-use laggard_testkit::{runs, sample};
+use laggard_testkit::{proptest_config, runs, sample};
 use proptest::prelude::*;
 use serde_yaml::Value;
 
@@ -48,7 +48,7 @@ fn the_largest_texts_are_answered_without_delay() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(runs(48, 256)))]
+    #![proptest_config(proptest_config(runs(48, 256)))]
 
     #[test]
     fn no_bytes_make_the_reader_panic(bytes in prop::collection::vec(any::<u8>(), 0..300)) {

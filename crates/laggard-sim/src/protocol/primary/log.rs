@@ -150,6 +150,7 @@ mod tests {
         base::{KeyId, NodeId, WriteId},
         data::{Dot, Timestamp, Value, VersionVector},
     };
+    use laggard_testkit::proptest_config;
     use proptest::prelude::*;
 
     fn entry(id: u32) -> LogEntry {
@@ -179,6 +180,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(proptest_config(256))]
+
         /// After any sequence of pushes and pops, the log holds the end of a plain list, within its
         /// bound on memory.
         #[test]
