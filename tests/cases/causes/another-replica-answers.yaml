@@ -3,6 +3,8 @@
 # says: will reach replica c
 # says: c is STALE
 # never says: b is STALE
+# The brief answer has no room for the third fix.
+# why:
 title: The replica that answered is explained, and not the one that was asked
 system: dynamodb
 seed: 3

@@ -1,13 +1,16 @@
 //! The law of fixes, over random presets of every system. Each named fix is one that the system has,
 //! plays without a refused step, and removes the anomaly.
 //!
-//! The test knows a fix only by its printed options. It appends last reads to the text of the
-//! preset, and looks at the values that clients get. It uses nothing of the module `fixes`.
+//! The test takes only the options of a fix from the search, and does not trust its verdict. It
+//! appends last reads to the text of the preset, plays it, and looks at the values that clients get.
 
 use std::{collections::BTreeMap, fmt::Write as _, sync::Arc};
 
 use laggard::cli::{CuresScope, cures_text, why_text};
-use laggard_explain::diagnosis::DiagnosisSubject;
+use laggard_explain::{
+    diagnosis::DiagnosisSubject,
+    fixes::{FixReport, FixSearch, SearchState, TestedFix},
+};
 use laggard_preset::WithChanges as _;
 use laggard_run::{
     CommandSource, RunReport, Timeline,
@@ -88,52 +91,38 @@ fn the_law_holds_if_a_failover_leaves_the_missed_write_behind() {
 
 /// Checks the answers about the worst problem of a preset, and returns the number of named fixes.
 fn check_preset(text: &str) -> Result<usize, String> {
-    let original = play(text, &[]);
+    let original = play_with(text, &[]);
     let run = &original.timeline;
     let Some(subject) = DiagnosisSubject::worst(run) else {
         return Ok(0);
     };
+    let report = search_fixes(run, &subject)?;
+    let named = report.named.iter();
+    let changes: Vec<_> = named.map(|tested| tested.fix.change.set.clone()).collect();
+
     let why = why_text(&mut run.copy(None), "").map_err(|error| error.to_string())?;
     let listed = printed_changes(&why);
-    let seeds = SeedRange {
-        first: run.seed().0,
-        last: run.seed().0,
-    };
-    let cures = |scope| cures_text(run.simulation().scenario(), seeds, scope);
-    let named = cures(CuresScope::Named);
-    // If this run is harmless, `cures` goes on to other runs, with varied delays.
-    let is_harmless = listed.is_empty()
-        && (named.contains("No client sees an anomaly") || named.contains("No other anomaly"));
-    let changes = if is_harmless {
-        Vec::new()
-    } else {
-        printed_changes(&named)
-    };
-    let has_no_room = why.lines().count() + rows_of_third_fix(&named) >= 24;
-    let is_shortened = has_no_room && changes.get(..2) == Some(&listed[..]);
+    // The case `causes/another-replica-answers` stores an answer without room for the third fix.
+    let is_shortened = changes.get(..2) == Some(&listed[..]);
     if listed != changes && !is_shortened {
-        return Err(format!("`cures` names other fixes than\n{why}"));
+        return Err(format!("the search names {changes:?}, unlike\n{why}"));
     }
-    if why.contains("None of the fixes that were tried helped") {
-        let all = cures(CuresScope::All);
-        let helpful = [
-            "safest first",
-            "Ways to turn it off",
-            "Fixes that may work",
-            "this write, but not every write",
-            "These fixes also",
-            "These fixes turn",
-            "These fixes avoid",
-        ];
-        if helpful.iter().any(|heading| all.contains(heading)) {
-            return Err(format!("something helps:\n{all}"));
+    // If this run is harmless, `cures` goes on to other runs, with varied delays.
+    if report.state != SearchState::Harmless {
+        let own_seed = SeedRange {
+            first: run.seed().0,
+            last: run.seed().0,
+        };
+        let cures = cures_text(run.simulation().scenario(), own_seed, CuresScope::Named);
+        if printed_changes(&cures) != changes {
+            return Err(format!("the search names {changes:?}, unlike\n{cures}"));
         }
     }
 
     for change in &changes {
         let failure = if !system_has(text, change) {
             "the system lacks"
-        } else if play(text, change).failed_steps > original.failed_steps {
+        } else if play_with(text, change).failed_steps > original.failed_steps {
             "a step is refused with"
         } else if !is_removed(text, run, &subject, change) {
             "the anomaly remains with"
@@ -145,20 +134,34 @@ fn check_preset(text: &str) -> Result<usize, String> {
     Ok(changes.len())
 }
 
-/// Returns the rows that the third fix takes in `list`, or 0 if there is none.
-fn rows_of_third_fix(list: &str) -> usize {
-    let rows: Vec<&str> = list.lines().collect();
-    let Some(title) = rows.iter().position(|row| row.starts_with("3. ")) else {
-        return 0;
-    };
-    let has_subheading = !rows[title - 1].starts_with(' ');
-    let details = rows[title + 1..]
-        .iter()
-        .take_while(|row| row.starts_with("   "));
-    usize::from(has_subheading) + 1 + details.count()
+/// Returns the report of the usual search. Fails if that gives up although some change helps.
+fn search_fixes(run: &Timeline, subject: &DiagnosisSubject) -> Result<FixReport, String> {
+    let mut rewound = run.copy(None);
+    if let DiagnosisSubject::Anomaly(anomaly) = subject {
+        rewound.seek(anomaly.position);
+    }
+    let mut search = FixSearch::new(&rewound, subject);
+    while !search.is_over() {
+        let mut unlimited_steps = u64::MAX;
+        search.work(&mut unlimited_steps);
+    }
+
+    let report = search.report().clone();
+    if report.state == SearchState::Done && helpful_fix(&report).is_none() {
+        search.try_everything();
+        if let Some(missed) = helpful_fix(&search.finish()) {
+            return Err(format!("the search misses {:?}", missed.fix.change.set));
+        }
+    }
+    Ok(report)
 }
 
-fn play(text: &str, change: &[String]) -> RunReport {
+fn helpful_fix(report: &FixReport) -> Option<&TestedFix> {
+    let mut all = report.named.iter().chain(&report.others);
+    all.find(|tested| tested.outcome.removes_the_problem())
+}
+
+fn play_with(text: &str, change: &[String]) -> RunReport {
     let changed = Arc::new(scenario(text).with_changes(change).expect(text));
     laggard_run::run(&changed, changed.seed)
 }
@@ -203,7 +206,7 @@ fn is_removed(text: &str, run: &Timeline, subject: &DiagnosisSubject, change: &[
         DiagnosisSubject::Anomaly(anomaly) => anomaly.key,
         DiagnosisSubject::Replica(_, key) | DiagnosisSubject::CacheEntry(key) => *key,
     };
-    let fixed = play(&with_last_reads(text, run, key), change).timeline;
+    let fixed = play_with(&with_last_reads(text, run, key), change).timeline;
     let after = Answers::of(&fixed);
     let appended = after.0.range(text.lines().count() + 1..);
     let last_reads: Vec<usize> = appended
