@@ -6,6 +6,7 @@ mod caches;
 mod gossip;
 mod laws;
 mod long_runs;
+mod message_index;
 // The deliberate bugs exist only in builds with debug assertions.
 #[cfg(debug_assertions)]
 mod mutations;

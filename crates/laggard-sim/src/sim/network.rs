@@ -34,7 +34,7 @@ pub(super) const MAX_INBOX: usize = 4_096;
 
 /// The largest event queue that is scanned to find the messages that carry a write. A longer queue
 /// gets an index.
-const MAX_SEARCHED: usize = if cfg!(test) { 4 } else { 256 };
+const MAX_SEARCHED: usize = 256;
 
 /// The pending events that [`Simulation::is_flooded`] allows in the smallest cluster without clients.
 const BASE_BACKLOG: u64 = 50_000;
