@@ -33,13 +33,17 @@ pub(super) fn shop(cluster: &str, cache: &str) -> Scenario {
 
 /// Ben reads, and his fill is held. Then Ann writes 12, and her delete arrives.
 pub(super) fn slow_fill(cache: &str) -> Stage {
-    let keys = "ir||dfill⏎hold⏎iW12⏎||·";
-    Stage::played(shop(ONE_DATABASE, cache), keys)
+    let mut stage = Stage::new(shop(ONE_DATABASE, cache));
+    stage.read_as("ben").wait_secs(2).hold_message("fill");
+    stage.write_as("ann", "12").wait_secs(2).frame();
+    stage
 }
 
 /// Ann writes 12 at the primary. Then Ben misses, and fills the cache from the standby.
 pub(super) fn lagging_standby() -> Stage {
-    let mut stage = Stage::played(shop(LAGGING_STANDBY, "fill: lease"), "1W12⏎|i2r||");
+    let mut stage = Stage::new(shop(LAGGING_STANDBY, "fill: lease"));
+    stage.select_replica(1).write_as("ann", "12").wait_secs(1);
+    stage.select_replica(2).read_as("ben").wait_secs(2);
     run_for(&mut stage, "||·");
     stage
 }
@@ -84,7 +88,8 @@ fn a_slow_fill_is_drawn_as_five_numbered_steps() {
 #[test]
 fn a_delivered_fill_leaves_the_cache_behind_and_the_next_read_is_a_stale_hit() {
     let mut stage = slow_fill("");
-    stage.keys("dfill⏎deliver⏎|r|");
+    stage.deliver_message("fill").wait_secs(1);
+    stage.read_as("ann").wait_secs(1);
     stage.assert_shows(&[
         "1 behind",
         "6 hit  10 v1",
@@ -102,18 +107,22 @@ fn a_lease_is_shown_until_a_delete_ends_it_and_its_fill_is_refused() {
     let mut stage = Stage::played(shop(ONE_DATABASE, "fill: lease"), "ir|");
     stage.assert_shows(&["lease: Ben", "1 miss, gets lease", "· lease ·"]);
     let mut stage = slow_fill("fill: lease");
-    stage.keys("dfill⏎deliver⏎|");
+    stage.deliver_message("fill").wait_secs(1);
     stage.assert_shows(&["4 delete, ends lease", "refused", "empty", "no lease"]);
     assert!(!stage.text(80, 24).contains("lease: Ben"));
 }
 
 #[test]
 fn a_dropped_delete_is_marked_and_a_delayed_one_comes_later() {
-    let mut stage = Stage::played(shop(ONE_DATABASE, ""), "r|||W12⏎ddelete⏎drop⏎");
+    let mut stage = Stage::new(shop(ONE_DATABASE, ""));
+    stage.read_as("ann").wait_secs(3).write_as("ann", "12");
+    stage.drop_message("delete");
     stage.assert_shows(&["5 delete lost", "×", "1 behind"]);
-    let mut stage = Stage::played(shop(ONE_DATABASE, ""), "r|||W12⏎ddelete⏎delay⏎|·");
+    let mut stage = Stage::new(shop(ONE_DATABASE, ""));
+    stage.read_as("ann").wait_secs(3).write_as("ann", "12");
+    stage.delay_message("delete").wait_secs(1).frame();
     stage.assert_shows(&["5 delete delayed", "version 1"]);
-    stage.keys("|");
+    stage.wait_secs(1);
     stage.assert_shows(&["empty", "deleted"]);
 }
 
@@ -169,8 +178,10 @@ fn only_the_last_miss_the_last_hit_and_the_last_write_are_traced() {
 
 #[test]
 fn the_set_of_an_overtaken_writer_keeps_its_name() {
-    let keys = "W12⏎dset⏎hold⏎iW15⏎|dset⏎deliver⏎|";
-    let mut stage = Stage::played(shop(ONE_DATABASE, "on_write: set"), keys);
+    let mut stage = Stage::new(shop(ONE_DATABASE, "on_write: set"));
+    stage.write_as("ann", "12").hold_message("set");
+    stage.write_as("ben", "15").wait_secs(1);
+    stage.deliver_message("set").wait_secs(1);
     stage.assert_shows(&["Ben wrote", "2 set  15 v3", "3 Ann: set  12 v2", "1 behind"]);
 }
 
@@ -180,14 +191,14 @@ fn an_entry_counts_down_and_expires() {
     stage.assert_shows(&["Press r to read through the cache"]);
     stage.keys("r||||·");
     stage.assert_shows(&["TTL 5 s", "expires in 4 s", "Reads get 10 without"]);
-    stage.keys("||||");
+    stage.wait_secs(4);
     stage.assert_shows(&["empty", "expired", "The cached 10 has expired."]);
 }
 
 #[test]
 fn the_caption_does_not_stop_at_converged_replicas_while_the_cache_is_behind() {
     let mut stage = lagging_standby();
-    stage.keys("||||||||");
+    stage.wait_secs(8);
     stage.assert_shows(&["The replicas agree, but the cache differs."]);
 }
 

@@ -43,7 +43,7 @@ fn turning_a_level_turns_the_prediction() {
     };
     let mut stage = Stage::after(3, "");
     assert!(missed(&stage).abs_diff(667) < 23);
-    stage.keys("K▼▼");
+    stage.open_setting("write level");
     assert!(
         stage.text(200, 55).contains("% stale right after a write"),
         "{}",
@@ -83,7 +83,7 @@ fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
     );
     stage.keys("⏎");
     assert!(stage.snapshot().is_running(), "{}", stage.status());
-    stage.keys("||||");
+    stage.wait_secs(4);
     let snapshot = stage.snapshot();
     assert!(!snapshot.is_running());
     assert_eq!(

@@ -29,7 +29,7 @@ use crate::tui::{
     app::on_key,
     frame::draw::present,
     keys::{self, Action, KeymapLayer},
-    state::{Effect, StatusLine, Ui, Votes},
+    state::{Effect, SettingRow, StatusLine, Ui, Votes},
 };
 
 /// A screen and its actor, on a paused Tokio clock.
@@ -227,6 +227,76 @@ impl Stage {
             self.wait(seconds * 1_000);
             self.keys(&key.to_string());
         }
+    }
+
+    /// Lets time pass, one second after the other.
+    pub(crate) fn wait_secs(&mut self, seconds: usize) -> &mut Self {
+        self.keys(&"|".repeat(seconds));
+        self
+    }
+
+    /// Selects the replica whose card has this number.
+    pub(crate) fn select_replica(&mut self, number: u8) -> &mut Self {
+        self.keys(&number.to_string());
+        self
+    }
+
+    pub(crate) fn read_as(&mut self, client: &str) -> &mut Self {
+        self.select_client(client);
+        self.keys("r");
+        self
+    }
+
+    pub(crate) fn write_as(&mut self, client: &str, value: &str) -> &mut Self {
+        self.select_client(client);
+        self.keys(&format!("W{value}⏎"));
+        self
+    }
+
+    fn select_client(&mut self, name: &str) {
+        let snapshot = self.snapshot();
+        let clients = &snapshot.view.clients;
+        for _ in 0..clients.len() {
+            if *clients[self.ui.selection.client.index()].name == *name {
+                return;
+            }
+            self.keys("i");
+        }
+        panic!("no client is called {name}");
+    }
+
+    pub(crate) fn hold_message(&mut self, word: &str) -> &mut Self {
+        self.act_on_message(word, "hold")
+    }
+
+    pub(crate) fn deliver_message(&mut self, word: &str) -> &mut Self {
+        self.act_on_message(word, "deliver")
+    }
+
+    pub(crate) fn delay_message(&mut self, word: &str) -> &mut Self {
+        self.act_on_message(word, "delay")
+    }
+
+    pub(crate) fn drop_message(&mut self, word: &str) -> &mut Self {
+        self.act_on_message(word, "drop")
+    }
+
+    /// Finds a message in flight by a word of its row in the list, and chooses `action` for it.
+    fn act_on_message(&mut self, word: &str, action: &str) -> &mut Self {
+        self.keys(&format!("d{word}⏎{action}⏎"));
+        self
+    }
+
+    /// Opens the settings, and moves down to the row with this name.
+    pub(crate) fn open_setting(&mut self, name: &str) {
+        self.keys("K");
+        for _ in SettingRow::every() {
+            if self.ui.settings.chosen.name() == name {
+                return;
+            }
+            self.keys("▼");
+        }
+        panic!("no setting is called {name}");
     }
 
     /// Returns the [`values`] of the shown run.
