@@ -95,10 +95,10 @@ fn introduces(scenario: &Scenario, term: &GlossaryTerm) -> bool {
 #[cfg(test)]
 mod tests {
     use laggard_sim::{Seed, scenario::StepAction};
-    use laggard_testkit::{runs, scenario, seeds};
+    use laggard_testkit::{built_in, runs, scenario, seeds};
 
     use super::*;
-    use crate::presets::{builtin_text, find, lesson_names, problems_of};
+    use crate::presets::{builtin_text, lesson_names, problems_of};
 
     /// Returns the texts of a lesson in their order, each with whether it can introduce a term. Only
     /// a sentence can, because a question and the rule must be understood as they stand.
@@ -148,7 +148,7 @@ mod tests {
 
     #[test]
     fn the_course_introduces_each_term_before_it_uses_it() {
-        let lessons = lesson_names().map(|name| find(&name).expect("built in"));
+        let lessons = lesson_names().map(|name| built_in(&name));
         let faults = term_faults(&lessons.collect::<Vec<_>>());
         assert!(faults.is_empty(), "{faults:#?}");
     }
@@ -158,7 +158,7 @@ mod tests {
         let mut unknown: Vec<_> = TERMS.iter().collect();
         let mut faults = Vec::new();
         for name in lesson_names() {
-            let scenario = find(&name).expect("built in");
+            let scenario = built_in(&name);
             let lesson = scenario.lesson.as_ref().expect("a lesson");
             unknown.retain(|term| lesson.terms.iter().all(|name| name != term.name));
             for problem in problems_of(&scenario).expect("valid") {
@@ -199,7 +199,7 @@ mod tests {
     fn a_teacher_may_take_a_term_as_known_unless_a_later_lesson_introduces_it() {
         let mut course = vec![Arc::new(opening_with("Two machines", "Two nodes"))];
         assert!(unintroduced_terms(&course).is_empty());
-        course.push(Arc::new(find("lesson-cassandra").expect("built in")));
+        course.push(Arc::new(built_in("lesson-cassandra")));
         assert_eq!(unintroduced_terms(&course).len(), 1);
     }
 }

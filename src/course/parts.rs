@@ -113,9 +113,10 @@ impl Part {
 #[cfg(test)]
 mod tests {
     use laggard_sim::scenario::StepAction;
+    use laggard_testkit::built_in;
 
     use super::*;
-    use crate::{course::lessons::minutes, presets::find};
+    use crate::course::lessons::minutes;
 
     /// The time to read a sentence or a rule aloud, and to point at the picture.
     const SENTENCE_SECONDS: u32 = 20;
@@ -125,7 +126,7 @@ mod tests {
     #[test]
     fn the_minutes_of_a_lesson_cover_its_sentences_its_votes_and_its_rule() {
         for name in lesson_names() {
-            let scenario = find(&name).expect("built in");
+            let scenario = built_in(&name);
             let steps = scenario.script.iter().map(|step| match step.action {
                 StepAction::Say(_) => SENTENCE_SECONDS,
                 StepAction::Predict { .. } => VOTE_SECONDS,

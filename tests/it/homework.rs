@@ -4,10 +4,11 @@ use std::{collections::BTreeSet, fs, path::Path, process::Output};
 
 use laggard::{
     course::{lessons::lesson_name, parts::Part},
-    presets::{find, problems_of},
+    presets::problems_of,
 };
 use laggard_practice::{Homework, LessonProblems, Syllabus, letter};
 use laggard_sim::Seed;
+use laggard_testkit::built_in;
 
 use crate::binary::{RunToEnd as _, laggard};
 
@@ -16,7 +17,7 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 fn syllabus(lessons: &[String]) -> Syllabus {
     let problems = |lesson: &String| LessonProblems {
         name: lesson_name(lesson).to_owned(),
-        problems: problems_of(&find(lesson).expect("built in")).expect("valid"),
+        problems: problems_of(&built_in(lesson)).expect("valid"),
     };
     let part = Part::all().into_iter().find(|part| part.lessons == lessons);
     Syllabus {

@@ -68,7 +68,7 @@ fn every_preset_keeps_its_expectations_under_other_seeds() {
     for (name, _) in builtin_presets() {
         let scenario = Arc::new(built_in(name));
         for seed in other_seeds() {
-            let (report, _) = go(&scenario, seed);
+            let report = run(&scenario, seed, |_, _| {});
             broken.extend(unmet(name, seed, &report));
         }
     }

@@ -1,6 +1,9 @@
 //! Parses and plays the presets of tests.
 
-use std::sync::Arc;
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex},
+};
 
 use laggard_run::RunReport;
 use laggard_sim::{Seed, scenario::Scenario};
@@ -17,14 +20,22 @@ pub fn scenario(yaml: &str) -> Scenario {
     parse("case.yaml", yaml)
 }
 
-/// Parses the built-in preset `name`.
+/// Returns the built-in preset `name`. The tests of one process share the work of parsing it.
 ///
 /// # Panics
 ///
 /// Panics if there is no such preset.
 #[track_caller]
 pub fn built_in(name: &str) -> Scenario {
-    parse(name, preset_text(name))
+    static PARSED: Mutex<BTreeMap<String, Scenario>> = Mutex::new(BTreeMap::new());
+    let cache = || PARSED.lock().expect("nothing panics under the lock");
+
+    if let Some(scenario) = cache().get(name) {
+        return scenario.clone();
+    }
+    let scenario = parse(name, preset_text(name));
+    cache().insert(name.to_owned(), scenario.clone());
+    scenario
 }
 
 /// Runs a preset to its end, with its own seed.

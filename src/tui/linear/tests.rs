@@ -3,10 +3,10 @@
 use std::{ops::ControlFlow, sync::Arc};
 
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_testkit::{sample, scenario};
+use laggard_testkit::{built_in, sample, scenario};
 
 use crate::{
-    presets::{find, lesson_names},
+    presets::lesson_names,
     tui::{
         keys::{KeyChord, KeymapLayer, TABLE},
         linear::Repl,
@@ -71,7 +71,7 @@ fn the_first_minute_in_lines() {
 
 #[test]
 fn a_setting_of_the_design_begins_a_new_run() {
-    let scenario = find("favorite-color").expect("built in");
+    let scenario = built_in("favorite-color");
     let lines =
         "w\nset replication ring\nset replication primary\nw\nsettings\nundo\nundo\nsettings";
     let text = transcript(scenario, lines);
@@ -228,7 +228,7 @@ fn a_wait_passes_over_quiet_time() {
 #[test]
 fn no_problem_is_read_out_with_a_verdict_and_each_can_be_heard_again() {
     for name in sample(lesson_names().filter(|name| name != "lesson-gossip"), 5) {
-        let mut linear = Repl::new(Arc::new(find(&name).expect("built in")), Seed(42));
+        let mut linear = Repl::new(Arc::new(built_in(&name)), Seed(42));
         let [mut first, mut again] = [String::new(), String::new()];
         assert!(execute(&mut linear, "practice", &mut first).is_continue());
         assert!(execute(&mut linear, "status", &mut again).is_continue());
@@ -244,7 +244,7 @@ fn no_problem_is_read_out_with_a_verdict_and_each_can_be_heard_again() {
 
 #[test]
 fn a_lesson_ends_with_its_rule_and_leads_to_the_next() {
-    let scenario = Arc::new(find("lesson-histories").expect("built in"));
+    let scenario = Arc::new(built_in("lesson-histories"));
     let mut linear = Repl::new(scenario, Seed(42));
     linear.join_course("lesson-histories".into(), lesson_names().collect(), 0);
     let mut text = String::new();
@@ -256,6 +256,6 @@ fn a_lesson_ends_with_its_rule_and_leads_to_the_next() {
 
 #[test]
 fn a_round_of_practice_ends_with_its_score_and_does_not_tell_the_lesson() {
-    let scenario = find("lesson-why").expect("built in");
+    let scenario = built_in("lesson-why");
     insta::assert_snapshot!(transcript(scenario, "practice\na\nn\nn\nn"));
 }

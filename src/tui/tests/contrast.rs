@@ -36,11 +36,15 @@ pub(crate) fn check_contrast(buffer: &Buffer, theme: Theme) -> Result<(), String
     if theme.kind == ThemeKind::Mono || theme.depth < ColourDepth::Indexed {
         return Ok(());
     }
+    // Most cells have the style of their neighbour, and the arithmetic is slow.
+    let mut last_style = None;
     for at in buffer.area.positions() {
         let cell = &buffer[at];
-        if !cell.symbol().chars().any(is_text) {
+        let style = Some(cell.style());
+        if !cell.symbol().chars().any(is_text) || style == last_style {
             continue;
         }
+        last_style = style;
         let contrast = contrast_of(cell, theme.kind);
         if contrast < MIN_CONTRAST {
             return Err(format!(

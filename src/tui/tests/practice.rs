@@ -2,12 +2,12 @@
 
 use laggard_practice::{Homework, LessonProblems, Question, Syllabus, letter};
 use laggard_sim::{Seed, scenario::ScriptStep};
-use laggard_testkit::{runs, sample};
+use laggard_testkit::{built_in, runs, sample};
 
 use super::{course::in_one_line, stage::Stage};
 use crate::{
     course::parts::Part,
-    presets::{find, lesson_names, problems_of},
+    presets::{lesson_names, problems_of},
     tui::{
         keys::KeymapLayer,
         state::{Assignment, Exercise, SummaryPage},
@@ -50,7 +50,7 @@ fn practice(lesson: &str) -> Stage {
 fn every_lesson_has_problems_and_those_of_part_3_have_three() {
     for (part, fewest) in Part::all().iter().zip([1, 1, 3]) {
         for lesson in &part.lessons {
-            let problems = problems_of(&find(lesson).expect("built in")).expect("valid");
+            let problems = problems_of(&built_in(lesson)).expect("valid");
             assert!(problems.len() >= fewest, "{lesson}");
         }
     }
@@ -134,7 +134,7 @@ fn a_class_sees_the_run_against_its_most_common_mistake() {
 
 #[test]
 fn homework_reveals_nothing_and_lets_the_student_change_an_answer() {
-    let lesson = find("lesson-conflicts").expect("built in");
+    let lesson = built_in("lesson-conflicts");
     let problems = problems_of(&lesson).expect("valid");
     let syllabus = Syllabus {
         part: "conflicts".into(),

@@ -103,12 +103,12 @@ impl Stage {
 
     /// Opens a built-in preset.
     pub(crate) fn built_in(name: &str) -> Self {
-        Self::new(crate::presets::find(name).expect("built in"))
+        Self::new(laggard_testkit::built_in(name))
     }
 
     /// Opens a built-in preset with the options that `laggard NAME` uses.
     pub(crate) fn launched(name: &str) -> Self {
-        Self::for_newcomer(crate::presets::find(name).expect("built in"))
+        Self::for_newcomer(laggard_testkit::built_in(name))
     }
 
     /// Opens `scenario`, and presses `keys`.
