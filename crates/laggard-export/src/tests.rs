@@ -8,13 +8,12 @@ use laggard_history::{
 };
 use laggard_run::check::run_history::{RunOperation, Unmodelled};
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_testkit::{sample, scenario};
+use laggard_testkit::{built_in, sample, scenario};
 
 use super::*;
 
 fn presets() -> impl Iterator<Item = (&'static str, Arc<Scenario>)> {
-    sample(laggard_testkit::preset_names(), 5)
-        .map(|name| (name, Arc::new(scenario(laggard_testkit::preset_text(name)))))
+    sample(laggard_testkit::preset_names(), 5).map(|name| (name, Arc::new(built_in(name))))
 }
 
 fn written(scenario: &Arc<Scenario>, format: ExportFormat) -> String {
@@ -118,10 +117,7 @@ fn every_preset_is_a_log_that_shiviz_reads() {
 /// The clock of a receive event includes the clock of its send event.
 #[test]
 fn a_receive_comes_after_its_send() {
-    let log = written(
-        &Arc::new(scenario(laggard_testkit::preset_text("split-brain"))),
-        ExportFormat::Shiviz,
-    );
+    let log = written(&Arc::new(built_in("split-brain")), ExportFormat::Shiviz);
     let lines: Vec<&str> = log.lines().skip(2).collect();
     let events: Vec<(&str, &str, BTreeMap<String, u64>)> = lines
         .chunks(2)
@@ -159,7 +155,7 @@ fn a_receive_comes_after_its_send() {
 
 #[test]
 fn names_with_blanks_and_names_given_twice_are_hosts_of_their_own() {
-    let mut scenario = Scenario::clone(&Arc::new(scenario(TIMEOUTS)));
+    let mut scenario = scenario(TIMEOUTS);
     for (replica, name) in scenario.replicas.iter_mut().zip(["a b", "a_b", "c"]) {
         replica.name = name.into();
     }
@@ -459,7 +455,7 @@ fn a_failed_operation_has_no_version_and_a_point_of_its_own_for_everything() {
 #[test]
 fn what_no_model_knows_is_refused_with_its_reason() {
     let edn = |name: &str, key: Option<&str>| {
-        let scenario = Arc::new(scenario(laggard_testkit::preset_text(name)));
+        let scenario = Arc::new(built_in(name));
         ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Edn)
             .text(ExportFormat::Edn, key)
     };
@@ -483,7 +479,7 @@ fn what_no_model_knows_is_refused_with_its_reason() {
 #[test]
 fn the_same_preset_and_seed_give_the_same_bytes() {
     for name in ["split-brain", "favorite-color", "redis-failover"] {
-        let scenario = Arc::new(scenario(laggard_testkit::preset_text(name)));
+        let scenario = Arc::new(built_in(name));
         for format in [
             ExportFormat::Shiviz,
             ExportFormat::Edn,

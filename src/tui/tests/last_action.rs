@@ -34,10 +34,6 @@ const ACTIONS: [&str; 24] = [
     ":messages⏎⏎▼⏎",
 ];
 
-fn of_yaml(preset: &str) -> Stage {
-    Stage::new(scenario(preset))
-}
-
 #[test]
 fn every_action_that_changes_the_run_is_named_by_the_next_caption() {
     let actions = ACTIONS.iter().map(|keys| format!("{keys}⎋⎋"));
@@ -147,7 +143,7 @@ data: {x: tea}
         (cached.to_owned(), "w|||2r|||"),
     ]
     .map(|(preset, keys)| {
-        let mut stage = of_yaml(&preset);
+        let mut stage = Stage::new(scenario(&preset));
         stage.keys(keys);
         caption(&stage)
     });

@@ -6,7 +6,6 @@ use laggard_live::LaboratoryRequest;
 use laggard_sim::{
     SimDuration, SimTime,
     protocol::program::{NotForPrograms, Program},
-    scenario::Scenario,
 };
 use laggard_testkit::{
     programs::{Faulty, Gossip, Template},
@@ -24,13 +23,9 @@ script:
   - pause: 5s
   - read: {by: ann, key: x}";
 
-fn preset() -> Scenario {
-    scenario(PRESET)
-}
-
 /// Opens a cluster of three replicas that run `program`, and presses `keys`.
 pub(super) fn running(program: impl Program + 'static, keys: &str) -> Stage {
-    let scenario = preset().with_program(Arc::new(program));
+    let scenario = scenario(PRESET).with_program(Arc::new(program));
     Stage::played(scenario.expect("it suits a program"), keys)
 }
 
@@ -114,6 +109,9 @@ fn the_settings_begin_a_new_run_with_the_program() {
 #[test]
 fn a_run_that_lacks_the_program_says_so() {
     let mut stage = running(Template, "");
-    stage.request(LaboratoryRequest::Load(Arc::new(preset()), preset().seed));
+    stage.request(LaboratoryRequest::Load(
+        Arc::new(scenario(PRESET)),
+        scenario(PRESET).seed,
+    ));
     stage.assert_shows(&["a built-in protocol, not replica.py"]);
 }
