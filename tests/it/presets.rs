@@ -8,11 +8,12 @@ use laggard_explain::run;
 use laggard_live::check_goal;
 use laggard_run::{RunReport, check::Verdict};
 use laggard_sim::{Fact, Seed, scenario::Scenario};
-use laggard_testkit::{built_in, sample, scenario, seeds};
+use laggard_testkit::{built_in, sample, scenario};
 
+/// Returns fixed seeds, because some expectations are only likely. For example, `lossy-network`
+/// expects a stale read, and about one run in 25 has none.
 fn other_seeds() -> impl Iterator<Item = Seed> {
-    // The offset avoids the presets' own seeds.
-    sample(seeds(20), 20).map(|seed| Seed(1_000 + seed))
+    sample(1_000..1_020, 20).map(Seed)
 }
 
 fn go(scenario: &Arc<Scenario>, seed: Seed) -> (RunReport, Vec<Fact>) {
