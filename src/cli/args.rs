@@ -56,8 +56,8 @@ Exit status: 0 all expectations hold, 1 some do not, 2 the input is invalid,
 3 the answer is unknown.";
 
 /// The options that make no sense with `--linear`.
-const SCREEN_OPTIONS: [&str; 10] = [
-    "theme", "color", "glyphs", "no_mouse", "mouse", "motion", "remote", "cast", "serve", "watch",
+const SCREEN_OPTIONS: [&str; 9] = [
+    "theme", "color", "glyphs", "mouse", "motion", "remote", "cast", "serve", "watch",
 ];
 
 /// A laboratory for eventual consistency: watch replicas disagree and converge.

@@ -340,7 +340,7 @@ pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance
         .unwrap_or(GlyphChoice::Auto)
         .resolve(Platform::CURRENT, variable);
 
-    let is_mouse_off = flags.no_mouse || flags.mouse.or(saved.get("mouse")) == Some(Toggle::Off);
+    let is_mouse_off = flags.mouse.or(saved.get("mouse")) == Some(Toggle::Off);
     let mouse = if is_mouse_off {
         MouseCapture::Off
     } else {

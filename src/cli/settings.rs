@@ -61,7 +61,7 @@ pub(super) static SETTINGS: [ScreenSetting; 7] = [
         choices: choice_names::<Toggle>,
         default: "on",
         doc: "Whether clicks and the wheel are used. With `off`, the terminal handles the mouse, \
-             so you can select text (`--no-mouse`).",
+             so you can select text.",
     },
     ScreenSetting {
         key: "remote",

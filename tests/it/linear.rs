@@ -108,7 +108,7 @@ fn conflicting_arguments_are_refused() {
         (&["--linear", "no-such-preset"], "no-such-preset"),
         (&["--linear", "--theme", "dark"], "cannot be used with"),
         (&["--linear", "--remote"], "cannot be used with"),
-        (&["--mouse", "--no-mouse"], "cannot be used with"),
+        (&["--linear", "--mouse=off"], "cannot be used with"),
     ] {
         let output = laggard(arguments).finish();
         let message = String::from_utf8(output.stderr).expect("UTF-8");

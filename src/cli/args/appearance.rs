@@ -20,11 +20,7 @@ pub(crate) struct AppearanceArgs {
     #[arg(long, value_enum)]
     pub(crate) glyphs: Option<GlyphChoice>,
 
-    /// Let the terminal handle the mouse
-    #[arg(long, conflicts_with = "mouse")]
-    pub(crate) no_mouse: bool,
-
-    /// Whether to use the mouse [default: on]
+    /// Whether to use the mouse; with `off`, the terminal handles it [default: on]
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
     pub(crate) mouse: Option<Toggle>,
 }

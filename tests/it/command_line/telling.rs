@@ -50,7 +50,7 @@ fn completions_list_the_subcommands_in_every_shell() {
             "schema",
             "completions",
             "man",
-            "no-mouse",
+            "mouse",
             "glyphs",
         ] {
             assert!(script.contains(word), "{shell}: no {word}");

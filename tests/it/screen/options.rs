@@ -65,7 +65,7 @@ fn the_screen_looks_as_its_file_says_unless_environment_or_flags_say_otherwise()
 
     let home = Home::new();
     assert_eq!(looks(&home.start(&[])), [true; 3]);
-    let plain = ["--theme", "mono", "--glyphs", "ascii", "--no-mouse"];
+    let plain = ["--theme", "mono", "--glyphs", "ascii", "--mouse=off"];
     assert_eq!(looks(&home.start(&plain)), [false; 3]);
 
     home.write(
