@@ -14,7 +14,6 @@ use std::{net::SocketAddr, path::PathBuf};
 use clap::{Parser, Subcommand, ValueEnum, builder::PossibleValue};
 use clap_complete::Shell;
 use laggard_search::sweep::SeedRange;
-use laggard_term::cast::AsciicastVersion;
 use strum::VariantArray;
 
 #[cfg(all(feature = "native", unix))]
@@ -44,7 +43,7 @@ use super::{command_group::CommandGroup, edition};
 use crate::tui::state::{Motion, Toggle, View};
 
 const SETTINGS_HELP: &str = "\
-The options --theme, --color, --glyphs, --motion, --mouse, --remote and --cast
+The options --theme, --color, --glyphs, --motion, --mouse and --remote
 can also be set in the environment (LAGGARD_THEME=light), or in the file
 $XDG_CONFIG_HOME/laggard/config.yaml or ~/.config/laggard/config.yaml
 (`theme: light`). Flags override the environment, which overrides the file.
@@ -56,8 +55,8 @@ Exit status: 0 all expectations hold, 1 some do not, 2 the input is invalid,
 3 the answer is unknown.";
 
 /// The options that make no sense with `--linear`.
-const SCREEN_OPTIONS: [&str; 9] = [
-    "theme", "color", "glyphs", "mouse", "motion", "remote", "cast", "serve", "watch",
+const SCREEN_OPTIONS: [&str; 8] = [
+    "theme", "color", "glyphs", "mouse", "motion", "remote", "serve", "watch",
 ];
 
 /// A laboratory for eventual consistency: watch replicas disagree and converge.
@@ -137,10 +136,6 @@ pub(super) struct PresentationArgs {
     /// Use a presenter's remote: `PageDown` goes forward, `PageUp` goes back, and . or b pauses
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "on", value_name = "WHETHER", hide_possible_values = true)]
     pub(super) remote: Option<Toggle>,
-
-    /// The format that :record writes [default: v2]
-    #[arg(long, value_enum, value_name = "VERSION")]
-    pub(super) cast: Option<AsciicastVersion>,
 
     /// Whenever the preset or the program is saved, replay the run up to the same moment and show
     /// any errors in the file
@@ -412,7 +407,7 @@ json    all details of each operation and fault, in the schema `laggard-history/
 csv     a line for each operation (RFC 4180)
 svg     a picture of the screen at one instant: --at, --size, --view, --theme; or an animation of the run,
         for a page or a slide: --animate, --from, --at
-cast    a recording of the run for terminal players (asciicast 2; cast3: asciicast 3), ten frames a second of
+cast    a recording of the run for terminal players (asciicast 2), ten frames a second of
         virtual time, with a marker at each caption; limited to 10 minutes
 
 Exit status: 0 success, 2 invalid input. Use `laggard check` to test the preset's expectations.";
@@ -534,8 +529,6 @@ pub(super) enum ExportFormatArg {
     Svg,
     /// The screen over the whole run, as asciicast version 2
     Cast,
-    /// The same, as asciicast version 3
-    Cast3,
 }
 
 impl ValueEnum for View {

@@ -172,7 +172,6 @@ fn is_blank(text: &[u8]) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use laggard_term::cast::AsciicastVersion;
 
     use super::{
         super::args::{ColorArg, ThemeArg},
@@ -194,13 +193,12 @@ mod tests {
 
     #[test]
     fn every_setting_has_its_word() {
-        let text = "# how I like it\ntheme: high-contrast\ncolor: 256\nglyphs: ascii\nmotion: off\nmouse: off\nremote: true\ncast: v3\n";
+        let text = "# how I like it\ntheme: high-contrast\ncolor: 256\nglyphs: ascii\nmotion: off\nmouse: off\nremote: true\n";
         let config = parse_text(text).expect("right");
         assert_eq!(config.get("theme"), Some(ThemeArg::HighContrast));
         assert_eq!(config.get("color"), Some(ColorArg::Indexed));
         assert_eq!(config.get("mouse"), Some(Toggle::Off));
         assert_eq!(config.get("remote"), Some(Toggle::On));
-        assert_eq!(config.get("cast"), Some(AsciicastVersion::Three));
         assert_eq!(
             parse_text("color: '16'\n").expect("right").get("color"),
             Some(ColorArg::Sixteen)

@@ -8,7 +8,6 @@ use laggard_export::{ExportError, ExportFormat, ExportedRun};
 use laggard_preset::problem::{nearest, quoted};
 use laggard_run::{Timeline, check::run_history::Unmodelled};
 use laggard_sim::{Seed, scenario::Scenario};
-use laggard_term::cast::AsciicastVersion;
 
 use super::{
     args::{ExportArgs, ExportFormatArg, PictureArgs},
@@ -79,8 +78,7 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
         ExportFormatArg::Json => export_history(args, ExportFormat::Json),
         ExportFormatArg::Csv => export_history(args, ExportFormat::Csv),
         ExportFormatArg::Svg => pictures::export_svg(args),
-        ExportFormatArg::Cast => pictures::export_cast(args, AsciicastVersion::Two),
-        ExportFormatArg::Cast3 => pictures::export_cast(args, AsciicastVersion::Three),
+        ExportFormatArg::Cast => pictures::export_cast(args),
     }
 }
 

@@ -220,7 +220,6 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
     let modes = UiOptions {
         remote: args.remote.unwrap_or(appearance.options.remote),
         motion: args.motion.unwrap_or(appearance.options.motion),
-        cast: args.cast.unwrap_or(appearance.options.cast),
         server: server_info.clone(),
         course: course.into(),
         practice_seed,
@@ -350,7 +349,6 @@ pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance
         remote: saved.get("remote").unwrap_or_default(),
         motion: saved.get("motion").unwrap_or_default(),
         mouse,
-        cast: saved.get("cast").unwrap_or_default(),
         ..UiOptions::default()
     };
     Ok(Appearance {

@@ -8,7 +8,7 @@
 use std::{collections::BTreeMap, fmt::Write as _};
 
 use clap::ValueEnum;
-use laggard_term::{cast::AsciicastVersion, theme::GlyphChoice};
+use laggard_term::theme::GlyphChoice;
 
 use super::args::{ColorArg, ThemeArg};
 use crate::tui::state::{Motion, Toggle};
@@ -26,7 +26,7 @@ pub(super) struct ScreenSetting {
 }
 
 /// All settings, in the order of the documentation.
-pub(super) static SETTINGS: [ScreenSetting; 7] = [
+pub(super) static SETTINGS: [ScreenSetting; 6] = [
     ScreenSetting {
         key: "theme",
         choices: choice_names::<ThemeArg>,
@@ -69,12 +69,6 @@ pub(super) static SETTINGS: [ScreenSetting; 7] = [
         default: "off",
         doc: "The mode for a presenter's remote: PageDown goes forward, PageUp goes back, `.` and \
              `b` pause.",
-    },
-    ScreenSetting {
-        key: "cast",
-        choices: choice_names::<AsciicastVersion>,
-        default: "v2",
-        doc: "The format of `:record`: asciicast 2, which every player supports, or 3.",
     },
 ];
 

@@ -369,7 +369,7 @@ impl App {
         if let Some(recording) = self.recording.take() {
             return recording.finish(size);
         }
-        let recording = ScreenRecording::start(size, self.ui.options.cast, snapshot)?;
+        let recording = ScreenRecording::start(size, snapshot)?;
         // The first frame of a recording must cover the whole screen.
         screen.repaint();
         let confirmation = format!("recording {}; :record stops", recording.name);

@@ -6,7 +6,7 @@ use laggard_preset::problem::quoted;
 use laggard_run::RunReport;
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
 use laggard_term::{
-    cast::{AsciicastVersion, AsciicastWriter},
+    cast::AsciicastWriter,
     screen::Screen,
     svg::{AnimatedSvg, svg},
     theme::{ColourDepth, Theme, ThemeKind, UNICODE},
@@ -213,12 +213,12 @@ fn parse_size(text: &str) -> Option<Size> {
 
 /// Records the run for terminal players, at ten frames per virtual second and with time to read
 /// each sentence. Frames without changes are left out.
-pub(super) fn export_cast(args: &ExportArgs, version: AsciicastVersion) -> CliResult {
+pub(super) fn export_cast(args: &ExportArgs) -> CliResult {
     let export = PictureExport::of(args)?;
     let size = export.options.size;
     let mut screen = Screen::new(size);
-    let mut cast = AsciicastWriter::new(version);
-    let mut text = cast.header(size, export.title());
+    let mut cast = AsciicastWriter::default();
+    let mut text = AsciicastWriter::header(size, export.title());
     let length = export.animation(SimDuration::millis(100)).play(|frame| {
         let bytes = screen.draw(|buffer| {
             buffer.content.clone_from(&frame.buffer.content);

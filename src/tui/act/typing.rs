@@ -218,10 +218,6 @@ impl Ui {
                     Toggle::Off => "presenter's remote: off",
                 })
             }
-            ListChoice::Cast(version) => {
-                self.options.cast = version;
-                self.done(format!("the next recording is {}", version.name()))
-            }
             ListChoice::Mouse(mouse) => {
                 self.options.mouse = mouse;
                 self.status.show(match mouse {

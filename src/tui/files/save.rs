@@ -14,7 +14,7 @@ use laggard_practice::SheetError;
 use laggard_preset::io::describe_io_error;
 use laggard_support::files::{WriteMode, write_whole_file};
 use laggard_term::{
-    cast::{AsciicastVersion, AsciicastWriter},
+    cast::AsciicastWriter,
     input::now,
     shell::{shell_quote, with_program_option},
     svg,
@@ -148,14 +148,9 @@ pub(crate) struct ScreenRecording {
 
 impl ScreenRecording {
     /// Creates the file and writes its header. The first frame must then cover the whole screen.
-    pub(crate) fn start(
-        size: Size,
-        version: AsciicastVersion,
-        snapshot: &Snapshot,
-    ) -> Result<Self, SaveError> {
+    pub(crate) fn start(size: Size, snapshot: &Snapshot) -> Result<Self, SaveError> {
         let title = &snapshot.scenario.title;
-        let cast = AsciicastWriter::new(version);
-        let header = cast.header(size, title);
+        let header = AsciicastWriter::header(size, title);
         let stem = format!("laggard-{}", file_stem(title));
         let (name, file) = write_new(&stem, "cast", header.as_bytes())?;
         let header_length = header.len() as u64;
@@ -164,7 +159,7 @@ impl ScreenRecording {
             file,
             complete_length: header_length,
             header_length,
-            cast,
+            cast: AsciicastWriter::default(),
             began: now(),
             last_marker: None,
         })

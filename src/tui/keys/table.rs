@@ -362,8 +362,8 @@ actions! {
     Screenshot "screenshot" Program Hidden "screenshot" =>
         "Save the screen as an SVG picture in the working directory.",
     Record "record" Program Hidden "record" also "video" =>
-        "Record the screen as an asciicast (2"
-        ", or 3 by --cast v3 or the palette) in the working directory"
+        "Record the screen as an asciicast"
+        " in the working directory"
         "; run it again to stop.",
     Redraw "redraw" Program Hidden "redraw" =>
         "Redraw the whole screen.",

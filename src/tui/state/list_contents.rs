@@ -5,7 +5,7 @@ use laggard_preset::terms::TERMS;
 use laggard_run::Branch;
 use laggard_sim::{SharedSort, scenario::Scenario};
 use laggard_support::text::pluralize;
-use laggard_term::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind};
+use laggard_term::{guard::MouseCapture, theme::ThemeKind};
 use strum::VariantArray;
 
 use super::{
@@ -202,9 +202,5 @@ fn palette_options(options: &UiOptions) -> Vec<ListEntry> {
     };
     entries.push(entry(ListChoice::Mouse(mouse), "mouse", value));
 
-    for &version in AsciicastVersion::VARIANTS {
-        let value = format!("as {}", version.name());
-        entries.push(entry(ListChoice::Cast(version), "recordings", &value));
-    }
     entries
 }

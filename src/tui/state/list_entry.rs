@@ -8,7 +8,7 @@ use laggard_sim::{
     action::{AdminOrder, ClientChange, Command, Condition, PromotionMethod},
     cache::CacheMessage,
 };
-use laggard_term::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind};
+use laggard_term::{guard::MouseCapture, theme::ThemeKind};
 
 use super::{CommandPlan, Motion, SettingRow, Toggle};
 use crate::{
@@ -72,7 +72,6 @@ pub(crate) enum ListChoice {
     Motion(Motion),
     Remote(Toggle),
     Mouse(MouseCapture),
-    Cast(AsciicastVersion),
     /// A run to compare with, and the setting in which the two runs differ, if they differ in a
     /// setting.
     Compare(CompareWith, Option<SettingId>),

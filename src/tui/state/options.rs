@@ -8,7 +8,7 @@ use std::{
 
 use laggard_live::ServerInfo;
 use laggard_sim::scenario::Scenario;
-use laggard_term::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard::MouseCapture};
+use laggard_term::{event_loop::FRAME_INTERVAL, guard::MouseCapture};
 use strum::{IntoStaticStr, VariantArray};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -18,8 +18,6 @@ pub struct UiOptions {
     pub remote: Toggle,
     pub motion: Motion,
     pub mouse: MouseCapture,
-    /// The format of recordings.
-    pub cast: AsciicastVersion,
     /// Where phones and programs find the cluster, while it is served.
     pub server: Option<Arc<ServerInfo>>,
     /// The lessons in their order, as the command line names them.

@@ -67,7 +67,7 @@ fn a_failed_save_warns_until_dismissed_and_leaves_no_file() {
 #[test]
 fn a_recording_ended_by_a_full_disk_has_only_whole_frames() {
     let home = Home::new();
-    let mut pty = start(home.limited_command("ulimit -f 16", &["--cast", "v3"]));
+    let mut pty = start(home.limited_command("ulimit -f 16", &[]));
     pty.send(" :record\r");
     pty.wait_text("Recording laggard-favorite-color.cast");
     // Each Ctrl-L adds a whole frame.
@@ -78,7 +78,7 @@ fn a_recording_ended_by_a_full_disk_has_only_whole_frames() {
     );
     let cast = home.read("laggard-favorite-color.cast");
     assert!(
-        cast.contains("\"version\":3") && cast.ends_with('\n'),
+        cast.contains("\"version\":2") && cast.ends_with('\n'),
         "{cast}"
     );
     let frames: Result<Vec<(f64, String, String)>, _> =
