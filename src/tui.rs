@@ -20,7 +20,7 @@
 //! | `lesson_menu` | Offers to resume the course, or to begin any lesson. |
 //! | `word_search` | Finds the entries of help and of the lists that have the typed words. |
 //!
-//! `game`, `linear`, `notes` and `postgres` are the other front ends. None of them imports another.
+//! `game`, `linear` and `notes` are the other front ends. None of them imports another.
 
 mod act;
 pub(crate) mod app;
@@ -32,8 +32,6 @@ mod lesson_menu;
 pub mod linear;
 pub mod notes;
 mod panels;
-#[cfg(all(feature = "native", unix))]
-pub(crate) mod postgres;
 mod settings;
 pub mod state;
 pub(crate) mod views;

@@ -222,7 +222,7 @@ pub(super) enum CliCommand {
 
     /// Find a command's stale reads, using a real replica that lags
     ///
-    /// If you give no command, the real servers are shown on the screen. See docs/with-postgres.md.
+    /// See docs/with-postgres.md.
     #[command(display_order = CommandGroup::Explore.order(), after_help = WITH_HELP)]
     With(WithArgs),
 

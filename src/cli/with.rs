@@ -1,7 +1,5 @@
 //! `laggard with postgres`: runs a command beside real servers, and reports its stale reads.
 
-mod background;
-mod screen;
 mod watchdog;
 
 use std::{
@@ -11,7 +9,6 @@ use std::{
     os::unix::process::ExitStatusExt as _,
     path::{Path, PathBuf},
     process::{Command, ExitStatus},
-    time::Duration,
 };
 
 use laggard_postgres::{
@@ -36,8 +33,6 @@ use super::{
     output::{print_error, write_output},
 };
 
-/// The lag on the screen, which leaves a person time to write and then read.
-const SCREEN_LAG: Duration = Duration::from_secs(3);
 const MAX_ACCEPT_FILE_SIZE: usize = 1 << 20;
 const EXIT_RACES: u8 = 1;
 const EXIT_UNKNOWN: u8 = 3;
@@ -56,8 +51,6 @@ enum WithError {
         program: OsString,
         source: io::Error,
     },
-    #[error("cannot create a file for the command's output: {0}")]
-    Output(io::Error),
 }
 
 pub(super) fn with(args: &WithArgs) -> CliResult {
@@ -74,16 +67,12 @@ pub(super) fn with(args: &WithArgs) -> CliResult {
         None => run_with_standbys(args, &accepted)?,
     };
 
-    let is_demo = args.command.is_empty();
-    let has_files = args.json.is_some() || args.junit.is_some() || args.preset.is_some();
-    if !is_demo || has_files {
-        print_error(&format!("\n{report}"));
-        print_next_step(&report, args);
-        annotate_for_github(&report);
-    }
+    print_error(&format!("\n{report}"));
+    print_next_step(&report, args);
+    annotate_for_github(&report);
     write_files(&report, args)?;
     Ok(match report.verdict {
-        _ if command_status != 0 || is_demo => command_status,
+        _ if command_status != 0 => command_status,
         Verdict::NoRaces => 0,
         Verdict::Races => EXIT_RACES,
         Verdict::NoReads | Verdict::NoCommits | Verdict::NothingJudged | Verdict::Incomplete => {
@@ -100,16 +89,8 @@ struct FinishedRun {
 
 fn run_with_standbys(args: &WithArgs, accepted: &AcceptList) -> CliResult<FinishedRun> {
     let options = cluster_options(args);
-    let mut appearance = None;
-    if has_screen(args) {
-        appearance = Some(screen::prepare(&args.appearance)?);
-    }
     let cluster = Cluster::start(&options)?;
-    let command = command(args, cluster.proxy());
-    let status = match &appearance {
-        Some(appearance) => screen::show(&cluster, options.answer, command, appearance)?,
-        None => command.map_or(Ok(0), run_to_end)?,
-    };
+    let status = run_to_end(command(args, cluster.proxy()))?;
     Ok(FinishedRun {
         command_status: status,
         report: cluster.finish(accepted),
@@ -118,7 +99,7 @@ fn run_with_standbys(args: &WithArgs, accepted: &AcceptList) -> CliResult<Finish
 
 fn run_at_server(url: &str, args: &WithArgs, accepted: &AcceptList) -> CliResult<FinishedRun> {
     let server = ExistingServer::connect(url, proxy_options(args))?;
-    let status = command(args, server.proxy()).map_or(Ok(0), run_to_end)?;
+    let status = run_to_end(command(args, server.proxy()))?;
     Ok(FinishedRun {
         command_status: status,
         report: server.finish(accepted),
@@ -198,10 +179,6 @@ fn check_init_file(path: &Path) -> Result<(), WithError> {
     Ok(())
 }
 
-fn has_screen(args: &WithArgs) -> bool {
-    args.screen || args.command.is_empty()
-}
-
 fn proxy_options(args: &WithArgs) -> ProxyOptions {
     ProxyOptions {
         primary_port: args.ports.map(|[primary, _]| primary),
@@ -211,27 +188,24 @@ fn proxy_options(args: &WithArgs) -> ProxyOptions {
 }
 
 fn cluster_options(args: &WithArgs) -> ClusterOptions {
-    let has_screen = has_screen(args);
     let answer = match args.answer {
         Some(AnswerArg::Stale) => Answer::Stale,
-        None if has_screen => Answer::Stale,
         Some(AnswerArg::Fresh) | None => Answer::Fresh,
     };
     ClusterOptions {
         programs: args.bin.clone(),
-        lag: args.lag.or(has_screen.then_some(SCREEN_LAG)),
+        lag: args.lag,
         answer,
         init: args.init.clone(),
         proxy: proxy_options(args),
         settings: args.set.clone(),
         max_lag: args.max_lag,
-        has_demo_table: has_screen,
     }
 }
 
 /// Returns the user's command with the variables that lead it to the servers.
-fn command(args: &WithArgs, proxy: &Proxy) -> Option<Command> {
-    let (program, arguments) = args.command.split_first()?;
+fn command(args: &WithArgs, proxy: &Proxy) -> Command {
+    let (program, arguments) = args.command.split_first().expect("clap requires a command");
     let mut command = Command::new(program);
     command.args(arguments);
     proxy.configure(&mut command);
@@ -242,7 +216,7 @@ fn command(args: &WithArgs, proxy: &Proxy) -> Option<Command> {
         };
         command.env(&variable.name, proxy.endpoint(port).url());
     }
-    Some(command)
+    command
 }
 
 /// Runs the command and waits for it. A signal ends the command and not this program, so that an

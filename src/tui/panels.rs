@@ -19,8 +19,6 @@ pub(super) use explanation::WhyPanel;
 pub(super) use fixes::FixesPage;
 pub(super) use help::HelpPage;
 pub(super) use list::ListPanel;
-#[cfg(all(feature = "native", unix))]
-pub(super) use parts::titled_rule;
 pub(super) use prompt::PromptPanel;
 pub(super) use question::{QuestionLines, QuestionWidget};
 pub(super) use settings::SettingsPanel;

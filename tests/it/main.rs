@@ -36,5 +36,3 @@ mod support;
 mod terminal;
 #[cfg(unix)]
 mod with;
-#[cfg(unix)]
-mod with_screen;

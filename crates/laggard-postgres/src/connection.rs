@@ -86,18 +86,9 @@ impl Connection {
     }
 
     /// Logs in at our proxy, which needs a `password`, or at one of our servers, which need none.
-    pub(crate) async fn open(
-        stream: impl Stream,
-        startup: &Startup,
-        password: Option<&str>,
-    ) -> Result<Self, ServerError> {
+    pub(crate) async fn open(stream: impl Stream, startup: &Startup) -> Result<Self, ServerError> {
         let mut connection = Self::new(Box::new(stream));
         connection.send(&startup.to_packet()).await?;
-        if let Some(password) = password {
-            connection
-                .send(&wire::password_message(password.as_bytes()))
-                .await?;
-        }
         connection.receive_rows().await?;
         Ok(connection)
     }

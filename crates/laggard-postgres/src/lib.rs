@@ -56,7 +56,4 @@ pub use report::{
 pub use results::Difference;
 pub use rewind::ExistingServer;
 pub use sql::Frame;
-pub use standbys::{
-    Activity, Cluster, CommitStatus, Control, DemoQuery, DemoState, MissedCommit, OWN_CLIENT,
-    Programs, ReadStatus, Status,
-};
+pub use standbys::{Cluster, Programs};

@@ -53,6 +53,4 @@ pub struct ClusterOptions {
     pub answer: Answer,
     /// A file of SQL that `psql` runs at the primary before anything else.
     pub init: Option<PathBuf>,
-    /// Whether to create the table `demo`, which [`Control`](crate::Control) writes and reads.
-    pub has_demo_table: bool,
 }

@@ -73,13 +73,8 @@ pub struct Endpoint {
 }
 
 impl Endpoint {
-    /// Returns the address, which is on the loopback interface.
-    pub fn address(&self) -> SocketAddr {
-        self.address
-    }
-
     /// Returns the random password, which is the same for every role.
-    pub fn password(&self) -> &str {
+    fn password(&self) -> &str {
         self.password.as_str()
     }
 
@@ -91,18 +86,6 @@ impl Endpoint {
             "postgresql://{user}:{}@{}/{database}",
             self.password(),
             self.address
-        )
-    }
-
-    /// Returns a line for a shell that opens `psql`. The password is no argument, because other
-    /// users of the machine can see arguments.
-    pub fn psql_line(&self) -> String {
-        format!(
-            "PGPASSWORD={} psql -h {} -p {} -U {}",
-            self.password(),
-            self.address.ip(),
-            self.address.port(),
-            self.login.option("user")
         )
     }
 }

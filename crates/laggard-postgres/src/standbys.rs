@@ -13,8 +13,6 @@
 mod admin;
 mod case;
 mod cluster;
-mod control;
-mod demo;
 mod examiner;
 mod gate;
 mod handling;
@@ -28,8 +26,5 @@ mod replication;
 mod servers;
 mod session;
 
-pub use admin::OWN_CLIENT;
 pub use cluster::Cluster;
-pub use control::{Activity, CommitStatus, Control, DemoQuery, MissedCommit, ReadStatus, Status};
-pub use demo::DemoState;
 pub use programs::Programs;

@@ -37,7 +37,6 @@ mod other_keys;
 mod placement;
 mod printed;
 mod quorum;
-pub mod real_pair;
 mod remarks;
 mod ring;
 mod row;

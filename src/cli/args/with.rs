@@ -5,14 +5,11 @@ use std::{ffi::OsString, path::PathBuf, time::Duration};
 use clap::ValueEnum;
 use laggard_sim::units::{UnitError, parse_duration};
 
-use super::AppearanceArgs;
-
 pub(super) const WITH_HELP: &str = "\
 Examples:
   laggard with postgres -- pytest     list the reads that race with the replica
   laggard with postgres --server postgresql://app@localhost -- pytest
                                       the same for tests that roll back
-  laggard with postgres               watch a real replica lag
 
 The command runs with DATABASE_URL and DATABASE_REPLICA_URL set.
 
@@ -26,31 +23,27 @@ pub(crate) struct WithArgs {
     pub(crate) database: Database,
 
     /// The program to run, and its arguments
-    #[arg(trailing_var_arg = true)]
+    #[arg(required = true, trailing_var_arg = true)]
     pub(crate) command: Vec<OsString>,
 
     /// Use this running server instead of starting new ones; intended for tests that roll back
-    #[arg(long, value_name = "URL", requires = "command")]
-    #[arg(conflicts_with_all = ["lag", "max_lag", "answer", "screen", "init", "bin", "set"])]
+    #[arg(long, value_name = "URL")]
+    #[arg(conflicts_with_all = ["lag", "max_lag", "answer", "init", "bin", "set"])]
     pub(crate) server: Option<String>,
 
     /// Make the replica lag by a fixed time, such as 200ms [default: hold commits back until the
-    /// replica is told to catch up; 3s on the screen]
+    /// replica is told to catch up]
     #[arg(long, value_name = "TIME", value_parser = parse_lag)]
     pub(crate) lag: Option<Duration>,
 
     /// Hold a commit back for at most this long, such as 2s
-    #[arg(long, value_name = "TIME", value_parser = parse_lag, requires = "command")]
-    #[arg(conflicts_with_all = ["lag", "screen"])]
+    #[arg(long, value_name = "TIME", value_parser = parse_lag)]
+    #[arg(conflicts_with = "lag")]
     pub(crate) max_lag: Option<Duration>,
 
-    /// Which answers the replica gives [default: fresh; stale on the screen]
+    /// Which answers the replica gives [default: fresh]
     #[arg(long, value_enum)]
     pub(crate) answer: Option<AnswerArg>,
-
-    /// Show the servers on the screen while the command runs
-    #[arg(long)]
-    pub(crate) screen: bool,
 
     /// Also pass an address in this environment variable, as in READ_URL=replica; may be repeated
     #[arg(long, value_name = "NAME=primary|replica", value_parser = parse_variable)]
@@ -92,9 +85,6 @@ pub(crate) struct WithArgs {
     /// Write the first race as a preset for `laggard cures`
     #[arg(long, value_name = "FILE")]
     pub(crate) preset: Option<PathBuf>,
-
-    #[command(flatten, next_help_heading = "Screen options")]
-    pub(crate) appearance: AppearanceArgs,
 }
 
 #[derive(Debug, Clone, Copy, ValueEnum)]

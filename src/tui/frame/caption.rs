@@ -180,13 +180,6 @@ impl<'a> Caption<'a> {
         )
     }
 
-    /// Returns the caption with its lead marked as a fault.
-    #[cfg(all(feature = "native", unix))]
-    pub(crate) fn into_trouble(mut self) -> Self {
-        self.is_trouble = true;
-        self
-    }
-
     /// Returns the cause of a failure, the line of code and the advice, each in rows of its own.
     fn failure_lines(&self, width: u16) -> Vec<Line<'static>> {
         let line = |text: String, role| Line::from(self.styles.span(text, role));

@@ -12,13 +12,13 @@ use crate::{
 };
 
 /// The `application_name` of laggard's own connections.
-pub const OWN_CLIENT: &str = "laggard";
+const OWN_CLIENT: &str = "laggard";
 /// The settings of our own sessions. They override what the application may set for the database or
 /// the role. The short `lock_timeout` keeps a lock of the application from stalling the proxy.
 const SESSION_OPTIONS: &str = "-c synchronous_commit=local -c statement_timeout=0 \
     -c idle_session_timeout=0 -c default_transaction_read_only=off -c lock_timeout=200ms";
 
-pub(super) fn own_startup() -> Startup {
+fn own_startup() -> Startup {
     Startup::new(SUPERUSER)
         .with("application_name", OWN_CLIENT)
         .with("options", SESSION_OPTIONS)
@@ -54,7 +54,7 @@ impl SharedConnection {
         }
 
         let stream = UnixStream::connect(&self.socket).await?;
-        let mut connection = Connection::open(stream, &own_startup(), None).await?;
+        let mut connection = Connection::open(stream, &own_startup()).await?;
         let result = connection.query(sql).await;
         *slot = Some(connection);
         result

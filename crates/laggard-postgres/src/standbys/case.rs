@@ -150,7 +150,7 @@ impl Case {
     }
 
     /// Returns the write in the commits with these numbers that has most likely changed the answer.
-    pub(super) fn blame<'a>(
+    fn blame<'a>(
         &self,
         numbers: &RangeInclusive<u64>,
         difference: Difference,

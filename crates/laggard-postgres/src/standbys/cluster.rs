@@ -9,15 +9,13 @@ use std::{
 use laggard_process::give_to_unprivileged_user;
 use tokio::{
     net::{TcpStream, UnixListener},
-    runtime::Builder,
+    runtime::{Builder, Handle},
     sync::oneshot,
     task::JoinHandle,
     time::sleep,
 };
 
 use super::{
-    control::Control,
-    demo::DEMO_SETUP,
     examiner::examine,
     gate, http, primary,
     programs::Programs,
@@ -42,11 +40,12 @@ const START_TIMEOUT: Duration = Duration::from_secs(60);
 #[derive(Debug)]
 pub struct Cluster {
     proxy: Proxy,
-    control: Control,
+    shared: Arc<Shared>,
+    runtime: Handle,
     examiner: JoinHandle<()>,
     _thread: ProxyThread,
     finish: oneshot::Sender<()>,
-    servers: Servers,
+    _servers: Servers,
 }
 
 impl Cluster {
@@ -90,22 +89,13 @@ impl Cluster {
         let (finish, finished) = oneshot::channel();
         Ok(Self {
             examiner: runtime.spawn(examine(Arc::clone(&shared), finished)),
-            control: Control {
-                shared,
-                runtime: runtime.handle().clone(),
-                primary: proxy.endpoint(Port::Primary).clone(),
-                replica: proxy.endpoint(Port::Replica).clone(),
-            },
+            shared,
+            runtime: runtime.handle().clone(),
             proxy,
             _thread: ProxyThread::spawn(runtime)?,
             finish,
-            servers,
+            _servers: servers,
         })
-    }
-
-    /// Returns the installation of PostgreSQL that is running.
-    pub fn programs(&self) -> &Programs {
-        self.servers.programs()
     }
 
     /// Returns the addresses for the application.
@@ -113,17 +103,12 @@ impl Cluster {
         &self.proxy
     }
 
-    /// Returns the handle that shows the state of the servers and changes the lag.
-    pub fn control(&self) -> &Control {
-        &self.control
-    }
-
     /// Judges the remaining reads, stops the servers, and returns the report. Call this outside of
     /// any async runtime.
     pub fn finish(self, accepted: &AcceptList) -> Report {
-        let shared = &self.control.shared;
+        let shared = &self.shared;
         drop(self.finish);
-        let examined = self.control.runtime.block_on(self.examiner);
+        let examined = self.runtime.block_on(self.examiner);
         shared.tolerate(examined.map_err(|error| io::Error::other(error).into()));
 
         let log = shared.replication.state();
@@ -208,12 +193,6 @@ async fn start_servers(servers: &mut Servers, shared: &Arc<Shared>) -> Result<()
     }
     if let Some(file) = &options.init {
         servers.run_file(file)?;
-    }
-    if options.has_demo_table {
-        replication
-            .connection(Server::Primary)
-            .query(DEMO_SETUP)
-            .await?;
     }
     for standby in Server::STANDBYS {
         await_server(servers, replication, standby).await?;

@@ -77,7 +77,7 @@ async fn connected<'a>(
         return Ok(connection);
     }
     let stream = UnixStream::connect(Server::Stepped.socket(&shared.folder)).await?;
-    let mut connection = Connection::open(stream, startup, None).await?;
+    let mut connection = Connection::open(stream, startup).await?;
     connection.query(BEGIN).await?;
     Ok(slot.insert(connection))
 }

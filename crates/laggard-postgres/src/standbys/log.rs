@@ -9,7 +9,7 @@ use std::{
 
 use tokio::time::Instant;
 
-use super::{demo::DemoState, gate::Lsn, servers::Server};
+use super::{gate::Lsn, servers::Server};
 use crate::{requests::Execution, runtime::now};
 
 /// The most commits that are remembered. Older ones are still held, but cannot be named.
@@ -52,10 +52,6 @@ pub(crate) struct Commit {
     pub(crate) transaction: Transaction,
     /// Whether no other client was at work, whose commit may lie before [`Self::end`] too.
     pub(crate) is_alone: bool,
-    /// The state of the demo table after the commit.
-    pub(crate) demo: DemoState,
-    /// Whether the commit has changed the value in the demo table.
-    pub(crate) changes_demo: bool,
 }
 
 impl Commit {
@@ -80,8 +76,6 @@ impl Commit {
 #[derive(Debug, Clone)]
 pub(crate) struct Origin {
     pub(crate) database: Arc<str>,
-    /// The `application_name` of the connection.
-    pub(crate) client: Arc<str>,
     /// The name of the test or request that was running.
     pub(crate) mark: Option<Arc<str>>,
 }
@@ -97,7 +91,6 @@ pub(crate) struct LogState {
     pub(crate) row_commit_count: u64,
     /// `None` means that the standby is held until it is told to catch up.
     pub(crate) lag: Option<Duration>,
-    pub(crate) is_paused: bool,
     /// How often the standby has caught up because too much was held.
     pub(crate) overflows: u64,
     /// The number of clients for whom the primary is working.
@@ -157,9 +150,6 @@ impl LogState {
 
     /// Returns the time at which the gate opens next, and how far.
     pub(super) fn next_release(&self) -> Option<(Instant, Lsn)> {
-        if self.is_paused {
-            return None;
-        }
         let next = self.scheduled.front()?;
         Some((next.written_at + self.lag?, next.position))
     }

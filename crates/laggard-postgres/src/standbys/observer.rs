@@ -1,11 +1,6 @@
 //! Watches the statements at both ports, and opens a case for each read that lag could change.
 
-use std::{
-    collections::{BTreeMap, VecDeque},
-    mem,
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::BTreeMap, mem, sync::Arc};
 
 use super::{
     case::{Case, Conclusion, Question},
@@ -25,7 +20,6 @@ use crate::{
 };
 
 const MAX_WORKERS: usize = 1_000;
-const MAX_RECENT_READS: usize = 16;
 /// The most bytes in cases that wait for the stepped standby, which allows for up to 16,000 cases.
 const MAX_WAITING_BYTES: usize = 32 << 20;
 /// The size of a case without its statement.
@@ -57,43 +51,6 @@ pub(super) struct View {
     pub(super) commit_count: u64,
 }
 
-/// A read of the application at the replica port.
-#[derive(Debug, Clone)]
-pub(super) struct RecentRead {
-    /// The reads are numbered from 1.
-    pub(super) number: u64,
-    pub(super) execution: Execution,
-    pub(super) client: Arc<str>,
-    /// The number of commits at the primary port before the read.
-    pub(super) commits_before: u64,
-    /// What it has missed, if it was stale.
-    pub(super) miss: Option<Miss>,
-}
-
-/// The commit that a stale read has most likely missed.
-#[derive(Debug, Clone)]
-pub(super) struct Miss {
-    pub(super) commit: u64,
-    pub(super) write: Option<Execution>,
-    /// The time between the commit and the read.
-    pub(super) gap: Duration,
-}
-
-impl Miss {
-    /// The screen cannot wait for the repetitions, so it goes by the answers of the two standbys.
-    fn of(case: &Case, log: &LogState) -> Option<Self> {
-        let Conclusion::Stale(stale) = case.conclude(log) else {
-            return None;
-        };
-        let (commit, suspect) = case.blame(&case.commits, stale.difference, log)?;
-        Some(Self {
-            commit: commit.number,
-            write: Some(suspect.write),
-            gap: stale.gap?,
-        })
-    }
-}
-
 /// A transaction at the primary that has written and waits for its client.
 #[derive(Debug)]
 struct OpenTransaction {
@@ -112,7 +69,6 @@ struct OverlappingRead {
 #[derive(Debug, Default)]
 pub(super) struct Observer {
     answer: Answer,
-    has_screen: bool,
     /// The current test or request of each worker. Clients of no worker have the name `""`.
     marks: BTreeMap<String, Arc<str>>,
     pub(super) attempts: Attempts,
@@ -122,17 +78,12 @@ pub(super) struct Observer {
     /// The cases that wait for the stepped standby, by their first state.
     waiting: BTreeMap<u64, Vec<Case>>,
     waiting_bytes: usize,
-    /// The last reads, the oldest first. This and the next two fields are kept only for a screen.
-    pub(super) recent_reads: VecDeque<RecentRead>,
-    pub(super) last_stale_read: Option<RecentRead>,
-    pub(super) stale_reads: u64,
 }
 
 impl Observer {
     pub(super) fn new(options: &ClusterOptions) -> Self {
         Self {
             answer: options.answer,
-            has_screen: options.has_demo_table,
             ..Self::default()
         }
     }
@@ -195,15 +146,6 @@ impl Observer {
         let doubt = case
             .take_if(|_| statement.reads_server_state())
             .map(|_| Reason::ServerState);
-        if self.has_screen && statement.is_from_application {
-            self.remember(RecentRead {
-                number: findings.reads,
-                execution: read.execution.clone(),
-                client: compared.startup.option("application_name").into(),
-                commits_before: log.commit_count,
-                miss: case.as_ref().and_then(|case| Miss::of(case, log)),
-            });
-        }
         if self.answer == Answer::Stale {
             self.note_attempt(&compared, case.as_mut().filter(|_| seen.is_some()), log);
         }
@@ -237,17 +179,6 @@ impl Observer {
                 self.attempts
                     .on_stale_answer(mark.clone(), execution, &compared.held, awaited),
             );
-    }
-
-    fn remember(&mut self, read: RecentRead) {
-        if read.miss.is_some() {
-            self.stale_reads += 1;
-            self.last_stale_read = Some(read.clone());
-        }
-        if self.recent_reads.len() == MAX_RECENT_READS {
-            self.recent_reads.pop_front();
-        }
-        self.recent_reads.push_back(read);
     }
 
     pub(super) fn on_open_transaction(

@@ -24,7 +24,6 @@ const VERSION_FOLDERS: [(&str, &str); 5] = [
 #[derive(Debug, Clone)]
 pub struct Programs {
     folder: PathBuf,
-    version: String,
 }
 
 impl Programs {
@@ -61,15 +60,11 @@ impl Programs {
         let output = Command::new(folder.join("postgres"))
             .arg("--version")
             .output()?;
-        match supported_version(&String::from_utf8_lossy(&output.stdout)) {
-            Some(version) => Ok(Self { folder, version }),
-            None => Err(StartError::UnsupportedVersion { folder }),
+        if is_supported(&String::from_utf8_lossy(&output.stdout)) {
+            Ok(Self { folder })
+        } else {
+            Err(StartError::UnsupportedVersion { folder })
         }
-    }
-
-    /// Returns the version, such as `18.1`.
-    pub fn version(&self) -> &str {
-        &self.version
     }
 
     /// Returns the path of one of the installation's programs.
@@ -90,16 +85,13 @@ impl Programs {
     }
 }
 
-/// Returns the version in a line such as `postgres (PostgreSQL) 15.4`, unless it is too old.
-fn supported_version(line: &str) -> Option<String> {
-    let version = line.split_whitespace().nth(2)?;
-    let major = version
-        .split(|letter: char| !letter.is_ascii_digit())
-        .next()?;
-    if major.parse::<u32>().ok()? < OLDEST_VERSION {
-        return None;
-    }
-    Some(version.to_owned())
+/// Returns true if a line such as `postgres (PostgreSQL) 15.4` names a version that is new enough.
+fn is_supported(line: &str) -> bool {
+    let version = line.split_whitespace().nth(2).unwrap_or_default();
+    let major: String = version.chars().take_while(char::is_ascii_digit).collect();
+    major
+        .parse::<u32>()
+        .is_ok_and(|major| major >= OLDEST_VERSION)
 }
 
 fn pg_config_folder() -> Option<PathBuf> {
@@ -132,11 +124,11 @@ mod tests {
 
     #[test]
     fn versions_from_15_on_are_supported() {
-        let version = |text| supported_version(&format!("postgres (PostgreSQL) {text}\n"));
-        assert_eq!(version("15.4 (Debian 15.4-1)").as_deref(), Some("15.4"));
-        assert_eq!(version("19beta1").as_deref(), Some("19beta1"));
-        assert_eq!(version("14.12"), None);
-        assert_eq!(version("9.6.24"), None);
-        assert_eq!(supported_version(""), None);
+        let accepts = |text| is_supported(&format!("postgres (PostgreSQL) {text}\n"));
+        assert!(accepts("15.4 (Debian 15.4-1)"));
+        assert!(accepts("19beta1"));
+        assert!(!accepts("14.12"));
+        assert!(!accepts("9.6.24"));
+        assert!(!is_supported(""));
     }
 }

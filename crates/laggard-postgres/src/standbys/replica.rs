@@ -132,12 +132,11 @@ async fn pass_requests(
     }
 }
 
-/// Lets the held standby move if `execution` has had enough stale answers. On the screen, only the
-/// user moves it.
+/// Lets the held standby move if `execution` has had enough stale answers.
 fn end_retries(execution: &Execution, session: &Session<'_>) {
     let shared = session.shared;
     let mark = session.mark();
-    if !shared.is_held() || shared.options.has_demo_table {
+    if !shared.is_held() {
         return;
     }
     let mut log = shared.replication.state();

@@ -13,7 +13,6 @@ use tokio::{
 
 use super::{
     admin::SharedConnection,
-    demo::{DEMO_READ, DemoState, excerpt},
     gate::Lsn,
     log::{Change, Commit, LogState, Origin, Transaction},
     servers::Server,
@@ -53,7 +52,6 @@ pub(crate) struct Replication {
     /// The primary's snapshot as long as no transaction ends after our last mark. Its lock also
     /// keeps the commits in the order of their positions.
     quiet_snapshot: tokio::sync::Mutex<Option<String>>,
-    has_demo_table: bool,
 }
 
 impl Replication {
@@ -69,7 +67,6 @@ impl Replication {
             state: Mutex::new(state),
             schedule_changed: Notify::new(),
             quiet_snapshot: tokio::sync::Mutex::new(None),
-            has_demo_table: options.has_demo_table,
         }
     }
 
@@ -105,16 +102,6 @@ impl Replication {
     pub(super) fn grant(&self, state: &mut LogState, position: Lsn) {
         state.granted = state.granted.max(position);
         self.pass(state, position);
-    }
-
-    pub(crate) fn set_lag(&self, lag: Option<Duration>) {
-        self.state().lag = lag;
-        self.schedule_changed.notify_one();
-    }
-
-    pub(crate) fn set_paused(&self, is_paused: bool) {
-        self.state().is_paused = is_paused;
-        self.schedule_changed.notify_one();
     }
 
     fn open_gate(&self, state: &mut LogState, position: Lsn) {
@@ -196,7 +183,6 @@ impl Replication {
         if transaction.change == Change::Nothing {
             return Ok(None);
         }
-        let demo_value = self.demo_value(Server::Primary).await;
 
         let mut state = self.state();
         let passes_at_once = match transaction.change {
@@ -208,7 +194,7 @@ impl Replication {
             }
         };
         state.schedule(end);
-        if passes_at_once && !state.is_paused {
+        if passes_at_once {
             self.pass(&mut state, end);
         }
         if end.0.saturating_sub(state.granted.0) > MAX_HELD_BYTES {
@@ -219,9 +205,6 @@ impl Replication {
         let is_alone = state.busy_clients <= 1;
         state.commit_count += 1;
         let number = state.commit_count;
-        let previous = state.commits.back().map(|commit| commit.demo.clone());
-        let previous = previous.unwrap_or_else(DemoState::initial);
-        let demo = previous.followed_by(demo_value);
         state.remember(Commit {
             number,
             end,
@@ -229,20 +212,9 @@ impl Replication {
             origin,
             transaction,
             is_alone,
-            changes_demo: self.has_demo_table && demo != previous,
-            demo,
         });
         self.schedule_changed.notify_one();
         Ok(Some(number))
-    }
-
-    /// Returns the value in the demo table, or `None` if it cannot be read.
-    pub(crate) async fn demo_value(&self, server: Server) -> Option<String> {
-        if !self.has_demo_table {
-            return None;
-        }
-        let value = self.connection(server).value(DEMO_READ).await.ok()??;
-        Some(excerpt(&value))
     }
 
     /// Returns when the held standby has replayed all commits so far, which the application may
@@ -400,7 +372,7 @@ impl Replication {
     async fn free_blocked_readers(&self) -> Result<(), ServerError> {
         let held = self.connection(Server::Held);
         let blocked = held.value(COUNT_BLOCKED_READERS).await?;
-        if blocked.as_deref() != Some("0") && !self.state().is_paused {
+        if blocked.as_deref() != Some("0") {
             self.replay_all().await?;
         }
         Ok(())

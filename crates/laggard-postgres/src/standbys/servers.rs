@@ -187,10 +187,6 @@ impl Servers {
         self.folder.path()
     }
 
-    pub(crate) fn programs(&self) -> &Programs {
-        &self.programs
-    }
-
     fn data(&self, server: Server) -> PathBuf {
         self.folder().join(server.name()).join(DATA_FOLDER)
     }

@@ -99,8 +99,7 @@ impl Shared {
 
     /// Returns true if the replica moves only when the proxy lets it.
     pub(super) fn is_held(&self) -> bool {
-        let log = self.replication.state();
-        log.lag.is_none() && !log.is_paused
+        self.options.lag.is_none()
     }
 }
 
@@ -135,7 +134,6 @@ impl<'a> Session<'a> {
     pub(super) fn origin(&self) -> Origin {
         Origin {
             database: self.startup.database().into(),
-            client: self.startup.option("application_name").into(),
             mark: self.mark(),
         }
     }

@@ -57,11 +57,6 @@ impl Route {
         route
     }
 
-    /// Returns the number of cells of the track before it reaches the column `x`.
-    pub(crate) fn cells_before(&self, x: u16) -> usize {
-        self.track.iter().take_while(|cell| cell.x != x).count()
-    }
-
     /// Returns the index of the middle cell of the track.
     pub(super) fn middle(&self) -> usize {
         self.track.len() / 2

@@ -132,7 +132,7 @@ impl<'a> Surface<'a> {
         route: &Route,
         forms: &[Line<'_>],
         progress: u16,
-        limit: Option<usize>,
+        limit: usize,
     ) -> Option<Rect> {
         for (number, form) in (1..).zip(forms) {
             let Some((first, last)) = self.way_of(route, form) else {
@@ -142,9 +142,9 @@ impl<'a> Surface<'a> {
             let is_last = number == forms.len();
             let reached = first + covered;
             let aim = Aim {
-                target: limit.map_or(reached, |limit| reached.min(limit.saturating_sub(1))),
+                target: reached.min(limit.saturating_sub(1)),
                 reach: (!is_last).then(|| form.width() + PUSH),
-                limit,
+                limit: Some(limit),
             };
             if let Some(spot) = self.put_along(route, form, aim) {
                 return Some(spot);

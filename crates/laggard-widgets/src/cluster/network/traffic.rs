@@ -126,10 +126,7 @@ impl Traffic<'_, '_> {
             forms.retain(|form| fill_of(form).is_some() || !scene.styles.has_fills());
         }
         let progress = chip.covered(WHOLE_WAY, now);
-        let Some(spot) = self
-            .surface
-            .put_traveller(route, &forms, progress, Some(limit))
-        else {
+        let Some(spot) = self.surface.put_traveller(route, &forms, progress, limit) else {
             return;
         };
         self.layout.chips.push((message.id, spot));
