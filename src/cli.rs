@@ -257,11 +257,10 @@ fn run_preset(args: &RunArgs) -> CliResult {
     }
     let scenario = args.code.apply(&load(preset)?, &args.set)?;
     let seed = args.seed.map_or(scenario.seed, Seed);
-    match (question, args.seeds) {
-        (Some(what), _) => why::why(&scenario, seed, what, args),
-        (None, Some(seeds)) => edition::run_seeds(&scenario, seeds, args),
-        (None, None) if args.json => Ok(json::run(&scenario, seed)),
-        (None, None) => Ok(headless::run(&scenario, seed, &why::command(args))),
+    match question {
+        Some(what) => why::why(&scenario, seed, what, args),
+        None if args.json => Ok(json::run(&scenario, seed)),
+        None => Ok(headless::run(&scenario, seed, &why::command(args))),
     }
 }
 

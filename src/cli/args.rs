@@ -13,7 +13,6 @@ use std::{net::SocketAddr, path::PathBuf};
 
 use clap::{Parser, Subcommand, ValueEnum, builder::PossibleValue};
 use clap_complete::Shell;
-use laggard_search::sweep::SeedRange;
 use strum::VariantArray;
 
 #[cfg(all(feature = "native", unix))]
@@ -363,15 +362,12 @@ pub(super) struct RunArgs {
     preset: Option<String>,
     #[command(flatten)]
     pub(super) code: ProgramArgs,
-    /// Print JSON lines: the header, every event and the verdicts (with --seeds, one line per run)
+    /// Print JSON lines: the header, every event and the verdicts
     #[arg(long)]
     pub(super) json: bool,
     /// Run with this seed instead of the preset's
     #[arg(long, value_name = "N")]
     pub(super) seed: Option<u64>,
-    /// Run with each of these seeds, such as 1..1000, and count the runs that go wrong
-    #[arg(long, value_name = "FIRST..LAST", conflicts_with_all = ["seed", "why"])]
-    pub(super) seeds: Option<SeedRange>,
     /// Override a setting of the preset, such as cluster.clocks=hlc, levels=quorum or clocks=right;
     /// may be repeated
     #[arg(long, value_name = "PATH=VALUE")]

@@ -290,7 +290,7 @@ fn verdict_text(findings: &[ExpectationResult]) -> String {
 }
 
 /// Returns the line that reports one claim or expectation.
-pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
+fn expectation_text(finding: &ExpectationResult) -> String {
     let place = if finding.line > 0 {
         format!(" (line {})", finding.line)
     } else {

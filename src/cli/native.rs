@@ -7,16 +7,12 @@ use std::{path::Path, sync::Arc};
 
 pub(super) use laggard_http::{parse_address, parse_host_name, parse_join_code};
 use laggard_program::ChildProgram;
-use laggard_search::sweep::SeedRange;
-use laggard_sim::{
-    protocol::program::{NotForPrograms, Program},
-    scenario::Scenario,
-};
+use laggard_sim::protocol::program::{NotForPrograms, Program};
 
 #[cfg(unix)]
 pub(super) use super::with::with;
 use super::{
-    args::{Args, CliCommand, RunArgs},
+    args::{Args, CliCommand},
     error::CliResult,
     watch::WatchError,
 };
@@ -58,11 +54,6 @@ pub(super) fn load_program(path: &Path) -> CliResult<Arc<dyn Program>> {
 /// Returns the text of a new file called `name`, if that is the name of a Python program.
 pub(super) fn program_template(name: &str) -> Option<&'static str> {
     laggard_program::is_python_file(Path::new(name)).then_some(laggard_program::TEMPLATE)
-}
-
-#[expect(clippy::unnecessary_wraps, reason = "it fails in the web page")]
-pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunArgs) -> CliResult {
-    Ok(super::sweep::run_seeds(scenario, seeds, args))
 }
 
 /// Checks the arguments that came from a link. Links come from other people, so they must not run

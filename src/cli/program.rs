@@ -33,17 +33,33 @@ impl ProgramArgs {
         let Some(program) = self.load()? else {
             return Ok(result);
         };
-        let scenario = with_program(Arc::clone(&result), Some(&program))?;
-        if changes_protocol(&preset.settings, &result.settings) {
-            return Err(UselessChange(NotForPrograms::Setting).into());
-        }
-        Ok(scenario)
+        with_program_after_changes(preset, &result, &program, "--set")
     }
 }
 
+/// Makes `program` the protocol of `changed`, which the `options` have made from `preset`. Fails if
+/// they have changed a setting that the program replaces.
+pub(super) fn with_program_after_changes(
+    preset: &Scenario,
+    changed: &Arc<Scenario>,
+    program: &Arc<dyn Program>,
+    options: &'static str,
+) -> CliResult<Arc<Scenario>> {
+    let scenario = with_program(Arc::clone(changed), Some(program))?;
+    if changes_protocol(&preset.settings, &changed.settings) {
+        return Err(UselessChange { options }.into());
+    }
+    Ok(scenario)
+}
+
 #[derive(Debug, thiserror::Error)]
-#[error("--set cannot change this with --program: {0}")]
-struct UselessChange(NotForPrograms);
+#[error(
+    "{options} cannot change this with --program: {}",
+    NotForPrograms::Setting
+)]
+struct UselessChange {
+    options: &'static str,
+}
 
 /// Returns true if a setting differs that a program replaces.
 fn changes_protocol(old: &ClusterSettings, new: &ClusterSettings) -> bool {

@@ -56,7 +56,7 @@ enum StalenessError {
     QuorumTooLarge { replicas: usize },
     #[error(
         "the staleness model does not fit this preset: {0}\nhelp: `laggard cures PRESET` and \
-         `laggard run PRESET --seeds 1..1000` count its stale reads"
+         `laggard sweep PRESET --seeds 1..1000` count its stale reads"
     )]
     UnsuitablePreset(#[from] ForecastError),
 }

@@ -1,4 +1,4 @@
-//! `laggard sweep`, `merge` and `run --seeds`.
+//! `laggard sweep` and `laggard merge`.
 
 use std::{
     collections::BTreeSet,
@@ -19,13 +19,13 @@ use laggard_term::platform::exit_on_termination;
 use serde_yaml::{Mapping, Value as Yaml};
 
 use super::{
-    args::{MergeArgs, RunArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
+    args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
     error::{CliError, CliResult},
-    figure_tables::{NamedRow, heading_text, output_width, paragraph, runs_text, table_text},
+    figure_tables::{NamedRow, output_width, paragraph, runs_text, table_text},
     given::{apply_changes, apply_option, load},
-    headless::expectation_text,
     output::{FileError, flush, print, print_error, set_failed_write_status},
     paths::expand_patterns,
+    program::with_program_after_changes,
     progress::ProgressLine,
     threads::thread_count,
 };
@@ -104,7 +104,7 @@ impl SweepPrinter {
         }
     }
 
-    fn finish(self, seeds: SeedRange) {
+    fn finish(self, seeds: SeedRange, program: Option<&Path>) {
         if self.row_format.is_some() {
             return;
         }
@@ -139,6 +139,12 @@ impl SweepPrinter {
         ));
         if rows.len() > 1 || self.args.plot.is_some() {
             print(&format!("\n{}", plot.text(output_width())));
+        }
+        if paths.is_empty() {
+            let findings = findings_text(&self.variants[0].pooled, program);
+            if !findings.is_empty() {
+                print(&format!("\n{findings}"));
+            }
         }
     }
 }
@@ -191,11 +197,20 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
     }
 
     set_failed_write_status(EXIT_INCOMPLETE);
-    let scenario = apply_changes(load(&args.runs.preset)?, &args.runs.set)?;
+    let preset = load(&args.runs.preset)?;
+    let scenario = apply_changes(Arc::clone(&preset), &args.runs.set)?;
+    let mut variants = variants(&scenario, &args.over)?;
+    if let Some(program) = args.code.load()? {
+        for SweepVariant { scenario, .. } in &mut variants {
+            *scenario =
+                with_program_after_changes(&preset, scenario, &program, "--set and --over")?;
+        }
+    }
+
     let seeds = args.runs.seeds;
     let shard = args.shard.unwrap_or(ShardIndex::WHOLE);
     let plan = SweepPlan {
-        variants: variants(&scenario, &args.over)?,
+        variants,
         seeds,
         shard,
     };
@@ -237,7 +252,7 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
     } else {
         play_all(&plan, args.runs.threads, |row| printer.add(row));
     }
-    printer.finish(seeds);
+    printer.finish(seeds, args.code.path());
     Ok(0)
 }
 
@@ -357,7 +372,7 @@ pub(super) fn merge(args: &MergeArgs) -> CliResult {
         let mut printer = SweepPrinter::new(args.output, shards.variants.iter().cloned());
         let seeds = shards.seeds;
         shards.read(|row| printer.add(row))?;
-        printer.finish(seeds);
+        printer.finish(seeds, None);
         Ok(0)
     });
     match merged {
@@ -369,72 +384,9 @@ pub(super) fn merge(args: &MergeArgs) -> CliResult {
     }
 }
 
-/// `laggard run --seeds`. The exit status is the worst of the runs.
-pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunArgs) -> u8 {
-    let settings = VariantSettings::default();
-    let mut pooled = PooledFigures::default();
-    let variants = vec![SweepVariant {
-        settings: settings.clone(),
-        scenario: Arc::clone(scenario),
-    }];
-    let plan = SweepPlan {
-        variants,
-        seeds,
-        shard: ShardIndex::WHOLE,
-    };
-
-    if args.json {
-        print_rows(&plan, None, |row| {
-            let mut line = String::new();
-            RowFormat::JsonLines.write(&mut line, row, &settings);
-            print(&line);
-            pooled.add(row.seed, &row.figures);
-        });
-    } else {
-        play_all(&plan, None, |row| pooled.add(row.seed, &row.figures));
-        print_summary(scenario, seeds, &pooled);
-    }
-
-    if pooled.affected(RunCount::FailedExpectations).is_some() {
-        1
-    } else if pooled.affected(RunCount::UnknownExpectations).is_some() {
-        3
-    } else {
-        0
-    }
-}
-
-/// Prints the figures of all runs, and the expectations that did not hold in the first bad run.
-fn print_summary(scenario: &Arc<Scenario>, seeds: SeedRange, pooled: &PooledFigures) {
-    let row = NamedRow {
-        group: None,
-        name: String::new(),
-        figures: &pooled.estimates(),
-    };
-    print(&heading_text(scenario, &runs_text(pooled.runs(), 1, seeds)));
-    print(&format!(
-        "\n{}\n{}",
-        table_text("", &[row]),
-        findings_text(pooled, scenario)
-    ));
-
-    let failed = pooled.affected(RunCount::FailedExpectations);
-    let unknown = pooled.affected(RunCount::UnknownExpectations);
-    let has_claims =
-        !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
-    if let Some(affected) = failed.or(unknown) {
-        let findings = laggard_explain::run(scenario, affected.first, |_, _| ()).findings;
-        for finding in findings.iter().filter(|finding| !finding.verdict.holds()) {
-            print(&format!("{}\n", expectation_text(finding)));
-        }
-    } else if has_claims {
-        print("All claims and expectations hold in every run.\n");
-    }
-}
-
 /// Returns a line for each kind of failure, with the number of affected runs and the first seed.
-fn findings_text(pooled: &PooledFigures, scenario: &Scenario) -> String {
-    let early_end = match scenario.settings.program() {
+fn findings_text(pooled: &PooledFigures, program: Option<&Path>) -> String {
+    let early_end = match program {
         Some(_) => "The program fails or runs too long",
         None => "The run is too long and is cut off",
     };

@@ -15,13 +15,12 @@ use laggard_live::{
     ActorHandle, JournalFolder, LaboratoryOptions, ServerInfo, class::participants::Classroom,
     sentences::Refusal,
 };
-use laggard_search::sweep::SeedRange;
 use laggard_sim::{Seed, protocol::program::Program, scenario::Scenario};
 
 use super::{
     args::{
-        AppearanceArgs, Args, CuresArgs, FindArgs, GradeArgs, HandoutArgs, MergeArgs, RunArgs,
-        ServeArgs, StalenessArgs, SweepArgs, WithArgs,
+        AppearanceArgs, Args, CuresArgs, FindArgs, GradeArgs, HandoutArgs, MergeArgs, ServeArgs,
+        StalenessArgs, SweepArgs, WithArgs,
     },
     error::CliResult,
 };
@@ -74,10 +73,6 @@ pub(super) fn sweep(_: &SweepArgs) -> CliResult {
 }
 
 pub(super) fn merge(_: &MergeArgs) -> CliResult {
-    Err(Unavailable::ManyRuns.into())
-}
-
-pub(super) fn run_seeds(_: &Arc<Scenario>, _: SeedRange, _: &RunArgs) -> CliResult {
     Err(Unavailable::ManyRuns.into())
 }
 

@@ -1,4 +1,4 @@
-//! Tests of `cures`, `sweep`, `merge` and `run --seeds`. The output has the same bytes however the
+//! Tests of `cures`, `sweep` and `merge`. The output has the same bytes however the
 //! runs are sharded, interrupted or merged.
 
 mod cures;
@@ -120,7 +120,10 @@ fn a_row_has_the_counts_of_the_single_run_with_its_seed_and_settings() {
 
 #[test]
 fn only_successful_operations_are_timed() {
-    let row = objects(&printed(&[&["run", "quorum", "--seeds", "3..3", "--json"]])).remove(0);
+    let row = objects(&printed(&[&[
+        "sweep", "quorum", "--seeds", "3..3", "--format", "jsonl",
+    ]]))
+    .remove(0);
     // QUORUM takes a round trip and ONE takes no time. The read that times out after 3 s is not
     // counted.
     assert_eq!(
@@ -152,25 +155,22 @@ fn csv_has_the_values_of_json_lines() {
 }
 
 #[test]
-fn run_with_seeds_counts_the_runs_that_go_wrong_and_names_the_first() {
+fn a_sweep_of_one_setting_counts_the_runs_that_go_wrong_and_names_the_first() {
     let arguments = [
-        "run",
+        "sweep",
         "quorum",
         "--set",
         "network.loss=3%",
         "--seeds",
         "1..200",
     ];
-    let rows = objects(&String::from_utf8_lossy(
-        &output(&[&arguments, &["--json"]]).stdout,
-    ));
+    let rows = objects(&printed(&[&arguments, &["--format", "jsonl"]]));
     let failed: Vec<&Value> = rows
         .iter()
         .filter(|row| row["failed_expectations"] != 0)
         .collect();
     assert!((5..100).contains(&failed.len()), "{}", failed.len());
-    let run = output(&[&arguments]);
-    let text = String::from_utf8_lossy(&run.stdout);
+    let text = printed(&[&arguments]);
     let line = text
         .lines()
         .find(|line| line.contains("checks"))
@@ -187,8 +187,6 @@ fn run_with_seeds_counts_the_runs_that_go_wrong_and_names_the_first() {
             &failed[0]["seed"].to_string()
         ]
     );
-    assert_eq!(run.status.code(), Some(1));
-    printed(&[&["sweep"], &arguments[1..]]);
 }
 
 #[test]

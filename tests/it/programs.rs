@@ -196,7 +196,7 @@ fn every_command_keeps_the_program() {
         "check stage.yaml quorum --program gossip.py",
         "check stage.yaml --program missing.py",
         "check stage.yaml --program replica.py",
-        "run stage.yaml --program throws.py --seeds 1..3",
+        "sweep stage.yaml --program throws.py --seeds 1..3",
         "run stage.yaml --program gossip.py --set cluster.clocks=hlc",
         "run stage.yaml --program replica.py --set cluster.replicas=[oslo,lima,rome] --set cluster.replication.leaderless.timeout=3s",
         "export stage.yaml --program throws.py --format edn",

@@ -9,16 +9,18 @@ use clap::{
 use laggard_explain::statistics::Figure;
 use laggard_search::sweep::{SeedRange, ShardIndex, SweepAxis};
 
+use super::ProgramArgs;
 use crate::cli::threads::threads_parser;
 
 pub(crate) const CURES_HELP: &str = "\
-`laggard run PRESET --set … --seeds 1..1000` reproduces one row of the table.
+`laggard sweep PRESET --set … --seeds 1..1000` reproduces one row of the table.
 docs/many-runs.md explains the columns, and docs/fixes.md lists all fixes.
 
 Exit status: 0 success, 2 invalid input.";
 
 pub(crate) const SWEEP_HELP: &str = "\
 Examples:
+  laggard sweep quorum --seeds 1..100
   laggard sweep quorum --over levels=one,quorum,all --over network.loss=0%,5%
   laggard sweep my.yaml --over system=postgres,redis,cassandra
   laggard sweep quorum --seeds 1..100000 --shard 3/100 --out results
@@ -60,6 +62,8 @@ pub(crate) struct CuresArgs {
 pub(crate) struct SweepArgs {
     #[command(flatten)]
     pub(crate) runs: SeededRunsArgs,
+    #[command(flatten)]
+    pub(in crate::cli) code: ProgramArgs,
     /// A setting (as for --set) and the values to try. If the option is repeated, every combination
     /// is run
     #[arg(long, value_name = "PATH=A,B,C")]
@@ -68,7 +72,8 @@ pub(crate) struct SweepArgs {
     #[arg(long, value_name = "I/N")]
     pub(crate) shard: Option<ShardIndex>,
     /// Save the runs in this folder, so that the same command can resume after an interruption
-    #[arg(long, value_name = "FOLDER")]
+    // A shard does not record its program, so a resumed sweep could mix the runs of two programs.
+    #[arg(long, value_name = "FOLDER", conflicts_with = "program")]
     pub(crate) out: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) output: SweepOutputArgs,

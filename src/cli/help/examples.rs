@@ -26,7 +26,6 @@ const SUBCOMMANDS: &[Example] = &[
     ("list partition", "list those that have a partition"),
     ("run split-brain", "print every event and the verdict"),
     ("run split-brain --why", "explain the worst problem"),
-    ("run quorum --seeds 1..100", "count the runs that go wrong"),
     (
         "run lab-1 --program replica.py",
         "test a replica that you wrote",

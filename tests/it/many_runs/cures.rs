@@ -5,18 +5,18 @@ use laggard_testkit::sample;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::{
-    many_runs::{failure, output, printed},
+    many_runs::{failure, printed},
     why::support::printed_changes,
 };
 
-/// Returns the non-zero cells of a row, after `skipped` cells. Columns are at least two spaces
+/// Returns the non-zero cells of a row, after its name. Columns are at least two spaces
 /// apart. Zeros are dropped because a table omits a column that is zero in every row.
-fn figures(line: &str, skipped: usize) -> Vec<String> {
+fn figures(line: &str) -> Vec<String> {
     let cells = line
         .split("  ")
         .map(str::trim)
         .filter(|cell| !cell.is_empty())
-        .skip(skipped);
+        .skip(1);
     cells
         .filter(|cell| !["0", "-"].contains(cell))
         .map(String::from)
@@ -24,7 +24,7 @@ fn figures(line: &str, skipped: usize) -> Vec<String> {
 }
 
 #[test]
-fn run_with_the_same_seeds_gives_each_row_again() {
+fn a_sweep_with_the_same_seeds_gives_each_row_again() {
     let cases = [
         ("postgres-saved-profile", "1..20"),
         ("tests/cases/stale-reads/replica-fix.yaml", "1..200"),
@@ -41,15 +41,14 @@ fn run_with_the_same_seeds_gives_each_row_again() {
                 .iter()
                 .flat_map(|assignment| ["--set", assignment])
                 .collect();
-            let run = output(&[&["run", preset, "--seeds", seeds], &sets]);
-            let text = String::from_utf8_lossy(&run.stdout);
+            let text = printed(&[&["sweep", preset, "--seeds", seeds], &sets]);
             let row = text
                 .split("\n\n")
                 .nth(1)
                 .and_then(|paragraph| paragraph.lines().last());
             assert_eq!(
-                figures(row.expect("a table"), 0),
-                figures(expected.expect("a row"), 1),
+                figures(row.expect("a table")),
+                figures(expected.expect("a row")),
                 "{preset} with {change:?}"
             );
         }
