@@ -46,8 +46,6 @@ mod find;
 #[cfg(feature = "native")]
 mod grade;
 #[cfg(feature = "native")]
-mod log_file;
-#[cfg(feature = "native")]
 mod measured;
 #[cfg(feature = "native")]
 mod native;
@@ -172,7 +170,7 @@ fn run_command_line() -> CliResult {
     }
 
     #[cfg(feature = "native")]
-    log_file::start()?;
+    laggard_support::log_file::start()?;
     dispatch(&args)
 }
 

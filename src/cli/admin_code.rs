@@ -7,8 +7,10 @@ use std::{
 };
 
 use laggard_live::ServerInfo;
-use laggard_preset::io::describe_io_error;
-use laggard_support::files::{WriteMode, state_folder, write_whole_file};
+use laggard_support::{
+    files::{WriteMode, state_folder, write_whole_file},
+    io::describe_io_error,
+};
 
 /// The reason why the admin code was not written to a file.
 #[derive(Debug, thiserror::Error)]

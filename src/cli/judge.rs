@@ -8,7 +8,8 @@ use laggard_history::{
     formats::{HistoryParseError, MAX_BYTES},
     linear::{Budget, ConsistencyCheck, judge as decide, judge_together},
 };
-use laggard_preset::{io::read_input, problem::quoted};
+use laggard_preset::problem::quoted;
+use laggard_support::io::read_input;
 use laggard_term::shell::shell_quote;
 use report::JudgeReport;
 

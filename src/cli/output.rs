@@ -10,8 +10,11 @@ use std::{
     },
 };
 
-use laggard_preset::{io::describe_io_error, problem::quoted};
-use laggard_support::files::{WriteMode, write_whole_file};
+use laggard_preset::problem::quoted;
+use laggard_support::{
+    files::{WriteMode, write_whole_file},
+    io::describe_io_error,
+};
 
 use super::error::{CliError, CliResult, EXIT_REFUSED};
 

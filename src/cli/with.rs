@@ -15,11 +15,11 @@ use laggard_postgres::{
     AcceptError, AcceptList, Answer, Cluster, ClusterOptions, Design, ExistingServer, Port, Proxy,
     ProxyOptions, Report, Verdict,
 };
-use laggard_preset::{
+use laggard_preset::problem::quoted;
+use laggard_support::{
+    encoding::normalize,
     io::{describe_io_error, read_input},
-    problem::quoted,
 };
-use laggard_support::encoding::normalize;
 use laggard_term::shell::{shell_join, shell_quote};
 use rustix::process::{Pid, Signal, kill_process};
 use signal_hook::{

@@ -15,10 +15,10 @@ use std::{
 };
 
 use laggard_live::{ServerInfo, Snapshot};
-use laggard_preset::io::describe_io_error;
 use laggard_sim::scenario::{Scenario, ScriptStep};
 use laggard_support::{
     files::{WriteMode, read_text, state_folder, write_whole_file},
+    io::describe_io_error,
     process_id,
 };
 use laggard_term::platform::has_exited;

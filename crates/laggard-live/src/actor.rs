@@ -19,13 +19,13 @@ pub(crate) mod own_thread;
 
 use std::{sync::Arc, time::Duration};
 
-use laggard_preset::io::describe_io_error;
 use laggard_run::{CommandSource, check::run_history::RunOperation};
 use laggard_sim::{
     RunPosition, SimDuration, SimTime,
     action::{Command, KeyOperation},
     scenario::Scenario,
 };
+use laggard_support::io::describe_io_error;
 use serde::Serialize;
 use tokio::{
     sync::{mpsc, oneshot, watch},

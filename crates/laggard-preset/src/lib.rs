@@ -44,7 +44,7 @@
 //! 5. Names are resolved to ids, and settings are checked against each other.
 //!
 //! [`latencies`] imports measured latencies into a preset, and [`terms`] is the glossary of the
-//! lessons. [`document`], [`problem`] and [`io`] also help to read other YAML files with the same
+//! lessons. [`document`] and [`problem`] also help to read other YAML files with the same
 //! kind of error messages.
 
 #![warn(missing_docs)]
@@ -52,7 +52,6 @@
 mod change;
 pub mod document;
 pub mod file;
-pub mod io;
 pub mod latencies;
 pub mod problem;
 mod protocol;

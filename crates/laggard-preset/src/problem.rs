@@ -9,11 +9,10 @@ mod render;
 mod report;
 
 pub(crate) use correction::{CorrectedValue, Correction, Corrections};
-pub use document_error::{
-    DocumentError, DocumentErrors, RelatedRange, SourceFile, SourceRange, quoted,
-};
+pub use document_error::{DocumentError, DocumentErrors, RelatedRange, SourceFile, SourceRange};
 pub(crate) use document_error::{MAX_PROBLEMS, suggestion};
 pub use laggard_sim::units::nearest;
 pub(crate) use laggard_sim::units::normalized;
+pub use laggard_support::text::quoted;
 pub use render::{RenderStyle, ReportLine};
 pub use report::ErrorCollector;

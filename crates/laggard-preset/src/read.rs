@@ -2,10 +2,11 @@
 
 use std::path::Path as FilePath;
 
+use laggard_support::io::read_limited;
+
 use crate::{
     document::{DocumentPath, DocumentTree, MAX_BYTES, read_bytes, read_error},
     file::Preset,
-    io::read_limited,
     problem::{DocumentError, DocumentErrors, ErrorCollector},
     protocol::PROTOCOLS,
     schema::SCHEMA,

@@ -14,6 +14,9 @@
 mod distinct;
 pub mod encoding;
 pub mod files;
+pub mod io;
+#[cfg(feature = "log-file")]
+pub mod log_file;
 mod platform;
 pub mod text;
 pub mod threads;

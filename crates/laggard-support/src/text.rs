@@ -134,3 +134,22 @@ fn defuse_formula(part: &str) -> String {
         part.to_owned()
     }
 }
+
+/// Names longer than this are cut when quoted.
+const MAX_QUOTED_LENGTH: usize = 40;
+
+/// Puts `name` in backquotes for a message. Shortens a long name and escapes control characters.
+pub fn quoted(name: &str) -> String {
+    let mut shown: String = name.chars().take(MAX_QUOTED_LENGTH).collect();
+    if shown.len() < name.len() {
+        shown.push('\u{2026}');
+    }
+    let escaped = |c: char| {
+        if c.is_control() {
+            c.escape_default().to_string()
+        } else {
+            c.to_string()
+        }
+    };
+    format!("`{}`", shown.chars().map(escaped).collect::<String>())
+}

@@ -11,8 +11,10 @@ use laggard_live::{
     JOURNAL_ENDING, Snapshot, encode_journal, encode_session, saved::EncodeSessionError,
 };
 use laggard_practice::SheetError;
-use laggard_preset::io::describe_io_error;
-use laggard_support::files::{WriteMode, write_whole_file};
+use laggard_support::{
+    files::{WriteMode, write_whole_file},
+    io::describe_io_error,
+};
 use laggard_term::{
     cast::AsciicastWriter,
     input::now,

@@ -7,8 +7,10 @@
 use std::{io, path::PathBuf};
 
 use laggard_game::GameProgress;
-use laggard_preset::io::describe_io_error;
-use laggard_support::files::{WriteMode, read_text, state_folder, write_whole_file};
+use laggard_support::{
+    files::{WriteMode, read_text, state_folder, write_whole_file},
+    io::describe_io_error,
+};
 use thiserror::Error;
 
 /// The reason why the player's progress was not saved.

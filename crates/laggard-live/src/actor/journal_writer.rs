@@ -6,9 +6,9 @@ use std::{
     sync::Arc,
 };
 
-use laggard_preset::io::describe_io_error;
 use laggard_run::Timeline;
 use laggard_sim::{OperationId, RunPosition, SimDuration, action::Command};
+use laggard_support::io::describe_io_error;
 use serde::Serialize;
 use serde_json::Value as Json;
 

@@ -2,13 +2,13 @@
 
 use std::{fs::File, io::ErrorKind, path::Path};
 
-use laggard_support::files::{is_hidden, is_pattern};
+use laggard_support::{
+    files::{is_hidden, is_pattern},
+    io::{ONE_FILE_HELP, read_limited},
+};
 
 use super::tree::MAX_BYTES;
-use crate::{
-    io::{ONE_FILE_HELP, read_limited},
-    problem::{DocumentError, DocumentErrors, nearest},
-};
+use crate::problem::{DocumentError, DocumentErrors, nearest};
 
 /// Reads the file at `path`. It stops one byte after [`MAX_BYTES`], which is enough for
 /// [`DocumentTree::new`](super::DocumentTree::new) to reject the file.

@@ -4,7 +4,11 @@
 use std::{fmt, path::Path};
 
 use laggard_sim::{SharedSort, SimDuration};
-use laggard_support::{encoding::normalize, text::is_unsafe_to_show};
+use laggard_support::{
+    encoding::normalize,
+    io::{describe_io_error, read_input},
+    text::is_unsafe_to_show,
+};
 use thiserror::Error;
 
 use super::{
@@ -15,7 +19,6 @@ use super::{
 };
 use crate::{
     file::LatencyUnit,
-    io::{describe_io_error, read_input},
     problem::{DocumentError, quoted},
 };
 

@@ -1,7 +1,7 @@
 //! The error types, and helpers that word their messages.
 
 use laggard_sim::{SharedSort, units::nearest};
-use laggard_support::text::is_unsafe_to_show;
+use laggard_support::text::quoted;
 
 use super::correction::Corrections;
 use crate::document::DocumentPath;
@@ -208,9 +208,6 @@ impl DocumentErrors {
 /// The largest number of valid names that a help text lists.
 const MAX_NAMES: usize = 24;
 
-/// Names longer than this are cut when quoted.
-const MAX_QUOTED_LENGTH: usize = 40;
-
 /// Returns a help text such as "did you mean `latency`?". If no valid name is close to `written`,
 /// it lists all of them, unless there are too many.
 pub(crate) fn suggestion<'a>(
@@ -227,22 +224,6 @@ pub(crate) fn suggestion<'a>(
         names if names.len() > MAX_NAMES => None,
         names => Some(format!("the choices here are {}", names.join(", "))),
     }
-}
-
-/// Puts `name` in backquotes for a message. Shortens a long name and escapes control characters.
-pub fn quoted(name: &str) -> String {
-    let mut shown: String = name.chars().take(MAX_QUOTED_LENGTH).collect();
-    if shown.len() < name.len() {
-        shown.push('\u{2026}');
-    }
-    let escaped = |c: char| {
-        if is_unsafe_to_show(c) {
-            c.escape_default().to_string()
-        } else {
-            c.to_string()
-        }
-    };
-    format!("`{}`", shown.chars().map(escaped).collect::<String>())
 }
 
 #[cfg(test)]

@@ -1,6 +1,8 @@
 //! Collects errors while a file is checked.
 
-use super::document_error::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceRange, quoted};
+use laggard_support::text::quoted;
+
+use super::document_error::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceRange};
 use crate::document::{DocumentPath, DocumentTree};
 
 /// Collects the errors of a document, so that all of them can be reported at once.

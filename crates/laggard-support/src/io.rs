@@ -6,10 +6,10 @@ use std::{
     path::Path,
 };
 
-use laggard_support::files::is_pattern;
+use crate::files::is_pattern;
 
 /// The advice for a wildcard in an argument that names a single file.
-pub(crate) const ONE_FILE_HELP: &str = "name one file, without a wildcard";
+pub const ONE_FILE_HELP: &str = "name one file, without a wildcard";
 
 /// Reads the file at `path`, or standard input if `path` is `-`.
 ///
@@ -32,7 +32,10 @@ pub fn read_input(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
 }
 
 /// Reads `source` to its end, but at most one byte beyond `limit`.
-pub(crate) fn read_limited(source: impl Read, limit: usize) -> io::Result<Vec<u8>> {
+///
+/// # Errors
+/// Fails if `source` cannot be read.
+pub fn read_limited(source: impl Read, limit: usize) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     source.take(limit as u64 + 1).read_to_end(&mut bytes)?;
     Ok(bytes)

@@ -1,7 +1,7 @@
 //! The diagnostic log that `LAGGARD_LOG=FILE` asks for.
 //!
-//! The HTTP server and the network actor emit `tracing` events, and this module writes them to that
-//! file. It never writes to the terminal, because the screen may be drawn there.
+//! The servers and the network actor emit `tracing` events, which this module writes to that file.
+//! It never writes to the terminal, because the screen may be drawn there.
 
 use std::{
     env,
@@ -12,8 +12,9 @@ use std::{
     sync::Mutex,
 };
 
-use laggard_preset::problem::quoted;
 use tracing::{Level, subscriber::SetGlobalDefaultError};
+
+use crate::text::quoted;
 
 const VARIABLE: &str = "LAGGARD_LOG";
 /// The size in bytes at which the log is rotated. That is enough for tens of thousands of requests.
@@ -21,7 +22,8 @@ const MAX_BYTES: u64 = 8 * 1_024 * 1_024;
 
 /// The reason why the log cannot be started.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum LogError {
+#[expect(missing_docs, reason = "the message of each variant describes it")]
+pub enum LogError {
     #[error(
         "the log file {} cannot be opened: {source}\nhelp: set {VARIABLE} to a file that you can \
          write to, or unset it",
@@ -33,7 +35,11 @@ pub(super) enum LogError {
 }
 
 /// Sends all later events to the file that `LAGGARD_LOG` names. Does nothing if it names none.
-pub(super) fn start() -> Result<(), LogError> {
+///
+/// # Errors
+///
+/// Fails if the file cannot be opened, or if a log has already been started.
+pub fn start() -> Result<(), LogError> {
     let path = PathBuf::from(env::var_os(VARIABLE).unwrap_or_default());
     if path.as_os_str().is_empty() {
         return Ok(());
