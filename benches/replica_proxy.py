@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Measures what `laggard with postgres` costs, beside a plain PostgreSQL server.
+"""Measures what `laggard-postgres` costs, beside a plain PostgreSQL server.
 
-    benches/replica_proxy.py LAGGARD POSTGRES_BIN_FOLDER [--seconds 5] [--rounds 3]
+    benches/replica_proxy.py LAGGARD_POSTGRES POSTGRES_BIN_FOLDER [--seconds 5] [--rounds 3]
 
 It compares the time until the servers are ready and the throughput of `pgbench -S`, and measures
 the proxy's memory while a result of 1 GB passes. The two sides take turns, and the table shows the
@@ -44,7 +44,7 @@ def plain_server(programs):
 def laggard_servers(laggard, programs):
     """Starts laggard, and yields its process id and its three addresses when they are ready."""
     script = "echo $DATABASE_URL $DATABASE_REPLICA_URL $LAGGARD_URL; cat"
-    command = [laggard, "with", "postgres", "--bin", programs, "--", "sh", "-c", script]
+    command = [laggard, "--bin", programs, "--", "sh", "-c", script]
     pipes = dict(stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
     with subprocess.Popen(command, text=True, **pipes) as process:
         yield process.pid, *process.stdout.readline().split()
@@ -88,7 +88,7 @@ def one_round(arguments):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("laggard", type=Path)
+    parser.add_argument("laggard", type=Path, metavar="laggard-postgres")
     parser.add_argument("programs", type=Path)
     parser.add_argument("--seconds", type=int, default=5)
     parser.add_argument("--rounds", type=int, default=3)

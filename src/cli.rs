@@ -68,8 +68,6 @@ mod varied_delays;
 mod watch;
 #[cfg(not(feature = "native"))]
 mod web;
-#[cfg(all(feature = "native", unix))]
-mod with;
 
 use std::ffi::OsString;
 
@@ -114,9 +112,6 @@ enum UsageError {
 
 /// Runs the program and returns its exit status.
 pub fn run() -> u8 {
-    #[cfg(all(feature = "native", unix))]
-    laggard_postgres::run_child_role();
-
     let _output = OutputGuard;
     let result = run_command_line();
     #[cfg(feature = "native")]
@@ -228,7 +223,6 @@ fn dispatch(args: &Args) -> CliResult {
         }) => headless::check(presets, *seed, code),
         Some(CliCommand::Find(args)) => edition::find(args),
         Some(CliCommand::Serve(args)) => edition::serve(args),
-        Some(CliCommand::With(args)) => edition::with(args),
         Some(CliCommand::Export(args)) => export::export(args),
         Some(CliCommand::Handout(args)) => handout::handout(args),
         Some(CliCommand::Grade(args)) => edition::grade(args),

@@ -7,7 +7,6 @@ mod judge;
 mod play;
 mod staleness;
 mod sweep;
-mod with;
 
 use std::{net::SocketAddr, path::PathBuf};
 
@@ -15,8 +14,6 @@ use clap::{Parser, Subcommand, ValueEnum, builder::PossibleValue};
 use clap_complete::Shell;
 use strum::VariantArray;
 
-#[cfg(all(feature = "native", unix))]
-pub(super) use self::with::{AnswerArg, PortArg};
 pub(super) use self::{
     appearance::{AppearanceArgs, ColorArg, ThemeArg},
     find::FindArgs,
@@ -25,7 +22,6 @@ pub(super) use self::{
     play::PlayArgs,
     staleness::StalenessArgs,
     sweep::{CuresArgs, MergeArgs, SweepArgs},
-    with::WithArgs,
 };
 #[cfg(feature = "native")]
 pub(super) use self::{
@@ -36,7 +32,6 @@ pub(super) use self::{
 use self::{
     judge::JUDGE_HELP,
     sweep::{CURES_HELP, SWEEP_HELP},
-    with::WITH_HELP,
 };
 use super::{command_group::CommandGroup, edition};
 use crate::tui::state::{Motion, Toggle, View};
@@ -218,12 +213,6 @@ pub(super) enum CliCommand {
         #[arg(long)]
         json: bool,
     },
-
-    /// Find a command's stale reads, using a real replica that lags
-    ///
-    /// See docs/with-postgres.md.
-    #[command(display_order = CommandGroup::Explore.order(), after_help = WITH_HELP)]
-    With(WithArgs),
 
     /// Take the course, from one write to real systems
     ///

@@ -9,8 +9,6 @@ pub(super) use laggard_http::{parse_address, parse_host_name, parse_join_code};
 use laggard_program::ChildProgram;
 use laggard_sim::protocol::program::{NotForPrograms, Program};
 
-#[cfg(unix)]
-pub(super) use super::with::with;
 use super::{
     args::{Args, CliCommand},
     error::CliResult,
@@ -33,19 +31,6 @@ pub(super) use super::{
 #[derive(Debug, thiserror::Error)]
 #[error("a link may only open a preset, a lesson or the game")]
 struct ForbiddenLink;
-
-#[cfg(not(unix))]
-#[derive(Debug, thiserror::Error)]
-#[error(
-    "`laggard with postgres` needs Linux or macOS\n\
-     help: on Windows, install laggard and PostgreSQL inside WSL, and run your command there"
-)]
-struct NeedsUnix;
-
-#[cfg(not(unix))]
-pub(super) fn with(_: &super::args::WithArgs) -> CliResult {
-    Err(NeedsUnix.into())
-}
 
 pub(super) fn load_program(path: &Path) -> CliResult<Arc<dyn Program>> {
     Ok(Arc::new(ChildProgram::load(path)?))

@@ -20,7 +20,7 @@ use laggard_sim::{Seed, protocol::program::Program, scenario::Scenario};
 use super::{
     args::{
         AppearanceArgs, Args, CuresArgs, FindArgs, GradeArgs, HandoutArgs, MergeArgs, ServeArgs,
-        StalenessArgs, SweepArgs, WithArgs,
+        StalenessArgs, SweepArgs,
     },
     error::CliResult,
 };
@@ -42,8 +42,6 @@ enum Unavailable {
     Quiz,
     #[error("`laggard staleness` needs the installed program")]
     Staleness,
-    #[error("a web page cannot start real servers; the installed program can")]
-    RealServers,
     #[error("{}", Refusal::NeedsNativeProgram("the speaker's notes"))]
     Notes,
     #[error("{}", Refusal::NeedsNativeProgram("HTTP, and a class by phone"))]
@@ -98,10 +96,6 @@ pub(super) fn notes(_: &AppearanceArgs) -> CliResult {
 
 pub(super) fn serve(_: &ServeArgs) -> CliResult {
     Err(Unavailable::Server.into())
-}
-
-pub(super) fn with(_: &WithArgs) -> CliResult {
-    Err(Unavailable::RealServers.into())
 }
 
 pub(super) fn watcher(

@@ -34,5 +34,3 @@ mod screen;
 mod support;
 #[cfg(unix)]
 mod terminal;
-#[cfg(unix)]
-mod with;

@@ -1,4 +1,4 @@
-// The Node hook of `laggard with postgres`, which loads it through NODE_OPTIONS=--require.
+// The Node hook of `laggard-postgres`, which loads it through NODE_OPTIONS=--require.
 //
 // It appends the call site to each statement of node-postgres, as a comment in sqlcommenter's
 // format. It must never break the application, so any error leaves the statement as it was.

@@ -1,4 +1,4 @@
-"""The pytest plugin of `laggard with postgres`, which loads it through PYTEST_PLUGINS.
+"""The pytest plugin of `laggard-postgres`, which loads it through PYTEST_PLUGINS.
 
 It tells laggard the name of each test, and lets the replica catch up before and after the test's
 fixtures.

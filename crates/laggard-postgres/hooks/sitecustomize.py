@@ -1,4 +1,4 @@
-"""Loads the hooks of `laggard with postgres`, which puts this folder first on PYTHONPATH.
+"""Loads the hooks of `laggard-postgres`, which puts this folder first on PYTHONPATH.
 
 Python imports this file as it starts. A library is patched only when the application imports it.
 """

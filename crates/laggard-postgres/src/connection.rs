@@ -85,7 +85,7 @@ impl Connection {
         }
     }
 
-    /// Logs in at our proxy, which needs a `password`, or at one of our servers, which need none.
+    /// Logs in at one of our servers, which need no password.
     pub(crate) async fn open(stream: impl Stream, startup: &Startup) -> Result<Self, ServerError> {
         let mut connection = Self::new(Box::new(stream));
         connection.send(&startup.to_packet()).await?;

@@ -1,5 +1,5 @@
 //! Finds the reads of an application that a lagging PostgreSQL replica makes stale. This crate is
-//! the engine of `laggard with postgres`.
+//! the program `laggard-postgres`, which starts in [`cli`].
 //!
 //! The application talks to a [`Proxy`], which remembers its reads and writes. Each read is later
 //! repeated at the states that a lagging replica could have had, while the clock stands still. A
@@ -21,11 +21,12 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! The crate is empty on systems other than Unix.
+//! The library is empty on systems other than Unix.
 
 #![cfg(unix)]
 #![warn(missing_docs)]
 
+pub mod cli;
 mod connection;
 mod error;
 mod findings;

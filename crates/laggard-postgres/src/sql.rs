@@ -671,6 +671,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(laggard_testkit::proptest_config(256))]
+
             #[test]
             fn any_text_can_be_examined(text in r#"(['"$;()*/\\\-. \néE1]|into |fetch |\PC){0,30}"#) {
                 for statement in Statement::split(&text) {

@@ -384,6 +384,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(laggard_testkit::proptest_config(256))]
+
         #[test]
         fn messages_survive_any_division_into_reads(
             bodies in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..10),

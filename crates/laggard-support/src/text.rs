@@ -145,7 +145,7 @@ pub fn quoted(name: &str) -> String {
         shown.push('\u{2026}');
     }
     let escaped = |c: char| {
-        if c.is_control() {
+        if is_unsafe_to_show(c) {
             c.escape_default().to_string()
         } else {
             c.to_string()

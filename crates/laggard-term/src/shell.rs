@@ -114,13 +114,6 @@ pub fn shell_quote(word: &str) -> String {
     Shell::current().quote(&format!("{prefix}{word}"))
 }
 
-/// Returns a command line that the user's shell splits into `words`, which may include options.
-pub fn shell_join(words: &[String]) -> String {
-    let shell = Shell::current();
-    let quoted: Vec<String> = words.iter().map(|word| shell.quote(word)).collect();
-    quoted.join(" ")
-}
-
 /// Formats changes of the form `PATH=VALUE` as options, such as `--set levels=all --set 'a=b c'`.
 pub fn set_options(changes: &[String]) -> String {
     changes
@@ -152,9 +145,8 @@ mod tests {
     }
 
     #[test]
-    fn only_a_name_is_kept_from_looking_like_an_option() {
+    fn a_name_is_kept_from_looking_like_an_option() {
         assert_eq!(shell_quote("--x.yaml"), "./--x.yaml");
-        assert_eq!(shell_join(&["pytest".into(), "-x".into()]), "pytest -x");
     }
 
     #[test]

@@ -180,6 +180,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(laggard_testkit::proptest_config(256))]
+
         #[test]
         fn no_part_of_a_password_is_ever_shown(signs in "[:@/?&=%1a]{0,4}") {
             let result = Address::parse(&format!("postgresql://ann:secret{signs}secret@db/shop"), |_| None);

@@ -8,10 +8,10 @@ use std::{
     time::Duration,
 };
 
-use rand::{RngExt as _, SeedableRng as _, rngs::Xoshiro256PlusPlus};
+use rand::RngExt as _;
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::{Folder, Run, programs};
+use super::{Folder, Run, detector_path, programs};
 
 /// Returns the processes that name the folder in an argument or work in it, as all processes of a
 /// server do.
@@ -63,7 +63,7 @@ fn if_even_the_cleanup_is_killed_the_servers_stop_and_the_next_start_removes_the
     assert!(!abandoned[0].exists());
 
     // The folder of a run that is still going on stays.
-    let other = folder.laggard(&["--", "true"]).output();
+    let other = folder.detector(&["--", "true"]).output();
     assert_eq!(other.expect("it starts").status.code(), Some(3));
     assert_eq!(next.replica("select name from item"), "ink");
     next.finish(&folder);
@@ -90,7 +90,8 @@ fn a_server_does_not_inherit_that_its_last_signal_is_ignored() {
     let script =
         r#"ulimit -c 0; trap '' QUIT; "$0" --serve-for $$ 3 sh -c 'kill -QUIT $$'; echo $?"#;
     let output = Command::new("sh")
-        .args(["-c", script, env!("CARGO_BIN_EXE_laggard")])
+        .args(["-c", script])
+        .arg(detector_path())
         .output()
         .expect("a shell");
     assert_eq!(String::from_utf8_lossy(&output.stdout), "131\n");
@@ -105,10 +106,10 @@ fn a_kill_at_any_moment_leaves_nothing_behind() {
     }
     let kills = std::env::var("KILLS").map_or(15, |count| count.parse().expect("a number"));
     let folder = Folder::new();
-    let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
+    let mut random = laggard_testkit::rng();
     for _ in 0..kills {
         let mut child = folder
-            .laggard(&["--", "sleep", "0.3"])
+            .detector(&["--", "sleep", "0.3"])
             .stderr(Stdio::null())
             .spawn()
             .expect("the program starts");
@@ -132,7 +133,7 @@ fn the_command_and_its_children_end_when_the_program_is_killed() {
     let folder = Folder::new();
     let script = "(sleep 60; echo survived) & echo; wait";
     let mut child = folder
-        .laggard(&["--", "sh", "-c", script])
+        .detector(&["--", "sh", "-c", script])
         .stdout(Stdio::piped())
         .spawn()
         .expect("the program starts");

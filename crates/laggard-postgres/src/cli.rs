@@ -1,44 +1,48 @@
-//! `laggard with postgres`: runs a command beside real servers, and reports its stale reads.
+//! The command line. It runs a command beside real servers, and reports its stale reads.
 
+mod args;
 mod watchdog;
 
 use std::{
     env,
     ffi::OsString,
-    io,
+    io::{self, Write as _},
     os::unix::process::ExitStatusExt as _,
     path::{Path, PathBuf},
     process::{Command, ExitStatus},
 };
 
-use laggard_postgres::{
-    AcceptError, AcceptList, Answer, Cluster, ClusterOptions, Design, ExistingServer, Port, Proxy,
-    ProxyOptions, Report, Verdict,
-};
-use laggard_preset::problem::quoted;
+use clap::Parser as _;
 use laggard_support::{
     encoding::normalize,
+    files::{WriteMode, write_whole_file},
     io::{describe_io_error, read_input},
+    log_file::{self, LogError},
+    text::quoted,
 };
-use laggard_term::shell::{shell_join, shell_quote};
 use rustix::process::{Pid, Signal, kill_process};
 use signal_hook::{
     consts::{SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM},
     iterator::Signals,
 };
 
-use super::{
-    args::{AnswerArg, PortArg, WithArgs},
-    error::CliResult,
-    output::{print_error, write_output},
+use self::args::{AnswerArg, Args, PortArg};
+use crate::{
+    error::StartError,
+    options::{Answer, ClusterOptions, Port, ProxyOptions},
+    proxy::Proxy,
+    report::{AcceptError, AcceptList, Design, Report, Verdict},
+    rewind::ExistingServer,
+    standbys::Cluster,
 };
 
 const MAX_ACCEPT_FILE_SIZE: usize = 1 << 20;
 const EXIT_RACES: u8 = 1;
+const EXIT_REFUSED: u8 = 2;
 const EXIT_UNKNOWN: u8 = 3;
 
 #[derive(Debug, thiserror::Error)]
-enum WithError {
+enum CliError {
     #[error("{} cannot be read: {}", quoted(&.path.to_string_lossy()), describe_io_error(.source))]
     Read { path: PathBuf, source: io::Error },
     #[error("{}: {source}", .path.display())]
@@ -51,9 +55,28 @@ enum WithError {
         program: OsString,
         source: io::Error,
     },
+    #[error("{} cannot be written: {}", quoted(&.path.to_string_lossy()), describe_io_error(.source))]
+    Write { path: PathBuf, source: io::Error },
+    #[error(transparent)]
+    Log(#[from] LogError),
+    #[error(transparent)]
+    Start(#[from] StartError),
+    #[error("cannot wait for the command: {0}")]
+    Wait(#[from] io::Error),
 }
 
-pub(super) fn with(args: &WithArgs) -> CliResult {
+/// Runs the program and returns its exit status.
+pub fn run() -> u8 {
+    laggard_process::run_child_role();
+
+    detect_races(&Args::parse()).unwrap_or_else(|error| {
+        print_error(&format!("error: {error}"));
+        EXIT_REFUSED
+    })
+}
+
+fn detect_races(args: &Args) -> Result<u8, CliError> {
+    log_file::start()?;
     args.init.as_deref().map(check_init_file).transpose()?;
     let accepted = match &args.accept {
         Some(path) => read_accept_list(path)?,
@@ -87,7 +110,7 @@ struct FinishedRun {
     report: Report,
 }
 
-fn run_with_standbys(args: &WithArgs, accepted: &AcceptList) -> CliResult<FinishedRun> {
+fn run_with_standbys(args: &Args, accepted: &AcceptList) -> Result<FinishedRun, CliError> {
     let options = cluster_options(args);
     let cluster = Cluster::start(&options)?;
     let status = run_to_end(command(args, cluster.proxy()))?;
@@ -97,7 +120,7 @@ fn run_with_standbys(args: &WithArgs, accepted: &AcceptList) -> CliResult<Finish
     })
 }
 
-fn run_at_server(url: &str, args: &WithArgs, accepted: &AcceptList) -> CliResult<FinishedRun> {
+fn run_at_server(url: &str, args: &Args, accepted: &AcceptList) -> Result<FinishedRun, CliError> {
     let server = ExistingServer::connect(url, proxy_options(args))?;
     let status = run_to_end(command(args, server.proxy()))?;
     Ok(FinishedRun {
@@ -107,7 +130,7 @@ fn run_at_server(url: &str, args: &WithArgs, accepted: &AcceptList) -> CliResult
 }
 
 /// A fallback or a retry runs only after a stale answer, so a run without any cannot see it.
-fn print_next_step(report: &Report, args: &WithArgs) {
+fn print_next_step(report: &Report, args: &Args) {
     if report.verdict != Verdict::Races || report.answer == Answer::Stale {
         return;
     }
@@ -124,7 +147,7 @@ fn print_next_step(report: &Report, args: &WithArgs) {
     }
 }
 
-fn command_line_with_stale_answers(args: &WithArgs) -> String {
+fn command_line_with_stale_answers(args: &Args) -> String {
     let mut own: Vec<String> = env::args_os()
         .map(|word| word.to_string_lossy().into_owned())
         .collect();
@@ -149,7 +172,7 @@ fn annotate_for_github(report: &Report) {
     print_error(&report.to_github_annotations(folder.unwrap_or(Path::new(""))));
 }
 
-fn read_accept_list(path: &Path) -> Result<AcceptList, WithError> {
+fn read_accept_list(path: &Path) -> Result<AcceptList, CliError> {
     let bytes = read_input(path, MAX_ACCEPT_FILE_SIZE).and_then(|bytes| {
         if bytes.len() > MAX_ACCEPT_FILE_SIZE {
             return Err(io::Error::other("it is larger than 1 MB"));
@@ -160,26 +183,26 @@ fn read_accept_list(path: &Path) -> Result<AcceptList, WithError> {
     match bytes {
         Ok(bytes) => String::from_utf8_lossy(&bytes)
             .parse()
-            .map_err(|source| WithError::Accept { path, source }),
-        Err(source) => Err(WithError::Read { path, source }),
+            .map_err(|source| CliError::Accept { path, source }),
+        Err(source) => Err(CliError::Read { path, source }),
     }
 }
 
 /// Refuses a file of SQL in UTF-16. `psql` reads the file itself, so that it can include its
 /// neighbours, and accepts a byte order mark and CRLF.
-fn check_init_file(path: &Path) -> Result<(), WithError> {
+fn check_init_file(path: &Path) -> Result<(), CliError> {
     // A pipe can be read only once.
     if path.is_file()
         && let Ok(start) = read_input(path, 4)
         && let Err(error) = normalize(&start)
     {
         let (path, source) = (path.to_owned(), io::Error::other(error));
-        return Err(WithError::Read { path, source });
+        return Err(CliError::Read { path, source });
     }
     Ok(())
 }
 
-fn proxy_options(args: &WithArgs) -> ProxyOptions {
+fn proxy_options(args: &Args) -> ProxyOptions {
     ProxyOptions {
         primary_port: args.ports.map(|[primary, _]| primary),
         replica_port: args.ports.map(|[_, replica]| replica),
@@ -187,7 +210,7 @@ fn proxy_options(args: &WithArgs) -> ProxyOptions {
     }
 }
 
-fn cluster_options(args: &WithArgs) -> ClusterOptions {
+fn cluster_options(args: &Args) -> ClusterOptions {
     let answer = match args.answer {
         Some(AnswerArg::Stale) => Answer::Stale,
         Some(AnswerArg::Fresh) | None => Answer::Fresh,
@@ -204,7 +227,7 @@ fn cluster_options(args: &WithArgs) -> ClusterOptions {
 }
 
 /// Returns the user's command with the variables that lead it to the servers.
-fn command(args: &WithArgs, proxy: &Proxy) -> Command {
+fn command(args: &Args, proxy: &Proxy) -> Command {
     let (program, arguments) = args.command.split_first().expect("clap requires a command");
     let mut command = Command::new(program);
     command.args(arguments);
@@ -221,9 +244,9 @@ fn command(args: &WithArgs, proxy: &Proxy) -> Command {
 
 /// Runs the command and waits for it. A signal ends the command and not this program, so that an
 /// interrupted run still has its report.
-fn run_to_end(mut command: Command) -> CliResult {
+fn run_to_end(mut command: Command) -> Result<u8, CliError> {
     let mut signals = Signals::new([SIGCHLD, SIGHUP, SIGINT, SIGQUIT, SIGTERM])?;
-    let mut child = command.spawn().map_err(|source| WithError::Command {
+    let mut child = command.spawn().map_err(|source| CliError::Command {
         program: command.get_program().to_owned(),
         source,
     })?;
@@ -256,24 +279,42 @@ fn exit_code(status: ExitStatus) -> u8 {
         .unwrap_or(u8::MAX)
 }
 
-fn write_files(report: &Report, args: &WithArgs) -> CliResult<()> {
+fn write_files(report: &Report, args: &Args) -> Result<(), CliError> {
     if let Some(path) = &args.json {
-        write_output(&report.to_json(), Some(path))?;
+        write_file(path, &report.to_json())?;
     }
     if let Some(path) = &args.junit {
-        write_output(&report.to_junit(), Some(path))?;
+        write_file(path, &report.to_junit())?;
     }
     if let Some(path) = &args.preset {
-        let file = path.display();
+        let file = path.display().to_string();
         let Some(race) = report.failures().next() else {
             print_error(&format!("\nThere is no race to write to {file}."));
             return Ok(());
         };
-        write_output(&race.to_preset(args.lag), Some(path))?;
+        write_file(path, &race.to_preset(args.lag))?;
+        // Without a folder, such a name would be taken for an option.
+        let folder = if file.starts_with('-') { "./" } else { "" };
         print_error(&format!(
             "\nTo see what each fix of the first race costs, run: laggard cures {}",
-            shell_quote(&path.to_string_lossy())
+            shell_join(&[format!("{folder}{file}")])
         ));
     }
     Ok(())
+}
+
+fn write_file(path: &Path, text: &str) -> Result<(), CliError> {
+    write_whole_file(path, text, WriteMode::Replace).map_err(|source| CliError::Write {
+        path: path.to_owned(),
+        source,
+    })
+}
+
+fn shell_join(words: &[String]) -> String {
+    shlex::try_join(words.iter().map(String::as_str)).expect("an argument cannot contain NUL")
+}
+
+/// Prints whole lines to standard error, because standard output belongs to the user's command.
+fn print_error(text: &str) {
+    let _ = writeln!(io::stderr(), "{}", text.strip_suffix('\n').unwrap_or(text));
 }

@@ -1,99 +1,92 @@
-//! The arguments of `laggard with`.
+//! The arguments of `laggard-postgres`.
 
 use std::{ffi::OsString, path::PathBuf, time::Duration};
 
-use clap::ValueEnum;
-use laggard_sim::units::{UnitError, parse_duration};
+use clap::{Parser, ValueEnum};
 
-pub(super) const WITH_HELP: &str = "\
+const HELP: &str = "\
 Examples:
-  laggard with postgres -- pytest     list the reads that race with the replica
-  laggard with postgres --server postgresql://app@localhost -- pytest
-                                      the same for tests that roll back
+  laggard-postgres -- pytest     list the reads that race with the replica
+  laggard-postgres --server postgresql://app@localhost -- pytest
+                                 the same for tests that roll back
 
 The command runs with DATABASE_URL and DATABASE_REPLICA_URL set.
+See docs/with-postgres.md.
 
 Exit status: that of the command if it fails. Otherwise 0 no races, 1 races,
 2 the servers or the command did not start, 3 the run was inconclusive.";
 
-#[derive(Debug, clap::Args)]
-pub(crate) struct WithArgs {
-    /// The database
-    #[arg(value_enum)]
-    pub(crate) database: Database,
-
+/// Find a command's stale reads, using a real replica that lags.
+#[derive(Debug, Parser)]
+#[command(version, after_help = HELP, arg_required_else_help = true)]
+pub(super) struct Args {
     /// The program to run, and its arguments
     #[arg(required = true, trailing_var_arg = true)]
-    pub(crate) command: Vec<OsString>,
+    pub(super) command: Vec<OsString>,
 
     /// Use this running server instead of starting new ones; intended for tests that roll back
     #[arg(long, value_name = "URL")]
     #[arg(conflicts_with_all = ["lag", "max_lag", "answer", "init", "bin", "set"])]
-    pub(crate) server: Option<String>,
+    pub(super) server: Option<String>,
 
     /// Make the replica lag by a fixed time, such as 200ms [default: hold commits back until the
     /// replica is told to catch up]
     #[arg(long, value_name = "TIME", value_parser = parse_lag)]
-    pub(crate) lag: Option<Duration>,
+    pub(super) lag: Option<Duration>,
 
     /// Hold a commit back for at most this long, such as 2s
     #[arg(long, value_name = "TIME", value_parser = parse_lag)]
     #[arg(conflicts_with = "lag")]
-    pub(crate) max_lag: Option<Duration>,
+    pub(super) max_lag: Option<Duration>,
 
     /// Which answers the replica gives [default: fresh]
     #[arg(long, value_enum)]
-    pub(crate) answer: Option<AnswerArg>,
+    pub(super) answer: Option<AnswerArg>,
 
     /// Also pass an address in this environment variable, as in READ_URL=replica; may be repeated
     #[arg(long, value_name = "NAME=primary|replica", value_parser = parse_variable)]
     #[expect(clippy::doc_markdown, reason = "the comment is printed as help")]
-    pub(crate) env: Vec<AddressVariable>,
+    pub(super) env: Vec<AddressVariable>,
 
     /// Listen on these ports, as in 5432,5433 [default: any free ones]
     #[arg(long, value_name = "PRIMARY,REPLICA", value_parser = parse_ports)]
-    pub(crate) ports: Option<[u16; 2]>,
+    pub(super) ports: Option<[u16; 2]>,
 
     /// Set a configuration parameter on the servers, as in timezone=UTC; may be repeated
     #[arg(long, value_name = "NAME=VALUE")]
-    pub(crate) set: Vec<String>,
+    pub(super) set: Vec<String>,
 
     /// Run this SQL on the primary first
     #[arg(long, value_name = "FILE")]
-    pub(crate) init: Option<PathBuf>,
+    pub(super) init: Option<PathBuf>,
 
     /// The folder that contains PostgreSQL's executables [default: search for it]
     #[arg(long, value_name = "FOLDER")]
-    pub(crate) bin: Option<PathBuf>,
+    pub(super) bin: Option<PathBuf>,
 
     /// Tolerate the races whose fingerprints are listed in this file
     #[arg(long, value_name = "FILE")]
-    pub(crate) accept: Option<PathBuf>,
+    pub(super) accept: Option<PathBuf>,
 
     /// Show the values in each statement, although they may include private data
     #[arg(long)]
-    pub(crate) values: bool,
+    pub(super) values: bool,
 
     /// Also write the report as JSON
     #[arg(long, value_name = "FILE")]
-    pub(crate) json: Option<PathBuf>,
+    pub(super) json: Option<PathBuf>,
 
     /// Also write the report as XML for a CI service
     #[arg(long, value_name = "FILE")]
-    pub(crate) junit: Option<PathBuf>,
+    pub(super) junit: Option<PathBuf>,
 
     /// Write the first race as a preset for `laggard cures`
     #[arg(long, value_name = "FILE")]
-    pub(crate) preset: Option<PathBuf>,
+    pub(super) preset: Option<PathBuf>,
 }
 
 #[derive(Debug, Clone, Copy, ValueEnum)]
-pub(crate) enum Database {
-    Postgres,
-}
-
-#[derive(Debug, Clone, Copy, ValueEnum)]
-pub(crate) enum AnswerArg {
+pub(super) enum AnswerArg {
     /// Answer as if there were no lag, so that one run finds all races
     Fresh,
     /// Return the old rows, to show which races cause harm and which are handled
@@ -101,20 +94,16 @@ pub(crate) enum AnswerArg {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum PortArg {
+pub(super) enum PortArg {
     Primary,
     Replica,
 }
 
 /// An environment variable that gets the connection string of one port.
 #[derive(Debug, Clone)]
-#[cfg_attr(
-    not(all(feature = "native", unix)),
-    expect(dead_code, reason = "the command is refused here")
-)]
-pub(crate) struct AddressVariable {
-    pub(crate) name: String,
-    pub(crate) port: PortArg,
+pub(super) struct AddressVariable {
+    pub(super) name: String,
+    pub(super) port: PortArg,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -135,11 +124,17 @@ fn parse_variable(text: &str) -> Result<AddressVariable, InvalidVariable> {
 }
 
 #[derive(Debug, thiserror::Error)]
-#[error("{0}; write a time such as 200ms or 3s")]
-struct InvalidLag(#[from] UnitError);
+#[error("write a time such as 200ms or 3s")]
+struct InvalidLag;
 
 fn parse_lag(text: &str) -> Result<Duration, InvalidLag> {
-    Ok(Duration::from_nanos(parse_duration(text)?))
+    // A longer time could overflow when it is added to the clock.
+    const MAX_LAG: Duration = Duration::from_nanos(u64::MAX);
+
+    match humantime::parse_duration(text) {
+        Ok(lag) if lag <= MAX_LAG => Ok(lag),
+        _ => Err(InvalidLag),
+    }
 }
 
 #[derive(Debug, thiserror::Error)]

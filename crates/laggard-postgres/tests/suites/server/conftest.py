@@ -1,4 +1,4 @@
-"""Fixtures for the tests that run under `laggard with postgres --server`.
+"""Fixtures for the tests that run under `laggard-postgres --server`.
 
 They send what any framework must send. The names and docstrings of the tests mean the same as in
 the folder `standbys`.

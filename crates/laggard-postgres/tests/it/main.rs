@@ -1,4 +1,6 @@
-//! `laggard with postgres` against real servers.
+//! `laggard-postgres` against real servers.
+
+#![cfg(unix)]
 
 #[cfg(target_os = "linux")]
 mod cleanup;
@@ -22,8 +24,13 @@ use laggard_postgres::Programs;
 use laggard_testkit::missing;
 use serde_json::Value;
 
+/// Returns the path of the program under test.
+fn detector_path() -> &'static Path {
+    assert_cmd::cargo::cargo_bin!("laggard-postgres")
+}
+
 /// Returns the installation of PostgreSQL, or reports that it is missing.
-pub(crate) fn programs() -> Option<Programs> {
+fn programs() -> Option<Programs> {
     let programs = Programs::find().ok();
     if programs.is_none() {
         missing("PostgreSQL");
@@ -55,10 +62,9 @@ impl Folder {
         Self(path)
     }
 
-    fn laggard(&self, options: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+    fn detector(&self, options: &[&str]) -> Command {
+        let mut command = Command::new(detector_path());
         command
-            .args(["with", "postgres"])
             .args(options)
             .current_dir(&self.0)
             .env_remove("GITHUB_ACTIONS")
@@ -66,17 +72,17 @@ impl Folder {
         command
     }
 
-    /// Returns a command that runs `line` in a folder of `tests/with`, and writes its report here.
+    /// Returns a command that runs `line` in a folder of `tests/suites`, and writes its report here.
     fn suite(&self, inputs: &str, options: &[&str], line: &str) -> Option<Command> {
-        let mut command = self.laggard(options);
+        let mut command = self.detector(options);
         command
             .arg("--json")
             .arg(self.0.join("report.json"))
             .arg("--")
-            .args(shell_words::split(line).expect("balanced quotes"))
+            .args(shlex::split(line).expect("balanced quotes"))
             .current_dir(
                 Path::new(env!("CARGO_MANIFEST_DIR"))
-                    .join("tests/with")
+                    .join("tests/suites")
                     .join(inputs),
             )
             .env("PYTHONPATH", packages("python")?)
@@ -126,7 +132,7 @@ impl Drop for Folder {
     }
 }
 
-/// A running `laggard with postgres`, whose command prints the addresses and then waits.
+/// A running `laggard-postgres`, whose command prints the addresses and then waits.
 struct Run {
     child: Child,
     psql: PathBuf,
@@ -236,7 +242,7 @@ impl Run {
             "create table item (id int, name text); insert into item values (1, 'ink');",
         );
         let mut child = folder
-            .laggard(options)
+            .detector(options)
             .args([
                 "--init",
                 "init.sql",
@@ -322,9 +328,9 @@ fn post(url: &str) -> u16 {
     status.parse().expect("a number")
 }
 
-fn repository_file(path: &str) -> String {
+fn package_file(path: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
-    fs::read_to_string(path).expect("a file of the repository")
+    fs::read_to_string(path).expect("a file of this package")
 }
 
 #[test]
@@ -349,7 +355,7 @@ fn bad_arguments_are_refused_before_any_server_starts() {
         ),
     ];
     for (options, expected) in cases {
-        let output = folder.laggard(&options).args(["--", "true"]).output();
+        let output = folder.detector(&options).args(["--", "true"]).output();
         let output = output.expect("the program starts");
         let text = String::from_utf8_lossy(&output.stderr);
         assert!(text.contains(expected), "{text}");

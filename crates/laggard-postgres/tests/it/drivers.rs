@@ -1,13 +1,16 @@
 //! The detector with drivers of other languages. `.ci/install` puts them into the folder that
 //! `LAGGARD_TEST_DRIVERS` names.
 
+use std::fs;
+
+use laggard_testkit::repository;
 use regex_lite::Regex;
 
-use super::{Folder, Outcome, packages, repository_file};
+use super::{Folder, Outcome, package_file, packages};
 
 /// Returns the code block of a page that contains `text`.
 fn code_block(page: &str, text: &str) -> String {
-    let page = repository_file(page);
+    let page = fs::read_to_string(repository().join(page)).expect("a page of the book");
     let mut blocks = page.split("```").skip(1).step_by(2);
     let block = blocks.find(|block| block.contains(text));
     let (_language, code) = block.and_then(|block| block.split_once('\n')).expect(text);
@@ -29,11 +32,11 @@ fn the_tutorial_finds_and_fixes_the_race_of_the_example_with_pytest_and_psycopg(
     };
     let folder = Folder::new();
     for file in ["blog.py", "test_blog.py", "schema.sql"] {
-        folder.write(file, &repository_file(&format!("examples/blog/{file}")));
+        folder.write(file, &package_file(&format!("examples/blog/{file}")));
     }
     let pytest = |options: &[&str]| {
         let output = folder
-            .laggard(options)
+            .detector(options)
             .args(["--init", "schema.sql", "--json", "report.json"])
             .args(["--", "python3", "-B", "-m", "pytest"])
             .env("PYTHONPATH", &packages)
@@ -96,7 +99,7 @@ fn prepared_statements_and_cursors_of_node_postgres_are_followed() {
     };
     let folder = Folder::new();
     let output = folder
-        .laggard(&["--values", "--json", "report.json"])
+        .detector(&["--values", "--json", "report.json"])
         .args(["--", "node", "--eval", NODE_SCRIPT])
         .env("NODE_PATH", packages)
         .output()

@@ -1,6 +1,6 @@
-//! The test suites in `tests/with` that commit, and so run beside standbys.
+//! The test suites in `tests/suites` that commit, and so run beside standbys.
 
-use super::{Folder, Outcome, packages, repository_file};
+use super::{Folder, Outcome, package_file, packages};
 
 /// The tests whose fix runs only after a stale answer, or needs a longest lag.
 const FALLBACKS: &str = "after_a_miss or retries or falls_back";
@@ -30,8 +30,8 @@ fn each_race_is_reported_with_its_write_and_no_correct_test_is() {
         return;
     };
     for file in ["faults", "fixtures", "shop", "stories"] {
-        outcome.assert_races_of(&repository_file(&format!(
-            "tests/with/standbys/test_{file}.py"
+        outcome.assert_races_of(&package_file(&format!(
+            "tests/suites/standbys/test_{file}.py"
         )));
     }
     assert_eq!(outcome.status, Some(1));
@@ -95,7 +95,7 @@ fn each_form_of_the_report_leads_to_the_lines_of_node_postgres() {
     let Some(mut suite) = folder.suite("", &["--junit", &junit], "node orders.cjs") else {
         return;
     };
-    let root = std::fs::canonicalize(env!("CARGO_MANIFEST_DIR")).expect("the repository");
+    let root = std::fs::canonicalize(env!("CARGO_MANIFEST_DIR")).expect("this package");
     let outcome = folder.passing(
         suite
             .env("GITHUB_ACTIONS", "true")
@@ -108,7 +108,7 @@ fn each_form_of_the_report_leads_to_the_lines_of_node_postgres() {
     assert!(
         outcome
             .text
-            .contains("\n::error file=tests/with/orders.cjs,line=12,"),
+            .contains("\n::error file=tests/suites/orders.cjs,line=12,"),
         "{}",
         outcome.text
     );

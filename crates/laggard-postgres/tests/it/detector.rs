@@ -1,6 +1,9 @@
 //! Which reads are reported, and what the report says.
 
-use std::{process::Command, thread, time::Duration};
+use std::{fs, thread, time::Duration};
+
+use laggard_testkit::repository;
+use regex_lite::Regex;
 
 use super::{Folder, Outcome, Run, programs};
 
@@ -158,6 +161,14 @@ fn with_a_lag_the_replica_reaches_every_position_by_itself() {
     assert_eq!(run.finish(&folder).status, Some(0));
 }
 
+const STORED_PRESET: &str = "tests/cases/stale-reads/race-from-the-detector.yaml";
+
+/// Hides the times of a preset that depend on how fast the race ran.
+fn without_times(preset: &str) -> String {
+    let time = Regex::new(r"(apply|pause): \d+ms").expect("a valid pattern");
+    time.replace_all(preset, "$1: some time").into_owned()
+}
+
 /// Runs one race, in which the read misses a deletion.
 fn one_race(folder: &Folder, options: &[&str]) -> Option<Outcome> {
     let run = Run::start(folder, options)?;
@@ -179,13 +190,18 @@ fn a_race_can_be_exported_and_then_accepted() {
     assert!(junit.contains(r#"tests="2" failures="1""#), "{junit}");
     assert!(junit.contains("id &lt; ?"), "{junit}");
 
-    let simulated = Command::new(env!("CARGO_BIN_EXE_laggard"))
-        .arg("run")
-        .arg(folder.0.join("race.yaml"))
-        .output()
-        .expect("the program starts");
-    let text = String::from_utf8_lossy(&simulated.stdout);
-    assert!(text.contains("1 read (1 stale)"), "{simulated:?}");
+    // The visualizer plays this file as a case, which adds an expectation at its end.
+    let case = fs::read_to_string(repository().join(STORED_PRESET)).expect("a case");
+    let (stored, _) = case
+        .split_once(
+            "
+# The lines above",
+        )
+        .expect("a comment");
+    assert_eq!(
+        without_times(&folder.read("race.yaml")),
+        without_times(stored)
+    );
 
     let fingerprint = found.json["races"][0]["fingerprint"].as_str();
     folder.write("known.txt", fingerprint.expect("a string"));
@@ -227,7 +243,7 @@ fn the_command_gets_the_addresses_and_decides_the_status_if_it_fails() {
         [ "$READ_URL" = "$parts" ] && [ "$PGPORT" = "$DATABASE_PORT" ] && [ -z "$PGHOSTADDR" ] &&
         exit 42"#;
     let output = folder
-        .laggard(&["--env", "READ_URL=replica", "--", "sh", "-c", script])
+        .detector(&["--env", "READ_URL=replica", "--", "sh", "-c", script])
         .env("PGHOSTADDR", "192.0.2.1")
         .env("PGPORT", "1")
         .output()
@@ -242,7 +258,7 @@ fn a_command_needs_no_separator_and_keeps_its_own_options() {
         return;
     }
     let folder = Folder::new();
-    let output = folder.laggard(&["echo", "--lag", "soon"]).output();
+    let output = folder.detector(&["echo", "--lag", "soon"]).output();
     let output = output.expect("the program starts");
     let errors = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.stdout, b"--lag soon\n", "{errors}");

@@ -1,4 +1,4 @@
-"""Fixtures for the tests that run under `laggard with postgres` with standbys.
+"""Fixtures for the tests that run under `laggard-postgres` with standbys.
 
 laggard must report each test_race_*, and no test_ok_* may have a race. A test's docstring says
 more about its entry. With "missed: TEXT" the named write contains TEXT, and with "count: N" there

@@ -4,7 +4,6 @@ use std::{
     fs::{self, File},
     io::{BufRead as _, BufReader},
     net::TcpListener,
-    path::Path,
     process::{Command, Stdio},
     sync::atomic::{AtomicU16, Ordering},
     thread,
@@ -15,7 +14,7 @@ use laggard_postgres::Programs;
 use laggard_process::{Process, give_to_unprivileged_user, run_unprivileged, set_helper_program};
 use rustix::process::Signal;
 
-use super::{Folder, programs, repository_file};
+use super::{Folder, detector_path, package_file, programs};
 
 const PASSWORD: &str = "the-roles-password";
 /// Creates the data in the folder `$0` with the `initdb` `$1`, and two unrelated certificates.
@@ -45,7 +44,7 @@ impl Server {
         let port = ports.find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok())?;
 
         let programs = programs()?;
-        set_helper_program(Path::new(env!("CARGO_BIN_EXE_laggard")));
+        set_helper_program(detector_path());
         let folder = Folder::new();
         let data = folder.0.join("data");
         fs::create_dir(&data).expect("our own folder");
@@ -132,7 +131,7 @@ fn the_races_of_tests_that_roll_back_are_found_with_their_writes() {
         return;
     };
     let outcome = server.folder.passing(&mut suite);
-    outcome.assert_races_of(&repository_file("tests/with/server/test_rewind.py"));
+    outcome.assert_races_of(&package_file("tests/suites/server/test_rewind.py"));
     assert_eq!(outcome.reasons(), ["varying_answer"]);
     assert_eq!(outcome.status, Some(1));
     assert!(!format!("{}{}", outcome.text, outcome.json).contains(PASSWORD));
@@ -230,7 +229,7 @@ fn each_read_is_judged_or_listed_and_each_client_keeps_its_user() {
         return;
     };
     let outcome = server.folder.passing(&mut suite);
-    outcome.assert_races_of(&repository_file("tests/with/server/test_coverage.py"));
+    outcome.assert_races_of(&package_file("tests/suites/server/test_coverage.py"));
     assert_eq!(outcome.json["reads"], 31);
     assert_eq!(
         outcome.columns("not_judged", &["/reason", "/place/1/function"]),
@@ -332,7 +331,7 @@ fn the_login_checks_what_the_url_asks_for_and_shows_no_password() {
         );
         let output = server
             .folder
-            .laggard(&["--server", &url, "--", "env"])
+            .detector(&["--server", &url, "--", "env"])
             .env("PGPASSWORD", PASSWORD)
             .output();
         let printed = format!("{:?}", output.expect("the program starts"));
@@ -350,7 +349,7 @@ fn a_kill_in_the_middle_of_a_test_leaves_no_row_and_no_lock() {
         return;
     };
     server.query("create table item (id int); grant all on item to app");
-    let mut command = server.folder.laggard(&["--server", &server.url(), "--"]);
+    let mut command = server.folder.detector(&["--server", &server.url(), "--"]);
     command.arg(server.programs.path("psql")).arg("-XAtq");
     for sql in [
         "begin",
