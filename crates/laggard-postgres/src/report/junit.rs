@@ -1,5 +1,7 @@
 //! The report in the XML format of `JUnit`, which CI services display.
 
+use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
+
 use super::{
     entries::{NotJudged, Race, Report, Verdict},
     text::shorten,
@@ -10,79 +12,58 @@ impl Report {
     /// Returns one test case for each race and each use that was not judged. An inconclusive run
     /// has a case with an error.
     pub fn to_junit(&self) -> String {
-        let mut cases: Vec<String> = self
-            .failures()
-            .map(|race| race_case("failure", race))
-            .collect();
-        cases.extend(self.gaps().map(gap_case));
-        let failures = cases.len();
+        let failure = || TestCaseStatus::non_success(NonSuccessKind::Failure);
+        let mut suite = TestSuite::new("laggard");
+        for race in self.failures() {
+            suite.add_test_case(race_case(race, failure()));
+        }
+        for entry in self.gaps() {
+            suite.add_test_case(gap_case(entry, failure()));
+        }
         let accepted = self.races.iter().filter(|race| race.is_accepted);
-        cases.extend(
-            accepted
-                .chain(&self.doubtful)
-                .map(|race| race_case("skipped", race)),
-        );
-        let skipped = cases.len() - failures;
+        for race in accepted.chain(&self.doubtful) {
+            suite.add_test_case(race_case(race, TestCaseStatus::skipped()));
+        }
+        suite.add_test_case(self.conclusion_case());
 
-        let is_conclusive = matches!(self.verdict, Verdict::Races | Verdict::NoRaces);
-        let outcome = if is_conclusive {
-            String::new()
-        } else {
-            format!("<error>{}</error>", escape(&self.to_string()))
-        };
-        cases.push(case(
-            "the reads at the replica were checked",
-            None,
-            &outcome,
-        ));
+        let mut report = quick_junit::Report::new("laggard");
+        report.add_test_suite(suite);
+        report.to_string().expect("writing to memory cannot fail")
+    }
 
-        format!(
-            "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
-             <testsuite name=\"laggard\" tests=\"{}\" failures=\"{failures}\" errors=\"{}\" \
-             skipped=\"{skipped}\">\n{}</testsuite>\n",
-            cases.len(),
-            u8::from(!is_conclusive),
-            cases.concat(),
-        )
+    fn conclusion_case(&self) -> TestCase {
+        let mut status = TestCaseStatus::success();
+        if !matches!(self.verdict, Verdict::Races | Verdict::NoRaces) {
+            status = TestCaseStatus::non_success(NonSuccessKind::Error);
+            status.set_description(self.to_string());
+        }
+        case("the reads at the replica were checked", None, status)
     }
 }
 
-fn race_case(element: &str, race: &Race) -> String {
-    let outcome = format!(
-        "<{element} message=\"{}\">{}</{element}>",
-        escape(&race.headline()),
-        escape(&race.to_string())
-    );
+fn race_case(race: &Race, mut status: TestCaseStatus) -> TestCase {
+    status.set_message(race.headline());
+    status.set_description(race.to_string());
     // CI services merge cases with the same name.
     let name = format!("{} ({})", shorten(&race.read), race.fingerprint);
-    case(&name, Frame::nearest_in_project(&race.place), &outcome)
+    case(&name, Frame::nearest_in_project(&race.place), status)
 }
 
-fn gap_case(entry: &NotJudged) -> String {
-    let outcome = format!(
-        "<failure message=\"not judged: {}\">{}</failure>",
-        escape(&entry.headline()),
-        escape(&entry.to_string())
-    );
+fn gap_case(entry: &NotJudged, mut status: TestCaseStatus) -> TestCase {
+    status.set_message(format!("not judged: {}", entry.headline()));
+    status.set_description(entry.to_string());
     let name = format!("{} ({})", shorten(&entry.read), entry.fingerprint);
-    case(&name, Frame::nearest_in_project(&entry.place), &outcome)
+    case(&name, Frame::nearest_in_project(&entry.place), status)
 }
 
-fn case(name: &str, place: Option<&Frame>, outcome: &str) -> String {
-    let mut attributes = vec![format!("name=\"{}\"", escape(name))];
+fn case(name: &str, place: Option<&Frame>, status: TestCaseStatus) -> TestCase {
+    let mut case = TestCase::new(name, status);
+    case.set_classname("stale reads");
     if let Some(frame) = place {
-        attributes.push(format!("file=\"{}\"", escape(&frame.file)));
-        attributes.extend(frame.line.map(|line| format!("line=\"{line}\"")));
+        case.extra.insert("file".into(), frame.file.as_str().into());
+        if let Some(line) = frame.line {
+            case.extra.insert("line".into(), line.to_string().into());
+        }
     }
-    format!(
-        "  <testcase classname=\"stale reads\" {}>{outcome}</testcase>\n",
-        attributes.join(" ")
-    )
-}
-
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
+    case
 }

@@ -187,7 +187,8 @@ fn a_race_can_be_exported_and_then_accepted() {
     };
     assert!(found.text.contains("where name = 'ink'"), "{}", found.text);
     let junit = folder.read("races.xml");
-    assert!(junit.contains(r#"tests="2" failures="1""#), "{junit}");
+    assert!(junit.contains(r#"tests="2""#), "{junit}");
+    assert!(junit.contains(r#"failures="1""#), "{junit}");
     assert!(junit.contains("id &lt; ?"), "{junit}");
 
     // The visualizer plays this file as a case, which adds an expectation at its end.
