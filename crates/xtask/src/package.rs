@@ -22,6 +22,24 @@ use crate::repository::{read, root, write};
 
 const WEB_TARGET: &str = "wasm32-wasip1";
 
+/// A program in the downloads. Its Cargo package has the same name.
+#[derive(Clone, Copy)]
+struct Program {
+    name: &'static str,
+    /// The folder of its package, relative to the root of the repository.
+    folder: &'static str,
+}
+
+const VISUALIZER: Program = Program {
+    name: "laggard",
+    folder: ".",
+};
+/// The race detector, which runs only on Unix.
+const DETECTOR: Program = Program {
+    name: "laggard-postgres",
+    folder: "crates/laggard-postgres",
+};
+
 #[derive(Args)]
 pub(crate) struct PackageArgs {
     /// The package to build
@@ -87,14 +105,15 @@ fn build_deb(packages: &Path, profile: &str) -> Result<PathBuf> {
     let tree = packages.join("deb");
     let share = tree.join("usr/share");
 
-    let program = install_program(&tree.join("usr"), profile)?;
-    run(tool("strip").arg(&program))?;
+    let program = install_program(VISUALIZER, &tree.join("usr"), profile)?;
+    let detector = install_program(DETECTOR, &tree.join("usr"), profile)?;
+    run(tool("strip").args([&program, &detector]))?;
     write_shared_files(&program, &share, "zsh/vendor-completions")?;
     run(tool("gzip")
         .arg("-9n")
         .arg(share.join("man/man1/laggard.1")))?;
 
-    let control = debian_control(&tree, &program)?;
+    let control = debian_control(&tree, &[program, detector])?;
     write(&tree.join("DEBIAN/control"), control)?;
     run(tool("dpkg-deb")
         .args(["--root-owner-group", "--build"])
@@ -104,7 +123,7 @@ fn build_deb(packages: &Path, profile: &str) -> Result<PathBuf> {
 }
 
 /// Returns the control file of the Debian package whose files are in `tree`.
-fn debian_control(tree: &Path, program: &Path) -> Result<String> {
+fn debian_control(tree: &Path, programs: &[PathBuf]) -> Result<String> {
     let version = manifest_field("version")?;
     let description = manifest_field("description")?;
 
@@ -112,7 +131,7 @@ fn debian_control(tree: &Path, program: &Path) -> Result<String> {
     let architecture = architecture.trim();
     let disk_usage = output(tool("du").arg("-sk").arg(tree))?;
     let (kibibytes, _) = disk_usage.split_once('\t').context("du printed no size")?;
-    let libraries = shared_libraries(program)?;
+    let libraries = shared_libraries(programs)?;
 
     Ok(format!(
         "Package: laggard\n\
@@ -127,8 +146,8 @@ fn debian_control(tree: &Path, program: &Path) -> Result<String> {
     ))
 }
 
-/// Returns the Debian packages that provide the shared libraries of `program`.
-fn shared_libraries(program: &Path) -> Result<String> {
+/// Returns the Debian packages that provide the shared libraries of `programs`.
+fn shared_libraries(programs: &[PathBuf]) -> Result<String> {
     // dpkg-shlibdeps runs only in a folder that has a `debian/control`, even an empty one.
     let folder = tempfile::tempdir()?;
     write(&folder.path().join("debian/control"), "")?;
@@ -136,7 +155,7 @@ fn shared_libraries(program: &Path) -> Result<String> {
     let assignment = output(
         tool("dpkg-shlibdeps")
             .arg("-O")
-            .arg(program)
+            .args(programs)
             .current_dir(&folder),
     )?;
     let (_, libraries) = assignment
@@ -149,9 +168,15 @@ fn build_wheel(packages: &Path, profile: &str) -> Result<PathBuf> {
     remove_previous(packages, "wheel", "whl")?;
 
     // maturin builds the program itself. This copy only prints the manual and the completions.
-    let program = install_program(&packages.join("program"), profile)?;
+    let program = install_program(VISUALIZER, &packages.join("program"), profile)?;
     let share = packages.join("wheel/data/share");
     write_shared_files(&program, &share, "zsh/site-functions")?;
+
+    // maturin builds only one package, so the detector goes into the wheel as a script.
+    let detector = install_program(DETECTOR, &packages.join("program"), profile)?;
+    let scripts = packages.join("wheel/scripts");
+    fs::create_dir_all(&scripts)?;
+    fs::copy(detector, scripts.join(DETECTOR.name))?;
 
     // With `--compatibility pypi`, the wheel's tag names the oldest C library that it runs with.
     let maturin_args = format!("--locked --profile {profile} --compatibility pypi");
@@ -178,7 +203,7 @@ fn build_web(packages: &Path, profile: &str) -> Result<PathBuf> {
     run(tool("node")
         .arg("crates/laggard-web/build.js")
         .args([&module, &folder]))?;
-    licences::write_into(&folder, "laggard-web", WEB_TARGET)?;
+    licences::write_into(&folder, &["laggard-web"], WEB_TARGET)?;
     Ok(folder.join("laggard.html"))
 }
 
@@ -203,8 +228,8 @@ fn remove_previous(packages: &Path, folder: &str, extension: &str) -> Result<()>
     Ok(())
 }
 
-/// Builds the program, installs it below `prefix`, and returns its path.
-fn install_program(prefix: &Path, profile: &str) -> Result<PathBuf> {
+/// Builds `program`, installs it below `prefix`, and returns its path.
+fn install_program(program: Program, prefix: &Path, profile: &str) -> Result<PathBuf> {
     let bin = prefix.join("bin");
 
     // Cargo warns if the folder of an installed program is not on the search path.
@@ -212,11 +237,11 @@ fn install_program(prefix: &Path, profile: &str) -> Result<PathBuf> {
     search_path.push(bin.clone());
 
     run(tool("cargo")
-        .args(["install", "--path", ".", "--bin", "laggard", "--locked"])
+        .args(["install", "--path", program.folder, "--locked"])
         .args(["--no-track", "--force", "--profile", profile, "--root"])
         .arg(prefix)
         .env("PATH", env::join_paths(search_path)?))?;
-    Ok(bin.join("laggard"))
+    Ok(bin.join(program.name))
 }
 
 /// Writes the licences, the manual page and the shell completions into the folder `share`.
@@ -224,7 +249,11 @@ fn write_shared_files(program: &Path, share: &Path, zsh_folder: &str) -> Result<
     let documents = share.join("doc/laggard");
     let copyright = read("LICENSE-MIT")? + &read("LICENSE-APACHE")?;
     write(&documents.join("copyright"), copyright)?;
-    licences::write_into(&documents, "laggard", &host_target()?)?;
+    licences::write_into(
+        &documents,
+        &[VISUALIZER.name, DETECTOR.name],
+        &host_target()?,
+    )?;
 
     let manual = output(tool(program).arg("man"))?;
     write(&share.join("man/man1/laggard.1"), manual)?;

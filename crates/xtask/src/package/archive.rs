@@ -1,4 +1,4 @@
-//! The archive that users download: the program for one system, with its documents.
+//! The archive that users download: the programs for one system, with its documents.
 
 use std::{
     env, fs,
@@ -8,7 +8,9 @@ use std::{
 
 use anyhow::{Context as _, Result, ensure};
 
-use super::{add_target, build_folder, licences, manifest_field, output, run, tool};
+use super::{
+    DETECTOR, VISUALIZER, add_target, build_folder, licences, manifest_field, output, run, tool,
+};
 use crate::{
     repository::{read, write},
     stand_in,
@@ -30,18 +32,17 @@ pub(super) fn build(packages: &Path, target: &str, profile: &str) -> Result<Path
         "the program for {target} needs Apple's frameworks\nhelp: run this command on a Mac"
     );
     let is_windows = target.contains("-windows-");
+    let programs: &[_] = if is_windows {
+        &[VISUALIZER.name]
+    } else {
+        &[VISUALIZER.name, DETECTOR.name]
+    };
 
     add_target(target)?;
     let mut cargo = tool("cargo");
     cargo
-        .args([
-            "build",
-            "--locked",
-            "--package",
-            "laggard",
-            "--bin",
-            "laggard",
-        ])
+        .args(["build", "--locked", "--bins"])
+        .args(programs.iter().flat_map(|name| ["--package", name]))
         .args(["--target", target, "--profile", profile]);
     configure_compilers(&mut cargo, target);
     run(&mut cargo)?;
@@ -53,13 +54,16 @@ pub(super) fn build(packages: &Path, target: &str, profile: &str) -> Result<Path
     for document in DOCUMENTS {
         write(&folder.join(document), read(document)?)?;
     }
-    licences::write_into(&folder, "laggard", target)?;
+    licences::write_into(&folder, programs, target)?;
     write_help_files(&folder, is_windows)?;
 
-    let program = if is_windows { "laggard.exe" } else { "laggard" };
-    let built = build_folder(target, profile)?.join(program);
-    fs::copy(&built, folder.join(program))
-        .with_context(|| format!("cannot copy {}", built.display()))?;
+    let suffix = if is_windows { ".exe" } else { "" };
+    for program in programs {
+        let file = format!("{program}{suffix}");
+        let built = build_folder(target, profile)?.join(&file);
+        fs::copy(&built, folder.join(&file))
+            .with_context(|| format!("cannot copy {}", built.display()))?;
+    }
 
     // Packing into the staging folder keeps `zip` from adding to the archive of an earlier build.
     let (mut packer, extension) = packer(is_windows);

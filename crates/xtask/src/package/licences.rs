@@ -30,8 +30,8 @@ const C_LIBRARIES: [(&str, &str, &str); 2] = [
     ),
 ];
 
-/// Writes the licences of everything that `package` contains on `target` into `folder`.
-pub(super) fn write_into(folder: &Path, package: &str, target: &str) -> Result<()> {
+/// Writes the licences of everything that `packages` contain on `target` into `folder`.
+pub(super) fn write_into(folder: &Path, packages: &[&str], target: &str) -> Result<()> {
     let mut document = String::from(
         "laggard contains the following software, each under the licence beside its name.\n\
          The texts of the licences follow the list.\n\n\
@@ -40,7 +40,7 @@ pub(super) fn write_into(folder: &Path, package: &str, target: &str) -> Result<(
     // Many crates have the same text, which is written only once.
     let mut users_of_text: BTreeMap<String, Vec<String>> = BTreeMap::new();
 
-    for dependency in dependencies(package, target)? {
+    for dependency in dependencies(packages, target)? {
         let field = |name| dependency[name].as_str().context("incomplete metadata");
         let name = format!("{} {}", field("name")?, field("version")?);
         let licence = field("license").with_context(|| format!("{name} states no licence"))?;
@@ -74,12 +74,13 @@ pub(super) fn write_into(folder: &Path, package: &str, target: &str) -> Result<(
     Ok(())
 }
 
-/// Returns the metadata of the crates from a registry that are linked into `package` on `target`.
-fn dependencies(package: &str, target: &str) -> Result<Vec<Value>> {
+/// Returns the metadata of the crates from a registry that are linked into `packages` on `target`.
+fn dependencies(packages: &[&str], target: &str) -> Result<Vec<Value>> {
     // The metadata alone would also list the crates that only tests and macros use.
     let tree = output(
         tool("cargo")
-            .args(["tree", "--locked", "--package", package, "--target", target])
+            .args(["tree", "--locked", "--target", target])
+            .args(packages.iter().flat_map(|name| ["--package", name]))
             .args(["--edges", "normal,no-proc-macro", "--prefix", "none"]),
     )?;
     let linked: BTreeSet<(&str, &str)> = tree
