@@ -11,9 +11,19 @@ use std::{
 };
 
 use laggard_preset::problem::{DocumentErrors, RenderStyle};
+use laggard_run::Outcome;
 
 /// The exit status for refused input or arguments.
 pub(super) const EXIT_REFUSED: u8 = 2;
+
+/// Returns the exit status of a command that has checked a run or a history.
+pub(super) fn exit_code(outcome: Outcome) -> u8 {
+    match outcome {
+        Outcome::Holds => 0,
+        Outcome::Violated => 1,
+        Outcome::Unknown => 3,
+    }
+}
 
 /// The result of a command, which is its exit status unless `T` says otherwise.
 pub(super) type CliResult<T = u8> = Result<T, CliError>;

@@ -11,7 +11,7 @@ use laggard_explain::{
 use laggard_live::TimePrecision;
 use laggard_practice::ProblemError;
 use laggard_run::{
-    ExpectationResult, RunReport, Timeline,
+    ExpectationResult, Outcome, RunReport, Timeline,
     check::{AnomalyKind, Availability, Verdict, convergence_blocker},
     is_cut_off, rest_limit,
     script::LessonPrompt,
@@ -27,7 +27,7 @@ use laggard_support::{
 use super::{
     args::ProgramArgs,
     edition,
-    error::{CliError, CliResult, EXIT_REFUSED},
+    error::{CliError, CliResult, EXIT_REFUSED, exit_code},
     given::load_with_seed,
     long_run::with_progress_message,
     output::print,
@@ -72,7 +72,7 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed, why_command: &str) -> u8
         };
         print(&format!("\nFor {answer}: {why_command}\n"));
     }
-    text.report.exit_code()
+    exit_code(text.report.outcome())
 }
 
 /// Runs a preset, and returns what `laggard run` prints.
@@ -291,10 +291,9 @@ fn verdict_text(findings: &[ExpectationResult]) -> String {
 
 /// Returns the line that reports one claim or expectation.
 fn expectation_text(finding: &ExpectationResult) -> String {
-    let place = if finding.line > 0 {
-        format!(" (line {})", finding.line)
-    } else {
-        String::new()
+    let place = match finding.line {
+        Some(line) => format!(" (line {line})"),
+        None => String::new(),
     };
     match &finding.verdict {
         Verdict::Holds => format!("  holds    {}{place}", finding.what),
@@ -325,12 +324,13 @@ fn with_position(text: &str, position: RunPosition) -> String {
 pub(super) fn check(presets: &[String], seed: Option<u64>, code: &ProgramArgs) -> CliResult {
     let presets = edition::expand_presets(presets, |name| builtin_text(name).is_some())?;
     let program = code.load()?;
-    let mut worst = 0;
+    let mut worst = Outcome::Holds;
+    let mut is_any_refused = false;
     let mut course = Vec::new();
     for preset in &presets {
         let loaded = load_for_check(preset, seed, program.as_ref());
         let Ok((scenario, seed)) = loaded.inspect_err(CliError::print) else {
-            worst = EXIT_REFUSED;
+            is_any_refused = true;
             continue;
         };
         let mut report = with_progress_message(preset, &scenario, || {
@@ -343,10 +343,10 @@ pub(super) fn check(presets: &[String], seed: Option<u64>, code: &ProgramArgs) -
             .iter()
             .filter(|finding| finding.verdict.holds())
             .count();
-        let word = match report.exit_code() {
-            0 => "ok",
-            1 => "FAILS",
-            _ => "unknown",
+        let word = match report.outcome() {
+            Outcome::Holds => "ok",
+            Outcome::Violated => "FAILS",
+            Outcome::Unknown => "unknown",
         };
         print(&format!(
             "{word:<8} {preset}: {held} of {} hold\n",
@@ -362,7 +362,7 @@ pub(super) fn check(presets: &[String], seed: Option<u64>, code: &ProgramArgs) -
         for warning in script_warnings(&scenario, &report) {
             print(&format!("  warning  {warning}\n"));
         }
-        worst = worse_exit_code(worst, report.exit_code());
+        worst = worst.max(report.outcome());
         if scenario.lesson.is_some() {
             course.push((CourseOrder::of(preset), scenario));
         }
@@ -376,9 +376,12 @@ pub(super) fn check(presets: &[String], seed: Option<u64>, code: &ProgramArgs) -
     let course: Vec<_> = course.into_iter().map(|(_, scenario)| scenario).collect();
     for early in unintroduced_terms(&course) {
         print(&format!("FAILS    {early}\n"));
-        worst = worse_exit_code(worst, 1);
+        worst = Outcome::Violated;
     }
-    Ok(worst)
+    if is_any_refused {
+        return Ok(EXIT_REFUSED);
+    }
+    Ok(exit_code(worst))
 }
 
 fn load_for_check(
@@ -395,7 +398,11 @@ fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
     let mut results = Vec::new();
     if let Some(goal) = &scenario.goal {
         let verdict = laggard_live::check_goal(scenario, goal, seed);
-        results.push(ExpectationResult::other(goal.line, "the goal", verdict));
+        results.push(ExpectationResult::other(
+            Some(goal.line),
+            "the goal",
+            verdict,
+        ));
     }
 
     let level = Arc::new(Scenario {
@@ -411,7 +418,11 @@ fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
 fn check_problems(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
     let judged = |what: &str, error: Option<ProblemError>| {
         let why = error.map(|error| error.to_string());
-        ExpectationResult::other(0, what, Verdict::from_evidence(why, RunPosition::default()))
+        ExpectationResult::other(
+            None,
+            what,
+            Verdict::from_evidence(why, RunPosition::default()),
+        )
     };
     match problems_of(scenario) {
         Ok(problems) => {
@@ -444,24 +455,5 @@ impl<'a> CourseOrder<'a> {
             stem,
             number: name[stem.len()..].parse().unwrap_or_default(),
         }
-    }
-}
-
-/// Returns the worse of two exit statuses.
-fn worse_exit_code(one: u8, other: u8) -> u8 {
-    if severity(one) >= severity(other) {
-        one
-    } else {
-        other
-    }
-}
-
-/// Ranks an exit status. From best to worst, they mean: holds, unknown, violated, refused.
-fn severity(exit_code: u8) -> u8 {
-    match exit_code {
-        0 => 0,
-        3 => 1,
-        1 => 2,
-        _ => 3,
     }
 }

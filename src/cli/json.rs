@@ -5,7 +5,7 @@ use std::sync::Arc;
 use laggard_export::run_lines::{fact_line, header_line, result_lines};
 use laggard_sim::{Seed, scenario::Scenario};
 
-use super::{long_run::with_progress_message, output::print};
+use super::{error::exit_code, long_run::with_progress_message, output::print};
 
 /// Plays the script, prints its lines and returns the exit status.
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
@@ -15,8 +15,9 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
             print(&fact_line(fact, timeline));
         })
     });
-    for line in result_lines(&report) {
+    let status = exit_code(report.outcome());
+    for line in result_lines(&report, status) {
         print(&line);
     }
-    report.exit_code()
+    status
 }

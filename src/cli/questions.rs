@@ -19,7 +19,11 @@ pub(super) fn check_questions(script: &[ScriptStep]) -> Vec<ExpectationResult> {
             && let Some(why) = mistake(choices, &script[index + 1..])
         {
             let verdict = Verdict::from_evidence(Some(why), RunPosition::default());
-            results.push(ExpectationResult::other(step.line, "the question", verdict));
+            results.push(ExpectationResult::other(
+                Some(step.line),
+                "the question",
+                verdict,
+            ));
         }
     }
     results

@@ -5,6 +5,7 @@ use std::{collections::BTreeSet, sync::Arc};
 use laggard::cli::{RunText, run_text};
 use laggard_explain::Narrator;
 use laggard_preset::problem::RenderStyle;
+use laggard_run::Outcome;
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_testkit::sample;
 
@@ -107,7 +108,7 @@ impl Case {
         if run.report.findings.is_empty() {
             return Err("the case states no rule: give it a `claim` or an `expect`".to_owned());
         }
-        if run.report.exit_code() != 0 {
+        if run.report.outcome() != Outcome::Holds {
             return Err(failure_text(run));
         }
         if self.seeds == Seeds::Own {
@@ -118,7 +119,7 @@ impl Case {
             .map(Seed)
             .filter(|seed| *seed != scenario.seed);
         for seed in sample(other_seeds, 7) {
-            if laggard_explain::run(scenario, seed, |_, _| {}).exit_code() != 0 {
+            if laggard_explain::run(scenario, seed, |_, _| {}).outcome() != Outcome::Holds {
                 return Err(failure_text(&run_text(scenario, seed)));
             }
         }

@@ -7,7 +7,7 @@ use std::{
     sync::Arc,
 };
 
-use laggard_run::check::AnomalyKind;
+use laggard_run::{Outcome, check::AnomalyKind};
 use laggard_search::find::{FaultKind, ScriptSearch, SearchOptions, SearchOutcome};
 use laggard_sim::{
     Seed,
@@ -50,7 +50,7 @@ fn found(goal: &str, preset: &str, faults: &[FaultKind]) -> Arc<Scenario> {
     let scenario = Arc::new(scenario(&saved.text));
     let report = laggard_explain::run(&scenario, scenario.seed, |_, _| ());
     assert!(
-        report.exit_code() == 0 && !report.findings.is_empty(),
+        report.outcome() == Outcome::Holds && !report.findings.is_empty(),
         "{}",
         saved.text
     );

@@ -8,6 +8,7 @@ use std::{
 };
 
 use laggard_program::{ChildProgram, TEMPLATE};
+use laggard_run::Outcome;
 use laggard_sim::{
     Seed,
     protocol::program::{CallResult, Program, ProgramCall},
@@ -29,7 +30,7 @@ fn check(path: &Path, failing_stage: Option<&str>) {
         for seed in SEEDS {
             let report = laggard_explain::run(&scenario, seed, |_, _| {});
             assert_eq!(
-                report.exit_code() != 0,
+                report.outcome() != Outcome::Holds,
                 must_fail,
                 "laggard run {stage} --seed {} --program {}",
                 seed.0,
@@ -125,7 +126,7 @@ fn a_run_is_the_same_when_new_processes_continue_it() {
         let scenario = Arc::new(preset.with_program(program).expect("suitable"));
         let mut facts = Vec::new();
         let report = laggard_explain::run(&scenario, Seed(1), |_, fact| facts.push(fact.clone()));
-        assert_eq!(report.exit_code(), 0);
+        assert_eq!(report.outcome(), Outcome::Holds);
         let view = report.timeline.simulation().view();
         format!("{facts:?} {:?}", view.replicas)
     };

@@ -7,7 +7,7 @@ use laggard_game::{
     GameChoice, GamePosition, GameProgress, GameRun, GameSession, NamedLevel, TextTone,
     check_level, solution_text,
 };
-use laggard_run::{Timeline, check::Verdict};
+use laggard_run::{Outcome, Timeline, check::Verdict};
 use laggard_sim::{
     NodeId,
     action::{Command, NodeStatus},
@@ -66,7 +66,12 @@ fn has_tone(session: &GameSession, tone: TextTone) -> bool {
 fn the_search_confirms_every_level() {
     for NamedLevel { name, scenario } in shipped() {
         let report = laggard_explain::run(&scenario, scenario.seed, |_, _| ());
-        assert_eq!(report.exit_code(), 0, "{name}: {:?}", report.findings);
+        assert_eq!(
+            report.outcome(),
+            Outcome::Holds,
+            "{name}: {:?}",
+            report.findings
+        );
         let results = check_level(&scenario);
         assert!(
             !results.is_empty() && results.iter().all(|result| result.verdict.holds()),

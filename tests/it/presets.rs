@@ -6,7 +6,7 @@ use std::sync::Arc;
 use laggard::presets::builtin_presets;
 use laggard_explain::run;
 use laggard_live::check_goal;
-use laggard_run::{RunReport, check::Verdict};
+use laggard_run::{Outcome, RunReport, check::Verdict};
 use laggard_sim::{Fact, Seed, scenario::Scenario};
 use laggard_testkit::{built_in, sample, scenario};
 
@@ -39,7 +39,7 @@ fn unmet(name: &str, seed: Seed, report: &RunReport) -> Vec<String> {
                     .join("; "),
                 Verdict::Unknown(why) => why.clone(),
             };
-            let line = finding.line;
+            let line = finding.line.unwrap_or(1);
             let what = &finding.what;
             format!(
                 "{name}.yaml:{line}: {what}: {why} (laggard check {name} --seed {})",
@@ -59,7 +59,7 @@ fn every_preset_keeps_its_expectations_and_gives_the_same_facts_twice() {
         let (_, again) = go(&scenario, scenario.seed);
         assert!(facts == again, "{name} differs from run to run");
         assert_eq!(unmet(name, scenario.seed, &report), Vec::<String>::new());
-        assert_eq!(report.exit_code(), 0, "{name}");
+        assert_eq!(report.outcome(), Outcome::Holds, "{name}");
     }
 }
 
@@ -147,8 +147,12 @@ fn conditions_tell_operations_clients_and_models_apart() {
             Seed(1),
         );
         assert_eq!(
-            report.exit_code(),
-            u8::from(!holds),
+            report.outcome(),
+            if holds {
+                Outcome::Holds
+            } else {
+                Outcome::Violated
+            },
             "{condition}: {:?}",
             report.findings
         );
@@ -157,18 +161,18 @@ fn conditions_tell_operations_clients_and_models_apart() {
 
 #[test]
 fn a_judge_step_answers_with_the_first_choice_that_holds() {
-    for (conditions, answer, exit_code) in [
-        ("{a: diverged, b: converged}", "two", 0),
-        ("{a: settled, b: converged}", "one", 1),
-        ("{b: diverged}", "none of these", 1),
+    for (conditions, answer, outcome) in [
+        ("{a: diverged, b: converged}", "two", Outcome::Holds),
+        ("{a: settled, b: converged}", "one", Outcome::Violated),
+        ("{b: diverged}", "none of these", Outcome::Violated),
     ] {
         let script = format!(
             "script:\n- {{predict: Q, choices: {{a: one, b: two}}}}\n- {{judge: {conditions}, answer: b}}\n"
         );
         let (report, _) = go(&scenario_of(&script), Seed(1));
         assert_eq!(
-            (&*report.judged[0].choice, report.exit_code()),
-            (answer, exit_code),
+            (&*report.judged[0].choice, report.outcome()),
+            (answer, outcome),
             "{conditions}"
         );
     }

@@ -30,8 +30,9 @@ pub fn fact_line(fact: &Fact, timeline: &Timeline) -> String {
     json_line(&FactLine::new(fact, timeline))
 }
 
-/// Returns the lines that follow the last fact: the findings, the verdicts and the totals.
-pub fn result_lines(report: &RunReport) -> Vec<String> {
+/// Returns the lines that follow the last fact: the findings, the verdicts and the totals. The
+/// totals include `exit_code`, the status with which the program will end.
+pub fn result_lines(report: &RunReport, exit_code: u8) -> Vec<String> {
     let mut lines = Vec::new();
     for finding in &report.findings {
         lines.push(json_line(&FindingLine::new(finding)));
@@ -47,7 +48,7 @@ pub fn result_lines(report: &RunReport) -> Vec<String> {
     ) {
         lines.push(json_line(&VerdictLine::new(&verdict, simulation)));
     }
-    lines.push(json_line(&TotalsLine::new(report)));
+    lines.push(json_line(&TotalsLine::new(report, exit_code)));
     lines
 }
 
@@ -143,7 +144,7 @@ impl<'a> FindingLine<'a> {
         };
         Self {
             finding: finding.what.to_string(),
-            line: finding.line,
+            line: finding.line.unwrap_or(0),
             verdict,
             why,
         }
@@ -328,7 +329,7 @@ struct MessagesJson {
 }
 
 impl<'a> TotalsLine<'a> {
-    fn new(report: &'a RunReport) -> Self {
+    fn new(report: &'a RunReport, exit_code: u8) -> Self {
         let simulation = report.timeline.simulation();
         let ledger = report.timeline.ledger();
         let replicas = simulation.replicas();
@@ -388,7 +389,7 @@ impl<'a> TotalsLine<'a> {
                 down: tally.down,
             },
             times_to_consistency_ns: times,
-            exit: report.exit_code(),
+            exit: exit_code,
         }
     }
 }

@@ -27,7 +27,8 @@ pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
         return Vec::new();
     };
     let search = LevelSearch::of(&start, CHECK_BUDGET);
-    let result = |what: &str, verdict| ExpectationResult::other(start.level.line, what, verdict);
+    let result =
+        |what: &str, verdict| ExpectationResult::other(Some(start.level.line), what, verdict);
     let judge = |mistake| Verdict::from_evidence(mistake, RunPosition::default());
     if !search.is_complete() {
         let why = if search.has_cut_off_run {

@@ -34,7 +34,7 @@ use laggard_run::{
         AnomalyKind, CacheStep, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict,
         Staleness, Tally, TimePrecision, WriteOutcome, run_history::RunHistory,
     },
-    script::{JudgedChoice, LessonPrompt},
+    script::{JudgedChoice, LessonPrompt, StepPart},
 };
 use laggard_sim::{
     ClusterView, DropReason, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId, RunPosition,
@@ -203,8 +203,8 @@ pub struct PlayheadCount<T> {
 /// The result of checking a claim or an expected answer of the script.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClaimResult {
-    /// The name of what was checked: "the claim" or "the answer".
-    pub what: String,
+    /// The part of the step that was checked.
+    pub what: StepPart,
     /// Whether it was true of the run.
     pub holds: bool,
 }

@@ -98,7 +98,9 @@ pub(crate) fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
             let why = evidence
                 .first()
                 .map_or_else(|| "does not hold".to_owned(), |first| first.text.clone());
-            record.failures.insert(finding.line, why);
+            record
+                .failures
+                .insert(finding.line.unwrap_or_default(), why);
         }
     }
 

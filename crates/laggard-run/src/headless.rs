@@ -12,7 +12,7 @@ use laggard_sim::{
 use crate::{
     check::{Evidence, Verdict},
     player::{COUNTED_WORKLOAD_LIMIT, Player, Progress, WORKLOAD_LIMIT},
-    script::{JudgedChoice, LessonPrompt, StepResult},
+    script::{JudgedChoice, LessonPrompt, StepPart, StepResult},
     timeline::{LoggedCommand, QuietTime, Timeline},
 };
 
@@ -38,8 +38,8 @@ pub struct RunReport {
 /// The verdict on one claim, answer, expectation or step of a scenario.
 #[derive(Debug)]
 pub struct ExpectationResult {
-    /// The line of the preset; 0 without a file.
-    pub line: usize,
+    /// The line of the preset, or `None` if no line of a file states the check.
+    pub line: Option<usize>,
     /// What was judged.
     pub what: ExpectationName,
     /// Whether it held.
@@ -49,8 +49,13 @@ pub struct ExpectationResult {
 /// Names the claim, answer, expectation or step. Numbers count from 1.
 #[derive(Debug)]
 pub enum ExpectationName {
-    /// The number of a step, and the part that was judged: `the claim` or `the answer`.
-    PartOfStep(usize, &'static str),
+    /// The claim or the answer of a step.
+    PartOfStep {
+        /// The number of the step.
+        step: usize,
+        /// The part that was judged.
+        part: StepPart,
+    },
     /// The number of an entry under `expect`.
     Expectation(usize),
     /// Anything else, by its description.
@@ -60,7 +65,7 @@ pub enum ExpectationName {
 impl fmt::Display for ExpectationName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::PartOfStep(number, part) => write!(f, "step {number}, {part}"),
+            Self::PartOfStep { step, part } => write!(f, "step {step}, {part}"),
             Self::Expectation(number) => write!(f, "expectation {number}"),
             Self::Other(name) => f.write_str(name),
         }
@@ -69,27 +74,41 @@ impl fmt::Display for ExpectationName {
 
 impl ExpectationResult {
     /// Creates a result for something that is neither a step nor an expectation of the preset.
-    pub fn other(line: usize, what: &str, verdict: Verdict) -> Self {
+    pub fn other(line: Option<usize>, what: &str, verdict: Verdict) -> Self {
+        Self::new(line, ExpectationName::Other(what.into()), verdict)
+    }
+
+    fn new(line: Option<usize>, what: ExpectationName, verdict: Verdict) -> Self {
+        // A scenario gives line 0 to the steps that do not come from a file.
+        let line = line.filter(|line| *line > 0);
         Self {
             line,
-            what: ExpectationName::Other(what.into()),
+            what,
             verdict,
         }
     }
 }
 
+/// The verdict on a run as a whole. The worse of two outcomes is their `max`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Outcome {
+    /// Every check holds.
+    Holds,
+    /// No check is violated, but at least one could not be decided.
+    Unknown,
+    /// At least one check is violated.
+    Violated,
+}
+
 impl RunReport {
-    /// Returns 1 if a finding is violated, otherwise 3 if one is unknown, and 0 if all hold.
-    pub fn exit_code(&self) -> u8 {
-        let mut code = 0;
-        for finding in &self.findings {
-            match finding.verdict {
-                Verdict::Violated(_) => return 1,
-                Verdict::Unknown(_) => code = 3,
-                Verdict::Holds => {}
-            }
-        }
-        code
+    /// Returns the worst verdict among the findings.
+    pub fn outcome(&self) -> Outcome {
+        let outcomes = self.findings.iter().map(|finding| match finding.verdict {
+            Verdict::Holds => Outcome::Holds,
+            Verdict::Unknown(_) => Outcome::Unknown,
+            Verdict::Violated(_) => Outcome::Violated,
+        });
+        outcomes.max().unwrap_or(Outcome::Holds)
     }
 }
 
@@ -325,7 +344,11 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         if let Some(next) = self.player.next_step() {
             if self.timeline.simulation().program_failure().is_none() {
                 let what = ExpectationName::Other(format!("step {} and all after it", next + 1));
-                self.report(scenario.script[next].line, what, cut_off(&self.timeline));
+                self.report(
+                    Some(scenario.script[next].line),
+                    what,
+                    cut_off(&self.timeline),
+                );
             }
             self.player.give_up_waiting(&self.timeline);
         }
@@ -333,8 +356,11 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
             let why =
                 "it is true at every moment of the lesson, and so it teaches nothing; still true";
             let verdict = Verdict::from_evidence(Some(why.into()), self.timeline.position());
-            let what = ExpectationName::PartOfStep(step + 1, "the claim");
-            self.report(scenario.script[step].line, what, verdict);
+            let what = ExpectationName::PartOfStep {
+                step: step + 1,
+                part: StepPart::Claim,
+            };
+            self.report(Some(scenario.script[step].line), what, verdict);
         }
     }
 
@@ -356,13 +382,13 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
 
         let number = result.step + 1;
         for (part, verdict) in result.verdicts {
-            let what = ExpectationName::PartOfStep(number, part);
-            self.report(result.line, what, verdict);
+            let what = ExpectationName::PartOfStep { step: number, part };
+            self.report(Some(result.line), what, verdict);
         }
         if failure.is_some() {
             self.failed_steps += 1;
             let what = ExpectationName::Other(format!("step {number}"));
-            self.report(result.line, what, Verdict::from_evidence(failure, at));
+            self.report(Some(result.line), what, Verdict::from_evidence(failure, at));
         }
     }
 
@@ -373,7 +399,7 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
             let what = format!("the program at {}", simulation.names().node(failure.node));
             let evidence = Evidence::new(self.timeline.position(), failure.to_string());
             let verdict = Verdict::violated(vec![evidence]);
-            return self.report(0, ExpectationName::Other(what), verdict);
+            return self.report(None, ExpectationName::Other(what), verdict);
         }
         let is_complete = self.steps_left() > 0;
         for (number, expectation) in (1..).zip(&scenario.expect) {
@@ -383,24 +409,21 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
                 cut_off(&self.timeline)
             };
             let what = ExpectationName::Expectation(number);
-            self.report(expectation.line, what, verdict);
+            self.report(Some(expectation.line), what, verdict);
         }
 
         // Report the cut-off here if no step and no expectation has done so.
         let is_script_done = self.step_positions.len() == scenario.script.len();
         if !is_complete && is_script_done && scenario.expect.is_empty() {
             let what = ExpectationName::Other("the end of the run".into());
-            self.report(0, what, cut_off(&self.timeline));
+            self.report(None, what, cut_off(&self.timeline));
         }
     }
 
-    fn report(&mut self, line: usize, what: ExpectationName, verdict: Verdict) {
+    fn report(&mut self, line: Option<usize>, what: ExpectationName, verdict: Verdict) {
         if self.options.detail != RunDetail::Figures || !verdict.holds() {
-            self.findings.push(ExpectationResult {
-                line,
-                what,
-                verdict,
-            });
+            self.findings
+                .push(ExpectationResult::new(line, what, verdict));
         }
     }
 

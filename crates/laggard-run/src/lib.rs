@@ -60,8 +60,8 @@ pub mod script;
 mod timeline;
 
 pub use headless::{
-    ExpectationName, ExpectationResult, RunDetail, RunOptions, RunReport, is_cut_off, replay, run,
-    run_with, workload_operations,
+    ExpectationName, ExpectationResult, Outcome, RunDetail, RunOptions, RunReport, is_cut_off,
+    replay, run, run_with, workload_operations,
 };
 pub use player::{Player, Progress, approach, rest_limit};
 pub use timeline::{

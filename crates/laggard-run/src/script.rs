@@ -102,6 +102,17 @@ pub struct JudgedChoice {
     pub choice: Arc<str>,
 }
 
+/// A part of a step that gets a verdict.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::Display)]
+pub enum StepPart {
+    /// The condition that must hold after the step.
+    #[strum(serialize = "the claim")]
+    Claim,
+    /// The expected result of an operation, or the expected choice of a `judge` step.
+    #[strum(serialize = "the answer")]
+    Answer,
+}
+
 /// What happened in one step of a script.
 #[derive(Debug)]
 pub struct StepResult {
@@ -116,8 +127,8 @@ pub struct StepResult {
     pub said: Option<LessonPrompt>,
     /// The choice with which a `judge` step has answered the last question.
     pub judged: Option<Arc<str>>,
-    /// The claims of the step, each with its name.
-    pub verdicts: Vec<(&'static str, Verdict)>,
+    /// The verdicts on the step's answer and claim.
+    pub verdicts: Vec<(StepPart, Verdict)>,
     /// Why the step could not be performed.
     pub failed: Option<StepFailure>,
 }
@@ -616,7 +627,7 @@ fn verdicts(
     step: &ScriptStep,
     judged: Option<&str>,
     timeline: &Timeline,
-) -> Vec<(&'static str, Verdict)> {
+) -> Vec<(StepPart, Verdict)> {
     let judge = |condition: &Condition| timeline.judge(condition);
     let mut verdicts = Vec::new();
     if let StepAction::Request {
@@ -634,18 +645,18 @@ fn verdicts(
                 Verdict::from_evidence(Some(text), timeline.position())
             }
         };
-        verdicts.push(("the answer", verdict));
+        verdicts.push((StepPart::Answer, verdict));
     }
     if let (StepAction::Judge { answer, .. }, Some(judged)) = (&step.action, judged) {
         let other =
             (*judged != **answer).then(|| format!("the run answers {judged}, expected {answer}"));
         verdicts.push((
-            "the answer",
+            StepPart::Answer,
             Verdict::from_evidence(other, timeline.position()),
         ));
     }
     if let Some(claim) = &step.claim {
-        verdicts.push(("the claim", judge(claim)));
+        verdicts.push((StepPart::Claim, judge(claim)));
     }
     verdicts
 }

@@ -14,8 +14,10 @@ use laggard_history::{
     },
     shortened_to,
 };
+use laggard_run::Outcome;
 
-use json::JudgeJson;
+use self::json::JudgeJson;
+use crate::cli::error::exit_code;
 
 /// If a history has more keys than this, the report lists only the violated and undecided keys, up
 /// to this number.
@@ -36,7 +38,11 @@ pub(super) struct JudgeReport<'a> {
 
 impl JudgeReport<'_> {
     pub(super) fn exit_code(&self) -> u8 {
-        verdict_exit_code(self.verdict.overall())
+        exit_code(match self.verdict.overall() {
+            OverallVerdict::Holds => Outcome::Holds,
+            OverallVerdict::Unknown => Outcome::Unknown,
+            OverallVerdict::Violated => Outcome::Violated,
+        })
     }
 
     fn objects(&self) -> impl Iterator<Item = (&ObjectHistory, &ObjectVerdict)> {
@@ -114,14 +120,6 @@ impl JudgeReport<'_> {
     /// Returns the report as one line of JSON.
     pub(super) fn json(&self) -> String {
         json_line(&JudgeJson::new(self))
-    }
-}
-
-fn verdict_exit_code(sum: OverallVerdict) -> u8 {
-    match sum {
-        OverallVerdict::Holds => 0,
-        OverallVerdict::Violated => 1,
-        OverallVerdict::Unknown => 3,
     }
 }
 

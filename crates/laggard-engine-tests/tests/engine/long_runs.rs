@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_run::{RunOptions, run_with, workload_operations};
+use laggard_run::{Outcome, RunOptions, run_with, workload_operations};
 use laggard_sim::{Seed, action::Condition, scenario::Scenario};
 use laggard_testkit::{sample, scenario};
 
@@ -36,7 +36,7 @@ fn a_run_that_is_too_long_says_what_was_cut_off() {
         findings[1].starts_with("expectation 1: Unknown("),
         "{findings:?}"
     );
-    assert_eq!(report.exit_code(), 3);
+    assert_eq!(report.outcome(), Outcome::Unknown);
 }
 
 fn preset(rest: &str) -> Arc<Scenario> {
@@ -46,16 +46,19 @@ fn preset(rest: &str) -> Arc<Scenario> {
 
 #[test]
 fn a_run_without_expectations_is_unknown_if_it_was_cut_off() {
-    let exit_code = |stop| {
+    let outcome = |stop| {
         run_with(
             &preset(&format!("workload: {{stop: {stop}}}")),
             Seed(1),
             limited_to(1_000),
             |_, _| (),
         )
-        .exit_code()
+        .outcome()
     };
-    assert_eq!((exit_code("300000000s"), exit_code("1s")), (3, 0));
+    assert_eq!(
+        (outcome("300000000s"), outcome("1s")),
+        (Outcome::Unknown, Outcome::Holds)
+    );
 }
 
 #[test]
@@ -91,7 +94,7 @@ fn a_run_in_which_messages_pile_up_is_unknown_and_says_why() {
             verdict.contains("faster than the links"),
             "{system}: {verdict}"
         );
-        assert_eq!(report.exit_code(), 3);
+        assert_eq!(report.outcome(), Outcome::Unknown);
         assert!(laggard_run::is_cut_off(&report.timeline));
         assert!(report.timeline.simulation().messages().count() < 51_000);
     }
@@ -107,7 +110,7 @@ fn a_large_redis_has_few_monitors_and_still_fails_over() {
     );
     let scenario = Arc::new(scenario(&text));
     let report = run_with(&scenario, Seed(1), limited_to(60_000), |_, _| ());
-    assert_eq!(report.exit_code(), 0, "{:?}", report.findings);
+    assert_eq!(report.outcome(), Outcome::Holds, "{:?}", report.findings);
     let timeline = &report.timeline;
     let mut nodes = timeline.simulation().node_ids();
     assert!(nodes.any(|node| timeline.meets(&Condition::Primary(node))));

@@ -369,7 +369,7 @@ impl Laboratory {
         let failing = result.verdicts.iter().find(|(_, verdict)| !verdict.holds());
         let shown = failing.or(result.verdicts.last());
         self.script.claim_result = shown.map(|(what, verdict)| ClaimResult {
-            what: (*what).to_owned(),
+            what: *what,
             holds: verdict.holds(),
         });
 

@@ -417,14 +417,14 @@ fn problems_of(result: &StepResult, timeline: &Timeline) -> Vec<ReloadProblem> {
             Verdict::Holds => {}
             Verdict::Unknown(why) => problems.push(ReloadProblem::ClaimUnknown {
                 line,
-                what,
+                what: *what,
                 why: why.clone(),
             }),
             Verdict::Violated(evidence) => {
                 let texts: Vec<&str> = evidence.iter().map(|evidence| &*evidence.text).collect();
                 problems.push(ReloadProblem::ClaimFails {
                     line,
-                    what,
+                    what: *what,
                     why: texts.join("; "),
                 });
             }

@@ -1,24 +1,25 @@
 //! What went wrong when the run was played again with a changed preset.
 
+use laggard_run::script::StepPart;
 use laggard_sim::SimTime;
 use thiserror::Error;
 
 /// A problem that appeared when the run was replayed with a changed preset.
 ///
-/// `line` is a line of the preset, `what` is "the claim" or "the answer", and `why` is the reason.
+/// `line` is a line of the preset, `what` is the part that was judged, and `why` is the reason.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 #[expect(missing_docs, reason = "the message of each variant describes it")]
 pub enum ReloadProblem {
     #[error("line {line}: {what} fails: {why}")]
     ClaimFails {
         line: usize,
-        what: &'static str,
+        what: StepPart,
         why: String,
     },
     #[error("line {line}: the run cannot judge {what}: {why}")]
     ClaimUnknown {
         line: usize,
-        what: &'static str,
+        what: StepPart,
         why: String,
     },
     #[error("line {line}: the step fails: {why}")]

@@ -4,7 +4,9 @@
 use std::sync::Arc;
 
 use laggard_explain::{Narrator, run};
-use laggard_run::{CommandSource, RunReport, Timeline, check::Verdict, script::LessonPrompt};
+use laggard_run::{
+    CommandSource, Outcome, RunReport, Timeline, check::Verdict, script::LessonPrompt,
+};
 use laggard_sim::{
     ClientId, EventKind, Fact, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
     action::{
@@ -97,7 +99,7 @@ fn findings(report: &RunReport) -> Vec<(usize, VerdictKind)> {
     report
         .findings
         .iter()
-        .map(|finding| (finding.line, kind_of(&finding.verdict)))
+        .map(|finding| (finding.line.expect("a line"), kind_of(&finding.verdict)))
         .collect()
 }
 
@@ -123,7 +125,7 @@ fn all_that_holds_exits_with_0() {
         (51, VerdictKind::Holds),
     ];
     assert_eq!(findings(&report), expected);
-    assert_eq!(report.exit_code(), 0);
+    assert_eq!(report.outcome(), Outcome::Holds);
 
     let said: Vec<_> = report
         .said
@@ -162,25 +164,25 @@ fn what_does_not_hold_exits_with_1_and_names_its_step() {
         (51, VerdictKind::Holds),
     ];
     assert_eq!(findings(&report), expected);
-    assert_eq!(report.exit_code(), 1);
+    assert_eq!(report.outcome(), Outcome::Violated);
 }
 
 #[test]
-fn an_unknown_verdict_exits_with_3_unless_there_is_a_violation() {
+fn an_unknown_verdict_decides_the_outcome_unless_there_is_a_violation() {
     let unknown = Condition::LastRead(ReadCondition::Stale(CountRange::ZERO));
     let (report, _) = run_all(scenario([], std::slice::from_ref(&unknown)));
     assert_eq!(findings(&report), [(50, VerdictKind::Unknown)]);
-    assert_eq!(report.exit_code(), 3);
+    assert_eq!(report.outcome(), Outcome::Unknown);
     let (report, _) = run_all(scenario([], &[unknown, Condition::Diverged]));
-    assert_eq!(report.exit_code(), 1);
+    assert_eq!(report.outcome(), Outcome::Violated);
 }
 
 #[test]
 fn an_empty_run_holds_and_takes_no_time() {
     let (report, facts) = run_all(scenario([], &[]));
     assert_eq!(
-        (report.exit_code(), report.timeline.position(), facts),
-        (0, RunPosition::default(), vec![])
+        (report.outcome(), report.timeline.position(), facts),
+        (Outcome::Holds, RunPosition::default(), vec![])
     );
 }
 
@@ -256,7 +258,7 @@ fn a_workload_without_an_end_is_stopped_and_everybody_gets_an_answer() {
         )
     );
     assert_eq!(last.position.time, SimTime(10_000_000_000));
-    assert_eq!(report.exit_code(), 0);
+    assert_eq!(report.outcome(), Outcome::Holds);
 }
 
 #[test]

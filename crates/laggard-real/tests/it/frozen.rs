@@ -10,6 +10,7 @@ use std::{
     time::Duration,
 };
 
+use laggard_run::Outcome;
 use laggard_testkit::scenario;
 
 use crate::{server::Server, tool::wait};
@@ -75,8 +76,8 @@ expect: [{{read: last, returns: {count}}}]
     let scenario = Arc::new(scenario(&preset));
     let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
     assert_eq!(
-        report.exit_code(),
-        0,
+        report.outcome(),
+        Outcome::Holds,
         "the real server counted {count}: {:?}\n{preset}",
         report.findings
     );

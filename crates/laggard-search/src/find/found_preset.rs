@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use laggard_preset::file::to_inline_yaml;
+use laggard_run::Outcome;
 use laggard_sim::action::Command;
 
 use super::{
@@ -148,7 +149,7 @@ impl ScriptSearch {
             return false;
         };
         let mut report = laggard_explain::run(&scenario, scenario.seed, |_, _| ());
-        if report.exit_code() != 0 {
+        if report.outcome() != Outcome::Holds {
             return false;
         }
         let Some(end) = report.step_positions.last() else {

@@ -1,6 +1,6 @@
 //! The presets in the docs do what the text around them says.
 
-use laggard_run::RunReport;
+use laggard_run::{Outcome, RunReport};
 use laggard_sim::{Seed, action::ConsistencyLevel};
 
 use crate::support::{first_preset, parse, read, yaml_blocks};
@@ -9,7 +9,12 @@ use crate::support::{first_preset, parse, read, yaml_blocks};
 fn assert_passes(preset: &str) -> RunReport {
     let scenario = parse(preset);
     let report = laggard_explain::run(&scenario, scenario.seed, |_, _| {});
-    assert_eq!(report.exit_code(), 0, "{:?}\n{preset}", report.findings);
+    assert_eq!(
+        report.outcome(),
+        Outcome::Holds,
+        "{:?}\n{preset}",
+        report.findings
+    );
     report
 }
 

@@ -6,7 +6,10 @@
 
 use std::sync::Arc;
 
-use laggard_run::check::{AnomalyKind, LossReason, StalenessForecast, Verdict, WriteOutcomeCounts};
+use laggard_run::{
+    Outcome,
+    check::{AnomalyKind, LossReason, StalenessForecast, Verdict, WriteOutcomeCounts},
+};
 use laggard_sim::{KeyId, Seed, SimDuration, SimTime};
 use laggard_testkit::scenario;
 
@@ -77,7 +80,7 @@ fn whether_replicas_will_agree_is_open_until_the_partition_is_healed() {
         matches!(finding.verdict, Verdict::Unknown(_)),
         "{finding:?}"
     );
-    assert_eq!(report.exit_code(), 3);
+    assert_eq!(report.outcome(), Outcome::Unknown);
 }
 
 /// Two of five nodes hold no copy, so a write through them takes half a second to arrive. The

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use laggard_run::RunReport;
+use laggard_run::{Outcome, RunReport};
 use laggard_sim::{
     EventKind, NodeId, Seed, SimDuration, SimTime,
     protocol::primary::{ReplicationEvent, Resync},

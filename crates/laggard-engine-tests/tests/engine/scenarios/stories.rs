@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard_run::RunReport;
+use laggard_run::{Outcome, RunReport};
 use laggard_sim::{
     CommandError, EventKind, MessageView, OperationOutcome, SimDuration, Simulation,
     action::{Command, MessageFault},
@@ -140,8 +140,8 @@ fn only_the_choices_that_describe_the_outcome_are_right_answers() {
                 "{{title: T, data: {{x: 1, likes: {{counter: 0}}}}, script: [{{{fault}}}, \
                  {{predict: Q, choices: {{a: {choice}, b: other}}}}, {{{operation}, answer: a}}]}}"
             );
-            let passes =
-                errors(&preset).is_none() && runs(&preset).all(|report| report.exit_code() == 0);
+            let passes = errors(&preset).is_none()
+                && runs(&preset).all(|report| report.outcome() == Outcome::Holds);
             assert_eq!(passes, right.contains(&choice), "{preset}");
         }
     }

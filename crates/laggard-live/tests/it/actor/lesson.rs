@@ -6,7 +6,10 @@ use laggard_live::{
     ClaimResult, ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, PlayheadCount,
     Snapshot, Speed, StaleReadAction, StatusMessage,
 };
-use laggard_run::{CommandSource, script::LessonPrompt};
+use laggard_run::{
+    CommandSource,
+    script::{LessonPrompt, StepPart},
+};
 use laggard_sim::{
     CommandError, KeyId, NodeId, RunPosition, SimDuration,
     action::{
@@ -95,7 +98,7 @@ async fn a_script_is_performed_step_by_step() {
         (
             (3, Some("run until converged")),
             &Some(ClaimResult {
-                what: "the answer".into(),
+                what: StepPart::Answer,
                 holds: true
             })
         )
@@ -127,7 +130,7 @@ async fn a_script_is_performed_step_by_step() {
     assert_eq!(
         said.script.claim_result,
         Some(ClaimResult {
-            what: "the claim".into(),
+            what: StepPart::Claim,
             holds: true
         })
     );
@@ -144,7 +147,7 @@ async fn a_script_is_performed_step_by_step() {
     assert_eq!(
         wrong.script.claim_result,
         Some(ClaimResult {
-            what: "the answer".into(),
+            what: StepPart::Answer,
             holds: false
         }),
         "n3 says jam by now"
@@ -193,7 +196,7 @@ async fn of_two_judgements_the_failing_one_is_shown() {
     assert_eq!(
         judged,
         Some(ClaimResult {
-            what: "the answer".into(),
+            what: StepPart::Answer,
             holds: false
         })
     );
@@ -252,7 +255,7 @@ async fn one_press_performs_one_step_though_its_answer_stops_the_clock_later() {
     assert_eq!(
         read.script.claim_result,
         Some(ClaimResult {
-            what: "the answer".into(),
+            what: StepPart::Answer,
             holds: true
         })
     );
@@ -390,7 +393,7 @@ async fn a_step_waits_until_its_client_is_free() {
         (
             ms(160),
             Some(ClaimResult {
-                what: "the answer".into(),
+                what: StepPart::Answer,
                 holds: true
             })
         )
