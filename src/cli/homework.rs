@@ -14,7 +14,7 @@ use super::{
 use crate::{
     course::{lessons::lesson_name, parts::Part},
     presets::problems_of,
-    tui::state::Assignment,
+    tui::{files::homework::read_answers, state::Assignment},
 };
 
 #[derive(Debug, thiserror::Error)]
@@ -91,8 +91,6 @@ pub(super) fn open(lessons: &[String], student: &StudentName, seed: Seed) -> Cli
         saved: None,
         current: 0,
     };
-    assignment
-        .read_file()
-        .map_err(|source| HomeworkError::OtherFile { file, source })?;
+    read_answers(&mut assignment).map_err(|source| HomeworkError::OtherFile { file, source })?;
     Ok(assignment)
 }

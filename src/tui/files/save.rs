@@ -24,6 +24,7 @@ use laggard_term::{
 use ratatui::layout::Size;
 use tokio::time::Instant;
 
+use super::homework::{read_answers, working_file};
 use crate::tui::{
     frame::still::render_for_export,
     state::{Assignment, Ui, UiOptions, VoteLog},
@@ -106,10 +107,10 @@ pub(crate) fn votes(log: &VoteLog) -> Result<String, SaveError> {
 /// Writes the answers so far to the homework's working file.
 pub(crate) fn answers(assignment: &mut Assignment) -> Result<(), SaveError> {
     let name = assignment.file.clone();
-    if let Err(source) = assignment.read_file() {
+    if let Err(source) = read_answers(assignment) {
         return Err(SaveError::OtherHomework { name, source });
     }
-    let path = assignment.working_file();
+    let path = working_file(assignment);
     let text = assignment.homework.to_yaml();
     let written = if cfg!(feature = "native") {
         write_whole_file(&path, &text, WriteMode::Replace)
@@ -126,7 +127,7 @@ pub(crate) fn answers(assignment: &mut Assignment) -> Result<(), SaveError> {
 pub(crate) fn homework(assignment: &mut Assignment) -> Result<String, SaveError> {
     answers(assignment)?;
     let name = assignment.file.clone();
-    if assignment.working_file() != Path::new(&name)
+    if working_file(assignment) != Path::new(&name)
         && let Err(source) = fs::write(&name, assignment.homework.to_yaml())
     {
         return Err(SaveError::NotWritten { name, source });

@@ -1,9 +1,8 @@
 //! The problems that the student is working on, for practice or as homework.
 
-use std::{path::PathBuf, sync::Arc};
+use std::sync::Arc;
 
 use laggard_practice::{AnswerSheet, Homework, Problem, Question, SheetError};
-use laggard_preset::document::read_bytes;
 use laggard_sim::scenario::{Lesson, Scenario};
 
 #[derive(Debug, Default)]
@@ -67,27 +66,11 @@ impl Assignment {
         self.saved.as_ref() == Some(&self.homework.answers)
     }
 
-    /// Returns the file that is written after every answer. The web page would download the file to
-    /// hand in each time, so it has a hidden file, which the browser stores.
-    pub(crate) fn working_file(&self) -> PathBuf {
-        if cfg!(feature = "native") {
-            PathBuf::from(&self.file)
-        } else {
-            format!(".{}.{}", self.homework.fingerprint(), self.file).into()
-        }
-    }
-
-    /// Takes the answers from the file, if there is one, except where the student has changed them
-    /// since the last save. Another window may have written it.
-    pub(crate) fn read_file(&mut self) -> Result<(), SheetError> {
-        let path = self.working_file();
-        if !path.exists() {
-            return Ok(());
-        }
-        let bytes = read_bytes(&path)
-            .map_err(|errors| SheetError::Damaged(errors.list()[0].message.clone()))?;
+    /// Takes the answers from the saved `sheet`, except where the student has changed them since
+    /// the last save.
+    pub(crate) fn merge(&mut self, sheet: &AnswerSheet) -> Result<(), SheetError> {
         let own = self.homework.answers.clone();
-        self.homework.fill_in(&AnswerSheet::parse(&bytes)?)?;
+        self.homework.fill_in(sheet)?;
         let before = self.saved.replace(self.homework.answers.clone());
         for (index, answer) in own.into_iter().enumerate() {
             if answer != before.as_ref().and_then(|before| before[index]) {
