@@ -1,7 +1,7 @@
 //! `laggard find GOAL PRESET`: searches for a script that reaches the goal, and saves it as a preset.
 
 use std::{
-    io::{self, ErrorKind, IsTerminal as _, Write as _},
+    io::ErrorKind,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -26,6 +26,7 @@ use super::{
     error::{CliError, CliResult},
     given::load,
     output::{FileError, print, print_error},
+    progress::progress_line,
     threads::thread_count,
 };
 
@@ -154,15 +155,8 @@ fn parse_fault(name: &str) -> Result<FaultKind, UnknownFault> {
 
 /// Runs the search. On a terminal, a line shows the progress and is erased at the end.
 fn run_with_progress(search: &ScriptSearch, runs: u64) -> Result<SearchOutcome, SearchError> {
-    if !io::stderr().is_terminal() {
-        return search.run(&|_| ());
-    }
-    let line = |run| format!("run {run} of {runs}; Ctrl-C ends the search");
-    let width = line(runs).len();
-    let show = |text: &str| drop(io::stderr().write_all(format!("\r{text:width$}\r").as_bytes()));
-    let outcome = search.run(&|run| show(&line(run)));
-    show("");
-    outcome
+    let progress = progress_line(0, runs);
+    search.run(&|run| progress.set_position(run))
 }
 
 fn found_text(found: &str, run: u64, preset: &FoundPreset) -> String {

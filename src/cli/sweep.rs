@@ -26,7 +26,7 @@ use super::{
     output::{FileError, flush, print, print_error, set_failed_write_status},
     paths::expand_patterns,
     program::with_program_after_changes,
-    progress::ProgressLine,
+    progress::progress_line,
     threads::thread_count,
 };
 
@@ -161,10 +161,10 @@ fn variant_name(settings: &VariantSettings) -> String {
 
 /// Plays all runs of a plan, and shows a progress line meanwhile.
 pub(super) fn play_all(plan: &SweepPlan, threads: Option<u16>, mut consume: impl FnMut(&SweepRow)) {
-    let mut progress = ProgressLine::new(0, plan.runs());
+    let progress = progress_line(0, plan.runs());
     let Ok(()) = plan.play::<Infallible>(0, thread_count(threads), |rows| {
         rows.iter().for_each(&mut consume);
-        progress.advance(rows.len());
+        progress.inc(rows.len() as u64);
         Ok(())
     });
 }
@@ -172,12 +172,12 @@ pub(super) fn play_all(plan: &SweepPlan, threads: Option<u16>, mut consume: impl
 /// Plays all runs of a plan, and prints their rows as they come. If standard output is a terminal,
 /// the rows show the progress, so there is no progress line.
 fn print_rows(plan: &SweepPlan, threads: Option<u16>, mut print_row: impl FnMut(&SweepRow)) {
-    let mut progress = (!io::stdout().is_terminal()).then(|| ProgressLine::new(0, plan.runs()));
+    let progress = (!io::stdout().is_terminal()).then(|| progress_line(0, plan.runs()));
     let Ok(()) = plan.play::<Infallible>(0, thread_count(threads), |rows| {
         rows.iter().for_each(&mut print_row);
         flush();
-        if let Some(progress) = &mut progress {
-            progress.advance(rows.len());
+        if let Some(progress) = &progress {
+            progress.inc(rows.len() as u64);
         }
         Ok(())
     });
@@ -353,9 +353,9 @@ fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Resul
         ));
     }
 
-    let mut progress = ProgressLine::new(writer.resumed, plan.runs());
+    let progress = progress_line(writer.resumed, plan.runs());
     plan.play(writer.resumed, thread_count(threads), |rows| {
-        progress.advance(rows.len());
+        progress.inc(rows.len() as u64);
         writer.append(rows)
     })?;
     drop(progress);

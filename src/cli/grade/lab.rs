@@ -4,7 +4,7 @@
 use std::{
     collections::BTreeMap,
     path::{Path, PathBuf},
-    sync::{Arc, Mutex, PoisonError},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -33,7 +33,7 @@ use crate::{
         error::CliResult,
         given::{expand_lesson_lists, find_lesson, is_list, load},
         output::print_error,
-        progress::ProgressLine,
+        progress::progress_line,
         threads::thread_count,
     },
     presets::{LAB_STAGES, problems_of},
@@ -220,10 +220,9 @@ fn grade_all<'a>(
 ) -> Result<Vec<ProgramGrade<'a>>, LabError> {
     let runs_per_stage = usize::from(SEEDS_PER_STAGE);
     let runs = paths.len() * stages.len() * runs_per_stage;
-    let progress = Mutex::new(ProgressLine::new(0, runs as u64));
+    let progress = progress_line(0, runs as u64);
     let on_stages_done = |count: usize| {
-        let mut progress = progress.lock().unwrap_or_else(PoisonError::into_inner);
-        progress.advance(count * runs_per_stage);
+        progress.inc((count * runs_per_stage) as u64);
     };
     let grades = threads::map(paths, thread_count(args.threads), |path| {
         grade_program(path, stages, Seed(args.seed), &on_stages_done)

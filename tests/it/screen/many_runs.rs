@@ -19,7 +19,7 @@ fn a_table_of_cures_keeps_every_line_of_figures_whole_at_80_columns() {
             .split_once("The options for each change")
             .expect("a table");
         // The line of progress is erased before the table begins.
-        let table = table.rsplit("\x1b[K").next().unwrap_or_default();
+        let table = table.rsplit("\x1b[2K").next().unwrap_or_default();
         assert!(
             table.contains("p99") && table.lines().all(|line| line.chars().count() <= 80),
             "{table}"
