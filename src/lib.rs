@@ -8,8 +8,8 @@
 //!
 //! # Features
 //!
-//! `native` is on by default. It adds what the web page leaves out: the HTTP server, the commands
-//! that play many runs, and the features that need the user's files, such as `--watch`.
+//! `native` is on by default. It adds what the web page leaves out: the HTTP server, most
+//! subcommands, and the features that need the user's files, such as `--watch`.
 
 #![expect(
     clippy::missing_errors_doc,

@@ -21,7 +21,6 @@ use laggard_sim::{
 use laggard_support::files::{has_extension, read_text};
 
 use super::{
-    args::Args,
     edition,
     error::{CliError, CliResult},
     output::print_error,
@@ -302,7 +301,7 @@ pub(super) fn unknown_name_error(
 /// Returns advice for a word that names neither a preset nor a command.
 pub(super) fn hint(word: &str) -> String {
     let advice = "`laggard list` shows every preset, `laggard --help` every command";
-    let parser = Args::command();
+    let parser = edition::Args::command();
     let commands = parser.get_subcommands().map(clap::Command::get_name);
     match nearest(word, commands) {
         Some(command) => format!("did you mean `laggard {command}`? {advice}"),

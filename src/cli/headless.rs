@@ -25,7 +25,7 @@ use laggard_support::{
 };
 
 use super::{
-    args::ProgramArgs,
+    args::CheckArgs,
     edition,
     error::{CliError, CliResult, EXIT_REFUSED, exit_code},
     given::load_with_seed,
@@ -321,14 +321,14 @@ fn with_position(text: &str, position: RunPosition) -> String {
 }
 
 /// Checks each preset, prints the checks that did not hold, and returns the worst exit status.
-pub(super) fn check(presets: &[String], seed: Option<u64>, code: &ProgramArgs) -> CliResult {
-    let presets = edition::expand_presets(presets, |name| builtin_text(name).is_some())?;
-    let program = code.load()?;
+pub(super) fn check(args: &CheckArgs) -> CliResult {
+    let presets = edition::expand_presets(&args.presets, |name| builtin_text(name).is_some())?;
+    let program = args.code.load()?;
     let mut worst = Outcome::Holds;
     let mut is_any_refused = false;
     let mut course = Vec::new();
     for preset in &presets {
-        let loaded = load_for_check(preset, seed, program.as_ref());
+        let loaded = load_for_check(preset, args.seed, program.as_ref());
         let Ok((scenario, seed)) = loaded.inspect_err(CliError::print) else {
             is_any_refused = true;
             continue;

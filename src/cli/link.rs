@@ -1,59 +1,44 @@
-//! Links on the command line: `laggard link` prints one, `laggard LINK` opens one. The web page passes its own address in the
-//! same way.
+//! Links on the command line, as in `laggard LINK`. The web page passes its own address in the same
+//! way.
 
-use std::{env, path::PathBuf};
+use std::{env, ffi::OsString, path::PathBuf};
 
 use laggard_live::VERSION;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 
-use super::{
-    args::{Args, CliCommand, PageArgs, PresentationArgs},
-    error::CliResult,
-    given::{is_journal, load_with_seed},
-    output::{print, print_error},
-};
+use super::args::{PageArgs, PresentationArgs};
 use crate::{
     link::{LinkError, RunLink},
     presets::builtin_text,
 };
 
 /// The name of the self-contained web page that `cargo xtask package web` builds.
-const PAGE_FILE: &str = "laggard.html";
+pub(super) const PAGE_FILE: &str = "laggard.html";
 
 const ESCAPED_IN_PATH: &AsciiSet = &CONTROLS.add(b' ').add(b'#').add(b'%').add(b'?');
-
-#[derive(Debug, thiserror::Error)]
-#[error(
-    "a link cannot carry a journal\n\
-     help: open it on the screen; there :copy-command copies a link to a moment"
-)]
-struct JournalInLink;
-
-pub(super) fn print_link(preset: &str, seed: Option<u64>, page: &PageArgs) -> CliResult {
-    if is_journal(preset) {
-        return Err(JournalInLink.into());
-    }
-    let (scenario, seed) = load_with_seed(preset, seed)?;
-    let address = page.local_address();
-    let link = RunLink::to_preset(&scenario, seed);
-    print(&format!("{address}{link}\n"));
-    if address == PAGE_FILE {
-        let note = format!("`cargo xtask package web` builds {PAGE_FILE}");
-        print_error(&format!("note: {note}; --page URL names a page on the web"));
-    }
-    Ok(0)
-}
 
 /// The command line that a link stands for.
 pub(super) struct ExpandedLink {
     /// The arguments, without the program's name.
-    pub(super) words: Vec<String>,
+    words: Vec<String>,
     /// The version of the program that made the link, or `None` if it is the same as this program's
     /// version.
     pub(super) other_version: Option<String>,
 }
 
-pub(super) fn expand(link: &str) -> Result<ExpandedLink, LinkError> {
+/// If the first argument among `words` is a link, replaces it by the arguments that it stands for.
+pub(super) fn expand_first_argument(
+    words: &mut Vec<OsString>,
+) -> Result<Option<ExpandedLink>, LinkError> {
+    let link = match words.get(1).and_then(|word| word.to_str()) {
+        Some(word) if RunLink::is_link(word) => expand(word)?,
+        _ => return Ok(None),
+    };
+    words.splice(1..2, link.words.iter().map(OsString::from));
+    Ok(Some(link))
+}
+
+fn expand(link: &str) -> Result<ExpandedLink, LinkError> {
     let parsed = RunLink::parse(link)?;
     let has_text = parsed.preset_text()?.is_some();
     let mut words = parsed.words;
@@ -66,18 +51,6 @@ pub(super) fn expand(link: &str) -> Result<ExpandedLink, LinkError> {
         words,
         other_version: parsed.version.filter(|version| version != VERSION),
     })
-}
-
-impl Args {
-    /// Returns the options of the screen or of `--linear`, or `None` for a command that opens
-    /// neither.
-    pub(super) fn presentation(&mut self) -> Option<&mut PresentationArgs> {
-        match &mut self.command {
-            None => Some(&mut self.screen.presentation),
-            Some(CliCommand::Lesson { presentation, .. }) => Some(presentation),
-            Some(_) => None,
-        }
-    }
 }
 
 impl PresentationArgs {

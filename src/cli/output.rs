@@ -23,6 +23,7 @@ use super::error::{CliError, CliResult, EXIT_REFUSED};
 pub(super) enum FileError {
     #[error("{} cannot be written: {}", quoted(&.path.to_string_lossy()), describe_io_error(.source))]
     Write { path: PathBuf, source: io::Error },
+    #[cfg(feature = "native")]
     #[error("the file {} already exists\nhelp: {help}", quoted(&.path.to_string_lossy()))]
     Exists { path: PathBuf, help: &'static str },
 }

@@ -2,7 +2,6 @@
 
 use std::{path::Path, sync::Arc};
 
-use clap::Parser as _;
 use laggard_live::{
     ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, ServerInfo,
     StaleReadAction, spawn_on_own_thread, spawn_with_journal,
@@ -18,7 +17,7 @@ use laggard_term::{
 
 use super::{
     admin_code::startup_text,
-    args::{AppearanceArgs, Args, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
+    args::{AppearanceArgs, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
     config,
     edition::{self, Server},
     error::{CliError, CliResult},
@@ -66,7 +65,11 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
 }
 
 /// Opens the list of presets, and says below it why the requested screen did not open.
-pub(super) fn run_preset_list(error: &CliError) -> CliResult {
+#[cfg_attr(
+    feature = "native",
+    expect(dead_code, reason = "only a visitor of the web page has no shell")
+)]
+pub(super) fn run_preset_list(error: &CliError, presentation: &PresentationArgs) -> CliResult {
     let message = error.message();
     // The further lines of an error are advice for a shell.
     let reason = message.lines().next().unwrap_or_default();
@@ -78,8 +81,7 @@ pub(super) fn run_preset_list(error: &CliError) -> CliResult {
         practice_seed: 0,
         opening: Some(Opening::Presets(reason)),
     };
-    let args = Args::try_parse_from(["laggard"])?;
-    open_screen(options, &args.screen.presentation)
+    open_screen(options, presentation)
 }
 
 /// What covers or replaces the first screen.

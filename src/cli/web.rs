@@ -1,101 +1,132 @@
-//! What the command line does without the feature `native`, as in the web page.
+//! The entry point of the web page.
 //!
-//! All commands and options still parse, so that an unavailable one can fail with a message that
-//! says what it needs.
+//! The page parses only what a link can open, and the commands whose output its test compares with
+//! that of the installed program.
 
 use std::{
     convert::Infallible,
+    env,
+    ffi::OsString,
     io,
     net::{Ipv4Addr, SocketAddr},
     path::Path,
     sync::Arc,
 };
 
+use clap::{Parser, Subcommand};
 use laggard_live::{
     ActorHandle, JournalFolder, LaboratoryOptions, ServerInfo, class::participants::Classroom,
-    sentences::Refusal,
 };
 use laggard_sim::{Seed, protocol::program::Program, scenario::Scenario};
+use laggard_support::text::quoted;
 
 use super::{
-    args::{
-        AppearanceArgs, Args, CuresArgs, FindArgs, GradeArgs, HandoutArgs, MergeArgs, ServeArgs,
-        StalenessArgs, SweepArgs,
-    },
-    error::CliResult,
+    args::{CheckArgs, ExportArgs, LessonArgs, PlayArgs, RunArgs, ScreenArgs},
+    commands,
+    error::{CliResult, EXIT_REFUSED},
+    export,
+    given::is_name,
+    headless,
+    link::expand_first_argument,
+    output::{OutputGuard, print_error, write_output},
+    play, screen,
 };
 pub(super) use crate::presets::find_preset;
-use crate::tui::files::watch::PresetWatcher;
+use crate::{link::RunLink, tui::files::watch::PresetWatcher};
 
-/// A feature that the user asked for but that the web page lacks.
-#[derive(Debug, thiserror::Error)]
-enum Unavailable {
-    #[error("a web page cannot simulate many runs; the installed program can")]
-    ManyRuns,
-    #[error("a web page cannot run a program of your own; the installed laggard can")]
-    Program,
-    #[error("`find` works only in a terminal")]
-    Find,
-    #[error("the web page cannot grade")]
-    Grade,
-    #[error("only the installed program can write a Moodle quiz")]
-    Quiz,
-    #[error("`laggard staleness` needs the installed program")]
-    Staleness,
-    #[error("{}", Refusal::NeedsNativeProgram("the speaker's notes"))]
-    Notes,
-    #[error("{}", Refusal::NeedsNativeProgram("HTTP, and a class by phone"))]
-    Server,
-    #[error(
-        "--watch needs a preset file, but the web page has no files\nhelp: `laggard new mine` \
-         writes a file to begin with; then `laggard mine.yaml --watch`"
-    )]
-    Watch,
+/// The web page of laggard.
+#[derive(Debug, Parser)]
+#[command(name = "laggard", version, args_conflicts_with_subcommands = true)]
+pub(super) struct Args {
+    #[command(flatten)]
+    screen: ScreenArgs,
+
+    #[command(subcommand)]
+    command: Option<PageCommand>,
 }
+
+#[derive(Debug, Subcommand)]
+enum PageCommand {
+    Lesson(LessonArgs),
+    Play(PlayArgs),
+    Run(RunArgs),
+    Check(CheckArgs),
+    Export(ExportArgs),
+}
+
+/// The error for everything that the page lacks.
+#[derive(Debug, thiserror::Error)]
+#[error("this page has no {0}. Install laggard for more than presets, lessons and the game")]
+struct NeedsInstalledProgram(String);
+
+/// Runs what the page's address asks for, and returns the exit status.
+pub fn run() -> u8 {
+    let _output = OutputGuard;
+    run_address().unwrap_or_else(|error| {
+        // The visitor has no shell in which to correct a mistake.
+        if is_plain_screen_address() {
+            let defaults = Args::parse_from(["laggard"]).screen.presentation;
+            if let Ok(status) = screen::run_preset_list(&error, &defaults) {
+                return status;
+            }
+        }
+        error.print();
+        EXIT_REFUSED
+    })
+}
+
+/// Returns true if the address opens a screen, and has only names and options. The mistakes of a
+/// preset that a link carries need more room than the list of presets leaves.
+fn is_plain_screen_address() -> bool {
+    let address = env::args().nth(1).unwrap_or_default();
+    let others = ["--linear", "preset=", "moment="];
+    RunLink::is_link(&address) && !others.iter().any(|other| address.contains(other))
+}
+
+fn run_address() -> CliResult {
+    let mut words: Vec<OsString> = env::args_os().collect();
+    let link_version = expand_first_argument(&mut words)?.and_then(|link| link.other_version);
+    if let Some(first) = words.get(1).and_then(|word| word.to_str())
+        && is_unknown(first)
+    {
+        return Err(NeedsInstalledProgram(quoted(first)).into());
+    }
+
+    let mut args = match Args::try_parse_from(words) {
+        Ok(args) => args,
+        // clap reports `--help` and `--version` as errors too.
+        Err(error) if !error.use_stderr() => return write_output(&error.to_string(), None),
+        Err(error) if is_plain_screen_address() => return Err(error.into()),
+        Err(error) => {
+            print_error(&error.to_string());
+            return Ok(EXIT_REFUSED);
+        }
+    };
+    match args.command {
+        None => {
+            args.screen.presentation.link_version = link_version;
+            commands::open(&args.screen)
+        }
+        Some(PageCommand::Lesson(mut args)) => {
+            args.presentation.link_version = link_version;
+            commands::lesson(&args)
+        }
+        Some(PageCommand::Play(args)) => play::play(&args),
+        Some(PageCommand::Run(args)) => commands::run(&args),
+        Some(PageCommand::Check(args)) => headless::check(&args),
+        Some(PageCommand::Export(args)) => export::export(&args),
+    }
+}
+
+/// Returns true if `word` is not an option, a preset or a command of the page.
+fn is_unknown(word: &str) -> bool {
+    !word.starts_with('-') && is_name(word) && !PageCommand::has_subcommand(word)
+}
+
+// The commands above call the rest of this module for their options that need files or ports.
 
 pub(super) fn load_program(_: &Path) -> CliResult<Arc<dyn Program>> {
-    Err(Unavailable::Program.into())
-}
-
-/// Returns `None`, because a page could not run the program.
-pub(super) fn program_template(_: &str) -> Option<&'static str> {
-    None
-}
-
-pub(super) fn cures(_: &CuresArgs) -> CliResult {
-    Err(Unavailable::ManyRuns.into())
-}
-
-pub(super) fn sweep(_: &SweepArgs) -> CliResult {
-    Err(Unavailable::ManyRuns.into())
-}
-
-pub(super) fn merge(_: &MergeArgs) -> CliResult {
-    Err(Unavailable::ManyRuns.into())
-}
-
-pub(super) fn find(_: &FindArgs) -> CliResult {
-    Err(Unavailable::Find.into())
-}
-
-pub(super) fn grade(_: &GradeArgs) -> CliResult {
-    Err(Unavailable::Grade.into())
-}
-
-pub(super) fn quiz(_: &HandoutArgs, _: &[String]) -> CliResult<String> {
-    Err(Unavailable::Quiz.into())
-}
-
-pub(super) fn staleness(_: &StalenessArgs) -> CliResult {
-    Err(Unavailable::Staleness.into())
-}
-
-pub(super) fn notes(_: &AppearanceArgs) -> CliResult {
-    Err(Unavailable::Notes.into())
-}
-
-pub(super) fn serve(_: &ServeArgs) -> CliResult {
-    Err(Unavailable::Server.into())
+    Err(NeedsInstalledProgram("--program".into()).into())
 }
 
 pub(super) fn watcher(
@@ -104,15 +135,7 @@ pub(super) fn watcher(
     _: Option<Seed>,
     _: Option<&Path>,
 ) -> CliResult<PresetWatcher> {
-    Err(Unavailable::Watch.into())
-}
-
-/// Allows every command, because a page can neither write the user's files nor open ports.
-pub(super) fn check_link(args: &mut Args) -> CliResult<()> {
-    match args.presentation() {
-        Some(presentation) if presentation.watch => Err(Unavailable::Watch.into()),
-        _ => Ok(()),
-    }
+    Err(NeedsInstalledProgram("--watch".into()).into())
 }
 
 /// Returns the changes as they are, because a page has no files of latencies to expand.
@@ -138,7 +161,7 @@ pub(super) enum Server {}
 
 impl Server {
     pub(super) fn open(_: SocketAddr, _: Option<&str>, _: &[String]) -> CliResult<Self> {
-        Err(Unavailable::Server.into())
+        Err(NeedsInstalledProgram("HTTP server".into()).into())
     }
 
     pub(super) fn info(&self) -> Arc<ServerInfo> {

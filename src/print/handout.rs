@@ -16,18 +16,14 @@
 mod content;
 mod frames;
 mod markup;
-#[cfg(feature = "native")]
 mod moodle;
 mod page;
-#[cfg(feature = "native")]
 mod quiz;
 mod sheet;
 
 pub use content::{HandoutContent, PresetReference};
 pub use markup::Markup;
-#[cfg(feature = "native")]
 pub(crate) use moodle::moodle_xml;
 pub use page::page;
-#[cfg(feature = "native")]
 pub(crate) use quiz::{QuizCategory, distinct_cases};
 pub use sheet::{answers, handout};

@@ -32,7 +32,9 @@ use super::{
 };
 use output::{LineOutput, to_plain_text};
 pub use state::Repl;
-pub(crate) use state::{StateLine, state_lines};
+#[cfg(feature = "native")]
+pub(crate) use state::StateLine;
+pub(crate) use state::state_lines;
 use words::ReplCommand;
 
 /// The longest accepted line, in bytes.

@@ -16,9 +16,9 @@ use laggard_live::{
 use laggard_sim::{Seed, scenario::Scenario};
 use serde::{Deserialize, Serialize};
 
-use super::{
+use super::args::ServeArgs;
+use crate::cli::{
     admin_code::startup_text,
-    args::ServeArgs,
     error::CliResult,
     given::load,
     output::{failure, flush, print, print_error},
@@ -199,7 +199,7 @@ async fn print_journal_failures(mut handle: ActorHandle) {
 }
 
 /// An HTTP server whose port is open, but which does not answer yet.
-pub(super) struct Server {
+pub(in crate::cli) struct Server {
     listener: TcpListener,
     hosts: Vec<String>,
     info: Arc<ServerInfo>,
@@ -207,7 +207,7 @@ pub(super) struct Server {
 
 impl Server {
     /// Opens the port. Requests wait there until [`Self::spawn`] is called.
-    pub(super) fn open(
+    pub(in crate::cli) fn open(
         address: SocketAddr,
         join_code: Option<&str>,
         hosts: &[String],
@@ -221,13 +221,13 @@ impl Server {
     }
 
     /// Returns the addresses and codes by which others reach the server.
-    pub(super) fn info(&self) -> Arc<ServerInfo> {
+    pub(in crate::cli) fn info(&self) -> Arc<ServerInfo> {
         Arc::clone(&self.info)
     }
 
     /// Starts the cluster and the network on threads of their own, so that both keep running even
     /// if the terminal accepts no output.
-    pub(super) fn spawn(
+    pub(in crate::cli) fn spawn(
         self,
         scenario: Arc<Scenario>,
         start: LaboratoryOptions,

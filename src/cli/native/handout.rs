@@ -1,5 +1,7 @@
 //! `laggard handout`: a lesson on paper, as a page or as a quiz.
 
+mod quiz;
+
 use std::{
     fs, io,
     path::{Path, PathBuf},
@@ -8,15 +10,15 @@ use std::{
 
 use laggard_preset::problem::quoted;
 
-use super::{
-    args::{HandoutArgs, HandoutFormatArg},
-    edition,
-    error::CliResult,
-    given::{EmptyLessonList, expand_lesson_lists, find_lesson, is_list, load_with_seed},
-    long_run::with_progress_message,
-    output::write_output,
-};
+use self::quiz::quiz;
+use super::args::{HandoutArgs, HandoutFormatArg};
 use crate::{
+    cli::{
+        error::CliResult,
+        given::{EmptyLessonList, expand_lesson_lists, find_lesson, is_list, load_with_seed},
+        long_run::with_progress_message,
+        output::write_output,
+    },
     course::{lessons::lesson_name, parts::Part},
     link::RunLink,
     presets::lesson_names,
@@ -67,7 +69,7 @@ pub(super) fn handout(args: &HandoutArgs) -> CliResult {
         (None, HandoutFormatArg::Moodle) if args.answers => {
             return Err(QuizOptionError::Answers.into());
         }
-        (None, HandoutFormatArg::Moodle) => edition::quiz(args, &names)?,
+        (None, HandoutFormatArg::Moodle) => quiz(args, &names)?,
     };
     write_output(&text, args.output.as_deref())
 }
@@ -92,7 +94,7 @@ fn sheets(args: &HandoutArgs, names: &[String], markup: Markup) -> CliResult<Str
 }
 
 /// Returns the title of a part or of a list of lessons, or `None` if `argument` is a single lesson.
-pub(super) fn list_title(argument: &str) -> Option<String> {
+fn list_title(argument: &str) -> Option<String> {
     match Part::named(argument) {
         Some(part) => Some(part.heading()),
         None => is_list(argument).then(|| lesson_name(argument).to_owned()),

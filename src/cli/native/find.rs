@@ -23,11 +23,13 @@ use strum::VariantArray;
 
 use super::{
     args::{DEFAULT_PROGRAM_RUNS, DEFAULT_RUNS, FindArgs},
+    progress::progress_line,
+    threads::thread_count,
+};
+use crate::cli::{
     error::{CliError, CliResult},
     given::load,
     output::{FileError, print, print_error},
-    progress::progress_line,
-    threads::thread_count,
 };
 
 const EXIT_NOT_FOUND: u8 = 1;

@@ -2,31 +2,34 @@
 
 use std::{io::ErrorKind, path::Path};
 
+use laggard_program::{TEMPLATE, is_python_file};
 use laggard_support::files::{WriteMode, YAML_EXTENSIONS, has_extension, write_whole_file};
 use laggard_term::shell::{shell_quote, with_program_option};
 
-use super::{
-    edition,
-    error::CliResult,
-    output::{FileError, print, write_output},
+use crate::{
+    cli::{
+        error::CliResult,
+        output::{FileError, print, write_output},
+    },
+    presets::LAB_STAGES,
 };
-use crate::presets::LAB_STAGES;
 
 /// A short but complete lesson. Its comments say where to change it.
-const LESSON: &str = include_str!("../../assets/first-lesson.yaml");
+const LESSON: &str = include_str!("../../../assets/first-lesson.yaml");
 /// The default file name. The lesson's text mentions it too.
 const NAME: &str = "my-lesson.yaml";
 
 pub(super) fn new(name: Option<&str>) -> CliResult {
     let name = name.unwrap_or(NAME);
-    match edition::program_template(name) {
-        Some(template) => new_program(name, template),
-        None => new_lesson(name),
+    if is_python_file(Path::new(name)) {
+        new_program(name)
+    } else {
+        new_lesson(name)
     }
 }
 
-fn new_program(name: &str, template: &str) -> CliResult {
-    create(name, template)?;
+fn new_program(name: &str) -> CliResult {
+    create(name, TEMPLATE)?;
     let first_stage = with_program_option(LAB_STAGES[0], Some(Path::new(name)));
     let typed = shell_quote(name);
     print(&format!(

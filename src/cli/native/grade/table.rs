@@ -3,7 +3,7 @@
 use laggard_support::text::{clip, csv_row, is_unsafe_to_show, without_formulas};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::cli::{args::GradeFormat, figure_tables::align_left};
+use crate::cli::native::{args::GradeFormat, figure_tables::align_left};
 
 /// A cell that is wider than this does not widen its column, but shifts the rest of its row. The
 /// first column has no such limit, because the paths from a course platform are usually longer.

@@ -7,15 +7,14 @@ use laggard_preset::problem::quoted;
 use laggard_sim::{Seed, scenario::Scenario};
 use laggard_support::{text::pluralize, threads};
 
-use super::{
-    args::HandoutArgs,
-    error::CliResult,
-    given::{find_lesson, load},
-    handout::list_title,
-    output::print_error,
-    threads::thread_count,
-};
+use super::list_title;
 use crate::{
+    cli::{
+        error::CliResult,
+        given::{find_lesson, load},
+        native::{args::HandoutArgs, threads::thread_count},
+        output::print_error,
+    },
     course::lessons::lesson_name,
     presets::problems_of,
     print::handout::{QuizCategory, distinct_cases, moodle_xml},

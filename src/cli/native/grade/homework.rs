@@ -15,7 +15,11 @@ use super::{
     sender::{Sender, spelling, spellings},
 };
 use crate::{
-    cli::{args::GradeArgs, error::CliResult, homework::ProblemSet, threads::thread_count},
+    cli::{
+        error::CliResult,
+        homework::ProblemSet,
+        native::{args::GradeArgs, threads::thread_count},
+    },
     course::lessons::lesson_name,
 };
 

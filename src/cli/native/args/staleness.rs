@@ -10,7 +10,7 @@ use laggard_sim::{
     units::{UnitError, parse_duration, parse_share},
 };
 
-use crate::cli::threads::threads_parser;
+use crate::cli::native::threads::threads_parser;
 
 const HELP: &str = "\
 The model is probabilistically bounded staleness (Bailis et al., VLDB 2012): a leaderless store sends each write

@@ -13,11 +13,10 @@ use laggard_support::io::read_input;
 use laggard_term::shell::shell_quote;
 use report::JudgeReport;
 
-use super::{
-    args::JudgeArgs,
+use super::{args::JudgeArgs, threads::thread_count};
+use crate::cli::{
     error::{CliError, CliResult},
     output::print,
-    threads::thread_count,
 };
 
 /// The reason why a history is not judged.

@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use super::{help, settings::SETTINGS};
-use crate::tui::keys;
+use super::help;
+use crate::{cli::settings::SETTINGS, tui::keys};
 
 /// Returns what clap generates for the commands, followed by the settings and the keys.
 pub(super) fn page() -> String {

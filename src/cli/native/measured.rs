@@ -12,16 +12,21 @@ use laggard_preset::{
 };
 use laggard_sim::scenario::Scenario;
 
-use super::{error::CliResult, given::ArgumentError};
-use crate::presets::find_preset_with_notes;
+use crate::{
+    cli::{error::CliResult, given::ArgumentError},
+    presets::find_preset_with_notes,
+};
 
 /// Finds a preset, and prints the notes about the files of latencies that it names.
-pub(super) fn find_preset(argument: &str) -> Result<Scenario, DocumentErrors> {
+pub(in crate::cli) fn find_preset(argument: &str) -> Result<Scenario, DocumentErrors> {
     find_preset_with_notes(argument, report_once)
 }
 
 /// Replaces each file of latencies that the values of `option` name by the latencies in that file.
-pub(super) fn expand_changes(option: &'static str, changes: &[String]) -> CliResult<Vec<String>> {
+pub(in crate::cli) fn expand_changes(
+    option: &'static str,
+    changes: &[String],
+) -> CliResult<Vec<String>> {
     let mut texts = Vec::new();
     for change in changes {
         let expanded = expand_change(change).map_err(|error| ArgumentError::InvalidChange {

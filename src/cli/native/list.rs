@@ -3,8 +3,8 @@
 
 use laggard_preset::problem::{nearest, quoted};
 
-use super::{error::CliResult, output::print};
 use crate::{
+    cli::{error::CliResult, output::print},
     course::parts::Part,
     tui::word_search::{PRESETS, SearchablePreset, ranked_matches},
 };

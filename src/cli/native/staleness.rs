@@ -25,12 +25,11 @@ use self::{
     report::{QuorumRow, StalenessReport},
     trials::TrialPlan,
 };
-use super::{
-    args::StalenessArgs,
+use super::{args::StalenessArgs, threads::thread_count};
+use crate::cli::{
     error::{CliError, CliResult},
     given::{apply_changes, load},
     output::write_output,
-    threads::thread_count,
 };
 
 const DEFAULT_TRIALS: u32 = 10_000_000;

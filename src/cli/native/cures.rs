@@ -17,12 +17,14 @@ use unicode_width::UnicodeWidthStr as _;
 
 use super::{
     args::CuresArgs,
-    error::CliResult,
     figure_tables::{NamedRow, heading_text, runs_text, table_text},
+    sweep::play_all,
+};
+use crate::cli::{
+    error::CliResult,
     fix_list::{WIDTH, fix_list, option_lines, wrapped},
     given::{apply_changes, load},
     output::write_output,
-    sweep::play_all,
     varied_delays::varied_delays,
 };
 

@@ -31,11 +31,15 @@ use self::{
 };
 use super::{
     args::{GradeArgs, GradeFormat},
-    error::CliResult,
-    output::{print, print_error, write_output},
     paths::expand_patterns,
 };
-use crate::course::lessons::lesson_name;
+use crate::{
+    cli::{
+        error::CliResult,
+        output::{print, print_error, write_output},
+    },
+    course::lessons::lesson_name,
+};
 
 /// The exit status if a submission does not pass, or belongs to nobody on the class list.
 const EXIT_FAILED: u8 = 1;

@@ -123,7 +123,7 @@ fn paragraph(examples: &[Example]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::cli::help::parser;
+    use crate::cli::native::help::parser;
 
     /// Splits an example as a shell would, without its redirection and its description.
     fn words(example: &str) -> Vec<&str> {

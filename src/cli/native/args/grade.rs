@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 
-use crate::cli::threads::threads_parser;
+use crate::cli::native::threads::threads_parser;
 
 const HELP: &str = "\
 For homework, a submission is the file that a student creates with

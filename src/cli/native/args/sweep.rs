@@ -9,8 +9,7 @@ use clap::{
 use laggard_explain::statistics::Figure;
 use laggard_search::sweep::{SeedRange, ShardIndex, SweepAxis};
 
-use super::ProgramArgs;
-use crate::cli::threads::threads_parser;
+use crate::cli::{args::ProgramArgs, native::threads::threads_parser};
 
 pub(crate) const CURES_HELP: &str = "\
 `laggard sweep PRESET --set … --seeds 1..1000` reproduces one row of the table.

@@ -5,13 +5,15 @@ use std::io::{self, IsTerminal as _};
 
 use laggard_term::guard::TerminalGuard;
 
-use super::{
-    args::AppearanceArgs,
-    error::{CliError, CliResult},
-    output::write_output,
-    screen::{resolve_appearance, run_screen},
+use crate::{
+    cli::{
+        args::AppearanceArgs,
+        error::{CliError, CliResult},
+        output::write_output,
+        screen::{resolve_appearance, run_screen},
+    },
+    tui::notes::{self, NotesPage},
 };
-use crate::tui::notes::{self, NotesPage};
 
 #[derive(Debug, thiserror::Error)]
 #[error("no lesson has been opened here yet\n`laggard lesson` starts the course")]

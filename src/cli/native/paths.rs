@@ -14,8 +14,7 @@ use laggard_support::files::{
     YAML_EXTENSIONS, has_extension, is_hidden, is_left_by_tool, is_pattern, list_folder,
 };
 
-use super::error::CliResult;
-use crate::link::RunLink;
+use crate::{cli::error::CliResult, link::RunLink};
 
 /// The reason why an argument stands for no file.
 #[derive(Debug, thiserror::Error)]
@@ -66,7 +65,7 @@ fn matching_paths(pattern: &str) -> Result<Vec<PathBuf>, PathError> {
 
 /// Expands the patterns among `arguments`, and replaces each folder by the YAML files directly in
 /// it. An argument for which `is_built_in` holds keeps its meaning, even if a folder has that name.
-pub(super) fn expand_presets(
+pub(in crate::cli) fn expand_presets(
     arguments: &[String],
     is_built_in: fn(&str) -> bool,
 ) -> CliResult<Vec<String>> {

@@ -20,14 +20,16 @@ use serde_yaml::{Mapping, Value as Yaml};
 
 use super::{
     args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
-    error::{CliError, CliResult},
     figure_tables::{NamedRow, output_width, paragraph, runs_text, table_text},
-    given::{apply_changes, apply_option, load},
-    output::{FileError, flush, print, print_error, set_failed_write_status},
     paths::expand_patterns,
-    program::with_program_after_changes,
     progress::progress_line,
     threads::thread_count,
+};
+use crate::cli::{
+    error::{CliError, CliResult},
+    given::{apply_changes, apply_option, load},
+    output::{FileError, flush, print, print_error, set_failed_write_status},
+    program::with_program_after_changes,
 };
 
 /// The exit status if results are missing, so that running the command again may help.

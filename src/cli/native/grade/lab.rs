@@ -29,12 +29,10 @@ use super::{
 };
 use crate::{
     cli::{
-        args::GradeArgs,
         error::CliResult,
         given::{expand_lesson_lists, find_lesson, is_list, load},
+        native::{args::GradeArgs, progress::progress_line, threads::thread_count},
         output::print_error,
-        progress::progress_line,
-        threads::thread_count,
     },
     presets::{LAB_STAGES, problems_of},
 };

@@ -10,8 +10,8 @@ use laggard_sim::{SharedSort as _, scenario::StepAction};
 
 use super::table::{format_rows, printable};
 use crate::cli::{
-    args::GradeFormat,
     error::CliResult,
+    native::args::GradeFormat,
     output::{FileError, write_output},
 };
 

@@ -13,7 +13,8 @@ use laggard_preset::{
 use laggard_term::paint::{cells, wrap};
 use serde::Serialize;
 
-use super::{error::CliResult, figure_tables::align_left, output::write_output};
+use super::figure_tables::align_left;
+use crate::cli::{error::CliResult, output::write_output};
 
 /// Shown if a system has no such setting.
 const NO_SETTING: &str = "-";

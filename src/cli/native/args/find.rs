@@ -4,13 +4,10 @@ use std::path::PathBuf;
 
 use laggard_term::shell::shell_quote;
 
-use super::ProgramArgs;
-use crate::cli::threads::threads_parser;
+use crate::cli::{args::ProgramArgs, native::threads::threads_parser};
 
-#[cfg(feature = "native")]
 pub(crate) const DEFAULT_RUNS: u64 = 100_000;
 /// Each event of a program's run is a call to another process, so these runs are much slower.
-#[cfg(feature = "native")]
 pub(crate) const DEFAULT_PROGRAM_RUNS: u64 = 1_000;
 
 fn help() -> String {

@@ -6,8 +6,10 @@ use laggard_preset::{ReportLine, problem::quoted};
 use laggard_program::ChildProgram;
 use laggard_sim::{Seed, protocol::program::Program};
 
-use super::{error::CliResult, given::is_journal};
-use crate::tui::files::watch::PresetWatcher;
+use crate::{
+    cli::{error::CliResult, given::is_journal},
+    tui::files::watch::PresetWatcher,
+};
 
 const NEEDS_FILE: &str = "--watch needs a preset file";
 const HELP: &str =
@@ -30,7 +32,7 @@ pub(super) enum WatchError {
 
 /// Returns a watcher for every preset in `preset` and `course` that is a file, and for the
 /// `program`. `seed` overrides the seeds of these presets.
-pub(super) fn watcher(
+pub(in crate::cli) fn watcher(
     preset: &str,
     course: &[String],
     seed: Option<Seed>,

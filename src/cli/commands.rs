@@ -1,0 +1,52 @@
+//! Chooses the front end for the commands that have several: the screen, plain lines or JSON.
+
+use laggard_sim::Seed;
+
+use super::{
+    args::{LessonArgs, RunArgs, ScreenArgs},
+    error::CliResult,
+    given::load,
+    headless, homework, json, linear, screen, why,
+};
+
+#[derive(Debug, thiserror::Error)]
+#[error("--why needs a preset to run\nname one, as in `laggard run quorum --why`")]
+struct WhyWithoutPreset;
+
+/// `laggard [PRESET]`.
+pub(super) fn open(args: &ScreenArgs) -> CliResult {
+    if args.linear {
+        linear::run(args)
+    } else {
+        screen::run(args)
+    }
+}
+
+/// `laggard lesson`.
+pub(super) fn lesson(args: &LessonArgs) -> CliResult {
+    let lessons = &args.lessons;
+    let seed = args.seed.unwrap_or(0);
+    match &args.student {
+        Some(student) if args.linear => {
+            linear::run_homework(homework::open(lessons, student, Seed(seed))?)
+        }
+        Some(student) => screen::run_homework(lessons, student, Seed(seed), &args.presentation),
+        None if args.linear => linear::run_lessons(lessons, seed),
+        None => screen::run_lessons(lessons, seed, &args.presentation),
+    }
+}
+
+/// `laggard run`.
+pub(super) fn run(args: &RunArgs) -> CliResult {
+    let (preset, question) = args.preset_and_question();
+    if preset.is_empty() && question.is_some() {
+        return Err(WhyWithoutPreset.into());
+    }
+    let scenario = args.code.apply(&load(preset)?, &args.set)?;
+    let seed = args.seed.map_or(scenario.seed, Seed);
+    match question {
+        Some(what) => why::why(&scenario, seed, what, args),
+        None if args.json => Ok(json::run(&scenario, seed)),
+        None => Ok(headless::run(&scenario, seed, &why::command(args))),
+    }
+}

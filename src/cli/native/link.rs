@@ -1,0 +1,34 @@
+//! `laggard link`: prints a link that opens a preset in the web page.
+
+use crate::{
+    cli::{
+        args::PageArgs,
+        error::CliResult,
+        given::{is_journal, load_with_seed},
+        link::PAGE_FILE,
+        output::{print, print_error},
+    },
+    link::RunLink,
+};
+
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "a link cannot carry a journal\n\
+     help: open it on the screen; there :copy-command copies a link to a moment"
+)]
+struct JournalInLink;
+
+pub(super) fn print_link(preset: &str, seed: Option<u64>, page: &PageArgs) -> CliResult {
+    if is_journal(preset) {
+        return Err(JournalInLink.into());
+    }
+    let (scenario, seed) = load_with_seed(preset, seed)?;
+    let address = page.local_address();
+    let link = RunLink::to_preset(&scenario, seed);
+    print(&format!("{address}{link}\n"));
+    if address == PAGE_FILE {
+        let note = format!("`cargo xtask package web` builds {PAGE_FILE}");
+        print_error(&format!("note: {note}; --page URL names a page on the web"));
+    }
+    Ok(0)
+}
