@@ -52,7 +52,7 @@ jobs:
       - uses: Swatinem/rust-cache@v2
       - run: cargo run --locked -- run favorite-color
       # The stored output has commands for a POSIX shell, and `PROMPT` would make laggard quote for cmd.
-      - run: env -u PROMPT cargo test --locked --no-fail-fast
+      - run: env -u PROMPT cargo test --locked --workspace --no-fail-fast
         shell: bash
 
   rust-version:
