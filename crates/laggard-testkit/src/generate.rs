@@ -1,7 +1,7 @@
 //! The generator of random runs, for every built-in protocol.
 //!
 //! A general law asks [`for_plans`] for [`Protocols::Any`], and a law that needs one protocol names
-//! it. Everything is built from lists of plain numbers, which proptest can shrink. The generators
+//! it. A failing plan shrinks to the turns that the failure needs. The generators
 //! match exhaustively on the enums that they cover, so a new variant fails to compile until it is
 //! generated too.
 
@@ -26,7 +26,12 @@ use laggard_sim::{
     action::{Command, ReadConsistency},
     scenario::Scenario,
 };
-use proptest::{collection::vec, prelude::*, test_runner::TestCaseResult};
+use proptest::{
+    collection::vec,
+    prelude::{BoxedStrategy, Strategy, any},
+    test_runner::TestCaseResult,
+};
+use rand::{RngExt, SeedableRng};
 
 pub use self::{
     command::{any_command, any_move, any_value},
@@ -40,7 +45,10 @@ pub use self::{
     stories::racing_updates,
     systems::SYSTEMS,
 };
-use crate::{random::for_draws, scenarios::built_in};
+use crate::{
+    random::{TestRng, for_draws},
+    scenarios::built_in,
+};
 
 /// The runs for which a law is stated.
 #[derive(Debug, Clone, Copy)]
@@ -94,9 +102,10 @@ pub fn for_plans(
 
 /// Returns the strategy behind [`for_plans`], for a law that draws further values.
 pub fn plans(protocols: Protocols, turns: RangeInclusive<usize>) -> BoxedStrategy<Plan> {
-    let draws = (vec(any::<u16>(), 112), vec(vec(any::<u16>(), 18), turns));
-    draws
-        .prop_map(move |(cluster, turns)| protocols.plan(&cluster, &turns))
+    // A smaller seed gives no simpler turn, so a plan shrinks only by losing turns.
+    let seed = any::<u64>().no_shrink();
+    (seed, vec(seed, turns))
+        .prop_map(move |(cluster, turns)| protocols.plan(cluster, &turns))
         .boxed()
 }
 
@@ -107,8 +116,9 @@ impl From<Family> for Protocols {
 }
 
 impl Protocols {
-    fn plan(self, cluster: &[u16], turns: &[Vec<u16>]) -> Plan {
-        let dice = &mut Dice::new(cluster);
+    fn plan(self, cluster: u64, turns: &[u64]) -> Plan {
+        let draws = draws_from(cluster, 160);
+        let dice = &mut Dice::new(&draws);
         let seed = Seed(dice.below_u64(50_000));
         let (family, scenario) = self.any_cluster(dice);
         let mut moves: Vec<Move> = family
@@ -117,8 +127,9 @@ impl Protocols {
             .map(Move::Apply)
             .collect();
         // Each turn has ten numbers of its own for the values that it writes.
-        for (number, draws) in (10..).step_by(10).zip(turns) {
-            let dice = &mut Dice::new(draws);
+        for (number, turn) in (10..).step_by(10).zip(turns) {
+            let draws = draws_from(*turn, 20);
+            let dice = &mut Dice::new(&draws);
             moves.extend(match self {
                 Self::Any | Self::Cached | Self::BuiltIn(_) => {
                     any_turn(dice, family, &scenario, number)
@@ -149,6 +160,12 @@ impl Protocols {
         };
         (family, scenario)
     }
+}
+
+fn draws_from(seed: u64, count: usize) -> Vec<u16> {
+    let mut draws = vec![0; count];
+    TestRng::seed_from_u64(seed).fill(&mut draws[..]);
+    draws
 }
 
 /// Returns a turn with any kind of command.

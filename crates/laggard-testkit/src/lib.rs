@@ -1,5 +1,5 @@
-//! Helpers for the tests of several crates: the number of random cases, the presets of the
-//! repository, programs for replicas, and the workload of the benchmarks.
+//! What the tests of several crates share: presets, one driver for hand-written runs, one generator
+//! of random runs, and one seed for all random tests.
 
 #[cfg(feature = "engine")]
 mod cluster;

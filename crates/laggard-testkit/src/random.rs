@@ -16,7 +16,7 @@ use std::{
 
 use proptest::{
     strategy::Strategy,
-    test_runner::{Config, RngSeed, TestCaseResult, TestRunner},
+    test_runner::{Config, RngAlgorithm, RngSeed, TestCaseResult, TestRunner},
 };
 use rand::SeedableRng;
 
@@ -44,11 +44,15 @@ pub fn for_draws<S: Strategy>(
     }
 }
 
-/// Returns the configuration for a `proptest!` block that tries `cases` values.
+/// Returns the configuration for a `proptest!` block that tries `cases` values. Each call in one
+/// test gives other values.
 pub fn proptest_config(cases: u32) -> Config {
+    let call = CONFIGS.replace(CONFIGS.get() + 1);
     Config {
         cases,
-        rng_seed: RngSeed::Fixed(seed().into()),
+        rng_seed: RngSeed::Fixed((u64::from(seed()) << 32) | call),
+        // The default algorithm is slow in the dev profile.
+        rng_algorithm: RngAlgorithm::XorShift,
         failure_persistence: None,
         max_shrink_iters: 400,
         ..Config::default()
@@ -93,6 +97,8 @@ const DEFAULT_MEMBERS: [&str; 2] = ["laggard", "laggard-engine-tests"];
 thread_local! {
     /// The seed, once the test on this thread has asked for it.
     static USED_SEED: Cell<Option<u32>> = const { Cell::new(None) };
+    /// The number of configurations that this test has asked for.
+    static CONFIGS: Cell<u64> = const { Cell::new(0) };
 }
 
 fn seed() -> u32 {

@@ -295,7 +295,7 @@ pub(super) fn any_write(
 ) -> ClientOperation {
     let read = any_read(dice, scenario, node);
     let value = Value::Number(number);
-    let action = if scenario.settings.is_crdt(read.key) {
+    let action = if scenario.settings.kind(read.key).is_crdt() {
         KeyOperation::Update(CrdtUpdate::Add(value))
     } else {
         KeyOperation::Write {

@@ -1,5 +1,4 @@
-//! Turns the numbers that proptest has drawn into choices. Smaller numbers give simpler choices, so
-//! a run shrinks with its numbers.
+//! Turns a list of drawn numbers into choices.
 
 use laggard_sim::{NodeId, scenario::Scenario};
 

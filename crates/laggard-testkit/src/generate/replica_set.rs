@@ -154,7 +154,7 @@ fn with_any_concern(
         3 => {
             write.level = Some(ConsistencyLevel::Exactly(
                 1 + dice.small(scenario.settings.copies),
-            ))
+            ));
         }
         _ => {
             write.wait = Some(ReplicaWait {
