@@ -169,6 +169,8 @@ impl Ledger {
                 );
                 history.roll_back(node, held);
                 history.blame_rollback(loser, held, simulation);
+                // The writes before `loser` in the replica's log are gone with it.
+                self.suspect_key(key);
             }
         }
         self.on_state(state, position);

@@ -123,8 +123,11 @@ impl Ledger {
             self.times_to_consistency.push(SimDuration::ZERO);
             self.suspect(version.key, version.id);
         }
-        if self.keys[version.key.index()].conflicts.is_opaque() {
-            // A program may acknowledge a write that it never shows.
+        // A program may acknowledge a write that it never shows. So may a replica, if the write is a
+        // delete whose grace period is already over.
+        let may_be_too_old =
+            version.value.is_tombstone() && simulation.settings().protocol.tombstones().is_some();
+        if may_be_too_old || self.keys[version.key.index()].conflicts.is_opaque() {
             self.suspect(version.key, version.id);
         }
         self.note_origin(op, version, simulation.skew(node));
