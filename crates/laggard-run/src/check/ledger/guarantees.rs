@@ -357,7 +357,10 @@ impl Ledger {
             names.write(&later.version)
         ];
         let evidence = Evidence::new(position, text);
-        self.clients[writer.index()].checks[guarantee as usize].add_violation(|| evidence.clone());
+        // The read is a check of its own, because each replica can show one write out of order.
+        let checks = &mut self.clients[writer.index()].checks[guarantee as usize];
+        checks.count += 1;
+        checks.add_violation(|| evidence.clone());
         let detail = AnomalyDetail::Described {
             kind,
             write,
