@@ -84,6 +84,22 @@ impl Simulation {
             .map(|operation| (operation.caller.client, operation.caller.source))
     }
 
+    /// Returns true if a write waits for the cache. It goes on to the store when its client gives up.
+    pub(in crate::sim) fn has_write_before_store(&self) -> bool {
+        let mut operations = self
+            .cache
+            .iter()
+            .flat_map(|cache| cache.operations.values());
+        operations.any(|operation| match &operation.phase {
+            Phase::BeforeStore {
+                request,
+                wait: Wait::Cache,
+                ..
+            } => request.action != KeyOperation::Read,
+            Phase::BeforeStore { .. } | Phase::AtStore { .. } | Phase::Committed(_) => false,
+        })
+    }
+
     /// Returns true if a message of the cache will arrive without a command.
     pub(in crate::sim) fn has_cache_traffic(&self) -> bool {
         self.cache

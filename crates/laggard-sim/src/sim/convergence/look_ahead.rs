@@ -173,6 +173,12 @@ impl LookAhead {
         if self.round_finds_change(last_step) {
             return true;
         }
+        // A later attempt may go to another replica, and succeed where the earlier ones failed.
+        while is_data && self.may_repeat_a_write() {
+            if self.round_finds_change(last_step) {
+                return true;
+            }
+        }
         if is_data && self.copy.election_may_change_data() {
             return true;
         }
@@ -183,6 +189,19 @@ impl LookAhead {
             return true;
         }
         self.ideal_rounds_find_change(last_step)
+    }
+
+    /// Returns true if a client that repeats its writes waits for a timeout, or for its next attempt.
+    fn may_repeat_a_write(&self) -> bool {
+        self.copy.queue.iter().any(|(_, event)| {
+            let (ScheduledEvent::Timeout(op) | ScheduledEvent::WriteRetry(op)) = event else {
+                return false;
+            };
+            self.copy
+                .open
+                .get(*op)
+                .is_some_and(|open| open.retry.is_some())
+        })
     }
 
     /// Runs for one round.
