@@ -18,7 +18,7 @@ use laggard_run::{
 };
 use laggard_search::sweep::SeedRange;
 use laggard_sim::{
-    KeyId, OperationOutcome, WriteId,
+    ClientId, KeyId, OperationOutcome, WriteId,
     action::{Command, KeyOperation, SessionGuarantee},
     data::Value,
 };
@@ -177,11 +177,12 @@ fn system_has(text: &str, change: &[String]) -> bool {
 }
 
 /// Returns the preset with a long pause, a read of `key` through the cache, and a read at each
-/// replica past the cache.
-fn with_last_reads(text: &str, run: &Timeline, key: KeyId) -> String {
+/// replica past the cache. `reader` makes them, because some fixes protect only one session.
+fn with_last_reads(text: &str, run: &Timeline, key: KeyId, reader: ClientId) -> String {
     let names = run.simulation().names();
     let name = names.key(key);
-    let mut text = format!("{text}  - pause: 15min\n  - read: {{key: {name}}}\n");
+    let by = names.client(reader);
+    let mut text = format!("{text}  - pause: 15min\n  - read: {{by: {by}, key: {name}}}\n");
     // Where servers must be repointed by hand, one that no client reads may stay behind.
     let settings = run.simulation().settings();
     let is_manual = settings.sql().is_some() || settings.needs_replicaof();
@@ -196,17 +197,22 @@ fn with_last_reads(text: &str, run: &Timeline, key: KeyId) -> String {
         if text.contains("\ncache: ") {
             let _ = writeln!(text, "  - {{cache: {{do: evict, key: {name}}}, after: 5s}}");
         }
-        let _ = writeln!(text, "  - read: {{key: {name}, at: {}}}", names.node(node));
+        let _ = writeln!(
+            text,
+            "  - read: {{by: {by}, key: {name}, at: {}}}",
+            names.node(node)
+        );
     }
     text
 }
 
 fn is_removed(text: &str, run: &Timeline, subject: &DiagnosisSubject, change: &[String]) -> bool {
-    let key = match subject {
-        DiagnosisSubject::Anomaly(anomaly) => anomaly.key,
-        DiagnosisSubject::Replica(_, key) | DiagnosisSubject::CacheEntry(key) => *key,
+    let (key, client) = match subject {
+        DiagnosisSubject::Anomaly(anomaly) => (anomaly.key, anomaly.client),
+        DiagnosisSubject::Replica(_, key) | DiagnosisSubject::CacheEntry(key) => (*key, None),
     };
-    let fixed = play_with(&with_last_reads(text, run, key), change).timeline;
+    let reader = client.unwrap_or(ClientId(0));
+    let fixed = play_with(&with_last_reads(text, run, key, reader), change).timeline;
     let after = Answers::of(&fixed);
     let appended = after.0.range(text.lines().count() + 1..);
     let last_reads: Vec<usize> = appended

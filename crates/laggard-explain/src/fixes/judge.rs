@@ -315,7 +315,7 @@ impl Judge<'_> {
         }
         let mut reads = Vec::from_iter(look.read(&read));
         if !self.allowances.routes_reads {
-            reads.extend(look.read_everywhere(&read, node));
+            reads.extend(look.read_everywhere(&read, node, &self.played.run));
         }
         reads
     }

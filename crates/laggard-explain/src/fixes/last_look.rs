@@ -181,14 +181,15 @@ impl LastLook {
     }
 
     /// Repeats `read` past the cache, at `first` and then at each other running replica of its key
-    /// that a client can read.
+    /// that a client reads in `played`. The fork itself has none of the earlier commands.
     pub(super) fn read_everywhere(
         &mut self,
         read: &ClientOperation,
         first: NodeId,
+        played: &Timeline,
     ) -> Vec<RunOperation> {
         let simulation = self.run.simulation();
-        let commands = || self.run.log().iter().map(|logged| &logged.command);
+        let commands = || played.log().iter().map(|logged| &logged.command);
         let mut nodes: Vec<NodeId> = simulation
             .owners(read.key)
             .filter(|node| simulation.status(*node) == NodeStatus::Up)
@@ -199,6 +200,10 @@ impl LastLook {
 
         let mut reads = Vec::new();
         for node in nodes {
+            // A fill that arrived after the eviction would answer in place of the replica.
+            if self.run.simulation().settings().cache.is_some() {
+                self.reach(&RunTarget::rest(&self.run));
+            }
             self.command(Command::Cache(CacheCommand::Evict(read.key)));
             reads.extend(self.read(&ClientOperation {
                 node: Some(node),
