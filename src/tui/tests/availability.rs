@@ -194,3 +194,21 @@ fn the_usual_partitions_have_a_label_on_each_side() {
         );
     }
 }
+
+#[test]
+fn no_write_is_promised_while_a_connection_recovers_from_a_partition() {
+    let scenario = Arc::new(built_in("redis-wait"));
+    let mut run = Timeline::new(Arc::clone(&scenario), scenario.seed);
+    for step in [
+        Step::Set(SettingChange::WriteLevel(ConsistencyLevel::Two)),
+        Step::Split(1),
+        Step::Wait(7_293),
+        Step::Heal,
+    ] {
+        perform(&mut run, &step);
+    }
+    let write = KeyOperation::write(Value::text("probe"));
+    assert!(!succeeds(run.simulation(), NodeId(0), write));
+    let snapshot = paused_snapshot(&run, scenario.focus, None);
+    assert_eq!(snapshot.side_availability(&[NodeId(0), NodeId(1)]), None);
+}

@@ -292,7 +292,7 @@ impl Snapshot {
         };
         let has_data = |node: &NodeId| has_loaded_data(self.replica(*node), policy);
         let is_sure_follower = |leader: NodeId, node: NodeId| {
-            is_caught_up(self.replica(node)) && self.reach(leader, node, 2) == Reach::Surely
+            self.is_in_sync(node) && self.reach(leader, node, 2) == Reach::Surely
         };
         let is_followed = |leader: &NodeId| {
             let followers = running
@@ -350,7 +350,7 @@ impl Snapshot {
             return (!has_cut_links).then_some(false);
         }
         let acknowledges = |node: &&NodeId| {
-            is_caught_up(self.replica(**node))
+            self.is_in_sync(**node)
                 && may_acknowledge(node)
                 && self.reach(primary, **node, 2) == Reach::Surely
         };
@@ -439,6 +439,11 @@ impl Snapshot {
             && !self.has_healed_lately()
             && server.synchronous.iter().filter(acknowledges).count() >= needed;
         is_sure.then_some(true)
+    }
+
+    /// Returns true if a member of a replica set has the whole log, on a connection that surely works.
+    fn is_in_sync(&self, node: NodeId) -> bool {
+        is_caught_up(self.replica(node)) && !self.has_healed_lately()
     }
 
     /// Returns true if a connection may look sound although it still waits to send again what a
