@@ -400,8 +400,8 @@ fn a_reply_that_overtakes_its_post_shows_both_keys() {
 
 #[test]
 fn the_cards_of_a_busy_cluster_change_twice_a_second_and_at_once_after_a_key() {
-    let preset = concat!(env!("CARGO_MANIFEST_DIR"), "/benches/busy-screen.yaml");
-    let mut stage = Stage::built_in(preset);
+    let preset = include_str!("../../../benches/busy-screen.yaml");
+    let mut stage = Stage::new(laggard_testkit::scenario(preset));
     stage.wait(1_000);
     let mut pictures = Vec::new();
     for _ in 0..30 {

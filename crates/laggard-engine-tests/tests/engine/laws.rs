@@ -4,8 +4,8 @@
 //!
 //! # Running the laws
 //!
-//! Each property has a fixed seed, so every run checks the same cases. A failure prints the input
-//! after shrinking.
+//! The seed is fixed, so every run checks the same cases, but a law must hold with any other seed
+//! too. A failure prints the input after shrinking, and the command that repeats it.
 //!
 //! ```text
 //! cargo test --test engine laws::               the usual cases
@@ -17,6 +17,15 @@
 //!
 //! Each law has tests which show that it holds, and tests which show that it fails without one of
 //! its premises. A name that ends in `…` stands for all tests that begin so.
+//!
+//! **For every protocol.** These laws are stated once, with and without a cache.
+//!
+//! ```text
+//! replay, seek, undo   replay::…
+//! saved sessions       saved::…
+//! quiet time           quiet::passing_over_quiet_time_…
+//! settled clusters     settled::a_settled_cluster_stays_as_it_is
+//! ```
 //!
 //! **Overlap.** If R + W > N, no read misses an acknowledged write.
 //!
@@ -121,13 +130,6 @@
 //! it holds             linearizable::a_violation_in_a_wider_view_…
 //! ```
 //!
-//! **Quiet time.** Passing over time in which nothing can change leaves every read, verdict and time
-//! as it is.
-//!
-//! ```text
-//! it holds             quiet::passing_over_quiet_time_…
-//! ```
-//!
 //! **Caches.** A lease, or a versioned set, keeps every read fresh.
 //!
 //! ```text
@@ -136,9 +138,9 @@
 //! any premise dropped  caches::without_any_one_premise_…
 //! ```
 //!
-//! The other modules check further properties, which their first lines describe. Three modules
-//! hold the helpers: `generate` makes random runs, `schedule` is for runs that are written by hand,
-//! and `checked_run` checks a run after every step.
+//! The other modules check further properties, which their first lines describe. Random runs come
+//! from `laggard_testkit::generate`. The helpers are `assumptions`, `checked_run`, `examples`,
+//! `facts` and `plan_parts`.
 
 mod alarms;
 mod anomalies;

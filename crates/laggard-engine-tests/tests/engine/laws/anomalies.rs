@@ -530,3 +530,23 @@ fn the_reported_k_never_exceeds_that_of_a_naive_observer() {
     });
     expect_at_least(larger, 20, "reads that are two versions behind");
 }
+
+#[test]
+fn each_reader_who_sees_two_writes_out_of_order_counts_as_a_check() {
+    let report = laggard_testkit::play(
+        "title: Two readers see Ann's second write before her first
+cluster: {replicas: [{name: a, clock: {skew: +10s}}, b, c]}
+network: {latency: 1s, links: [{between: [b, c], latency: 1ms}]}
+clients: [{name: ann}, {name: ben, at: b}, {name: cat, at: c}]
+script:
+  - write: {by: ann, at: a, key: x, value: 1}
+  - {write: {by: ann, at: b, key: x, value: 2}, after: 10ms}
+  - {read: {by: ben, key: x}, after: 10ms}
+  - read: {by: cat, key: x}
+  - {read: {by: ben, key: x}, after: 2s}
+  - read: {by: cat, key: x}",
+    );
+    let ledger = report.timeline.ledger();
+    let counts = ledger.observed(ClientId(0), SessionGuarantee::MonotonicWrites);
+    assert_eq!((counts.violations, counts.checks), (3, 3));
+}

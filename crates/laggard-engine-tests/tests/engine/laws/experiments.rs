@@ -319,13 +319,17 @@ struct ReplayFinding {
     returns_missed_write: bool,
 }
 
+/// The change has made an operation so slow that a later command may have to wait for it. This
+/// test has no rule for that. The law of fixes covers it, because a script says what waits.
+struct Overlap;
+
 /// Replays the run with `change` applied from the start. Returns `None` if the affected operation
 /// does not succeed in the replay.
 fn replay_with(
     change: &PresetChange,
     timeline: &Timeline,
     anomaly: &Anomaly,
-) -> Option<ReplayFinding> {
+) -> Result<Option<ReplayFinding>, Overlap> {
     let scenario = timeline.simulation().scenario().with_changes(&change.set);
     let mut replay = Timeline::new(
         Arc::new(scenario.expect("what was tried can be set")),
@@ -341,8 +345,8 @@ fn replay_with(
         .or_else(|| asked().find(wrote))
         .expect("nobody writes but us");
     let mut op = affected_op;
-    // Each write, with its id in the first run and in the replay.
-    let mut writes: Vec<(OperationId, OperationId)> = Vec::new();
+    // Each operation, with its id in the first run and in the replay.
+    let mut operations: Vec<(OperationId, OperationId)> = Vec::new();
     let (original, changed) = (
         timeline.simulation().scenario(),
         replay.simulation().scenario(),
@@ -350,38 +354,19 @@ fn replay_with(
     let commands =
         laggard_preset::CommandChange::new(&change.set, original, changed).expect("a valid change");
     for (index, logged) in timeline.log().iter().enumerate() {
-        // The replay may be late because an earlier command had to wait. Then the next command
-        // follows at once, before any other event.
-        if replay.position().time <= logged.position.time {
-            advance_to_command(&mut replay, logged);
-        }
-        let ends_outage = matches!(
-            logged.command,
-            Command::Heal(_) | Command::Fault(NodeFault::Restart | NodeFault::Thaw, _)
-        );
-        let limit = replay.position().time + SimDuration::secs(60);
-        for (first, own) in &writes {
-            let was_acknowledged = timeline.history().operation(*first).is_some_and(|write| {
-                write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
-                    && write
-                        .returned
-                        .is_some_and(|end| end.position.step <= logged.position.step)
-            });
-            while was_acknowledged
-                && !ends_outage
-                && laggard_run::script::is_open(*own, &replay)
-                && replay.step_within(limit)
-            {}
-        }
-        if let Command::Submit(operation) = &logged.command {
-            let limit = replay.position().time + SimDuration::secs(60);
-            while !logged.overlaps
-                && replay.simulation().is_waiting(operation.client)
-                && replay.step_within(limit)
-            {}
-            if operation.action != KeyOperation::Read {
-                writes.push((logged.op, replay.simulation().next_op()));
+        advance_to_command(&mut replay, logged);
+        for (first, own) in &operations {
+            let end = timeline
+                .history()
+                .operation(*first)
+                .and_then(|operation| operation.returned);
+            let had_ended = end.is_some_and(|end| end.position.step <= logged.position.step);
+            if had_ended && laggard_run::script::is_open(*own, &replay) {
+                return Err(Overlap);
             }
+        }
+        if let Command::Submit(_) = &logged.command {
+            operations.push((logged.op, replay.simulation().next_op()));
             if logged.op == affected_op {
                 op = replay.simulation().next_op();
             }
@@ -397,8 +382,6 @@ fn replay_with(
     let until = timeline.position().time.max(replay.position().time) + SimDuration::secs(120);
     while (is_about_write || outcome(&replay, op).is_none()) && replay.step_within(until) {}
 
-    // An operation that failed can neither be stale nor be lost.
-    outcome(&replay, op).filter(OperationOutcome::is_ok)?;
     let own_write = write_of(&replay, op);
     let same = |other: &Arc<Anomaly>| {
         let is_same_subject = if is_about_write {
@@ -410,8 +393,11 @@ fn replay_with(
         (other.kind == anomaly.kind || are_losses) && is_same_subject
     };
     let is_reported = replay.ledger().anomalies().iter().any(same);
-    // Several writes that are lost at once give one anomaly. A write that only a standby has taken
-    // gives none, although the primary never gets it.
+    // An operation that failed can neither be stale nor be lost, but a write may still be shown too early.
+    if !is_reported && !outcome(&replay, op).is_some_and(|outcome| outcome.is_ok()) {
+        return Ok(None);
+    }
+    // A write that only a standby has taken gives no anomaly, although the primary never gets it.
     let losses = replay.ledger().losses(replay.simulation());
     let stranded = replay.ledger().stranded_writes(replay.simulation());
     let mut gone = losses
@@ -419,11 +405,11 @@ fn replay_with(
         .map(|loss| loss.write)
         .chain(stranded.iter().map(|version| version.id));
     let is_lost = harms_write(anomaly.kind) && gone.any(|id| Some(id) == own_write);
-    let missed = writes.iter().find(|(first, _)| wrote(first));
-    Some(ReplayFinding {
+    let missed = operations.iter().find(|(first, _)| wrote(first));
+    Ok(Some(ReplayFinding {
         happens: is_reported || is_lost,
         returns_missed_write: missed.is_some_and(|(_, own)| returns_version_of(&replay, op, *own)),
-    })
+    }))
 }
 
 fn submit_anywhere(dice: &mut Dice<'_>, scenario: &Scenario, action: KeyOperation) -> Command {
@@ -473,8 +459,8 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
     let mut prevented = 0;
     let mut refused = 0;
     let draws = (
-        any::<u16>(),
-        prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 8..=40),
+        any::<u16>().no_shrink(),
+        prop::collection::vec(any::<[u16; 18]>().no_shrink(), 8..=40),
     );
     for name in laggard_testkit::preset_names() {
         let scenario = Arc::new(built_in(name));
@@ -513,7 +499,9 @@ fn a_replay_confirms_which_changes_prevent_an_anomaly() {
                     if tried.fix.change.set.iter().any(inserts) {
                         continue;
                     }
-                    let finding = replay_with(&tried.fix.change, &timeline, &anomaly);
+                    let Ok(finding) = replay_with(&tried.fix.change, &timeline, &anomaly) else {
+                        continue;
+                    };
                     let happens = finding.map(|finding| finding.happens);
                     let is_right = match tried.outcome {
                         FixOutcome::NoEffect => {

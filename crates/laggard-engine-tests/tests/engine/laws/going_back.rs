@@ -7,18 +7,18 @@
 use std::collections::BTreeMap;
 
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, WriteId,
+    EventKind, Fact, KeyId, NodeId, SimDuration, WriteId,
     action::{
         Command,
         ConsistencyLevel::{All, Two},
-        NodeFault,
+        HealTarget, NodeFault, WorkloadSwitch,
     },
     data::{ConflictResolution, KeyState, Version},
     protocol::MessageKind as Kind,
 };
 use laggard_testkit::{
     Cluster, expect_at_least,
-    generate::{Family, Plan, for_plans, run},
+    generate::{Family, Move, Plan, for_plans, run},
     sampled,
 };
 use proptest::prelude::*;
@@ -95,11 +95,21 @@ fn count_storing_message(facts: &[Fact], counts: &mut BTreeMap<Kind, u32>) {
     }
 }
 
+/// Adds time without partitions, in which hints are delivered and tombstones are purged.
+fn with_calm_end(mut plan: Plan) -> Plan {
+    plan.moves.extend([
+        Move::Apply(Command::Workload(WorkloadSwitch::Stop)),
+        Move::Apply(Command::Heal(HealTarget::All)),
+        Move::Advance(SimDuration::secs(4)),
+    ]);
+    plan
+}
+
 #[test]
 fn what_a_replica_holds_never_becomes_older() {
     let mut counts = BTreeMap::new();
     for_plans(Family::Leaderless, sampled(220), 0..=70, |plan| {
-        let plan = durable(plan);
+        let plan = with_calm_end(durable(plan));
         let steps = steps_back(&plan, |facts| count_storing_message(facts, &mut counts));
         prop_assert!(steps.is_empty(), "{}", steps[0].description);
         Ok(())
@@ -158,7 +168,7 @@ fn a_replica_goes_back_only_with_a_reported_loss_of_data() {
             key,
             facts,
             description,
-        } in steps_back(&plan, |_| ())
+        } in steps_back(&with_calm_end(plan), |_| ())
         {
             match facts.iter().find_map(|fact| data_loss(fact, node, key)) {
                 Some(DataLoss::Purge) => purges += 1,

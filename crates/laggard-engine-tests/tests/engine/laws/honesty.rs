@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use laggard_run::check::{Ledger, Verdict};
 use laggard_sim::{
-    ClientId, Fact, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
+    ClientId, Fact, KeyId, NodeId, Probability, Seed, SimDuration, Simulation, WriteId,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientPolicy, Command,
         ConsistencyLevel, DigestKind, KeyOperation, SessionGuarantee,
@@ -204,7 +204,8 @@ fn the_ledger_counts_lost_writes_as_the_oracle_does() {
             );
         }
 
-        let known = lost.len() as u64;
+        let is_certain = |write: &&WriteId| !checked.observer.doubtful(**write);
+        let known = lost.iter().filter(is_certain).count() as u64;
         let doubtful = checked
             .observer
             .writes

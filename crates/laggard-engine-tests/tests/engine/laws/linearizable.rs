@@ -208,7 +208,22 @@ fn schedule(draws: &[Vec<u16>], promotions: Promotions) -> Vec<Move> {
             1 + 5_000 * dice.below(40) as u64,
         )));
         let at = u16::try_from(dice.below(3)).expect("three");
-        let step = match dice.below(18) {
+        let step = match dice.below(19) {
+            // A write reaches one replica, and a second read follows the first before its repair arrives.
+            18 => {
+                let read_at =
+                    |node| Move::Apply(at_default_level(read(node, ConsistencyLevel::One)));
+                let write = write(at, &format!("v{number}"), ConsistencyLevel::One);
+                moves.extend([
+                    isolate(at),
+                    Move::Apply(at_default_level(write)),
+                    wait_ms(100),
+                    Move::Apply(Command::Heal(HealTarget::All)),
+                    read_at(at),
+                    wait_ms(25),
+                ]);
+                read_at((at + 1) % 3)
+            }
             0..=3 => Move::Apply(at_default_level(write(
                 at,
                 &format!("v{number}"),
@@ -408,7 +423,7 @@ fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
             returned: one.returned.map(|end| end + u64::from(draws[7] % 30)),
             action: one.action,
         };
-        let wide: Vec<Interval> = narrow.iter().zip(&draws).map(widen).collect();
+        let wide: Vec<Interval> = narrow.iter().zip(draws.iter().cycle()).map(widen).collect();
         match (is_linearizable(&narrow), is_linearizable(&wide)) {
             (inside, false) => {
                 prop_assert!(!inside, "seen from outside alone: {wide:?}");

@@ -12,6 +12,7 @@ use laggard_sim::{
         Command, HealTarget, MemberChange, Membership, NewReplica, NodeFault, WorkloadSwitch,
     },
     net::PartitionShape,
+    protocol::primary::MemberState,
 };
 use laggard_testkit::{expect_at_least, runs, seeds};
 
@@ -31,7 +32,9 @@ const OTHERS: [&str; 7] = [
     "cluster: {replication: {primary: {}}}",
     "system: redis",
     "system: postgres",
-    "system: postgres\ncluster: {replication: {postgres: {failover: patroni}}}",
+    // Without a rewind, a former primary with writes of its own never follows the new one.
+    "system: postgres
+cluster: {replication: {postgres: {failover: patroni, patroni: {use_pg_rewind: true}}}}",
     "system: mariadb",
 ];
 
@@ -112,6 +115,18 @@ fn recover(timeline: &mut Timeline) {
     }
     wait(timeline, SimDuration::secs(300));
     attempt(timeline, Command::Repair(None));
+    // A MongoDB member whose missing writes are in no oplog needs an initial sync.
+    for (index, replica) in timeline.simulation().view().replicas.iter().enumerate() {
+        if replica
+            .member
+            .as_ref()
+            .is_some_and(|member| member.state == MemberState::TooStale)
+        {
+            for fault in [NodeFault::Destroy, NodeFault::Restart] {
+                attempt(timeline, Command::Fault(fault, NodeId::at(index)));
+            }
+        }
+    }
     wait(timeline, SimDuration::secs(30));
 }
 

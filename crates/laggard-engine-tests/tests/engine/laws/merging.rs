@@ -9,7 +9,7 @@ use std::{
 
 use laggard_sim::{
     EventKind, KeyId, NodeId, WriteId,
-    action::{ClientPolicy, WritePropagation},
+    action::WritePropagation,
     data::{
         CausalOrder, ConflictResolution, Dot, KeyState, MergeOutcome, RevisionPath, Timestamp,
         Value, Version, VersionVector,
@@ -111,74 +111,77 @@ fn merging_winners_is_commutative_associative_and_idempotent() {
     check_merge_laws(ConflictResolution::Winner);
 }
 
-/// The writes form a tree, in which the parent of a write is the version that its coordinator
-/// showed at the time. Every leaf must be kept. An edit wins against a delete, and otherwise the
-/// deeper leaf wins.
+/// A write, with the values of its ancestors and its own value. Equal paths are one revision.
+struct Revision {
+    version: Arc<Version>,
+    path: Vec<Value>,
+}
+
+/// Plays the plan, and returns its writes. The parent of a write is the version that its
+/// coordinator showed at the time.
+fn revisions(plan: &Plan) -> BTreeMap<WriteId, Revision> {
+    let mut shown: BTreeMap<(NodeId, KeyId), WriteId> = BTreeMap::new();
+    let mut tree: BTreeMap<WriteId, Revision> = BTreeMap::new();
+    run(plan, |simulation, new| {
+        let mut changed = BTreeSet::new();
+        for fact in new {
+            if let EventKind::Stored { node, key, .. } = fact.kind {
+                changed.insert((node, key));
+            }
+            let EventKind::Accepted { node, version, .. } = &fact.kind else {
+                continue;
+            };
+            // A replica that thaws does many things in one step, and this model looks only between
+            // steps. The write's own context then says what the replica showed.
+            let parent = if changed.contains(&(*node, version.key)) {
+                let of_key = tree.values().filter(|old| old.version.key == version.key);
+                let ancestors = of_key.filter(|old| version.context.covers(old.version.dot));
+                ancestors.max_by_key(|ancestor| ancestor.path.len())
+            } else {
+                shown.get(&(*node, version.key)).map(|parent| &tree[parent])
+            };
+            let mut path = parent.map_or_else(Vec::new, |parent| parent.path.clone());
+            path.push(version.value.clone());
+            let version = Arc::clone(version);
+            tree.insert(version.id, Revision { version, path });
+        }
+        for node in simulation.node_ids() {
+            for key in simulation.key_ids() {
+                match simulation.held(node, key).versions().first() {
+                    Some(version) => shown.insert((node, key), version.id),
+                    None => shown.remove(&(node, key)),
+                };
+            }
+        }
+    });
+    tree
+}
+
+/// Every leaf of the tree of revisions must be kept. An edit wins against a delete, and otherwise
+/// the deeper leaf wins.
 #[test]
 fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
     let mut losers = 0;
     for_plans(Family::Leaderless, sampled(80), 0..=60, |plan| {
-        let mut plan = conflicting(plan, ConflictResolution::Winner);
-
-        // Without session guarantees no write is deferred. A deferred write could be accepted in
-        // the same step as its parent is stored, which this model would miss.
-        for client in &mut plan.scenario.clients {
-            client.policy = ClientPolicy::default();
-        }
-        let mut shown: BTreeMap<(NodeId, KeyId), WriteId> = BTreeMap::new();
-        let mut tree: BTreeMap<WriteId, (Option<WriteId>, Arc<Version>)> = BTreeMap::new();
-        run(&plan, |simulation, new| {
-            for fact in new {
-                if let EventKind::Accepted { node, version, .. } = &fact.kind {
-                    let parent = shown.get(&(*node, version.key)).copied();
-                    tree.insert(version.id, (parent, Arc::clone(version)));
-                }
-            }
-
-            for node in simulation.node_ids() {
-                for key in (0..12).map(KeyId) {
-                    match simulation.held(node, key).versions().first() {
-                        Some(version) => shown.insert((node, key), version.id),
-                        None => shown.remove(&(node, key)),
-                    };
-                }
-            }
-        });
-
-        let length = |mut write: WriteId| {
-            let mut length = 0;
-            while let Some(parent) = tree[&write].0 {
-                write = parent;
-                length += 1;
-            }
-            length
-        };
-
+        let tree = revisions(&conflicting(plan, ConflictResolution::Winner));
+        let path_of = |version: &Arc<Version>| &tree[&version.id].path[..];
         for key in (0..12).map(KeyId) {
-            let all = || {
-                tree.values()
-                    .map(|(_, version)| version)
-                    .filter(|version| version.key == key)
-            };
-            let leaves: BTreeSet<WriteId> = all()
-                .map(|version| version.id)
-                .filter(|id| tree.values().all(|(parent, _)| *parent != Some(*id)))
-                .collect();
-            let held = all().fold(KeyState::Empty, |held, version| {
-                merged(
-                    &held,
+            let mut leaves = BTreeSet::new();
+            let mut parents = BTreeSet::new();
+            let mut held = KeyState::Empty;
+            for Revision { version, path } in tree.values().filter(|new| new.version.key == key) {
+                leaves.insert(&path[..]);
+                parents.insert(&path[..path.len() - 1]);
+                held.merge(
                     &KeyState::One(Arc::clone(version)),
                     ConflictResolution::Winner,
-                )
-            });
-            prop_assert_eq!(
-                held.all_versions()
-                    .iter()
-                    .map(|version| version.id)
-                    .collect::<BTreeSet<_>>(),
-                leaves
-            );
-            let rank = |version: &Arc<Version>| (!version.value.is_tombstone(), length(version.id));
+                );
+            }
+            let kept: BTreeSet<_> = held.all_versions().iter().map(path_of).collect();
+            prop_assert_eq!(kept, &leaves - &parents);
+
+            let rank =
+                |version: &Arc<Version>| (!version.value.is_tombstone(), path_of(version).len());
             let best = held.all_versions().iter().map(rank).max();
             prop_assert_eq!(held.versions().first().map(rank), best);
             prop_assert!(held.versions().len() <= 1);

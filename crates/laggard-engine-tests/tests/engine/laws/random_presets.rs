@@ -8,7 +8,7 @@ use laggard_run::{
 };
 use laggard_sim::{
     OperationOutcome,
-    action::{Condition, HistoryModel},
+    action::{Condition, HistoryModel, KeyOperation},
     data::ConflictResolution,
     scenario::Scenario,
 };
@@ -31,6 +31,18 @@ fn for_presets(mut check: impl FnMut(&Timeline, &str)) {
     }
 }
 
+fn has_uncertain_delete(run: &Timeline) -> bool {
+    run.history().operations.iter().any(|operation| {
+        let is_delete =
+            matches!(&*operation.act, KeyOperation::Write { value, .. } if value.is_tombstone());
+        is_delete
+            && operation
+                .answer
+                .as_ref()
+                .is_none_or(OperationOutcome::is_uncertain)
+    })
+}
+
 #[test]
 fn a_run_and_its_exported_history_are_equally_linearizable() {
     for_presets(|run, text| {
@@ -42,6 +54,9 @@ fn a_run_and_its_exported_history_are_equally_linearizable() {
             keys: None,
         }) {
             Verdict::Holds => assert!(!is_violated, "{text}"),
+            // By its value, a read that found nothing may have seen such a delete. The run knows
+            // whether the delete happened.
+            Verdict::Violated(_) if has_uncertain_delete(run) => {}
             Verdict::Violated(evidence) => assert!(is_violated, "{evidence:?}\n{text}"),
             Verdict::Unknown(_) => {}
         }

@@ -331,7 +331,7 @@ fn weak_reads_miss_what_strong_ones_may_not() {
     );
 
     for_tables(
-        sampled(60),
+        sampled(120),
         Some(ReadConsistency::Prefix),
         RegionFaults::Partitions,
         |checked, _| {

@@ -29,6 +29,9 @@ fn best_leaves(tree: &RevisionTree) -> Vec<Vec<&'static str>> {
         .collect()
 }
 
+/// A replication that has broken off several times waits for minutes before its next try.
+const CONVERGE: &str = "heal: all, {until: converged, within: 12h}";
+
 #[test]
 fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
     for_draws(
@@ -48,7 +51,7 @@ fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
                     trees[node].clear();
                     has_lost_a_disk = true;
                 } else if kind >= 9 {
-                    script.push("heal: all, until: converged, pause: 1s, isolate: a".to_owned());
+                    script.push(format!("{CONVERGE}, pause: 1s, isolate: a"));
                     let merged = &trees[0] | &trees[1];
                     trees = [merged.clone(), merged];
                 } else if best.len() <= 1 && edit != DELETED {
@@ -68,7 +71,7 @@ fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
 
             let yaml = format!(
                 "title: T\nsystem: couchdb\ncluster: {{replicas: [a, b]}}\ndata: {{x: milk}}\n\
-             script: [{}, heal: all, until: converged]",
+             script: [{}, {CONVERGE}]",
                 script.join(", ")
             );
             let scenario = laggard_testkit::scenario(&yaml);

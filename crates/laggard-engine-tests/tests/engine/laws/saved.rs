@@ -60,9 +60,19 @@ fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
                 sides.iter().all(|side| !side.is_empty()) && (sides.len() > 1 || all <= others);
             name.is_none() && partitions
         }
+        Command::Set(
+            SettingChange::AntiEntropy(_)
+            | SettingChange::Hints(_)
+            | SettingChange::ReadLevel(_)
+            | SettingChange::WriteLevel(_),
+        ) if settings.leaderless().is_none() => false,
         Command::Set(SettingChange::AntiEntropy(Some(rules))) => {
             usize::from(rules.fan_out) <= others
         }
+        Command::Partition {
+            shape: PartitionShape::GroupsWithClients { .. },
+            ..
+        } => others > 0,
         Command::Set(SettingChange::MinReplicas(count)) => usize::from(*count) <= others,
         Command::Set(SettingChange::WriteLevel(_)) => !gossips,
         Command::Set(SettingChange::Timeout(timeout)) => *timeout > SimDuration::ZERO,
@@ -140,7 +150,7 @@ const EXPECTED_KEYS: [&str; 47] = [
 
 /// Runs a saved session. Returns its timeline at `end`, and all facts up to there.
 fn load_and_run(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
-    let scenario = laggard_testkit::scenario(&text);
+    let scenario = laggard_testkit::scenario(text);
     assert_eq!(scenario.seed, seed);
     let mut all = Vec::new();
     let mut report = run(&Arc::new(scenario), seed, |_, fact| {

@@ -9,8 +9,8 @@ use laggard_sim::{
     Simulation, WriteId,
     action::{
         AntiEntropy, AntiEntropyMode, ClientOperation, ClientPolicy, Command, DigestKind,
-        GuaranteeFallback, HealTarget, KeyOperation, ReplicationFactor, SessionGuarantee,
-        SettingChange,
+        GuaranteeFallback, HealTarget, KeyOperation, NodeFault, ReplicationFactor,
+        SessionGuarantee, SettingChange,
     },
     data::{CausalOrder, ClockKind, ConflictResolution, Timestamp, Value, Version},
     net::PartitionShape,
@@ -249,7 +249,10 @@ impl Causes {
 fn disorder(clocks: ClockKind) -> Disorder {
     let mut total = Disorder::default();
     for_plans(Family::Leaderless, sampled(120), 0..=60, |plan| {
-        let plan = with_clocks(plan, clocks);
+        let mut plan = with_clocks(plan, clocks);
+        // A write for a frozen replica is stamped when it is sent, but gets its context at the thaw.
+        plan.moves
+            .retain(|step| !matches!(step, Move::Apply(Command::Fault(NodeFault::Freeze, _))));
         let mut causes = Causes::default();
         run_with_ledger(&plan, |fact| causes.follow(fact));
         let new = causes.disorder;

@@ -215,7 +215,7 @@ fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker
                 "{live:#?}"
             );
             // Conversely, if a client has observed a violation of one of the three guarantees, PRAM
-            // is violated.
+            // does not hold. It may be unknown, because a long history is checked in windows.
             let pram = live
                 .iter()
                 .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));
@@ -223,7 +223,7 @@ fn the_models_respect_their_order_of_strength_and_agree_with_the_history_checker
                 pram.is_some_and(|pram| pram.says.contains("could not be judged"));
             let shown = live.iter().any(is_observed_violation_of_pram);
             prop_assert!(
-                statuses[0] == Status::Violated || skips_operations || !shown,
+                statuses[0] != Status::Holds || skips_operations || !shown,
                 "{live:#?}"
             );
             // A new checker without cached results reaches the same verdicts.
@@ -296,6 +296,10 @@ fn check_write_outcomes(
     timeline: &Timeline,
     met: &mut WriteOutcomeCounts,
 ) -> Result<(), TestCaseError> {
+    // This check needs every operation, and the history of a busy run forgets the oldest.
+    if timeline.history().operations.forgotten() > 0 {
+        return Ok(());
+    }
     let simulation: &Simulation = timeline.simulation();
     let ledger: &Ledger = timeline.ledger();
     let write_outcomes = ledger.write_outcomes(simulation);

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_explain::fixes::possible_changes;
-use laggard_run::{Outcome, Timeline};
+use laggard_run::Timeline;
 use laggard_sim::{
     KeyId, Seed, SimTime,
     action::{Command, ConsistencyLevel, LevelError, SettingChange},

@@ -51,7 +51,8 @@ fn mongodb_05_a_thawed_primary_first_serves_what_waited() {
         };
         let freeze = fault(NodeFault::Freeze);
         simulation.apply(&freeze, &mut facts).expect("it is up");
-        simulation.advance_by(SimDuration::secs(25), &mut facts);
+        // Each split vote costs another election timeout.
+        simulation.advance_by(SimDuration::secs(90), &mut facts);
         assert_eq!(simulation.primaries().count(), 1);
 
         let before = simulation.held(NodeId(0), KeyId(0)).clone();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use laggard_history::models::ConsistencyModel;
 use laggard_run::{
-    Outcome, Timeline,
+    Timeline,
     check::{AnomalyKind, ConsistencyChecker, Verdict, VerdictSubject, explain},
 };
 use laggard_sim::{

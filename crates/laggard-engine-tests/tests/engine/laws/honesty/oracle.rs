@@ -38,8 +38,8 @@ pub(super) struct Write {
     /// The step in which another write was made on top of this write, if that happened before this
     /// write vanished.
     pub(super) superseded: Option<u64>,
-    /// True if the write was superseded and vanished in the same step. The oracle looks only
-    /// between steps, so it cannot tell which came first.
+    /// True if the write vanished or was rejected in the same step in which another write followed
+    /// it. The oracle looks only between steps, so it cannot tell whether anything was left of it.
     pub(super) doubtful: bool,
     /// The first step after which the write was acknowledged, and no replica, message or hint had it.
     gone_since: Option<u64>,
@@ -365,9 +365,13 @@ impl Oracle {
 
     /// Records the writes that a log has lost in this step.
     fn note_removals(&mut self, simulation: &Simulation, new: &[Fact]) {
+        // A SQL standby also gives up a write of its own when it stores its primary's write.
         let has_rolled_back = |holder: NodeId| {
-            new.iter().any(|fact| matches!(fact.kind,
-        EventKind::Discarded { node, why: DiscardReason::Resynced | DiscardReason::RolledBack, .. } if node == holder))
+            new.iter().any(|fact| {
+                matches!(fact.kind,
+        EventKind::Discarded { node, why: DiscardReason::Resynced | DiscardReason::RolledBack, .. }
+                    | EventKind::Stored { node, .. } if node == holder)
+            })
         };
         for write in &mut self.writes {
             if !has_log(simulation, write.version.key) {
@@ -442,19 +446,24 @@ impl Oracle {
     ) {
         let request = self.asked[&op];
         let client_waits = !self.answered.contains(&op);
-        let is_crdt = simulation.settings().is_crdt(version.key);
+        // A write in another log replaces nothing, even if the same client has made it.
+        let keeps_earlier =
+            simulation.settings().is_crdt(version.key) || has_log(simulation, version.key);
 
         for earlier in &mut self.writes {
             if earlier.version.key != version.key {
                 continue;
             }
 
+            if earlier.step == now.step && earlier.beaten.is_some() {
+                earlier.doubtful = true;
+            }
             // A write that was accepted and rejected within this step no longer exists.
             let exists = earlier.spread != Spread::Vanished
                 && earlier.gone_since.is_none()
                 && (earlier.step < now.step || earlier.beaten.is_none());
             let is_replaced_by_its_writer = client_waits
-                && !is_crdt
+                && !keeps_earlier
                 && earlier.client == request.client
                 && earlier.asked.is_some()
                 && earlier
@@ -558,7 +567,7 @@ impl Oracle {
         {
             if !is_held(simulation, &write.version) {
                 write.spread = Spread::Vanished;
-                write.doubtful = write.superseded == Some(simulation.position().step);
+                write.doubtful |= write.superseded == Some(simulation.position().step);
             }
         }
     }
