@@ -7,6 +7,7 @@ use std::{
     sync::Arc,
 };
 
+use laggard_support::text::is_unsafe_to_show;
 use tokio::{io::AsyncRead, time::Instant};
 
 use crate::{
@@ -323,7 +324,7 @@ fn parameter_text(value: Option<&[u8]>) -> String {
         return "NULL".to_owned();
     };
     match str::from_utf8(value) {
-        Ok(text) if !text.contains(char::is_control) => {
+        Ok(text) if !text.contains(is_unsafe_to_show) => {
             let start: String = text.chars().take(MAX_PARAMETER_LENGTH).collect();
             format!("'{start}'")
         }

@@ -5,6 +5,8 @@ use std::{
     time::Duration,
 };
 
+use laggard_support::text::is_unsafe_to_show;
+
 use super::{
     entries::{MissedWrite, Need, NotJudged, Race, Report, Verdict},
     warning::times,
@@ -299,7 +301,7 @@ fn milliseconds(time: Duration) -> String {
 
 /// Replaces control characters, with which a name or a value could command the terminal.
 pub(super) fn printable(text: &str) -> String {
-    text.replace(char::is_control, " ")
+    text.replace(is_unsafe_to_show, " ")
 }
 
 /// Shortens a long statement. The lists of columns go first and then the middle, because the first

@@ -3,6 +3,7 @@
 
 use std::fmt::{self, Display, Formatter};
 
+use laggard_support::text::is_unsafe_to_show;
 use percent_encoding::percent_decode_str;
 use serde::Serialize;
 
@@ -86,7 +87,7 @@ impl Tags {
             let value = percent_decode_str(value).decode_utf8_lossy();
             let value: String = value
                 .chars()
-                .filter(|character| !character.is_control())
+                .filter(|character| !is_unsafe_to_show(*character))
                 .take(MAX_VALUE_LENGTH)
                 .collect();
             match before
