@@ -8,6 +8,7 @@ mod problems;
 use std::{
     collections::BTreeSet,
     path::{MAIN_SEPARATOR, Path as FilePath},
+    sync::OnceLock,
 };
 
 use laggard_preset::{
@@ -152,8 +153,8 @@ fn find_with(
     if argument == "-" || path.is_file() {
         return load(path);
     }
-    if let Some(text) = builtin_text(builtin_name(argument).unwrap_or(argument)) {
-        return laggard_preset::parse(argument, text.as_bytes());
+    if let Some(scenario) = builtin_scenario(builtin_name(argument).unwrap_or(argument)) {
+        return Ok(scenario.clone());
     }
 
     // `.txt` counts too, because a missing list of lessons should be reported as a missing file.
@@ -168,6 +169,19 @@ fn find_with(
         argument,
         problem.did_you_mean(argument, names),
     ))
+}
+
+/// Returns the built-in preset `name`. Lists and searches ask for all presets, so each is parsed
+/// only once.
+fn builtin_scenario(name: &str) -> Option<&'static Scenario> {
+    static PARSED: [OnceLock<Scenario>; PRESETS.len()] = [const { OnceLock::new() }; PRESETS.len()];
+
+    let index = PRESETS.iter().position(|(known, _)| *known == name)?;
+    let (_, text) = PRESETS[index];
+    Some(PARSED[index].get_or_init(|| {
+        laggard_preset::parse(name, text.as_bytes())
+            .unwrap_or_else(|problems| panic!("a built-in preset is invalid: {problems}"))
+    }))
 }
 
 /// Extracts the name from a path such as `presets/lab/lab-1.yaml`, so that the paths in the

@@ -1,7 +1,7 @@
 //! Searches for words in any order. Help, the palette, the other lists and `laggard list` all use
 //! this rule.
 
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 use laggard_sim::{
     SharedSort,
@@ -58,12 +58,14 @@ fn rank_normalized(wanted: &str, name: &str, text: &str) -> Option<MatchRank> {
 /// Converts `text` to lower case, and turns a `-` or `_` after a word into a space.
 /// A `-` by itself stays, because it is the name of a key.
 fn normalize(text: &str) -> String {
-    let mut normalized = String::new();
-    let mut follows_word = false;
-    for letter in text.to_lowercase().chars() {
-        let joins_words = follows_word && matches!(letter, '-' | '_');
-        normalized.push(if joins_words { ' ' } else { letter });
-        follows_word = letter.is_alphanumeric();
+    let mut normalized = text.to_lowercase();
+    for joiner in ['-', '_'] {
+        let places: Vec<usize> = normalized.match_indices(joiner).map(|(at, _)| at).collect();
+        for at in places {
+            if normalized[..at].ends_with(char::is_alphanumeric) {
+                normalized.replace_range(at..=at, " ");
+            }
+        }
     }
     normalized
 }
@@ -85,15 +87,21 @@ pub(crate) fn ranked_matches<T>(
 pub(crate) struct SearchablePreset {
     pub(crate) name: &'static str,
     pub(crate) title: String,
+    /// This needs the parsed preset, so it waits for the first search that looks beyond the title.
+    contents: OnceLock<PresetContents>,
+}
+
+#[derive(Debug)]
+struct PresetContents {
     /// The preset's settings with their values, and the commands of its script, normalized and one
     /// on each line.
-    pub(crate) search_text: String,
+    search_text: String,
     /// The preset's description and the sentences of its script, normalized.
     sentences: String,
 }
 
-impl SearchablePreset {
-    fn new(name: &'static str, title: String) -> Self {
+impl PresetContents {
+    fn read(name: &str) -> Self {
         let mut words = builtin_keywords(name);
         let mut sentences = Vec::new();
         // A test checks that every built-in preset loads, so an error cannot occur here.
@@ -111,26 +119,43 @@ impl SearchablePreset {
         }
         let search_text = normalize(&words.into_iter().collect::<Vec<_>>().join("\n"));
         Self {
-            name,
-            title,
             search_text,
             sentences: normalize(&sentences.join("\n")),
         }
     }
+}
+
+impl SearchablePreset {
+    fn contents(&self) -> &PresetContents {
+        self.contents
+            .get_or_init(|| PresetContents::read(self.name))
+    }
+
+    /// Returns the preset's settings with their values, and the commands of its script, normalized.
+    #[cfg(feature = "native")]
+    pub(crate) fn keywords(&self) -> impl Iterator<Item = &str> {
+        self.contents().search_text.lines()
+    }
 
     pub(crate) fn match_rank(&self, wanted: &str) -> Option<MatchRank> {
         let heading = normalize(&format!("{} {}", self.name, self.title));
-        if let Some(rank) = rank_normalized(wanted, &heading, &self.search_text) {
-            return Some(rank);
-        }
-        rank_normalized(wanted, "", &self.sentences).map(|_| MatchRank::Sentences)
+        rank_normalized(wanted, &heading, "")
+            .or_else(|| rank_normalized(wanted, &heading, &self.contents().search_text))
+            .or_else(|| {
+                rank_normalized(wanted, "", &self.contents().sentences)
+                    .map(|_| MatchRank::Sentences)
+            })
     }
 }
 
 /// Every built-in preset, in the order in which to learn them.
 pub(crate) static PRESETS: LazyLock<Vec<SearchablePreset>> = LazyLock::new(|| {
     builtin_presets()
-        .map(|(name, title)| SearchablePreset::new(name, title))
+        .map(|(name, title)| SearchablePreset {
+            name,
+            title,
+            contents: OnceLock::new(),
+        })
         .collect()
 });
 

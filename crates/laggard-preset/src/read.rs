@@ -44,9 +44,9 @@ fn apply_profile(
     preset: &mut Preset,
     document: &mut DocumentTree,
 ) -> Result<(), DocumentErrors> {
-    let defaults = DocumentTree::new(profile.name, profile.text.as_bytes())?;
+    let defaults = profile.document();
     preset.cluster = document
-        .read_with_defaults("cluster", &defaults, is_alternative)
+        .read_with_defaults("cluster", defaults, is_alternative)
         .map_err(|error| {
             let path = DocumentPath::root().key("system");
             let range = document.value_range(&path);

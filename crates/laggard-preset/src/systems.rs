@@ -6,10 +6,12 @@
 //! The comment on each line names the source of the default. If the system documents no default,
 //! the comment begins with `chosen here:` and gives our reason.
 
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 use laggard_sim::scenario::DatabaseSystem;
 use serde::Deserialize;
+
+use crate::document::DocumentTree;
 
 /// Other names of systems, each with the name of its profile.
 pub const SYSTEM_ALIASES: &[(&str, &str)] = &[("postgresql", "postgres"), ("valkey", "redis")];
@@ -57,6 +59,8 @@ pub struct SystemProfile {
     /// The text of the profile's file.
     #[serde(skip)]
     pub(crate) text: &'static str,
+    #[serde(skip)]
+    document: OnceLock<DocumentTree>,
 }
 
 /// The default of one setting in one system.
@@ -100,6 +104,13 @@ impl SystemProfile {
             settings: parse_settings(text),
             ..profile
         }
+    }
+
+    /// Returns the profile as a document. Each trial of a fix needs it, so it is parsed only once.
+    pub(crate) fn document(&self) -> &DocumentTree {
+        self.document.get_or_init(|| {
+            DocumentTree::new(self.name, self.text.as_bytes()).expect("a profile is valid YAML")
+        })
     }
 
     /// Returns the defaults in the order of the profile's file.

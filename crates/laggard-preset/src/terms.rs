@@ -25,7 +25,16 @@ pub static TERMS: LazyLock<Vec<GlossaryTerm>> = LazyLock::new(|| {
 impl GlossaryTerm {
     /// Returns true if `text` contains the term or an alias as whole words.
     pub fn is_in(&self, text: &str) -> bool {
-        self.spellings().any(|pattern| occurs(pattern, text))
+        let lower_case = text.to_lowercase();
+        // The plain search is much faster, and rules most spellings out.
+        let may_occur = |pattern: &&str| {
+            pattern
+                .split(['#', '*'])
+                .all(|part| lower_case.contains(&part.to_lowercase()))
+        };
+        self.spellings()
+            .filter(may_occur)
+            .any(|pattern| occurs(pattern, text))
     }
 
     /// Returns true if `text` is exactly the term or an alias, ignoring case.

@@ -92,7 +92,7 @@ fn explain_no_match(query: &str) -> NoMatch {
 fn suggestion(unknown: &str) -> String {
     let known = PRESETS
         .iter()
-        .flat_map(|preset| preset.search_text.lines())
+        .flat_map(SearchablePreset::keywords)
         .filter(|word| word.len() > 4);
     match nearest(unknown, known) {
         Some(near) => format!("did you mean {}? ", quoted(near)),
