@@ -44,6 +44,15 @@ fn check_losses(checked: &CheckedRun) -> Result<(), TestCaseError> {
         .collect();
     prop_assert_eq!(&logged, &lost, "logged at {}", now);
 
+    let outcomes = ledger.write_outcomes(simulation);
+    prop_assert_eq!(
+        outcomes.overwritten + outcomes.rolled_back + outcomes.lost,
+        lost.len() as u64,
+        "{:?} at {}",
+        outcomes,
+        now
+    );
+
     for loss in losses {
         if let Some(was_rolled_back) = oracle.was_rolled_back(loss.write) {
             prop_assert_eq!(
