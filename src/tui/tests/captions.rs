@@ -239,9 +239,11 @@ impl Judge<'_> {
                         message.blocked_by.is_none() && message.arrives == view.position.time + left
                     })
             }
-            CopyState::BehindPartition | CopyState::BehindCutLink => snapshot
-                .node_ids()
-                .any(|sender| snapshot.blocks(sender, node)),
+            CopyState::BehindPartition | CopyState::BehindCutLink => {
+                // Over TCP, a cut of one direction also blocks the other.
+                let cuts = snapshot.run.simulation().partitions();
+                snapshot.node_ids().any(|sender| cuts.blocks(sender, node))
+            }
             CopyState::ReceiverDown => snapshot.replica(node).status == NodeStatus::Crashed,
             CopyState::ReceiverFrozen => snapshot.replica(node).status == NodeStatus::Frozen,
             CopyState::HeldBack => !snapshot.replica(node).held_back.is_empty(),

@@ -255,7 +255,11 @@ fn cluster(which: usize) -> Stage {
 fn has_typed_write_or_fault(before: &Snapshot, after: &Snapshot) -> bool {
     let applied = &after.run.log()[..after.commands.so_far];
     let new = applied.get(before.commands.so_far..).unwrap_or_default();
-    new.iter().filter(|logged| is_typed(logged)).any(|logged| {
+    // After a step back, the running clock replays commands that were typed earlier.
+    let unseen = new
+        .iter()
+        .filter(|logged| !before.run.log().contains(logged));
+    unseen.filter(|logged| is_typed(logged)).any(|logged| {
         let is_fault = matches!(
             logged.command,
             Command::Partition { .. }
