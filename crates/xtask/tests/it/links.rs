@@ -102,7 +102,7 @@ fn the_table_of_contents_lists_every_page() {
 }
 
 /// The guides that are about files and commands, and not about the screen.
-const GUIDES_WITHOUT_A_SCREEN: [&str; 12] = [
+const GUIDES_WITHOUT_A_SCREEN: [&str; 11] = [
     "find.md",
     "first-preset.md",
     "histories.md",
@@ -114,15 +114,14 @@ const GUIDES_WITHOUT_A_SCREEN: [&str; 12] = [
     "problems.md",
     "staleness.md",
     "sweeps.md",
-    "with-postgres.md",
 ];
 
 #[test]
 fn each_guide_about_the_screen_opens_with_a_picture() {
     let summary = read("docs/SUMMARY.md");
     let (guides, _) = summary
-        .split_once("# Reference")
-        .expect("the reference follows the guides");
+        .split_once("# The race detector")
+        .expect("the detector, which has no screen, follows the guides");
     for rest in guides.split("](").skip(1) {
         let (file, _) = rest.split_once(')').expect("the link ends");
         if file.starts_with("tutorials/") || GUIDES_WITHOUT_A_SCREEN.contains(&file) {
