@@ -7,7 +7,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use super::{ClientRequest, CoordinatorAction, replica_protocol::ReplicaContext};
+use super::{ClientRequest, CoordinatorAction, ReplicaOutput, replica_protocol::ReplicaContext};
 use crate::{
     base::{OperationId, WriteId},
     data::{ConflictResolution, Version},
@@ -108,7 +108,14 @@ impl ReplicaContext<'_, '_> {
         let held = self.store.held(request.key);
         let is_here =
             |version: &&Arc<Version>| held.reflects(version, ConflictResolution::LogOrder);
-        let version = Arc::clone(write.versions.iter().find(is_here)?);
+        // The table lists a version only after the handler that has made it returns.
+        let just_made = self.out.iter().filter_map(|output| match output {
+            ReplicaOutput::Accepted { op, version } if op.operation() == request.op.operation() => {
+                Some(version)
+            }
+            _ => None,
+        });
+        let version = Arc::clone(write.versions.iter().chain(just_made).find(is_here)?);
         let action = CoordinatorAction::Recognised { write: version.id };
         self.record_action(request.op, request.key, action);
         Some(version)
