@@ -14,7 +14,7 @@ use super::{
     request::OperationRequest,
     retried_writes::CounterState,
     state::{FinishedOperation, Ledger, OpenRequest, ReadRecord},
-    write_record::{WriteReply, WriteRequest},
+    write_record::{WriteReply, WriteRequest, WriteStorage},
 };
 use crate::check::{
     AnomalyKind, Staleness, Stamping,
@@ -123,11 +123,8 @@ impl Ledger {
             self.times_to_consistency.push(SimDuration::ZERO);
             self.suspect(version.key, version.id);
         }
-        // A program may acknowledge a write that it never shows. So may a replica, if the write is a
-        // delete whose grace period is already over.
-        let may_be_too_old =
-            version.value.is_tombstone() && simulation.settings().protocol.tombstones().is_some();
-        if may_be_too_old || self.keys[version.key.index()].conflicts.is_opaque() {
+        // A program may acknowledge a write that it never shows.
+        if self.keys[version.key.index()].conflicts.is_opaque() {
             self.suspect(version.key, version.id);
         }
         self.note_origin(op, version, simulation.skew(node));
@@ -262,7 +259,15 @@ impl Ledger {
         at: RunPosition,
     ) {
         self.tally.writes += 1;
-        self.keys[request.key.index()].acknowledge(write, at.time);
+        let history = &mut self.keys[request.key.index()];
+        history.acknowledge(write, at.time);
+        // A replica also acknowledges a write that it finds too old to store, and reports no drop.
+        if history
+            .record(write)
+            .is_some_and(|record| record.storage == WriteStorage::Nowhere)
+        {
+            self.suspect(request.key, write);
+        }
         let recent = request.recent(PastKind::Written, version.map(|_| write), at);
         self.clients[request.client.index()].on_success(recent);
         self.remember(
