@@ -24,6 +24,7 @@
 
 mod act;
 pub(crate) mod app;
+mod client_names;
 pub mod files;
 pub mod frame;
 pub mod game;

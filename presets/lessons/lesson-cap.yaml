@@ -6,7 +6,7 @@
 title: CAP and PACELC
 about: An airline changes a gate while Perth is cut off. What can the store do, and what does consistency cost when the network works?
 lesson:
-  minutes: 6
+  minutes: 7
   predict: what a store can do during a partition, and what consistency costs when there is no partition
   terms: [CAP, CP, availability, AP, PACELC]
   rule: During a partition, either some requests fail (CP) or reads may be stale (AP). At other times, a store either waits for other replicas or risks stale reads.
@@ -58,6 +58,24 @@ script:
   - judge: {a: {write: last, took: {at_most: 1ms}}, b: {write: last, took: {at_most: 140ms}}, c: {write: last, took: {at_most: 280ms}}}
     answer: c
   - say: "Every write waits 280 ms for the round trip. PACELC sums this up: in a partition (P), choose A or C; else (E), choose low latency (L) or C."
-    claim: {write: last, took: 280ms}
+    claim: {all: [{write: last, took: 280ms}, {timed_out: 1}, {stale_reads: 1}]}
+  - set: {write: one, read: one}
+    show: metrics
+  - traffic: {level: heavy, values: [D2, E5, F9]}
+  - pause: 7500ms
+  - isolate: perth
+  - pause: 9s
+  - heal: all
+  - pause: 2s
+  - say: Ann and Zoe now read all the time. At ONE, a partition made their reads stale, and no further request failed.
+    claim: {all: [{stale_reads: {at_least: 20}}, {timed_out: 1}]}
+  - set: {write: quorum, read: quorum}
+  - pause: 5500ms
+  - isolate: perth
+  - pause: 9s
+  - heal: all
+  - pause: 2s
+  - say: At QUORUM, the same partition made requests fail instead, and the others took longer. Both choices are in this picture.
+    claim: {timed_out: {at_least: 20}}
 
-expect: [converged, {timed_out: 1}, {stale_reads: 1}]
+expect: [converged]

@@ -12,6 +12,7 @@ mod repair;
 mod requests;
 mod restart;
 mod sql;
+mod traffic;
 
 pub(super) use design::{ConflictRule, DesignSetting, MAX_REPLICAS, Replication, Restart};
 use dial::rule_state;
@@ -28,6 +29,7 @@ use laggard_sim::{
 pub(super) use links::parse_probability;
 pub(super) use requests::parse_level;
 pub(super) use restart::new_name;
+pub(super) use traffic::with_clients;
 
 /// Defines [`SettingId`] from rows of the form `Variant "name" state_function, parser;`.
 macro_rules! settings {
@@ -63,6 +65,7 @@ macro_rules! settings {
 settings! {
     WriteLevel "write level" requests::write_level, Some(requests::WRITE_LEVEL);
     ReadLevel "read level" requests::read_level, Some(requests::READ_LEVEL);
+    Traffic "traffic" |snapshot| Ok(traffic::state(snapshot)), None;
     Apply "apply" sql::apply, Some(sql::APPLY);
     SynchronousCommit "sync commit" sql::rule::<SynchronousCommit>, None;
     StandbyNames "sync standbys" sql::standby_names, None;
@@ -102,7 +105,12 @@ impl SettingId {
     /// Returns the reason why a run with a program lacks the setting, or `None` if it has it.
     fn program_obstacle(self) -> Option<NotForPrograms> {
         match self {
-            Self::Timeout | Self::Latency | Self::Loss | Self::Duplication | Self::Order => None,
+            Self::Traffic
+            | Self::Timeout
+            | Self::Latency
+            | Self::Loss
+            | Self::Duplication
+            | Self::Order => None,
             Self::WriteLevel | Self::ReadLevel => Some(NotForPrograms::Levels),
             Self::Cache | Self::CacheTtl => Some(NotForPrograms::Cache),
             Self::Copies => Some(NotForPrograms::Copies),

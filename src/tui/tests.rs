@@ -54,6 +54,7 @@ mod sql;
 pub(crate) mod stage;
 mod topics;
 mod tour;
+mod traffic;
 mod travel;
 mod truth;
 mod tutorial;

@@ -122,10 +122,24 @@ impl ShownProblem {
     }
 }
 
-/// Returns the last anomaly, or a lost write of the same step.
+/// Returns the last anomaly, or a lost write of the same step. If the last command was an
+/// operation that went wrong, the later anomalies of a workload do not count.
 fn latest_anomaly(timeline: &Timeline) -> Option<&Arc<Anomaly>> {
     let anomalies = timeline.ledger().anomalies();
-    let last = anomalies.iter().next_back()?;
+    let mut last = anomalies.iter().next_back()?;
+    if timeline.is_by_workload(last)
+        && !timeline.is_in_past()
+        && let Some(logged) = timeline.log().last()
+        && matches!(logged.command, Command::Submit(_))
+    {
+        let mut later = anomalies
+            .iter()
+            .rev()
+            .take_while(|anomaly| anomaly.position > logged.position);
+        last = later
+            .find(|anomaly| !timeline.is_by_workload(anomaly))
+            .unwrap_or(last);
+    }
     let mut in_step = anomalies.in_step(last.position.step);
     Some(
         in_step

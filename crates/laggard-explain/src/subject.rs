@@ -153,7 +153,7 @@ fn most_telling(timeline: &Timeline, first: Arc<Anomaly>) -> Arc<Anomaly> {
 /// write at that replica, and now misses the write on which that one depends.
 fn revealed_order(timeline: &Timeline, stale: &Anomaly) -> Option<Arc<Anomaly>> {
     // Random clients read in no meaningful order.
-    if stale.kind != AnomalyKind::StaleRead || timeline.simulation().scenario().workload.is_some() {
+    if stale.kind != AnomalyKind::StaleRead || timeline.is_by_workload(stale) {
         return None;
     }
     let mut operations = timeline.history().operations.iter().rev();

@@ -16,6 +16,7 @@
 //! | `outlook` | what a wait is for, and how long it will take |
 //! | `cache` | events at the cache |
 //! | `busy` | the totals of a run with too many events to report each |
+//! | `traffic` | the user's own events among those of a workload, and the score of each fault |
 //! | `words` | the names and values that all captions use |
 
 mod anomalies;
@@ -28,6 +29,7 @@ mod latest;
 mod network;
 mod operations;
 mod outlook;
+mod traffic;
 mod words;
 
 use laggard_explain::sentences::CopyState;
@@ -163,6 +165,8 @@ pub enum CaptionKind {
     StaleCacheEntry(KeyId),
     /// The user's program has failed at this replica.
     ProgramFailed(NodeId),
+    /// A workload has made all the events that the run remembers.
+    Workload,
     /// Too much happens for each event to get a caption.
     Busy {
         /// Whether the run has had a stale read or a lost write.

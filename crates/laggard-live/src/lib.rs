@@ -117,7 +117,7 @@ pub use snapshot::{
     question_outcome::outcome,
     sides::LinkCut,
     step_focus::{Endpoints, StepFocus},
-    suggested_values::{format_typed, next_value, offers},
+    suggested_values::{format_typed, next_value, offers, traffic_values},
     wait::{AnswerCount, SlowRoundTrip, Wait, shortest_round_trip},
 };
 pub use speed::Speed;

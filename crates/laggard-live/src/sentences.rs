@@ -24,6 +24,7 @@ mod reload;
 mod requests;
 mod settings;
 mod status;
+mod traffic;
 
 pub use countdown::countdown_text;
 pub use goal::{GOAL_MISSED, actions_left_text, goal_needs_time, goal_reached};
@@ -38,6 +39,8 @@ pub use settings::{
 };
 pub(crate) use status::ANOMALY_SEARCH_LIMIT;
 pub use status::{RUNS_DIFFER, StatusMessage};
+pub use traffic::level_label;
+pub(crate) use traffic::traffic_meaning;
 
 #[cfg(test)]
 mod tests;

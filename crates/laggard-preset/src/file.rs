@@ -28,8 +28,8 @@ use std::collections::BTreeMap;
 
 pub use cache::{CacheAction, CacheCapacity, CacheConfig, CacheSettings, CacheStep};
 pub use client::{
-    AskPrimaryKeyword, ClientConfig, MissConfig, RetryConfig, WorkloadConfig, WorkloadEnd,
-    WorkloadKeys,
+    AskPrimaryKeyword, ClientConfig, MissConfig, RetryConfig, TrafficConfig, TrafficStep,
+    WorkloadConfig, WorkloadEnd, WorkloadKeys,
 };
 pub use cluster::{
     ClockKindConfig, ClockSkew, ClusterConfig, ReplicaConfig, ReplicaItem, ReplicasConfig,
@@ -87,8 +87,8 @@ pub struct Preset {
 
     /// The seed for all random choices. The same seed gives the same run. Default: 0.
     pub seed: Option<u64>,
-    /// The key that the screen shows first. Default: the first key mentioned in the data, the
-    /// script or the workload, or `x` if there is none.
+    /// The key that the screen shows first. Default: the first key that the workload uses, or else
+    /// the first one mentioned in the data or the script, or `x` if there is none.
     pub key: Option<String>,
     /// Keys that exist from the start, in this order and before all other keys. Default: the keys
     /// mentioned in the data, the script and the workload, in order of appearance.

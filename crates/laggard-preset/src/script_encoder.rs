@@ -14,7 +14,7 @@ use laggard_sim::{
         AdminOrder, AntiEntropy, CausalContext, ClientChange, ClientOperation, ClientPolicy,
         ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation, MemberChange,
         MessageFault, MissHandling, NewReplica, PromotionMethod, ReplicaWait, ReplicationFactor,
-        RoutingPolicy, SettingChange, WritePrecondition,
+        RoutingPolicy, SettingChange, Traffic, WritePrecondition,
     },
     data::{CrdtUpdate, Value},
     net::{ClientMessage, DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
@@ -134,6 +134,7 @@ impl<'a> ScriptEncoder<'a> {
             Command::Cache(command) => step.cache = Some(self.cache_step(command)?),
             Command::Members(change) => self.member_change(&change, &mut step),
             Command::Workload(switch) => step.workload = Some(switch),
+            Command::Traffic(traffic) => step.traffic = Some(self.traffic(&traffic)?),
             Command::Message { id, fault } => {
                 let (fault, by) = match fault {
                     MessageFault::Deliver => (file::MessageFaultKind::Deliver, None),
@@ -150,6 +151,23 @@ impl<'a> ScriptEncoder<'a> {
             }
         }
         Some(step)
+    }
+
+    fn traffic(&self, traffic: &Traffic) -> Option<file::TrafficStep> {
+        if *traffic == traffic.level.into() {
+            return Some(file::TrafficStep::Level(traffic.level));
+        }
+        let clients = traffic.clients.iter().map(|client| self.client(*client));
+        let keys = traffic
+            .keys
+            .iter()
+            .map(|key| Some(self.keys.get(key.index())?.to_string()));
+        Some(file::TrafficStep::Described(file::TrafficConfig {
+            level: traffic.level,
+            clients: clients.collect::<Option<_>>()?,
+            keys: keys.collect::<Option<_>>()?,
+            values: traffic.values.iter().map(literal).collect::<Option<_>>()?,
+        }))
     }
 
     fn member_change(&mut self, change: &MemberChange, step: &mut StepConfig) {

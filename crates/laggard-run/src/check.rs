@@ -19,6 +19,7 @@ mod models;
 mod prediction;
 mod read_probe;
 pub mod run_history;
+mod score;
 mod sentence;
 mod sides;
 mod staleness_cause;
@@ -44,6 +45,7 @@ pub use prediction::{
     CoordinatorModel, ForecastError, ForecastResult, StalenessForecast, TrialResult,
 };
 pub use read_probe::{ProbeOutcome, ReadProbe};
+pub use score::{Phase, Score, ScoreColumn, ScoreColumns, StandingFault};
 pub use sides::SideAvailability;
 pub use staleness_cause::{
     DeliveryObstacle, MissingWriteTrace, StalenessExplanation, explain, trace_write,

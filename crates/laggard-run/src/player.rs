@@ -221,9 +221,12 @@ impl Player {
 
 impl RunTarget {
     /// Returns the point at which a [`Player`] stops the workload, if the script ends at the playhead.
-    /// Returns `None` if no workload is running.
+    /// Returns `None` if no workload is running, and for traffic, which ends with the script.
     fn end_of_workload(timeline: &Timeline) -> Option<Self> {
         let simulation = timeline.simulation();
+        if simulation.traffic().is_some() {
+            return None;
+        }
         let workload = simulation.scenario().workload.as_ref()?;
         let end = match simulation.workload_stops() {
             Some(end) => Self::Time(end),

@@ -17,6 +17,7 @@ mod protocol;
 mod retry;
 mod settings;
 mod shared_operation;
+mod traffic;
 
 pub use crate::protocol::{
     chain::policy::ChainPolicy,
@@ -61,3 +62,4 @@ pub use protocol::{
 pub use retry::{TimeoutHandling, WriteRetries};
 pub use settings::{ClusterSettings, ReplicationFactor, SettingChange, WritePropagation};
 pub use shared_operation::SharedOperation;
+pub use traffic::{Traffic, TrafficLevel, TrafficPace};

@@ -25,6 +25,8 @@ use ratatui::{
     widgets::{Paragraph, Widget},
 };
 
+use crate::metrics::over_time::TimeChart;
+
 /// The rows of the lowest cards: their names and their values.
 const MIN_CARD_ROWS: u16 = 2;
 /// A larger cluster has no cards above a drawing.
@@ -53,12 +55,14 @@ impl ScriptDrawing {
             Drawing::Rounds => rounds::lines(snapshot, styles, area),
             Drawing::Exchange => exchange::lines(snapshot, styles, area.width),
             Drawing::Operations => operations::lines(snapshot, styles, area),
+            Drawing::Metrics => Some(TimeChart::of_all(snapshot, styles).lines(area.as_size())),
         }?;
         let width = lines.iter().map(Line::width).max().unwrap_or(0);
         if cells(width) > area.width || cells(lines.len()) > area.height {
             return None;
         }
-        let has_cards = snapshot.view.replicas.len() <= MAX_CARDS;
+        let has_cards =
+            snapshot.view.replicas.len() <= MAX_CARDS && snapshot.drawing() != Drawing::Metrics;
         Some(Self { lines, has_cards })
     }
 

@@ -1,20 +1,19 @@
-//! The Metrics tab: the time to consistency, which is how long a write takes until every replica
-//! has it or a write that supersedes it, how long the replicas differed, and the share of stale reads.
+//! The Metrics tab, which says how a run went, and the line of the score on the Replicas tab.
+//!
+//! A run with a workload or with many operations gets the chart of `over_time`. Any other run gets
+//! plain counts, above the replication lag:
 //!
 //! ```text
-//! Time to consistency            share of the completed writes
-//! median           2.4 s   100 % ┤            ┏━━━━━━━
-//! 99th percentile  3 s      50 % ┤     ┏━━●━━━┛
-//!                            0 % └─────┛───┬─────────┬
-//! Stale reads                    0        2 s       4 s
-//! 25 %, 1 of 4                     time since the write
+//! writes   2   2 acknowledged   1 LOST    0 failed   slowest 0 s
+//! reads    4   3 fresh          1 STALE   0 failed   slowest 0 s
 //! ```
 
-mod chart;
+mod distribution;
+pub(crate) mod over_time;
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::Snapshot;
-use laggard_run::check::TimeToConsistency;
+use laggard_run::check::{Score, TimeToConsistency};
 use laggard_sim::{SimDuration, percentile};
 use laggard_support::text::pluralize;
 use laggard_term::{
@@ -25,105 +24,154 @@ use ratatui::{
     buffer::Buffer,
     layout::{
         Constraint::{Fill, Length},
-        Layout, Rect,
+        Layout, Rect, Size,
     },
-    text::Line,
+    text::{Line, Span},
     widgets::{Paragraph, Widget},
 };
 
-use super::{flow::flow, scale::format_per_mille};
-use chart::ConsistencyChart;
+use self::{distribution::ConsistencyChart, over_time::TimeChart};
+use super::flow::flow;
 
+/// Without a workload, a run needs this many operations for the chart over time.
+const MIN_OPERATIONS_FOR_CHART: u64 = 20;
+const MIN_WRITES_FOR_DISTRIBUTION: usize = 10;
 /// With fewer writes than this, the 99th percentile is only the slowest write.
 const MIN_WRITES_FOR_P99: usize = 100;
-/// From this width on the figures stand beside the chart, and otherwise above it.
-const MIN_WIDTH_FOR_COLUMNS: u16 = 56;
-const FIGURES_WIDTH: u16 = 25;
-/// The width of a figure's name, including the gap after it.
-const NAME_WIDTH: usize = 17;
+const DISTRIBUTION_SIZE: Size = Size::new(32, 16);
+/// The chart over time gives only its columns beyond these to the distribution.
+const MIN_CHART_WIDTH: u16 = 76;
+/// The columns between two figures or two charts.
+const GAP: u16 = 3;
 
-/// The figures and the chart of the Metrics tab.
+/// The figures and the charts of the Metrics tab.
 pub struct Metrics<'a> {
     /// The run that is measured.
     pub snapshot: &'a Snapshot,
     /// The colours and glyphs to draw with.
     pub styles: Styles<'a>,
-    /// The name of the key that writes. It is `None` in an exported frame, which names no keys.
-    pub write_key: Option<String>,
 }
 
 impl Widget for Metrics<'_> {
-    fn render(self, area: Rect, buffer: &mut Buffer) {
+    fn render(self, mut area: Rect, buffer: &mut Buffer) {
         let run = &self.snapshot.run;
         let writes = run.ledger().time_to_consistency(run.simulation());
-
-        let has_columns = area.width >= MIN_WIDTH_FOR_COLUMNS;
-        let width = if has_columns {
-            FIGURES_WIDTH
-        } else {
-            area.width
-        };
-        let mut lines = self.time_lines(&writes.times, width);
-        for text in incomplete_texts(&writes)
-            .into_iter()
-            .chain(self.divergence_text())
+        let consistency = self.consistency_facts(&writes);
+        if writes.times.len() >= MIN_WRITES_FOR_DISTRIBUTION
+            && area.width >= MIN_CHART_WIDTH + GAP + DISTRIBUTION_SIZE.width
         {
-            lines.extend(self.sentence(text, ColourRole::Text, width));
+            let columns = Layout::horizontal([Fill(1), Length(DISTRIBUTION_SIZE.width)]);
+            let [rest, side] = columns.spacing(GAP).areas(area);
+            self.render_distribution(&writes, side, buffer);
+            area = rest;
         }
-        let reads = self.read_lines();
-        if has_columns && lines.len() + reads.len() < usize::from(area.height) {
-            lines.push(Line::default());
-        }
-        lines.extend(reads);
-        let layout = if has_columns {
-            Layout::horizontal([Length(width), Fill(1)]).spacing(3)
-        } else {
-            Layout::vertical([Length(cells(lines.len())), Fill(1)]).spacing(1)
-        };
-        let [figures, plot] = layout.areas(area);
-        Paragraph::new(lines).render(figures, buffer);
 
-        if writes.times.is_empty() {
-            Paragraph::new(self.introduction(&writes, plot.width)).render(plot, buffer);
+        let score = self.snapshot.score();
+        let mut lines = Vec::new();
+        let mut below = vec![Line::default()];
+        below.extend(fill_lines(consistency, area.width));
+        let chart = if run.simulation().has_had_workload()
+            || score.operations() >= MIN_OPERATIONS_FOR_CHART
+        {
+            // The number of these facts changes with every write, and the chart must hold still.
+            below.resize(2, Line::default());
+            TimeChart::of_all(self.snapshot, self.styles)
         } else {
-            let chart = ConsistencyChart {
-                times: &writes.times,
-                styles: self.styles,
-            };
-            chart.render(plot, buffer);
-        }
+            lines = self.count_lines(&score, area.width);
+            lines.push(Line::default());
+            if let Some(text) = self.divergence_text() {
+                below.extend(flow(
+                    &[self.styles.span(text, ColourRole::Text)],
+                    area.width,
+                ));
+            }
+            TimeChart::of_lag(self.snapshot, self.styles)
+        };
+        let height = area.height.saturating_sub(cells(lines.len() + below.len()));
+        lines.extend(chart.lines(Size::new(area.width, height)));
+        lines.extend(below);
+        Paragraph::new(lines).render(area, buffer);
     }
 }
 
 impl Metrics<'_> {
-    fn sentence(
-        &self,
-        text: impl Into<String>,
-        role: ColourRole,
-        width: u16,
-    ) -> Vec<Line<'static>> {
-        flow(&[self.styles.span(text, role)], width)
+    fn render_distribution(&self, writes: &TimeToConsistency, area: Rect, buffer: &mut Buffer) {
+        let [title, plot] = Layout::vertical([1, DISTRIBUTION_SIZE.height]).areas(area);
+        self.styles
+            .span("Time to consistency", ColourRole::Title)
+            .render(title, buffer);
+        let chart = ConsistencyChart {
+            times: &writes.times,
+            styles: self.styles,
+        };
+        chart.render(plot, buffer);
     }
 
-    /// Returns the figures of the sorted `times`, and says which writes they cover.
-    fn time_lines(&self, times: &[SimDuration], width: u16) -> Vec<Line<'static>> {
-        let figure = |name: &str, percent: u8| {
-            let time = percentile(times, percent).map_or_else(|| "–".into(), short_duration);
-            let name = format!("{name:<NAME_WIDTH$}");
-            self.styles.span(name, ColourRole::Text) + self.styles.span(time, ColourRole::Title)
+    fn count_lines(&self, score: &Score, width: u16) -> Vec<Line<'static>> {
+        let styles = self.styles;
+        let heading = |name: &str, count: u64| {
+            styles.span(format!("{name:<6} {count:>2}"), ColourRole::Title)
         };
-        let writes = pluralize(times.len() as u64, "completed write");
-        let upper = match times.len() {
-            1..MIN_WRITES_FOR_P99 => figure("slowest", 100),
-            _ => figure("99th percentile", 99),
+        let successes = |count: u64, name: &str| {
+            styles.span(format!("{count:>2} {name:<12}"), ColourRole::Text)
         };
+        let slowest =
+            |time| styles.span(format!("slowest {}", short_duration(time)), ColourRole::Dim);
 
-        let mut lines = self.sentence("Time to consistency", ColourRole::Title, width);
-        lines.extend([figure("median", 50), upper]);
-        if !times.is_empty() {
-            lines.extend(self.sentence(format!("Of {writes}."), ColourRole::Dim, width));
+        let mut writes = vec![
+            heading("writes", score.writes + score.failed_writes),
+            successes(score.writes, "acknowledged"),
+            trouble_count(score.lost_writes, "lost ", styles),
+            trouble_count(score.failed_writes, "failed", styles),
+        ];
+        if score.writes > 0 {
+            writes.push(slowest(score.slowest_write));
         }
-        lines
+        let mut reads = vec![
+            heading("reads", score.reads() + score.failed_reads),
+            successes(score.fresh_reads, "fresh"),
+            trouble_count(score.stale_reads, "stale", styles),
+            trouble_count(score.failed_reads, "failed", styles),
+        ];
+        if score.reads() > 0 {
+            reads.push(slowest(score.slowest_read));
+        }
+        [fill_lines(writes, width), fill_lines(reads, width)].concat()
+    }
+
+    /// Returns a heading and the facts about the time to consistency, the most important first.
+    /// Returns nothing before the first write.
+    fn consistency_facts(&self, writes: &TimeToConsistency) -> Vec<Span<'static>> {
+        let mut facts = Vec::new();
+        let upper = if writes.times.len() < MIN_WRITES_FOR_P99 {
+            ("slowest", 100)
+        } else {
+            ("p99", 99)
+        };
+        for (name, percent) in [("median", 50), upper] {
+            if let Some(time) = percentile(&writes.times, percent) {
+                facts.push(format!("{name} {}", short_duration(time)));
+            }
+        }
+        for (count, fate) in [
+            (writes.open.len() as u64, "open"),
+            (writes.disappeared, "disappeared"),
+            (writes.untracked, "untracked"),
+        ] {
+            if count > 0 {
+                facts.push(format!("{} {fate}", pluralize(count, "write")));
+            }
+        }
+        if facts.is_empty() {
+            return Vec::new();
+        }
+        let mut spans = vec![self.styles.span("Time to consistency", ColourRole::Title)];
+        spans.extend(
+            facts
+                .into_iter()
+                .map(|fact| self.styles.span(fact, ColourRole::Text)),
+        );
+        spans
     }
 
     /// Says how long the replicas have differed, or did so last.
@@ -137,56 +185,55 @@ impl Metrics<'_> {
         (span > SimDuration::ZERO)
             .then(|| format!("The replicas {verb} for {}.", short_duration(span)))
     }
+}
 
-    fn read_lines(&self) -> [Line<'static>; 2] {
-        let styles = self.styles;
-        let stale = self.snapshot.tally.stale_reads;
-        let reads = self.snapshot.tally.reads;
-        let share = match (stale, reads) {
-            (_, 0) => styles.span("no reads yet", ColourRole::Dim),
-            (0, _) => styles.span(format!("0 %, 0 of {reads}"), ColourRole::Text),
-            _ => {
-                let share = format_per_mille((stale * 1_000).div_ceil(reads));
-                styles.span(format!("{share}, {stale} of {reads}"), ColourRole::Trouble)
-            }
+/// Returns the line that counts the fresh and stale reads, the lost writes and the failed operations.
+/// The counts keep their places while they grow, if `width` allows that.
+pub fn score_line(score: &Score, width: u16, styles: Styles<'_>) -> Line<'static> {
+    const COUNT_WIDTH: usize = 14;
+    let counts = [
+        styles.span(format!("{} fresh", score.fresh_reads), ColourRole::Text),
+        trouble_count(score.stale_reads, "stale", styles),
+        trouble_count(score.lost_writes, "lost", styles),
+        trouble_count(score.failed(), "failed", styles),
+    ];
+    let mut line = Line::default();
+    let is_roomy = usize::from(width) >= counts.len() * COUNT_WIDTH;
+    for count in counts {
+        let padding = if is_roomy {
+            COUNT_WIDTH.saturating_sub(count.width())
+        } else {
+            0
         };
-        let title = styles.span("Stale reads", ColourRole::Title);
-        [title.into(), share.into()]
+        line.push_span(" ".repeat(padding.max(1)));
+        line.push_span(count);
     }
+    line.centered()
+}
 
-    /// Returns the text that stands in place of the chart until a write has reached every replica.
-    fn introduction(&self, writes: &TimeToConsistency, width: u16) -> Vec<Line<'static>> {
-        let text = "The time to consistency is how long it takes until every replica has a write, \
-                    or one that supersedes it. Until then, the write is open. A chart appears \
-                    here when the first write is complete.";
-        let mut lines = self.sentence(text, ColourRole::Dim, width);
-        if let Some(key) = &self.write_key
-            && writes.open.is_empty()
-        {
-            let advice = format!("Press {key} to write.");
-            lines.push(Line::default());
-            lines.extend(self.sentence(advice, ColourRole::Text, width));
-        }
-        lines
+/// Returns a count of things that went wrong, which stands out unless it is 0.
+fn trouble_count(count: u64, name: &str, styles: Styles<'_>) -> Span<'static> {
+    if count == 0 {
+        styles.span(format!("0 {name}"), ColourRole::Dim)
+    } else {
+        styles.span(
+            format!("{count} {}", name.to_uppercase()),
+            ColourRole::Trouble,
+        )
     }
 }
 
-/// Returns a sentence for each kind of write that has no time to consistency.
-fn incomplete_texts(writes: &TimeToConsistency) -> Vec<String> {
-    let mut texts = Vec::new();
-    if let Some(age) = writes.oldest_open().map(short_duration) {
-        texts.push(match writes.open.len() {
-            1 => format!("1 write has been open for {age}."),
-            count => format!("{count} writes are open, the oldest for {age}."),
-        });
-    }
-    for (count, fate) in [
-        (writes.disappeared, "disappeared"),
-        (writes.untracked, "went untracked"),
-    ] {
-        if count > 0 {
-            texts.push(format!("{} {fate}.", pluralize(count, "write")));
+/// Puts as many whole facts on each line as fit `width`.
+fn fill_lines(facts: Vec<Span<'static>>, width: u16) -> Vec<Line<'static>> {
+    let mut lines: Vec<Line<'static>> = Vec::new();
+    for fact in facts {
+        match lines.last_mut() {
+            Some(line) if cells(line.width() + fact.width()) + GAP <= width => {
+                line.push_span(" ".repeat(GAP.into()));
+                line.push_span(fact);
+            }
+            _ => lines.push(fact.into()),
         }
     }
-    texts
+    lines
 }

@@ -5,7 +5,7 @@ use laggard_widgets::members::staying_replicas;
 
 use crate::tui::{
     keys::Action,
-    settings::{DesignSetting, MAX_REPLICAS, Restart, SettingId, TurnDirection},
+    settings::{DesignSetting, MAX_REPLICAS, Restart, SettingId, TurnDirection, with_clients},
     state::{
         ActionResult, CommandPlan, Effect, PromptKind, SettingRow, SidePanel, Ui, key_source,
         refusal, request_from_key,
@@ -123,7 +123,12 @@ fn turn_live(setting: SettingId, direction: TurnDirection, snapshot: &Snapshot) 
     let why = match setting.state(snapshot) {
         Err(why) => format!("{name}: {why}"),
         Ok(state) => match state.command_for(direction) {
-            Some(command) => return Ok(request_from_key(Action::Settings, vec![command.clone()])),
+            Some(command) => {
+                return Ok(request_from_key(
+                    Action::Settings,
+                    with_clients(command, snapshot),
+                ));
+            }
             None => format!("{name}: this is its limit"),
         },
     };

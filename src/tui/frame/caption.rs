@@ -28,7 +28,10 @@ use super::{
     coach, lab_stage,
     notice::{self, Notice},
 };
-use crate::tui::{keys::Action, state::Ui};
+use crate::tui::{
+    keys::{Action, View},
+    state::Ui,
+};
 
 /// The rows that are kept for a caption, even if it needs fewer.
 const MIN_HEIGHT: u16 = 2;
@@ -88,7 +91,7 @@ impl<'a> Caption<'a> {
         if status.is_none() && !is_new_anomaly {
             status = wait_text(ui, snapshot);
         }
-        let mut headline = Headline::from(latest);
+        let mut headline = fault_scores(ui, snapshot, latest.kind).unwrap_or_else(|| latest.into());
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);
         }
@@ -275,6 +278,19 @@ pub(crate) fn is_from_script(snapshot: &Snapshot) -> bool {
     snapshot.goal_attempt.is_some() || snapshot.script.said.is_some()
 }
 
+/// Returns the score of the last faults, if Metrics shows a workload and the user's last action began
+/// or ended a fault.
+fn fault_scores(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<Headline> {
+    let is_fault = matches!(
+        latest,
+        CaptionKind::Partitioned | CaptionKind::Healed | CaptionKind::Fault(..)
+    );
+    if !is_fault || ui.view != View::Metrics || !snapshot.run.simulation().has_had_workload() {
+        return None;
+    }
+    ui.calm_picture.shown(snapshot).fault_scores()
+}
+
 /// Says what happens next and when, unless the user is advised to write, read or heal.
 fn wait_text(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     if snapshot.is_busy() || !snapshot.is_running() {
@@ -297,7 +313,10 @@ fn advice(ui: &Ui, snapshot: &Snapshot, latest: CaptionKind) -> Option<String> {
     }
     // After an anomaly the caption needs its rows for the cause, and the key line offers the
     // explanation.
-    if latest.is_anomaly() || matches!(latest, CaptionKind::Busy { .. }) {
+    if latest.is_anomaly()
+        || matches!(latest, CaptionKind::Busy { .. })
+        || snapshot.run.simulation().workload_running()
+    {
         return None;
     }
     let advice = coach::advice(ui, snapshot)?;

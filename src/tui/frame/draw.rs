@@ -21,7 +21,7 @@ use laggard_widgets::{
     cluster::ClusterPicture,
     drawings::ScriptDrawing,
     events::EventTable,
-    metrics::Metrics,
+    metrics::{Metrics, score_line},
     ribbons::{Bookmark, Ribbons},
     spacing::row_if,
 };
@@ -36,7 +36,6 @@ use ratatui::{
 
 use super::{footer::Footer, header::Header, key_line::KeyLine, notice::Notice};
 use crate::tui::{
-    keys::{Action, main_key},
     panels,
     state::{
         FooterHeight, LastFrame, ListKind, Overlay, SidePanel, StatusLine, SummaryPage, Ui, View,
@@ -207,8 +206,8 @@ impl Canvas<'_> {
             }
             Some(Panel::Prompt) | None => self.ui.view,
         };
-        let has_cards_above = !matches!(view, View::Replicas | View::Timeline)
-            && area.height >= LOW_CARDS + self.blank() + MIN_TAB_HEIGHT;
+        let has_cards_above =
+            view == View::Events && area.height >= LOW_CARDS + self.blank() + MIN_TAB_HEIGHT;
         let mut area = area;
         if has_cards_above {
             let [cards, rest] = Layout::vertical([Length(LOW_CARDS), Fill(1)])
@@ -239,6 +238,7 @@ impl Canvas<'_> {
             return self.draw_cluster(cards);
         }
 
+        let area = self.draw_score(area);
         let reserved = ScriptDrawing::reserved_rows(self.snapshot);
         if reserved > 0 && self.ui.side_panel == SidePanel::Closed {
             return self.draw_cluster_above(reserved, area);
@@ -267,6 +267,17 @@ impl Canvas<'_> {
         } else {
             self.draw_cluster(area);
         }
+    }
+
+    /// Draws the score of a run with a workload in the last row of `area`. Returns the rows above it.
+    fn draw_score(&mut self, area: Rect) -> Rect {
+        let snapshot = self.ui.calm_picture.shown(self.snapshot);
+        if !snapshot.run.simulation().has_had_workload() || area.height <= LOW_CARDS {
+            return area;
+        }
+        let [rest, row] = Layout::vertical([Fill(1), Length(1)]).areas(area);
+        score_line(&snapshot.score(), row.width, self.ui.styles()).render(row, self.buffer);
+        rest
     }
 
     fn draw_cluster(&mut self, area: Rect) {
@@ -304,8 +315,7 @@ impl Canvas<'_> {
 
     fn draw_metrics(&mut self, area: Rect) {
         let metrics = Metrics {
-            write_key: (!self.ui.is_export).then(|| main_key(Action::Write)),
-            snapshot: self.snapshot,
+            snapshot: self.ui.calm_picture.shown(self.snapshot),
             styles: self.ui.styles(),
         };
         metrics.render(area, self.buffer);

@@ -407,6 +407,17 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
                 snapshot,
             );
         }
+        View::Metrics if snapshot.run.simulation().workload_running() => {
+            let fault = if snapshot.view.partitions.is_empty() {
+                Action::Isolate
+            } else {
+                Action::Heal
+            };
+            hints.add_all(
+                &[fault, Action::Settings, Action::Explain, Action::PauseOrRun],
+                snapshot,
+            );
+        }
         View::Metrics => hints.add_all(
             &[
                 Action::PauseOrRun,
@@ -422,7 +433,9 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
 fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     let latest = snapshot.caption().kind;
     let has_several_keys = snapshot.view.keys.len() > 1;
-    if snapshot.is_busy() {
+    let has_workload = snapshot.is_running() && snapshot.run.simulation().workload_running();
+    let is_busy = has_workload || snapshot.is_busy();
+    if is_busy {
         hints.add_all(&[Action::PauseOrRun, Action::Explain], snapshot);
     } else if latest.is_trouble() && !snapshot.has_question() {
         hints.add_usual(Action::Explain, snapshot);
@@ -443,7 +456,7 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     }
 
     let is_guided = coach::is_within_script(snapshot) || snapshot.goal_attempt.is_some();
-    if !is_guided && !snapshot.is_busy() {
+    if !is_guided && !is_busy {
         // During a partition the advice alternates between keys that have their places below.
         let has_place = |action: &Action| {
             !snapshot.view.partitions.is_empty()

@@ -37,7 +37,7 @@ impl View {
             Self::Replicas => "The value of each replica, and messages in flight",
             Self::Timeline => "Which value each replica held when, with the messages between them",
             Self::Events => "Every read and write with its verdict, and the events between them",
-            Self::Metrics => "The time to consistency, and the share of stale reads",
+            Self::Metrics => "Stale reads, lost writes, failures, latency and lag over time",
         }
     }
 }

@@ -22,6 +22,7 @@ use serde_yaml::{Value, to_value};
 use thiserror::Error;
 
 use super::design::{ConflictRule, Design, Replication, Restart, RestartObstacle, opened_preset};
+use super::traffic;
 
 /// The names for new replicas, if the names of the others do not end in numbers.
 const CITIES: [&str; 9] = [
@@ -77,10 +78,11 @@ impl Restart {
         let scenario = Arc::new(scenario);
 
         let mut trial = Simulation::new(Arc::clone(&scenario), scenario.seed);
-        let (commands, rejected): (Vec<Command>, Vec<Command>) = chain_timeout(&scenario)
+        let (mut commands, rejected): (Vec<Command>, Vec<Command>) = chain_timeout(&scenario)
             .into_iter()
             .chain(changed_settings(snapshot, &scenario))
             .partition(|change| self.keeps(change) && trial.apply(change, &mut Vec::new()).is_ok());
+        commands.extend(traffic::carry_over(snapshot, &trial));
 
         let change = self.describe();
         let dropped = self.dropped(&rejected, &scenario, snapshot);

@@ -60,8 +60,8 @@ fn changed_by(command: &Command) -> &'static [SettingId] {
         | Command::Promote(..)
         | Command::Admin(..)
         | Command::Cache(_)
-        | Command::Members(_)
-        | Command::Workload(_) => &[],
+        | Command::Members(_) => &[],
+        Command::Workload(_) | Command::Traffic(_) => &[SettingId::Traffic],
     }
 }
 

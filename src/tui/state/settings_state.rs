@@ -15,17 +15,19 @@ pub(crate) enum SettingRow {
 }
 
 /// The settings that a lecture changes, in the order of the panel.
-const FIRST: [SettingRow; 11] = [
+const FIRST: [SettingRow; 13] = [
     SettingRow::Design(DesignSetting::Replicas),
     SettingRow::Design(DesignSetting::Replication),
     SettingRow::Live(SettingId::WriteLevel),
     SettingRow::Live(SettingId::ReadLevel),
+    SettingRow::Live(SettingId::Traffic),
+    SettingRow::Live(SettingId::Latency),
+    SettingRow::Live(SettingId::Timeout),
     SettingRow::Design(DesignSetting::Conflicts),
     SettingRow::Design(DesignSetting::Zones),
     SettingRow::Live(SettingId::Cache),
     SettingRow::Live(SettingId::CacheTtl),
     SettingRow::Live(SettingId::Loss),
-    SettingRow::Live(SettingId::Latency),
     SettingRow::Live(SettingId::Copies),
 ];
 
@@ -93,6 +95,7 @@ impl SettingRow {
             Self::Design(Conflicts) => "conflicts resolution merge lww siblings crdts counter set",
             Self::Design(Zones) => "data centres data centers datacenters dc regions sites geo",
             Self::Live(Id::WriteLevel | Id::ReadLevel) => "consistency levels quorums",
+            Self::Live(Id::Traffic) => "workload load busy random light heavy",
             Self::Live(Id::Cache) => "caches caching invalidation memcached",
             Self::Live(Id::CacheTtl) => "expiry time to live",
             Self::Live(Id::Loss) => "packet loss lossy lose lost messages dropped unreliable",

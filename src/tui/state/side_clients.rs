@@ -10,11 +10,7 @@ use laggard_sim::{
     action::{ClientChange, ClientOperation, ClientSpec, Command},
 };
 
-/// The names of clients that join. Each begins with another letter.
-const NAMES: [&str; 16] = [
-    "ann", "ben", "cleo", "dev", "eve", "finn", "gia", "hugo", "ida", "jon", "kim", "leo", "mia",
-    "ned", "ola", "pia",
-];
+use crate::tui::client_names::free_names;
 
 /// Returns true if the keys keep clients on their sides.
 ///
@@ -98,46 +94,15 @@ pub(super) fn newcomers(
         candidates.find(|node| side.contains(node)).copied()
     });
     homes
-        .zip(free_names(snapshot))
+        .zip(free_names(snapshot.run.simulation()))
         .map(|(home, name)| Command::Join(ClientSpec::new(&name, home)))
         .collect()
 }
 
 /// Returns a client that could join at `home`.
 pub(crate) fn newcomer(home: NodeId, snapshot: &Snapshot) -> ClientSpec {
-    let name = free_names(snapshot).next().unwrap_or_default();
+    let name = free_names(snapshot.run.simulation())
+        .next()
+        .unwrap_or_default();
     ClientSpec::new(&name, home)
-}
-
-/// Returns the names that nothing in the run or its script has. A name whose first letter another
-/// client has is skipped, because the two would be easy to confuse.
-fn free_names(snapshot: &Snapshot) -> impl Iterator<Item = String> {
-    let scripted = (0..).map_while(|index| snapshot.scenario.client(ClientId::at(index)));
-    let joined = snapshot.view.clients.iter().map(|client| &client.name);
-    let clients: Vec<String> = joined
-        .chain(scripted.map(|client| &client.name))
-        .map(|name| name.to_lowercase())
-        .collect();
-
-    let numbered = (1..=u16::MAX).map(|number| format!("guest{number}"));
-    NAMES
-        .into_iter()
-        .map(str::to_owned)
-        .chain(numbered)
-        .filter(move |name| !names_replica_or_zone(name, snapshot))
-        .filter(move |name| !clients.iter().any(|client| is_similar(name, client)))
-}
-
-/// Returns true if `name` is the name of `client`, or one of [`NAMES`] with the same first letter.
-fn is_similar(name: &str, client: &str) -> bool {
-    let shares_initial = NAMES.contains(&name) && client.get(..1) == name.get(..1);
-    client == name || shares_initial
-}
-
-fn names_replica_or_zone(name: &str, snapshot: &Snapshot) -> bool {
-    snapshot
-        .view
-        .replicas
-        .iter()
-        .any(|replica| *replica.name == *name || replica.zone.as_deref() == Some(name))
 }

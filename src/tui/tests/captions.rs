@@ -110,7 +110,7 @@ fn the_answer_to_a_key_gives_way_to_a_newer_event() {
 }
 
 #[test]
-fn the_caption_of_a_busy_run_changes_once_a_second_and_no_loss_stops_its_clock() {
+fn the_caption_of_a_workload_stays_and_no_loss_stops_its_clock() {
     let preset = "title: Busy
 cluster: {replicas: [a, b, c], replication: {leaderless: {write: quorum, read: quorum}}}
 network: {latency: 200ms}
@@ -125,7 +125,7 @@ workload: {rate: 50/s, reads: 50%}
         captions.insert(caption(&stage));
     }
     assert!(stage.snapshot().is_running() && !stage.snapshot().lost_writes().is_empty());
-    assert!((4..=6).contains(&captions.len()), "{captions:#?}");
+    assert_eq!(captions.len(), 1, "{captions:#?}");
 }
 
 #[test]
@@ -137,14 +137,14 @@ data: {x: 0}
 workload: {rate: 20/s, reads: 80%}
 ";
     let mut stage = Stage::new(scenario(preset));
-    stage.wait_secs(1);
+    stage.wait_secs(1).keys("1w2r");
     // The replica will accept a newer write within a second, which is no arrival of this one.
     assert!(caption(&stage).contains("is due"), "{}", caption(&stage));
 
     stage.keys(" ");
     stage.wait_secs(2);
     assert!(stage.snapshot().is_busy());
-    assert!(caption(&stage).contains("stale read"));
+    assert!(stage.snapshot().caption().kind.is_anomaly());
 }
 
 #[test]
@@ -630,6 +630,7 @@ impl Judge<'_> {
                 self.rest.contains("other cut") != snapshot.view.partitions.is_empty()
             }
             CaptionKind::ProgramFailed(_) => unreachable!("no preset runs a program"),
+            CaptionKind::Workload => self.snapshot.run.simulation().has_had_workload(),
             CaptionKind::Busy { has_anomalies } => self.is_true_of_totals(has_anomalies),
         }
     }
@@ -661,9 +662,36 @@ fn check(stage: &Stage, context: &str) -> &'static str {
 
 #[test]
 fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
-    const KEYS: [&str; 28] = [
-        "lx", "lo", "l+", "2p", "1", "2", "3", "w", "w", "w", "1w", "3w", "r", "r", "2r", "p", "P",
-        "P", "c", "C", "z", "Z", "|", "|||", "||||||", "i", "a", ",",
+    const KEYS: [&str; 29] = [
+        super::traffic::MORE_TRAFFIC,
+        "lx",
+        "lo",
+        "l+",
+        "2p",
+        "1",
+        "2",
+        "3",
+        "w",
+        "w",
+        "w",
+        "1w",
+        "3w",
+        "r",
+        "r",
+        "2r",
+        "p",
+        "P",
+        "P",
+        "c",
+        "C",
+        "z",
+        "Z",
+        "|",
+        "|||",
+        "||||||",
+        "i",
+        "a",
+        ",",
     ];
     let mut kinds = BTreeSet::new();
     for (index, (name, _)) in sample(builtin_presets().enumerate(), 5) {

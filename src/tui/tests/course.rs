@@ -126,7 +126,16 @@ fn play_to_the_rule(stage: &mut Stage, name: &str, answer: &str) -> Vec<AskedQue
     while stage.ui.summary_page == SummaryPage::Hidden {
         let before = stage.snapshot();
         let text = stage.text(80, 24);
-        let drawn = ["version ", " v1", " v2", " v3", " v4", " v5", " update"];
+        let drawn = [
+            "version ",
+            " v1",
+            " v2",
+            " v3",
+            " v4",
+            " v5",
+            " update",
+            "replica lag",
+        ];
         assert!(
             drawn.iter().any(|card| text.contains(card)),
             "the picture stays\n{text}"

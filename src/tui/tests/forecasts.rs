@@ -16,17 +16,12 @@ use crate::tui::{
 #[test]
 fn the_metrics_count_only_writes_that_every_replica_has_and_say_so() {
     let mut stage = Stage::after(3, "⇥⇥⇥");
-    stage.assert_shows(&["Press w to write.", "no reads yet"]);
+    stage.assert_shows(&["writes  0", "reads   0"]);
     stage.keys("w|2r");
-    stage.assert_shows(&["1 write has been open", "chart", "100 %, 1 of 1"]);
+    stage.assert_shows(&["1 write open", "0 fresh", "1 STALE"]);
     stage.keys(" |||r");
-    stage.assert_shows(&[
-        "median           2 s",
-        "slowest          2 s",
-        "50 %, 1 of 2",
-        "time since the write",
-    ]);
-    assert!(!stage.text(80, 24).contains("been open"));
+    stage.assert_shows(&["median 2 s", "slowest 2 s", "1 fresh", "1 STALE"]);
+    assert!(!stage.text(80, 24).contains("write open"));
 }
 
 #[test]
@@ -36,15 +31,14 @@ fn writes_on_both_sides_of_a_partition_stay_open_and_the_loser_gets_no_time() {
     stage.wait_secs(20).keys("⇥⇥⇥");
     let age = short_duration(stage.snapshot().view.position.time.since(SimTime::ZERO));
     stage.assert_shows(&[
-        "median           –",
-        "2 writes are open",
-        &format!("oldest for {age}"),
+        "Time to consistency   2 writes open",
+        &format!("max {age}"),
         &format!("differed for {age}"),
     ]);
     stage.keys("Pg");
     stage
         .wait_secs(20)
-        .assert_shows(&["Of 1 completed write.", "1 write disappeared."]);
+        .assert_shows(&["1 LOST", "1 write disappeared"]);
 }
 
 #[test]
@@ -86,9 +80,9 @@ fn the_timeline_and_the_caption_agree_on_how_long_the_replicas_differed() {
 #[test]
 fn the_99th_percentile_appears_with_the_hundredth_write() {
     let mut stage = Stage::after(3, &format!("{}|||⇥⇥⇥", "w".repeat(99)));
-    stage.assert_shows(&["Of 99 completed writes.", "slowest"]);
+    stage.assert_shows(&["slowest 2 s"]);
     stage.keys("w|||");
-    stage.assert_shows(&["Of 100 completed writes.", "99th percentile  2 s"]);
+    stage.assert_shows(&["p99 2 s"]);
 }
 
 #[test]

@@ -296,4 +296,13 @@ fn the_gallery_shows_what_the_program_draws() {
         check_drawn(&format!("docs/pictures/{}.svg", film.name), &film.draw());
     }
     check_drawn("docs/pictures/split-brain.svg", &split_brain());
+
+    let mut stage = stage("favorite-color");
+    super::traffic::demonstrate_cap(&mut stage);
+    let screen = stage.buffer(PROJECTOR.width, PROJECTOR.height);
+    let title = "laggard: two partitions under traffic";
+    check_drawn(
+        "docs/pictures/cap.svg",
+        &svg(&screen, ThemeKind::Dark, title),
+    );
 }

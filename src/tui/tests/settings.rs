@@ -41,10 +41,10 @@ fn the_settings_of_a_lecture_come_first_and_the_cards_stay_in_sight() {
             "Replication",
             "Write level",
             "Read level",
+            "Traffic",
+            "Latency",
+            "Timeout",
             "Conflict rule",
-            "Zones",
-            "Cache",
-            "Message loss",
         ] {
             let Some((_, after)) = rest.split_once(word) else {
                 panic!("{word} is missing or out of order:\n{text}");
@@ -197,7 +197,7 @@ fn the_default_preset_runs_with_any_number_of_replicas() {
 
 #[test]
 fn another_conflict_rule_keeps_both_writes() {
-    let mut stage = opened("favorite-color", "K▼▼▼▼►⎋");
+    let mut stage = opened("favorite-color", ":conflict-rule⏎►⎋");
     let rule = stage.snapshot().view.settings.conflicts;
     assert_eq!(rule, ConflictResolution::Siblings);
     stage.keys("w3iw||||||");
@@ -242,7 +242,7 @@ fn an_arrow_changes_the_conflict_rule_at_once_and_undo_returns() {
     let mut stage = Stage::built_in("favorite-color");
     let rule = |stage: &Stage| stage.snapshot().view.settings.conflicts;
     let before = rule(&stage);
-    stage.keys("K▼▼▼▼►⎋");
+    stage.keys(":conflict-rule⏎►⎋");
     assert!(rule(&stage).keeps_siblings());
     stage.keys("u");
     assert_eq!(rule(&stage), before);

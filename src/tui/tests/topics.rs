@@ -45,21 +45,18 @@ fn each_topic_of_a_lecture_takes_at_most_eight_keys() {
             &["K ▼ ► ⎋", ": primary ⏎ ⎋", "? primary ⏎ ⎋"],
             |run| matches!(run.view.settings.protocol, Protocol::Primary(_)),
         ),
-        (
-            &["K ▼ ▼ ▼ ▼ ▼ ► ⎋", ": zones ⏎ ► ⎋", "? zone ⏎ ► ⎋"],
-            |run| run.scenario.topology().zones().len() == 2,
-        ),
+        (&[": zones ⏎ ► ⎋", "? zone ⏎ ► ⎋"], |run| {
+            run.scenario.topology().zones().len() == 2
+        }),
         (&[": cache ⏎ ► ⏎", "? cache ⏎ ⎋"], |run| {
             run.view.settings.cache.is_some()
         }),
-        (
-            &["K ▼ ▼ ▼ ▼ ► ⎋", ": siblings ⏎ ⎋", "? siblings ⏎ ⎋"],
-            |run| run.view.settings.conflicts == ConflictResolution::Siblings,
-        ),
-        (
-            &["K ▼ ▼ ▼ ▼ ► ► ⎋", ": counter ⏎ ⎋", "? CRDT ⏎ ⎋"],
-            |run| run.view.settings.kind(run.focus) == ValueKind::Counter,
-        ),
+        (&[": siblings ⏎ ⎋", "? siblings ⏎ ⎋"], |run| {
+            run.view.settings.conflicts == ConflictResolution::Siblings
+        }),
+        (&[": counter ⏎ ⎋", "? CRDT ⏎ ⎋"], |run| {
+            run.view.settings.kind(run.focus) == ValueKind::Counter
+        }),
         (&[": loss ⏎ ⏎ 50% ⏎ ⎋"], |run| {
             run.view.links.loss == Some(Probability::percent(50))
         }),
@@ -157,7 +154,7 @@ fn enter_never_changes_a_setting_and_each_row_can_be_changed() {
 
 #[test]
 fn a_new_run_names_the_settings_that_it_does_not_keep() {
-    let stage = plain(":siblings⏎▲▲►▲►");
+    let stage = plain(":siblings⏎▲▲▲▲▲►▲►");
     assert_eq!(
         stage.status(),
         "a new run with a primary, without the rule \"siblings\", write level QUORUM"

@@ -48,6 +48,7 @@ fn is_intervention(command: &Command) -> bool {
             | Command::AddKey(_)
             | Command::Join(_)
             | Command::Workload(_)
+            | Command::Traffic(_)
             | Command::Heal(_)
             | Command::Fault(NodeFault::Restart | NodeFault::Thaw, _)
             | Command::Cache(CacheCommand::Restart)

@@ -153,6 +153,11 @@ impl Circumstances {
         WrittenChange::timed(&self.in_section(setting), time)
     }
 
+    fn has_workload(&self) -> bool {
+        self.scenario.workload.is_some()
+            || self.has_command(|command| matches!(command, Command::Traffic(_)))
+    }
+
     fn has_command(&self, is_wanted: impl Fn(&Command) -> bool) -> bool {
         self.commands.iter().any(is_wanted)
     }

@@ -36,7 +36,7 @@ pub(super) fn is_read<'a>(
         let route = simulation.clients()[index].policy.route;
         matches!(route, RoutingPolicy::RoundRobin | RoutingPolicy::Random)
     };
-    let has_workload = simulation.scenario().workload.is_some();
+    let has_workload = simulation.has_had_workload();
     simulation.newest_primary() == Some(node)
         || (0..simulation.clients().len())
             .any(|index| is_on_route(index) && (has_workload || is_spread(index)))

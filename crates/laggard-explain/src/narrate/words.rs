@@ -155,7 +155,8 @@ impl<'a> FactWords<'a> {
         let by_workload = match self.operation(op) {
             Some(operation) => operation.by_workload,
             None => {
-                self.names.scenario().workload.is_some() && self.timeline.logged_op(op).is_none()
+                self.timeline.simulation().has_had_workload()
+                    && self.timeline.logged_op(op).is_none()
             }
         };
         if by_workload && is_second_person(self.names.client(client)) {

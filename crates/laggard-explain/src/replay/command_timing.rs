@@ -369,6 +369,7 @@ fn may_wait_for_writes(command: &Command) -> bool {
         Command::Heal(_)
         | Command::Fault(NodeFault::Restart | NodeFault::Thaw, _)
         | Command::Workload(_)
+        | Command::Traffic(_)
         | Command::Join(_)
         | Command::Leave(_)
         | Command::SetClient { .. }

@@ -54,6 +54,7 @@ pub(crate) fn config_phrase(command: &Command, names: &DisplayNames) -> Phrase {
         Command::AddKey(key) => format!("The key {key} was added"),
         Command::Workload(WorkloadSwitch::Start) => "The workload started".into(),
         Command::Workload(WorkloadSwitch::Stop) => "The workload stopped".into(),
+        Command::Traffic(traffic) => format!("The traffic was set to {}", traffic.level.name()),
         other => format!("An operator gave the command \"{}\"", other.name()),
     };
     text.into()

@@ -31,7 +31,7 @@ impl Snapshot {
             return false;
         }
         if self.run.simulation().workload_running() {
-            return true;
+            return self.has_fast_workload();
         }
         let now = self.run.position().time;
         let mut newest_first = self.operations.operations.iter().rev();

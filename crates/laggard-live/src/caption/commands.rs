@@ -20,7 +20,10 @@ use super::{
     words::{MAX_LOOKBACK, first_fitting, is_acknowledged_write},
 };
 use crate::{
-    sentences::{Setting, cache_strategy_meaning, option_meaning, overlap_text, setting_meaning},
+    sentences::{
+        Setting, cache_strategy_meaning, option_meaning, overlap_text, setting_meaning,
+        traffic_meaning,
+    },
     snapshot::Snapshot,
 };
 
@@ -43,6 +46,7 @@ pub(super) fn needs_own_caption(logged: &LoggedCommand) -> bool {
         | Command::SetClient { .. }
         | Command::Promote(..)
         | Command::Workload(_)
+        | Command::Traffic(_)
         | Command::Repair(_)
         | Command::Message { .. }
         | Command::DropNext(..)
@@ -69,6 +73,9 @@ impl Snapshot {
             Command::Set(change) => self
                 .meaning_of(change)
                 .map_or_else(String::new, |meaning| format!("{}.", capitalize(&meaning))),
+            Command::Traffic(traffic) if traffic.level.pace().is_some() => {
+                format!("{}.", capitalize(&traffic_meaning(traffic.level)))
+            }
             Command::Message { .. } => self.last_write_outlook().unwrap_or_default(),
             Command::SetClient { .. } => {
                 format!("{}.", config_text(command, &self.view.names))
@@ -109,6 +116,7 @@ impl Snapshot {
             }
             Command::Workload(WorkloadSwitch::Start) => "The workload has started.".into(),
             Command::Workload(WorkloadSwitch::Stop) => "The workload has stopped.".into(),
+            Command::Traffic(traffic) => format!("The traffic is now {}.", traffic.level.name()),
             Command::Repair(Some(node)) => {
                 format!(
                     "{} was told to exchange its keys with the others.",

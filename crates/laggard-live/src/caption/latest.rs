@@ -58,6 +58,9 @@ impl Snapshot {
             let kind = CaptionKind::ProgramFailed(failure.node);
             return Caption::new(kind, failure.to_string(), source);
         }
+        if self.is_under_workload() {
+            return self.workload_caption();
+        }
         if self.is_busy() {
             return self.busy_caption();
         }
@@ -74,6 +77,11 @@ impl Snapshot {
 
     /// Returns the step of the event that [`Self::caption`] reports, or 0 if nothing has happened.
     pub fn caption_step(&self) -> u64 {
+        if self.is_under_workload() {
+            return self
+                .latest_own_event()
+                .map_or(0, |event| event.position().step);
+        }
         let of_store = self.latest_event().map(|event| event.position().step);
         let of_cache = self.latest_cache_event().map(|event| event.position.step);
         of_store.max(of_cache).unwrap_or(0)
@@ -89,21 +97,19 @@ impl Snapshot {
         self.link_caption(from, to, topic)
     }
 
-    fn latest_event(&self) -> Option<Event<'_>> {
+    pub(super) fn latest_event(&self) -> Option<Event<'_>> {
         let operations = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
         let operation = operations.max_by_key(|operation| self.last_news_of(operation));
         // A fault can end an operation in its own step, and the client's mistake is the news then.
         let misleading = operation.filter(|operation| self.misleads_client(operation));
-        let promotion = promotions(&self.run)
-            .next_back()
-            .filter(|promotion| self.is_leader(promotion.node));
+
         // If several events share a step, the last one in this list is reported.
         let events = [
             self.latest_command(),
             operation.map(Event::Operation),
             self.latest_fault(),
             misleading.map(Event::Operation),
-            promotion.map(Event::Promotion),
+            self.latest_promotion(),
             self.latest_reported_anomaly().map(Event::Anomaly),
         ];
         events
@@ -131,6 +137,12 @@ impl Snapshot {
             .map(Event::Command)
     }
 
+    pub(super) fn latest_promotion(&self) -> Option<Event<'_>> {
+        let promotion = promotions(&self.run).next_back()?;
+        self.is_leader(promotion.node)
+            .then_some(Event::Promotion(promotion))
+    }
+
     fn latest_fault(&self) -> Option<Event<'_>> {
         let mut faults = self.operations.faults.iter().rev().take(MAX_LOOKBACK);
         faults
@@ -153,10 +165,19 @@ impl Snapshot {
         let anomalies = self.run.ledger().anomalies();
         let mut recent = anomalies.iter().rev().take(MAX_LOOKBACK);
         let last = recent.find(|anomaly| self.is_reported(anomaly))?;
+        self.main_anomaly_in(last.position.step, |_| true)
+    }
+
+    pub(super) fn main_anomaly_in(
+        &self,
+        step: u64,
+        is_wanted: impl Fn(&Anomaly) -> bool,
+    ) -> Option<&Anomaly> {
+        let anomalies = self.run.ledger().anomalies();
         anomalies
-            .in_step(last.position.step)
+            .in_step(step)
             .map(Arc::as_ref)
-            .filter(|anomaly| self.is_reported(anomaly))
+            .filter(|anomaly| self.is_reported(anomaly) && is_wanted(anomaly))
             .max_by_key(|anomaly| {
                 let is_main = matches!(
                     anomaly.kind,
@@ -166,7 +187,7 @@ impl Snapshot {
             })
     }
 
-    fn is_reported(&self, anomaly: &Anomaly) -> bool {
+    pub(super) fn is_reported(&self, anomaly: &Anomaly) -> bool {
         match anomaly.kind {
             // These are reported as a failed operation and as two leaders.
             AnomalyKind::Unavailable | AnomalyKind::SplitBrain => false,

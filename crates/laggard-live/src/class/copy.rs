@@ -222,6 +222,7 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Leave(_)
         | Command::SetClient { .. }
         | Command::Workload(_)
+        | Command::Traffic(_)
         | Command::Cache(_)
         | Command::DropNext(..)
         | Command::Message { .. } => false,

@@ -113,6 +113,7 @@ impl Laboratory {
             | Command::SetLink { .. }
             | Command::Promote(..)
             | Command::Workload(_)
+            | Command::Traffic(_)
             | Command::Repair(_)
             | Command::DropNext(..)
             | Command::Message { .. }

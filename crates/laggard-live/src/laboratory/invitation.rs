@@ -65,6 +65,7 @@ impl Laboratory {
         self.stops.stale_read_awaited == StaleReadAction::Invite
             && matches!(self.timeline.log(), [only] if matches!(only.cause, CommandSource::Key(_)))
             && self.is_running()
+            && !self.timeline.simulation().workload_running()
             && self.speed == Speed::NORMAL
             && self.run_until.is_none()
             && self.fast_forward_to.is_none()

@@ -320,7 +320,7 @@ impl Laboratory {
         self.step_result = None;
 
         let ledger = self.timeline.ledger();
-        if ledger.tally.stale_reads == 0 {
+        if ledger.commanded_stale_reads == 0 {
             self.stops.stale_read_awaited = old.stops.stale_read_awaited;
         }
         self.stops.breakpoint = old.stops.breakpoint.map(|breakpoint| Breakpoint {

@@ -155,7 +155,7 @@ impl Laboratory {
     /// Describes the anomalies of the step that ended at this position.
     fn report_anomalies_at(&mut self, position: RunPosition) {
         // The user has now seen a stale read, so the clock need not stop for the first one.
-        if self.timeline.ledger().tally.stale_reads > 0 {
+        if self.timeline.ledger().commanded_stale_reads > 0 {
             self.stops.stale_read_awaited = StaleReadAction::Ignore;
         }
         self.notification.number += 1;
@@ -328,7 +328,8 @@ impl Laboratory {
         self.check_stale_read()
     }
 
-    /// Returns true if a write was lost in the present step, and only once for that step.
+    /// Returns true if the write of a command was lost in the present step, and only once for that
+    /// step.
     fn take_new_loss(&mut self) -> bool {
         let anomalies = self.timeline.ledger().anomalies();
         let losses = anomalies
@@ -338,7 +339,9 @@ impl Laboratory {
         losses > seen
             && anomalies
                 .in_step(self.timeline.position().step)
-                .any(|anomaly| anomaly.kind == AnomalyKind::LostWrite)
+                .any(|anomaly| {
+                    anomaly.kind == AnomalyKind::LostWrite && !self.timeline.is_by_workload(anomaly)
+                })
     }
 
     /// Returns true if a lost write should stop the clock. A script narrates its own losses, and a
@@ -362,7 +365,7 @@ impl Laboratory {
 
     /// Returns true exactly once, after the first stale read.
     fn take_first_stale_read(&mut self) -> bool {
-        self.timeline.ledger().tally.stale_reads > 0
+        self.timeline.ledger().commanded_stale_reads > 0
             && mem::replace(&mut self.stops.stale_read_awaited, StaleReadAction::Ignore)
                 != StaleReadAction::Ignore
     }

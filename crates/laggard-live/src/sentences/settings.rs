@@ -11,12 +11,14 @@ use laggard_sim::{
     action::{
         AntiEntropyMode, ClusterSettings, ConsistencyLevel, CountedReplicas, DigestKind,
         Durability, HintHolder, LevelError, NonPrimaryWrites, ReadConsistency, ReadTargets,
-        SpeculationDelay, WritePropagation,
+        SpeculationDelay, TrafficLevel, WritePropagation,
     },
     cache::CacheStrategy,
     net::DeliveryOrder,
 };
 use laggard_support::text::join;
+
+use super::traffic::traffic_meaning;
 
 /// Why a cluster with a leader lacks the settings of a leaderless one.
 pub const HAS_LEADER: &str = "one replica leads, and the others follow its log";
@@ -100,6 +102,8 @@ pub enum Setting {
     Duplication(Option<Probability>),
     /// Whether links keep messages in order.
     Order(Option<DeliveryOrder>),
+    /// The level of the traffic, or `None` while the preset's own workload runs.
+    Traffic(Option<TrafficLevel>),
 }
 
 impl Setting {
@@ -150,6 +154,7 @@ impl Setting {
             Loss(Some(share)) | Duplication(Some(share)) => share.to_string(),
             Order(Some(DeliveryOrder::Fifo)) => "fifo".into(),
             Order(Some(DeliveryOrder::Unordered)) => "any".into(),
+            Self::Traffic(level) => level.map_or("preset", TrafficLevel::name).into(),
         }
     }
 }
@@ -320,6 +325,8 @@ pub fn setting_meaning(setting: Setting) -> String {
         Order(Some(DeliveryOrder::Unordered)) => {
             "a message may overtake an earlier one on its link".into()
         }
+        Setting::Traffic(Some(level)) => traffic_meaning(level),
+        Setting::Traffic(None) => "clients read and write at random, as the preset says".into(),
     }
 }
 

@@ -61,6 +61,18 @@ pub fn offers(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
         .collect()
 }
 
+/// Returns the values that traffic writes to a key in turn. The list is empty if the key holds
+/// numbers.
+pub fn traffic_values(scenario: &Scenario, key: KeyId) -> Vec<Value> {
+    let known: Vec<Value> = initial(scenario, key)
+        .cloned()
+        .chain(scripted(scenario, key))
+        .collect();
+    let mut values = similar_values(&known.iter().collect::<Vec<_>>());
+    values.retain(|value| matches!(value, Value::Text(_)));
+    values
+}
+
 fn initial(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = &Value> {
     scenario
         .initial

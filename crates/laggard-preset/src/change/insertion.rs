@@ -15,7 +15,7 @@ use crate::{problem::suggestion, validate::rules::command_actions};
 const INSERTED_PREFIX: &str = "--set ";
 
 /// The keys that an inserted step may not have, because it can occur at many places of a run.
-const EXCLUDED_KEYS: [&str; 18] = [
+const EXCLUDED_KEYS: [&str; 19] = [
     "at",
     "step",
     "since",
@@ -27,6 +27,7 @@ const EXCLUDED_KEYS: [&str; 18] = [
     "new_key",
     "add_replica",
     "workload",
+    "traffic",
     "skew",
     "say",
     "predict",
@@ -237,6 +238,7 @@ pub(super) fn action_of(command: &Command) -> &'static str {
         Command::Leave(_) => "leave",
         Command::Promote(..) => "promote",
         Command::Workload(_) => "workload",
+        Command::Traffic(_) => "traffic",
         Command::Repair(_) => "repair",
         Command::Message { .. } => "message",
         Command::DropNext(ClientMessage::Request, _) => "drop_request",

@@ -1,13 +1,15 @@
-//! The sections `clients` and `workload`.
+//! The sections `clients` and `workload`, and the step `traffic`.
 
 use laggard_sim::{
     Probability, SimDuration,
-    action::{GuaranteeFallback, RoutingPolicy, SessionGuarantee, SessionMechanism},
+    action::{GuaranteeFallback, RoutingPolicy, SessionGuarantee, SessionMechanism, TrafficLevel},
     units::Rate,
 };
 use serde::{Deserialize, Serialize};
 
-use super::{either::either, retries::TimeoutConfig, settings::ConsistencyLevelConfig};
+use super::{
+    either::either, retries::TimeoutConfig, settings::ConsistencyLevelConfig, value::Literal,
+};
 
 /// Someone who reads and writes.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
@@ -114,4 +116,34 @@ either! {
         /// The workload ends this long after the start.
         Text | List | Map => After(SimDuration),
     }
+}
+
+either! {
+    /// Traffic: off, light, heavy, or a map such as {level: light, values: [green, red]}.
+    #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+    #[serde(untagged)]
+    pub enum TrafficStep {
+        /// All clients use all keys, and write numbers.
+        Number | Text => Level(TrafficLevel),
+        /// The traffic with its clients, keys and values.
+        List | Map => Described(TrafficConfig),
+    }
+}
+
+/// Clients that read in turn, each at its own replica, and take turns at a rare write.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct TrafficConfig {
+    /// How often the clients read and write.
+    pub level: TrafficLevel,
+    /// The clients that take part. Default: all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub clients: Vec<String>,
+    /// The keys that they use. Default: all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub keys: Vec<String>,
+    /// The values that they write in turn, except to a key whose initial value is a number.
+    /// Default: rising numbers.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub values: Vec<Literal>,
 }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     cache::CacheStep,
-    client::ClientConfig,
+    client::{ClientConfig, TrafficStep},
     condition::ConditionConfig,
     either::either,
     members::{AddReplicaStep, RemoveReplicaStep},
@@ -143,6 +143,9 @@ pub struct StepConfig {
     pub admin: Option<AdminStep>,
     /// Starts or stops the workload.
     pub workload: Option<WorkloadSwitch>,
+    /// Lets the clients read and write by themselves until the script ends. It replaces a running
+    /// workload.
+    pub traffic: Option<TrafficStep>,
 
     /// A sentence for the audience.
     pub say: Option<String>,

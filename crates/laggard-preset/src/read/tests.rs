@@ -252,7 +252,7 @@ fn settings_that_need_each_other_are_reported() {
 3 |   - {at: 3s}
   |     ^^^^^^^^
   |
-  = help: give exactly one of `write`, `read`, `delete`, `increment`, `decrement`, `add`, `remove`, `join`, `leave`, `new_key`, `partition`, `isolate`, `heal`, `repair`, `skew`, `message`, `drop_request`, `drop_answer`, `cache`, `set`, `promote`, `admin`, `workload`, `say`, `predict`, `judge`, `compare`, `goal`, `hint`, `pause`, `until`, `crash`, `stop`, `restart`, `destroy`, `freeze`, `thaw`, `add_replica`, `remove_replica`, `replace_replica`, `cleanup`
+  = help: give exactly one of `write`, `read`, `delete`, `increment`, `decrement`, `add`, `remove`, `join`, `leave`, `new_key`, `partition`, `isolate`, `heal`, `repair`, `skew`, `message`, `drop_request`, `drop_answer`, `cache`, `set`, `promote`, `admin`, `workload`, `traffic`, `say`, `predict`, `judge`, `compare`, `goal`, `hint`, `pause`, `until`, `crash`, `stop`, `restart`, `destroy`, `freeze`, `thaw`, `add_replica`, `remove_replica`, `replace_replica`, `cleanup`
 
 error: `answer` only makes sense beside `write` or `read` or `delete` or `increment` or `decrement` or `add` or `remove` or `judge`
  --> test.yaml:4:14

@@ -155,6 +155,7 @@ impl PresetResolver<'_> {
             .key
             .as_deref()
             .and_then(|key| self.keys.find(key))
+            .or_else(|| Some(workload.as_ref()?.keys.iter().min()?.index()))
             .unwrap_or(0);
         let initial = self.initial_values(&preset.data, &top.key("data"));
         self.regions_hold_values(&top.key("data"));

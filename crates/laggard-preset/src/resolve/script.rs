@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_sim::{
     PartitionId, RunPosition, SimDuration, SimTime,
-    action::{Command, HealTarget, WorkloadSwitch},
+    action::{Command, HealTarget, Traffic, TrafficLevel, WorkloadSwitch},
     data::Value,
     scenario::{
         PresetChange, ReplicaSpec, ScriptStep, StepAction, StepTiming,
@@ -15,7 +15,9 @@ use laggard_sim::{
 use super::{LineMode, PresetResolver};
 use crate::{
     document::{DocumentPath, PathRef},
-    file::{CompareStep, PartitionStep, PauseDuration, ReadStep, SkewStep, StepConfig},
+    file::{
+        CompareStep, PartitionStep, PauseDuration, ReadStep, SkewStep, StepConfig, TrafficStep,
+    },
     problem::{quoted, suggestion},
 };
 
@@ -35,6 +37,8 @@ pub(super) struct ScriptState {
     skews: Vec<i64>,
     /// The latest `workload` step.
     workload: Option<WorkloadSwitch>,
+    /// True while traffic runs in place of the workload.
+    has_traffic: bool,
 }
 
 struct TimedStep {
@@ -332,12 +336,45 @@ impl PresetResolver<'_> {
         }
     }
 
+    pub(super) fn traffic(
+        &mut self,
+        step: &TrafficStep,
+        state: &mut ScriptState,
+        at: PathRef,
+    ) -> Command {
+        let traffic = match step {
+            TrafficStep::Level(level) => Traffic::from(*level),
+            TrafficStep::Described(config) => {
+                let mut traffic = Traffic::from(config.level);
+                for (index, name) in config.clients.iter().enumerate() {
+                    let client = self.present_client(name, &at.key("clients").index(index));
+                    traffic.clients.push(client);
+                }
+                for (index, name) in config.keys.iter().enumerate() {
+                    let key = self.key(name, &at.key("keys").index(index));
+                    traffic.keys.push(key);
+                }
+                for (index, literal) in config.values.iter().enumerate() {
+                    let value = self.value(literal, &at.key("values").index(index));
+                    traffic.values.push(value);
+                }
+                traffic
+            }
+        };
+        state.workload = Some(WorkloadSwitch::Stop);
+        state.has_traffic = traffic.level != TrafficLevel::Off;
+        Command::Traffic(traffic.into())
+    }
+
     pub(super) fn switch_workload(
         &mut self,
         switch: WorkloadSwitch,
         state: &mut ScriptState,
         at: PathRef,
     ) -> Command {
+        if std::mem::take(&mut state.has_traffic) && switch == WorkloadSwitch::Stop {
+            return Command::Workload(switch);
+        }
         let verb = match switch {
             WorkloadSwitch::Start => "start",
             WorkloadSwitch::Stop => "stop",

@@ -282,7 +282,7 @@ static ACTIONS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         "drop_answer",
         "cache",
     ];
-    let settings = ["set", "promote", "admin", "workload"];
+    let settings = ["set", "promote", "admin", "workload", "traffic"];
     let members = [
         "add_replica",
         "remove_replica",

@@ -147,7 +147,7 @@ fn a_key_is_declared_where_it_first_appears() {
     let scenario = laggard_preset::parse("test.yaml", yaml).unwrap();
     let keys: Vec<&str> = scenario.keys.iter().map(|key| &**key).collect();
     assert_eq!(keys, ["zebra", "ant", "cat", "k1", "k2"]);
-    assert_eq!(scenario.focus.index(), 0);
+    assert_eq!(keys[scenario.focus.index()], "k1");
     assert_eq!(
         &*laggard_preset::parse("test.yaml", b"title: T")
             .unwrap()

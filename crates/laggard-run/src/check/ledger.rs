@@ -45,6 +45,7 @@ mod queries;
 mod request;
 mod retried_writes;
 mod retries;
+mod scoring;
 mod staleness;
 mod state;
 mod suspects;

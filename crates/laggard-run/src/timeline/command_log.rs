@@ -16,7 +16,9 @@ use super::{
     quiet_attempts::QuietAttempts,
     run_state::{LiveState, RunState},
 };
-use crate::check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory};
+use crate::check::{
+    Anomalies, Anomaly, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory,
+};
 
 /// A command and the position at which it was given. Serialization skips the fields that a replay
 /// recomputes.
@@ -321,6 +323,18 @@ impl Timeline {
         let from = self.log.partition_point(|logged| logged.op < op);
         let mut same = self.log[from..].iter().take_while(|logged| logged.op == op);
         same.find(|logged| matches!(logged.command, Command::Submit(_)))
+    }
+
+    /// Returns true if an anomaly is about an operation of the workload, and not of a command.
+    pub fn is_by_workload(&self, anomaly: &Anomaly) -> bool {
+        if !self.simulation().has_had_workload() {
+            return false;
+        }
+        let writer = || Some(self.ledger().record(anomaly.key, anomaly.write?)?.op);
+        anomaly
+            .op
+            .or_else(writer)
+            .is_none_or(|op| self.logged_op(op).is_none())
     }
 
     /// The command that was performed as step `step`.

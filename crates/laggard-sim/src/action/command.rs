@@ -8,7 +8,7 @@ use thiserror::Error;
 
 use super::{
     AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, MemberChange, NodeFault, OperationKind,
-    PromotionMethod, ReplicaWait, SettingChange,
+    PromotionMethod, ReplicaWait, SettingChange, traffic::Traffic,
 };
 use crate::{
     base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration, WriteId},
@@ -66,6 +66,8 @@ pub enum Command {
     Promote(NodeId, PromotionMethod),
     /// Starts or stops the workload.
     Workload(WorkloadSwitch),
+    /// Replaces the running workload, if there is one, by traffic.
+    Traffic(Arc<Traffic>),
     /// Makes one replica, or every replica, exchange all of its data with all others.
     Repair(Option<NodeId>),
     /// Delivers, drops, duplicates, delays or holds one message in flight.
@@ -130,6 +132,7 @@ impl Command {
             Self::SetClient { .. } => "client rules",
             Self::Promote(..) => "promote",
             Self::Workload(_) => "workload",
+            Self::Traffic(_) => "traffic",
             Self::Admin(_, order) => order.task.name(),
             Self::Cache(CacheCommand::Fault(_)) => "cache message fault",
             Self::Cache(CacheCommand::Evict(_)) => "eviction",
@@ -153,6 +156,7 @@ impl Command {
                 | Self::Leave(_)
                 | Self::SetClient { .. }
                 | Self::Workload(_)
+                | Self::Traffic(_)
         )
     }
 }

@@ -40,6 +40,8 @@ pub enum Drawing {
     Exchange,
     /// The reads and writes of each client, as bars from the request to the answer.
     Operations,
+    /// The stale reads, lost writes, failures, latency and replication lag over time.
+    Metrics,
 }
 
 impl Drawing {

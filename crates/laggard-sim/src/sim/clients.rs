@@ -32,6 +32,8 @@ mod routing;
 pub(super) mod state;
 pub(super) mod workload;
 
+use std::sync::Arc;
+
 use self::{
     balancer::Balancer,
     repetition::{MissState, RetryState},
@@ -42,7 +44,7 @@ use super::{Simulation, simulation::ScheduledEvent};
 use crate::{
     action::{
         ClientChange, ClientOperation, ConsistencyLevel, GuaranteeFallback, KeyOperation,
-        NodeStatus, OperationKind, RequiredResponses, SessionGuarantee, SharedOperation,
+        NodeStatus, OperationKind, RequiredResponses, SessionGuarantee, SharedOperation, Traffic,
     },
     base::{ClientId, NodeId, OperationId, SimDuration},
     data::VersionVector,
@@ -651,16 +653,13 @@ impl Simulation {
         }
     }
 
-    pub(super) fn start_workload(&mut self) {
-        self.workload.start();
+    pub(super) fn start_workload(&mut self, traffic: Option<Arc<Traffic>>) {
+        self.workload.start(traffic);
         self.schedule_workload();
     }
 
     fn schedule_workload(&mut self) {
-        let Some(spec) = &self.scenario.workload else {
-            return;
-        };
-        if let Some(at) = self.workload.next_time(spec, self.now) {
+        if let Some(at) = self.workload.next_time(&self.scenario, self.now) {
             let era = self.workload.era;
             self.queue
                 .push(at, ScheduledEvent::WorkloadOperation { era });
@@ -673,7 +672,8 @@ impl Simulation {
         }
         if let Some(drawn) = self.draw_workload_operation() {
             let count = self.workload.submitted;
-            let mut request = drawn.request(self.settings.kind(drawn.key), count);
+            let kind = self.settings.kind(drawn.key);
+            let mut request = self.workload.request(drawn, kind, &self.scenario);
             if !self.settings.protocol.has_no_leader() {
                 request.node = self.workload_node(&request);
             }
@@ -686,6 +686,9 @@ impl Simulation {
     /// Draws the next operation of the workload, for one of the replicas that serve clients.
     #[inline]
     fn draw_workload_operation(&mut self) -> Option<DrawnOperation> {
+        if self.workload.traffic.is_some() {
+            return self.draw_traffic_operation();
+        }
         let serving = match self.topology.changed {
             Some(_) => self.serving_replicas(),
             None => None,
@@ -698,6 +701,18 @@ impl Simulation {
             drawn.node = drawn.node.map(|nth| serving[nth.index()]);
         }
         Some(drawn)
+    }
+
+    /// Draws the next operation of the traffic. A client skips its turn while its replica is not a
+    /// member of the cluster.
+    fn draw_traffic_operation(&mut self) -> Option<DrawnOperation> {
+        let drawn = self
+            .workload
+            .next_turn(&self.clients, self.keys.len(), self.now)?;
+        match drawn.node {
+            Some(node) if !self.is_offered_to_clients(node) => None,
+            _ => Some(drawn),
+        }
     }
 
     /// Returns the replicas that clients may choose, or `None` if there are none.

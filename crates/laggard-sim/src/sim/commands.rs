@@ -118,7 +118,11 @@ impl Simulation {
             }
             Command::Cache(command) => self.apply_cache_command(*command),
             Command::Members(change) => self.change_members(change),
-            Command::Workload(WorkloadSwitch::Start) => self.start_workload(),
+            Command::Workload(WorkloadSwitch::Start) => self.start_workload(None),
+            Command::Traffic(traffic) => match traffic.level.pace() {
+                Some(_) => self.start_workload(Some(Arc::clone(traffic))),
+                None => self.workload.running = false,
+            },
             Command::Workload(WorkloadSwitch::Stop) => self.workload.running = false,
         }
     }

@@ -7,8 +7,10 @@ use super::{
     clients::balancer::Balancer, clients::state::OperationSource, view,
 };
 use crate::{
-    action::{ClientSpec, ClusterSettings, NodeStatus},
-    base::{ClientId, KeyId, MessageId, NodeId, OperationId, Probability, SimTime, WriteId},
+    action::{ClientSpec, ClusterSettings, NodeStatus, Traffic},
+    base::{
+        ClientId, KeyId, MessageId, NodeId, OperationId, Probability, SimDuration, SimTime, WriteId,
+    },
     data::{KeyState, Version},
     net::{ActivePartitions, MessageSeedKey, Network},
     protocol::{
@@ -366,9 +368,33 @@ impl Simulation {
         self.workload.running
     }
 
+    /// Returns true if a workload is running or has run, be it the scenario's or traffic.
+    pub fn has_had_workload(&self) -> bool {
+        self.workload.era > 0
+    }
+
+    /// Returns the traffic, if that is the running workload.
+    pub fn traffic(&self) -> Option<&Traffic> {
+        if !self.workload.running {
+            return None;
+        }
+        self.workload.traffic.as_deref()
+    }
+
+    /// Returns the mean time between two operations of the running workload.
+    pub fn workload_interval(&self) -> Option<SimDuration> {
+        if !self.workload.running {
+            return None;
+        }
+        match &self.workload.traffic {
+            Some(traffic) => Some(traffic.level.pace()?.interval),
+            None => Some(self.scenario.workload.as_ref()?.mean_interval),
+        }
+    }
+
     /// Returns the time at which a running workload stops by itself.
     pub fn workload_stops(&self) -> Option<SimTime> {
-        if !self.workload.running {
+        if !self.workload.running || self.workload.traffic.is_some() {
             return None;
         }
         self.scenario.workload.as_ref()?.stop_at

@@ -212,7 +212,7 @@ impl Simulation {
         simulation.start_replicas();
         simulation.start_health_checks();
         if simulation.scenario.workload.is_some() {
-            simulation.start_workload();
+            simulation.start_workload(None);
         }
         simulation
     }

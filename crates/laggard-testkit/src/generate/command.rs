@@ -59,7 +59,7 @@ fn command_kind(command: &Command) -> usize {
         Command::Skew { .. } => 8,
         Command::SetLink { .. } => 9,
         Command::Set(_) => 10,
-        Command::Workload(_) => 11,
+        Command::Workload(_) | Command::Traffic(_) => 11,
         Command::Fault(NodeFault::Destroy, _) => 12,
         Command::Repair(_) => 13,
         Command::SetClient { .. } => 14,

@@ -81,7 +81,7 @@ impl Waiting {
             are_equals: snapshot.view.settings.protocol.has_no_leader(),
             ..Self::default()
         };
-        if snapshot.run.simulation().workload_running() {
+        if snapshot.has_fast_workload() {
             return waiting;
         }
         for (op, coordinator) in &snapshot.view.open {

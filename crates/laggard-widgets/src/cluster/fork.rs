@@ -114,7 +114,7 @@ impl<'a> Fork<'a> {
     /// of that key.
     pub fn of(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
         // Under a running workload, conflicts come and go faster than anybody can read them.
-        let is_busy = snapshot.is_running() && snapshot.run.simulation().workload_running();
+        let is_busy = snapshot.is_running() && snapshot.has_fast_workload();
         if snapshot.has_question() || is_busy {
             return None;
         }

@@ -31,7 +31,7 @@ impl<'a> Quorums<'a> {
     pub(super) fn of(scene: &'a Scene<'_>) -> Self {
         let snapshot = scene.snapshot;
         let has_quorums = snapshot.view.settings.protocol.has_no_leader();
-        let is_busy = snapshot.run.simulation().workload_running();
+        let is_busy = snapshot.has_fast_workload();
         if !has_quorums || is_busy || scene.has_cache() || scene.views.len() > 1 {
             return Self::default();
         }

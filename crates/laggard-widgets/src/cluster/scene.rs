@@ -188,7 +188,7 @@ impl<'a> Scene<'a> {
 
     /// Returns true if a workload is running, so that single messages cannot be followed.
     pub(super) fn is_busy(&self) -> bool {
-        self.snapshot.run.simulation().workload_running()
+        self.snapshot.has_fast_workload()
     }
 
     pub(super) fn has_walls(&self) -> bool {

@@ -42,7 +42,7 @@ pub(super) fn verdicts(views: &[KeyView]) -> Vec<Verdict> {
     let snapshot = &views[0].snapshot;
     let mut dated = Vec::new();
     // Under a running workload, banners would flash faster than anybody can read them.
-    let is_busy = snapshot.is_running() && snapshot.run.simulation().workload_running();
+    let is_busy = snapshot.is_running() && snapshot.has_fast_workload();
     if !is_busy && let Some(latest) = snapshot.operations.operations.last() {
         let is_current = |operation: &RunOperation| {
             operation.op == latest.op || operation.returned.is_none_or(|end| end > latest.invoked)

@@ -83,6 +83,7 @@ const NESTED: &[(&str, &str, &str)] = &[
     ("StepConfig", "add_replica", "NewReplicaConfig"),
     ("StepConfig", "remove_replica", "RemovalConfig"),
     ("StepConfig", "admin", "AdminStep"),
+    ("StepConfig", "traffic", "TrafficConfig"),
     ("StepConfig", "message", "MessageStep"),
     ("StepConfig", "compare", "CompareStep"),
     ("SettingsStep", "link", "LinkEndpoints"),

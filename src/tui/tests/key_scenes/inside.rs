@@ -65,9 +65,9 @@ pub(super) const SCENES: &[Scene] = &[
             lead(":theme light", &["► theme"]),
             shows(Choice, "accept", "Enter", &["Theme: light"]),
             lead(":view metrics", &["► view"]),
-            shows(Choice, "accept", "Enter", &["Time to consistency"]),
+            shows(Choice, "accept", "Enter", &["replica lag"]),
             lead(":isolate", &["► isolate"]),
-            shows(Choice, "accept", "Enter", &["1 oslo", "┃", "2 lima"]),
+            shows(Choice, "accept", "Enter", &["━ partition"]),
         ],
     },
     Scene {

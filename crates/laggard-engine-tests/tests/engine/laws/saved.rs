@@ -88,6 +88,7 @@ fn is_offered_on_screen(command: &Command, timeline: &Timeline) -> bool {
         | Command::Leave(_)
         | Command::Promote(..)
         | Command::Workload(_)
+        | Command::Traffic(_)
         | Command::Members(_)
         | Command::Repair(_)
         | Command::Cache(_)

@@ -78,7 +78,7 @@ impl ClientChange {
             Self::StickySessions => {
                 has_client(run, is_spread).then(|| WrittenChange::of("every_client.route=sticky"))
             }
-            Self::WaitBeforeReading if run.scenario.workload.is_none() && can_wait => {
+            Self::WaitBeforeReading if !run.has_workload() && can_wait => {
                 Some(WrittenChange::timed("before.read={pause: {time}}", delay))
             }
             Self::ConditionalWritesInOneLocation
@@ -138,8 +138,7 @@ fn increasing_timestamps(run: &Circumstances) -> Option<WrittenChange> {
         }
         _ => None,
     });
-    let has_one_writer =
-        laggard_support::distinct(writers).len() == 1 && run.scenario.workload.is_none();
+    let has_one_writer = laggard_support::distinct(writers).len() == 1 && !run.has_workload();
     let change = right_clocks(run).unwrap_or_default();
     has_one_writer.then(|| change.and_if(run.has_command(has_own_timestamp), "stamps=server"))
 }

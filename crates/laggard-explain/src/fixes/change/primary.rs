@@ -161,8 +161,7 @@ fn read_from_primary(run: &Circumstances) -> WrittenChange {
         let client = run.scenario.client(client);
         client.is_none_or(|client| client.policy.route == RoutingPolicy::Fixed)
     };
-    let has_fixed_reader =
-        run.scenario.workload.is_some() || reads().any(|read| is_fixed(read.client));
+    let has_fixed_reader = run.has_workload() || reads().any(|read| is_fixed(read.client));
     change
         .and_if(reads().any(|read| read.node.is_some()), "reads=routed")
         .and_if(has_fixed_reader, "every_client.route=sticky")

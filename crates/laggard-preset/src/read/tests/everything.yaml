@@ -50,6 +50,8 @@ script:
   - set: {link: {between: [a, b]}, latency: 2ms, loss: 5%, duplicate: 1%, reorder: true}
   - set: {n: 1, write: one, read: one, anti_entropy: {every: 1s, fan_out: 2}}
   - workload: stop
+  - traffic: {level: light, values: [green, red]}
+  - traffic: off
   - {note: n, show: merge, claim: diverged}
   - goal: g
   - hint: h

@@ -136,6 +136,9 @@ impl Ledger {
                     history.writes[index].consistent = Some(now);
                 }
             }
+            if let Some(since) = history.open.update_lag() {
+                self.series.end_lag(since, now);
+            }
         }
     }
 }

@@ -189,6 +189,16 @@ impl Ledger {
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of event")]
     fn observe_rare(&mut self, kind: &EventKind, at: RunPosition, simulation: &Simulation) {
         self.wake_suspects(kind, simulation);
+        if matches!(
+            kind,
+            EventKind::PartitionStarted { .. }
+                | EventKind::PartitionHealed { .. }
+                | EventKind::NodeFault { .. }
+                | EventKind::Membership { .. }
+                | EventKind::ConfigChanged(_)
+        ) {
+            self.series.update_phase(simulation);
+        }
         match *kind {
             EventKind::Dropped {
                 to,

@@ -35,6 +35,8 @@ pub(super) struct OpenWrites {
     pub(super) disappeared: u64,
     /// The number of writes that were given up because of [`MAX_WRITES`].
     pub(super) untracked: u64,
+    /// When the oldest of `writes` that some node has was accepted.
+    pub(super) lagging_since: Option<SimTime>,
 }
 
 impl OpenWrites {
@@ -45,6 +47,16 @@ impl OpenWrites {
             self.untracked += 1;
         }
         self.writes.push(write);
+    }
+
+    /// Brings `lagging_since` up to date. Returns its old value if that has changed.
+    pub(super) fn update_lag(&mut self) -> Option<SimTime> {
+        let oldest = self.writes.iter().find(|write| !write.holders.is_empty());
+        let since = oldest.map(|write| write.accepted.time);
+        if since == self.lagging_since {
+            return None;
+        }
+        std::mem::replace(&mut self.lagging_since, since)
     }
 
     pub(super) fn acknowledge(&mut self, id: WriteId, rank: u64) {

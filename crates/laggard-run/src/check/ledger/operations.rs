@@ -229,7 +229,8 @@ impl Ledger {
             return;
         };
         let request = &open.request;
-        if open.action.is_read() {
+        let is_read = open.action.is_read();
+        if is_read {
             self.keys[request.key.index()].open_reads -= 1;
         } else {
             self.keys[request.key.index()].end_write(request, outcome, at.time);
@@ -250,12 +251,13 @@ impl Ledger {
             }
             _ => {
                 self.on_failure(&open, outcome, at);
-                if !open.action.is_read() && !outcome.is_refusal() {
+                if !is_read && !outcome.is_refusal() {
                     self.on_unknown_outcome(request, at, simulation);
                 }
                 self.finish(request, Some(open.action), None, at);
             }
         }
+        self.score_operation(request, is_read, outcome, at);
         self.follow_updates(request, outcome, at, simulation);
     }
 

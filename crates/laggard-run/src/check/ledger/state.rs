@@ -21,7 +21,7 @@ use super::{
 };
 use crate::check::{
     Anomalies, CachedRead, SideAvailability, Staleness, TurningPoint, absence::Outage,
-    anomaly_note::RivalWrite,
+    anomaly_note::RivalWrite, score::ScoreSeries,
 };
 
 /// Follows the facts of a run and judges it: stale reads, lost writes, session guarantees and
@@ -71,6 +71,9 @@ pub struct Ledger {
     pub(in crate::check) most_versions_behind: u64,
     /// The longest time by which a read was behind.
     pub(in crate::check) longest_time_behind: SimDuration,
+    pub(super) series: ScoreSeries,
+    /// The number of stale reads that a command submitted, and not the workload.
+    pub commanded_stale_reads: u64,
     /// The counts of messages and operations.
     pub tally: Tally,
     /// The read that finished last.
@@ -235,6 +238,8 @@ impl Ledger {
             cache: None,
             most_versions_behind: 0,
             longest_time_behind: SimDuration::ZERO,
+            series: ScoreSeries::new(simulation),
+            commanded_stale_reads: 0,
             tally: Tally::default(),
             last_read: None,
             disturbed: SimTime::ZERO,

@@ -151,6 +151,7 @@ impl Ledger {
             keys,
             suspects,
             anomalies,
+            series,
             ..
         } = self;
         let due_keys = std::mem::take(&mut suspects.due_keys);
@@ -174,7 +175,13 @@ impl Ledger {
             };
             let status = history.loss_status(&history.writes[index], simulation);
             if status == LossStatus::Reported {
-                anomalies.push(history.loss_note(&history.writes[index], simulation));
+                let record = &history.writes[index];
+                anomalies.push(history.loss_note(record, simulation));
+                series.add_lost_write(
+                    record
+                        .request
+                        .map_or(record.accepted.time, |request| request.at),
+                );
             }
             history.writes[index].loss = status;
             status == LossStatus::Suspected

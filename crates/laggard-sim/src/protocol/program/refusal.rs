@@ -96,6 +96,7 @@ impl NotForPrograms {
             | Command::SetLink { .. }
             | Command::Leave(_)
             | Command::Workload(_)
+            | Command::Traffic(_)
             | Command::Message { .. }
             | Command::DropNext(..) => Ok(()),
         }

@@ -1,9 +1,12 @@
 //! The random workload. Each operation has its own random stream, which decides the gap before it,
-//! its kind, its client, its replica and its key.
+//! its kind, its client, its replica and its key. Under [`Traffic`], it decides only the gap and the
+//! key, because the clients take turns.
+
+use std::sync::Arc;
 
 use super::state::ClientState;
 use crate::{
-    action::{ClientOperation, KeyOperation, OperationKind, RoutingPolicy},
+    action::{ClientOperation, KeyOperation, OperationKind, RoutingPolicy, Traffic},
     base::{ClientId, KeyId, NodeId, RandomPurpose, RandomStream, Seed, SimTime},
     data::{CrdtUpdate, Value, ValueKind},
     scenario::{Scenario, WorkloadSpec},
@@ -21,6 +24,11 @@ pub(in crate::sim) struct WorkloadGenerator {
     /// Counts how often the workload has been started, so that timers from an earlier start are
     /// ignored.
     pub(in crate::sim) era: u32,
+    /// The traffic that has replaced the scenario's workload, if any.
+    pub(in crate::sim) traffic: Option<Arc<Traffic>>,
+    /// The number of the traffic's writes so far.
+    traffic_writes: usize,
+    last_traffic_write: Option<SimTime>,
 }
 
 impl WorkloadGenerator {
@@ -32,24 +40,101 @@ impl WorkloadGenerator {
             running: false,
             submitted: 0,
             era: 0,
+            traffic: None,
+            traffic_writes: 0,
+            last_traffic_write: None,
         }
     }
 
-    pub(in crate::sim) fn start(&mut self) {
+    pub(in crate::sim) fn start(&mut self, traffic: Option<Arc<Traffic>>) {
+        self.traffic = traffic;
         self.running = true;
         self.era += 1;
     }
 
     /// Returns the time of the next operation, or `None` if the workload ends before it.
     #[inline]
-    pub(super) fn next_time(&mut self, spec: &WorkloadSpec, now: SimTime) -> Option<SimTime> {
+    pub(super) fn next_time(&mut self, scenario: &Scenario, now: SimTime) -> Option<SimTime> {
         self.stream = self
             .seed
             .stream(RandomPurpose::Workload, [self.submitted, 0]);
+        if let Some(traffic) = &self.traffic {
+            // Gaps of similar length can be followed by eye, whereas a Poisson stream has bursts.
+            let interval = traffic.level.pace()?.interval;
+            return Some(now + interval.scaled(75) + self.stream.duration_below(interval / 2));
+        }
+        let spec = scenario.workload.as_ref()?;
         let at = now + self.stream.exponential(spec.mean_interval);
         let is_done = spec.max_operations.is_some_and(|max| self.submitted >= max);
         self.running = !is_done && spec.stop_at.is_none_or(|stop| at <= stop);
         self.running.then_some(at)
+    }
+
+    /// Returns the next operation of the traffic, or `None` if all its clients have left.
+    /// `key_count` is the number of keys in the run.
+    #[inline(never)]
+    pub(super) fn next_turn(
+        &mut self,
+        clients: &[ClientState],
+        key_count: usize,
+        now: SimTime,
+    ) -> Option<DrawnOperation> {
+        let traffic = self.traffic.as_ref()?;
+        let pace = traffic.level.pace()?;
+        self.submitted += 1;
+
+        let mut present = traffic.clients.clone();
+        if present.is_empty() {
+            present.extend((0..clients.len()).map(ClientId::at));
+        }
+        present.retain(|client| !clients[client.index()].has_left);
+
+        let is_write_due = self
+            .last_traffic_write
+            .is_none_or(|last| now.since(last) >= pace.write_interval);
+        let (kind, turn) = if is_write_due {
+            self.last_traffic_write = Some(now);
+            self.traffic_writes += 1;
+            (OperationKind::Write, self.traffic_writes as u64 - 1)
+        } else {
+            (OperationKind::Read, self.submitted - 1)
+        };
+        let client = present[usize::try_from(turn.checked_rem(present.len() as u64)?).ok()?];
+        let state = &clients[client.index()];
+        let key = match &traffic.keys[..] {
+            [] => KeyId::at(self.stream.index(key_count)),
+            keys => keys[self.stream.index(keys.len())],
+        };
+        let node = (state.policy.effective_route() == RoutingPolicy::Fixed).then_some(state.node);
+        Some(DrawnOperation {
+            client,
+            node,
+            key,
+            kind,
+        })
+    }
+
+    /// Returns the request for the operation that was drawn last, whose key holds a `value`.
+    #[inline]
+    pub(super) fn request(
+        &self,
+        drawn: DrawnOperation,
+        value: ValueKind,
+        scenario: &Scenario,
+    ) -> ClientOperation {
+        let (Some(traffic), OperationKind::Write) = (&self.traffic, drawn.kind) else {
+            return drawn.request(value, self.submitted, number);
+        };
+        let count = self.traffic_writes as u64;
+        match scenario.initial.iter().find(|(key, _)| *key == drawn.key) {
+            Some((_, Value::Number(first))) => drawn.request(value, count, |nth| {
+                Value::Number(first.saturating_add_unsigned(nth))
+            }),
+            _ if traffic.values.is_empty() => drawn.request(value, count, number),
+            _ => drawn.request(value, count, |_| {
+                traffic.values[(self.traffic_writes - 1) % traffic.values.len()].clone()
+            }),
+        }
     }
 
     /// Draws the next operation, or returns `None` if all clients of the scenario have left.
@@ -105,8 +190,14 @@ pub(super) struct DrawnOperation {
 
 impl DrawnOperation {
     /// Returns the request of the workload's operation number `count`. A write stores that number,
-    /// increments a counter, or adds or removes one of eight numbers in a set.
-    pub(in crate::sim) fn request(self, value: ValueKind, count: u64) -> ClientOperation {
+    /// increments a counter, or adds or removes one of eight numbers in a set. `as_value` turns a
+    /// number into the value that stands for it.
+    fn request(
+        self,
+        value: ValueKind,
+        count: u64,
+        as_value: impl Fn(u64) -> Value,
+    ) -> ClientOperation {
         let Self {
             client,
             node,
@@ -115,14 +206,14 @@ impl DrawnOperation {
         } = self;
         let action = match value {
             _ if kind == OperationKind::Read => KeyOperation::Read,
-            ValueKind::Value | ValueKind::Register(_) => KeyOperation::write(number(count)),
+            ValueKind::Value | ValueKind::Register(_) => KeyOperation::write(as_value(count)),
             ValueKind::GrowCounter | ValueKind::Counter => {
                 KeyOperation::Update(CrdtUpdate::Increment(1))
             }
             ValueKind::Set if count.is_multiple_of(3) => {
-                KeyOperation::Update(CrdtUpdate::Remove(number(count % 8)))
+                KeyOperation::Update(CrdtUpdate::Remove(as_value(count % 8)))
             }
-            ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(number(count % 8))),
+            ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(as_value(count % 8))),
         };
         ClientOperation {
             client,

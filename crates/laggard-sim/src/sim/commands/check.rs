@@ -9,8 +9,8 @@ use crate::{
     action::{
         AdminOrder, AdminTask, AntiEntropy, CausalContext, ClientOperation, ClientSpec, Command,
         HealTarget, KeyOperation, LevelError, MessageFault, NodeFault, NodeStatus, OperationKind,
-        PromotionMethod, ReplicationFactor, SessionMechanism, SettingChange, WorkloadSwitch,
-        WritePrecondition, WritePropagation,
+        PromotionMethod, ReplicationFactor, SessionMechanism, SettingChange, Traffic,
+        WorkloadSwitch, WritePrecondition, WritePropagation,
     },
     base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration, ZoneId},
     cache::{CacheChange, CacheCommand},
@@ -129,16 +129,35 @@ impl<'a> CommandChecker<'a> {
                 }
                 self.check_nodes(change.node)
             }
-            Command::Workload(switch) => {
-                ensure(
-                    self.simulation.scenario.workload.is_some(),
-                    CommandError::NoWorkload,
-                )?;
-                let changes =
-                    (*switch == WorkloadSwitch::Start) != self.simulation.workload.running;
-                ensure(changes, CommandError::WorkloadUnchanged)
-            }
+            Command::Workload(switch) => self.check_workload(*switch),
+            Command::Traffic(traffic) => self.check_traffic(traffic),
         }
+    }
+
+    fn check_workload(&self, switch: WorkloadSwitch) -> Result<(), CommandError> {
+        let has_traffic = self.simulation.traffic().is_some();
+        if has_traffic && switch == WorkloadSwitch::Stop {
+            return Ok(());
+        }
+        ensure(
+            self.simulation.scenario.workload.is_some(),
+            CommandError::NoWorkload,
+        )?;
+        let changes = (switch == WorkloadSwitch::Start) != self.simulation.workload.running;
+        ensure(changes || has_traffic, CommandError::WorkloadUnchanged)
+    }
+
+    fn check_traffic(&self, traffic: &Traffic) -> Result<(), CommandError> {
+        for key in &traffic.keys {
+            ensure(
+                key.index() < self.simulation.keys.len(),
+                CommandError::NoSuchKey,
+            )?;
+        }
+        traffic
+            .clients
+            .iter()
+            .try_for_each(|client| self.expect_present(*client))
     }
 
     fn check_node(&self, node: NodeId) -> Result<(), CommandError> {

@@ -1,0 +1,167 @@
+//! The captions of a run with a workload. They report what the user did, and leave the workload's
+//! own operations to the score.
+
+use laggard_explain::sentences::name_list;
+use laggard_run::check::{Anomaly, Phase, Score};
+use laggard_sim::{SimDuration, action::Command};
+use laggard_support::text::pluralize;
+
+use super::{
+    Caption, CaptionKind,
+    latest::Event,
+    words::{MAX_LOOKBACK, first_fitting},
+};
+use crate::{
+    sentences::{Headline, level_label},
+    snapshot::Snapshot,
+};
+
+/// Operations that follow each other more quickly than this cannot be followed by eye.
+const MIN_FOLLOWED_INTERVAL: SimDuration = SimDuration::millis(500);
+
+impl Snapshot {
+    /// Returns true if a workload is running whose operations come too quickly to follow by eye.
+    pub fn has_fast_workload(&self) -> bool {
+        let interval = self.run.simulation().workload_interval();
+        interval.is_some_and(|interval| interval < MIN_FOLLOWED_INTERVAL)
+    }
+
+    /// Returns the results of all operations up to the playhead.
+    pub fn score(&self) -> Score {
+        self.run.ledger().score(self.run.simulation())
+    }
+
+    /// Returns true if the caption passes over the events of a workload. It does so until the
+    /// workload has stopped and the cluster is at rest, unless the user has gone to one of its
+    /// anomalies.
+    pub(super) fn is_under_workload(&self) -> bool {
+        let simulation = self.run.simulation();
+        if !simulation.has_had_workload() {
+            return false;
+        }
+        let latest = self.run.ledger().anomalies().iter().next_back();
+        if !self.is_running()
+            && latest.is_some_and(|anomaly| anomaly.position == self.run.position())
+        {
+            return false;
+        }
+        if simulation.workload_running() {
+            return true;
+        }
+        if simulation.open_operations() == 0 && self.run.ledger().converged_since.is_some() {
+            return false;
+        }
+        match self.latest_event() {
+            Some(Event::Operation(operation)) => operation.by_workload,
+            Some(Event::Anomaly(anomaly)) => self.run.is_by_workload(anomaly),
+            _ => false,
+        }
+    }
+
+    pub(super) fn workload_caption(&self) -> Caption {
+        let Some(event) = self.latest_own_event() else {
+            let lead = if self.run.simulation().workload_running() {
+                "Clients keep the replicas busy."
+            } else {
+                "The workload has stopped."
+            };
+            return Caption::new(CaptionKind::Workload, lead, "");
+        };
+        if let Event::Operation(read) = event
+            && read.cached.is_some()
+            && read.staleness.is_none()
+        {
+            let lead = format!(
+                "{} was answered by the cache.",
+                self.operation_subject(read)
+            );
+            return Caption::new(CaptionKind::Cache(read.key), lead, "");
+        }
+        let mut caption = self.event_caption(event);
+        // Whether the replicas differ changes with every write, and says nothing about the heal.
+        if caption.kind == CaptionKind::Healed && self.view.partitions.is_empty() {
+            caption.rest.clear();
+        }
+        caption
+    }
+
+    /// Returns the latest event that the workload did not make, unless the run has forgotten it.
+    pub(super) fn latest_own_event(&self) -> Option<Event<'_>> {
+        let applied = &self.run.log()[..self.run.applied_commands()];
+        let mut events: Vec<Event<'_>> = self.latest_change().into_iter().collect();
+        let mut forgotten_step = 0;
+        for logged in applied.iter().rev().take(MAX_LOOKBACK) {
+            if !matches!(logged.command, Command::Submit(_)) {
+                continue;
+            }
+            let Some(operation) = self.operations.operation(logged.op) else {
+                forgotten_step = logged.position.step + 1;
+                break;
+            };
+            events.push(Event::Operation(operation));
+        }
+        if events
+            .iter()
+            .any(|event| matches!(event, Event::Operation(_)))
+        {
+            let step = events.iter().map(|event| event.position().step).max()?;
+            events.extend(self.own_anomaly_since(step).map(Event::Anomaly));
+        }
+        events.extend(self.latest_promotion());
+        events.retain(|event| event.position().step > forgotten_step);
+        events.into_iter().max_by_key(|event| event.position().step)
+    }
+
+    fn own_anomaly_since(&self, step: u64) -> Option<&Anomaly> {
+        let anomalies = self.run.ledger().anomalies().iter().rev();
+        let last = anomalies
+            .take_while(|anomaly| anomaly.position.step >= step)
+            .find(|anomaly| self.is_reported(anomaly) && !self.run.is_by_workload(anomaly))?;
+        self.main_anomaly_in(last.position.step, |anomaly| {
+            !self.run.is_by_workload(anomaly)
+        })
+    }
+
+    /// Says what became of the operations that were requested during the last two faults. Returns
+    /// `None` if the last fault has had no operation.
+    pub fn fault_scores(&self) -> Option<Headline> {
+        let phases = self.run.ledger().phases();
+        let is_alike = |one: &Phase, other: &Phase| {
+            one.faults == other.faults && level_label(&one.settings) == level_label(&other.settings)
+        };
+        let mut faults = phases
+            .chunk_by(is_alike)
+            .rev()
+            .filter(|phases| !phases[0].faults.is_empty());
+        let lead = fault_score_text("the", faults.next()?)?;
+        let rest = faults.find_map(|phases| fault_score_text("an earlier", phases));
+        Some(Headline::new(lead, rest.unwrap_or_default()))
+    }
+}
+
+/// Returns the sentence for `phases`, which have the same faults and levels.
+fn fault_score_text(article: &str, phases: &[Phase]) -> Option<String> {
+    let mut score = Score::default();
+    for phase in phases {
+        score += phase.score;
+    }
+    if score.operations() == 0 {
+        return None;
+    }
+    let names: Vec<_> = phases[0]
+        .faults
+        .iter()
+        .map(|fault| fault.name().to_owned())
+        .collect();
+    let during = format!("In {article} {}", name_list(&names));
+    let counts = format!(
+        "{} and {}",
+        pluralize(score.stale_reads, "stale read"),
+        pluralize(score.failed(), "failed operation")
+    );
+    let short = format!("{during}: {counts}.");
+    Some(match level_label(&phases[0].settings) {
+        Some(level) => first_fitting(format!("{during} at {level}: {counts}."), short),
+        None => short,
+    })
+}

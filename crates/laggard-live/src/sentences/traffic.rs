@@ -1,0 +1,35 @@
+//! The words for traffic, and for the phases of a score.
+
+use laggard_explain::sentences::short_duration;
+use laggard_sim::{
+    SimDuration,
+    action::{ClusterSettings, TrafficLevel},
+};
+use laggard_support::text::pluralize;
+
+/// Returns the rates of a level of traffic, as a clause.
+pub(crate) fn traffic_meaning(level: TrafficLevel) -> String {
+    let Some(pace) = level.pace() else {
+        return "with traffic, clients read and write by themselves".to_owned();
+    };
+    format!(
+        "clients make {} a second, with a write about every {}",
+        pluralize(SimDuration::secs(1).whole(pace.interval), "operation"),
+        short_duration(pace.write_interval)
+    )
+}
+
+/// Returns the consistency levels of a cluster in a word or two, such as `QUORUM` or `W=ALL R=ONE`.
+/// Returns `None` if its protocol has no levels.
+pub fn level_label(settings: &ClusterSettings) -> Option<String> {
+    let (write, read) = (settings.write_level, settings.read_level);
+    if read.freshness().is_some() {
+        return Some(read.to_string());
+    }
+    settings.leaderless()?;
+    Some(if write == read {
+        write.to_string()
+    } else {
+        format!("W={write} R={read}")
+    })
+}

@@ -1,0 +1,359 @@
+//! The score of a run on one axis of time, under its levels and faults.
+//!
+//! ```text
+//!              ├ ONE ─────────────────├ QUORUM ─────────────       total
+//!                  ━━ partition ━━         ━━ partition ━━
+//! stale reads  ▁▂▁▁▆▇▇▆▇▇▆▇▇▆▇▇▆▇▇▂▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁         131
+//! failed       ▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▆▆▇▆▆▇▆▆▇▆▆▇▆▆▇▁▁          88
+//!              ┬──────────────┬──────────────┬─────────────┬
+//!              0              20 s           40 s         now
+//! ```
+
+use laggard_explain::sentences::short_duration;
+use laggard_live::{Snapshot, sentences::level_label};
+use laggard_run::check::{Phase, ScoreColumn, ScoreColumns};
+use laggard_sim::{SimDuration, SimTime};
+use laggard_term::theme::{ColourRole, Styles};
+use ratatui::{
+    layout::Size,
+    text::{Line, Span},
+};
+
+use crate::scale::{tick_label, tick_step};
+
+const NAME_WIDTH: usize = 13;
+const TOTAL_WIDTH: usize = 11;
+/// The rows of the levels, the faults, the axis and its labels.
+const FRAME_ROWS: usize = 4;
+const MAX_MEASURE_ROWS: usize = 4;
+/// The minimum number of columns between two ticks.
+const TICK_DISTANCE: u64 = 9;
+/// Under traffic, shorter columns would have too few operations to show a rate.
+const MIN_TRAFFIC_COLUMN: SimDuration = SimDuration::millis(500);
+/// A cell that is filled by 0 to 8 eighths. One eighth is the baseline.
+const BLOCKS: [char; 9] = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
+const NOW: &str = "now";
+
+#[derive(Clone, Copy)]
+enum Measure {
+    StaleReads,
+    LostWrites,
+    Failed,
+    Latency,
+    Lag,
+}
+
+impl Measure {
+    const ALL: [Self; 5] = [
+        Self::StaleReads,
+        Self::LostWrites,
+        Self::Failed,
+        Self::Latency,
+        Self::Lag,
+    ];
+
+    fn name(self) -> &'static str {
+        match self {
+            Self::StaleReads => "stale reads",
+            Self::LostWrites => "lost writes",
+            Self::Failed => "failed",
+            Self::Latency => "latency",
+            Self::Lag => "replica lag",
+        }
+    }
+
+    fn role(self) -> ColourRole {
+        match self {
+            Self::StaleReads | Self::LostWrites | Self::Failed => ColourRole::Trouble,
+            Self::Latency => ColourRole::Dim,
+            Self::Lag => ColourRole::Accent,
+        }
+    }
+
+    /// Returns a count, or a time in nanoseconds.
+    fn value(self, column: &ScoreColumn) -> u64 {
+        match self {
+            Self::StaleReads => column.score.stale_reads,
+            Self::LostWrites => column.score.lost_writes,
+            Self::Failed => column.score.failed(),
+            Self::Latency => column.score.slowest().as_nanos(),
+            Self::Lag => column.lag.as_nanos(),
+        }
+    }
+
+    /// Returns the value of a full bar. Stale reads and failures share a scale, on which a few of
+    /// many operations stay small.
+    fn scale(self, columns: &[ScoreColumn]) -> u64 {
+        let needed = |column: &ScoreColumn| match self {
+            Self::StaleReads | Self::Failed => {
+                let score = column.score;
+                score
+                    .stale_reads
+                    .max(score.failed())
+                    .max(score.operations() / 2)
+            }
+            // A steady latency would be a solid block, which outweighs the anomalies.
+            Self::Latency => self.value(column).saturating_mul(2),
+            Self::LostWrites | Self::Lag => self.value(column),
+        };
+        columns.iter().map(needed).max().unwrap_or(0)
+    }
+}
+
+pub(crate) struct TimeChart<'a> {
+    snapshot: &'a Snapshot,
+    styles: Styles<'a>,
+    measures: &'static [Measure],
+}
+
+impl<'a> TimeChart<'a> {
+    pub(crate) fn of_all(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+        Self {
+            snapshot,
+            styles,
+            measures: &Measure::ALL,
+        }
+    }
+
+    pub(super) fn of_lag(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+        Self {
+            snapshot,
+            styles,
+            measures: &[Measure::Lag],
+        }
+    }
+
+    /// Returns the chart, which is empty if it does not fit `size`.
+    pub(crate) fn lines(&self, size: Size) -> Vec<Line<'static>> {
+        let width = usize::from(size.width).saturating_sub(NAME_WIDTH + TOTAL_WIDTH);
+        let rows = usize::from(size.height).saturating_sub(FRAME_ROWS) / self.measures.len();
+        if rows == 0 || width < NOW.len() {
+            return Vec::new();
+        }
+        let run = &self.snapshot.run;
+        let min_length = match run.simulation().traffic() {
+            Some(_) => MIN_TRAFFIC_COLUMN,
+            None => SimDuration::ZERO,
+        };
+        let plot = Plot {
+            width,
+            run: run
+                .ledger()
+                .score_columns(width, min_length, run.simulation()),
+        };
+
+        let phases = run.ledger().phases();
+        let indented = |text: String, role| {
+            Line::from(self.styles.span(format!("{:NAME_WIDTH$}{text}", ""), role))
+        };
+        let mut lines = vec![
+            indented(plot.levels(phases), ColourRole::Title),
+            indented(plot.faults(phases), ColourRole::Trouble),
+        ];
+        for measure in self.measures {
+            lines.extend(self.bars(*measure, &plot, rows.min(MAX_MEASURE_ROWS)));
+        }
+        let [axis, labels] = plot.axis();
+        lines.extend([
+            indented(axis, ColourRole::Border),
+            indented(labels, ColourRole::Dim),
+        ]);
+        lines
+    }
+
+    fn bars(&self, measure: Measure, plot: &Plot, rows: usize) -> Vec<Line<'static>> {
+        let columns = &plot.run.columns;
+        let scale = measure.scale(columns);
+        let heights: Vec<usize> = columns
+            .iter()
+            .map(|column| bar_height(measure.value(column), scale, rows))
+            .collect();
+        let mut lines = Vec::new();
+        for row in (0..rows).rev() {
+            let name = if row == 0 { measure.name() } else { "" };
+            let mut line = Line::from(
+                self.styles
+                    .span(format!("{name:NAME_WIDTH$}"), ColourRole::Title),
+            );
+            for stretch in heights.chunk_by(|one, other| (*one > 1) == (*other > 1)) {
+                let blocks: String = stretch
+                    .iter()
+                    .map(|height| BLOCKS[height.saturating_sub(8 * row).min(8)])
+                    .collect();
+                let role = if stretch[0] > 1 {
+                    measure.role()
+                } else {
+                    ColourRole::Border
+                };
+                line.push_span(self.styles.span(blocks, role));
+            }
+            if row == 0 {
+                let total = self.total(measure, columns);
+                line.push_span(" ".repeat(
+                    (plot.width + TOTAL_WIDTH).saturating_sub(columns.len() + total.width()),
+                ));
+                line.push_span(total);
+            }
+            lines.push(line);
+        }
+        lines
+    }
+
+    /// Returns the count for the whole run, or the longest time.
+    fn total(&self, measure: Measure, columns: &[ScoreColumn]) -> Span<'static> {
+        if matches!(measure, Measure::Latency | Measure::Lag) {
+            let longest = columns.iter().map(|column| measure.value(column)).max();
+            let longest = short_duration(SimDuration(longest.unwrap_or(0)));
+            let text = format!("max {longest}");
+            return self.styles.span(
+                if text.len() <= TOTAL_WIDTH {
+                    text
+                } else {
+                    longest
+                },
+                ColourRole::Text,
+            );
+        }
+        let count = measure.value(&ScoreColumn {
+            score: self.snapshot.score(),
+            ..ScoreColumn::default()
+        });
+        let role = if count == 0 {
+            ColourRole::Dim
+        } else {
+            measure.role()
+        };
+        self.styles.span(count.to_string(), role)
+    }
+}
+
+/// Returns the height of a bar in eighths of a row. Only the value 0 is as low as the baseline, and a
+/// full bar keeps clear of the measure above it.
+fn bar_height(value: u64, scale: u64, rows: usize) -> usize {
+    let above_baseline = 7 * rows as u128 - 2;
+    let height = (u128::from(value) * above_baseline).div_ceil(scale.max(1).into());
+    1 + usize::try_from(height).unwrap_or(0)
+}
+
+struct Plot {
+    /// The room for columns. The run may fill only a part of it.
+    width: usize,
+    run: ScoreColumns,
+}
+
+impl Plot {
+    fn column_of(&self, time: SimTime) -> usize {
+        let elapsed = time.max(self.run.start).since(self.run.start);
+        usize::try_from(elapsed.whole(self.run.length))
+            .unwrap_or(usize::MAX)
+            .min(self.run.columns.len() - 1)
+    }
+
+    /// Returns for each column the label of the last phase in it that has one.
+    fn labels(
+        &self,
+        phases: &[Phase],
+        label_of: impl Fn(&Phase) -> Option<String>,
+    ) -> Vec<Option<String>> {
+        let mut labels = vec![None; self.run.columns.len()];
+        for (index, phase) in phases.iter().enumerate() {
+            let end = phases
+                .get(index + 1)
+                .map_or(SimTime::MAX, |next| next.start.time);
+            if end >= self.run.start
+                && let Some(label) = label_of(phase)
+            {
+                labels[self.column_of(phase.start.time)..=self.column_of(end)].fill(Some(label));
+            }
+        }
+        labels
+    }
+
+    fn levels(&self, phases: &[Phase]) -> String {
+        let labels = self.labels(phases, |phase| level_label(&phase.settings));
+        let mut row = Vec::new();
+        for stretch in labels.chunk_by(PartialEq::eq) {
+            let start = row.len();
+            let end = start + stretch.len();
+            let Some(label) = &stretch[0] else {
+                row.resize(end, ' ');
+                continue;
+            };
+            row.push('├');
+            let limit = if end == labels.len() {
+                self.width + TOTAL_WIDTH
+            } else {
+                end
+            };
+            if start + label.len() + 3 <= limit {
+                row.extend(format!(" {label} ").chars());
+            }
+            row.resize(end.max(row.len()), '─');
+        }
+        row.into_iter().collect()
+    }
+
+    /// Draws a line for each fault, with its name in it, or else after it if there is room.
+    fn faults(&self, phases: &[Phase]) -> String {
+        let labels = self.labels(phases, |phase| {
+            let names: Vec<_> = phase.faults.iter().map(|fault| fault.name()).collect();
+            (!names.is_empty()).then(|| names.join(", "))
+        });
+        let mut row: Vec<char> = labels
+            .iter()
+            .map(|label| if label.is_some() { '━' } else { ' ' })
+            .collect();
+        row.resize(self.width + TOTAL_WIDTH, ' ');
+        let mut start = 0;
+        for stretch in labels.chunk_by(PartialEq::eq) {
+            let end = start + stretch.len();
+            if let Some(label) = &stretch[0] {
+                let word = format!(" {label} ");
+                if word.len() + 2 <= stretch.len() {
+                    write_at(&mut row, start + (stretch.len() - word.len()) / 2, &word);
+                } else if is_blank(&row, end, word.len()) {
+                    write_at(&mut row, end, &word);
+                }
+            }
+            start = end;
+        }
+        row.into_iter().collect()
+    }
+
+    /// Returns the row of the axis and that of its labels.
+    fn axis(&self) -> [String; 2] {
+        let last = self.run.columns.len() - 1;
+        let mut axis = vec!['─'; self.width];
+        let mut labels = vec![' '; self.width + TOTAL_WIDTH];
+        axis[last] = '┬';
+        write_at(&mut labels, last, NOW);
+
+        let length = self.run.length.as_nanos();
+        let step = tick_step(length.saturating_mul(TICK_DISTANCE));
+        let ticks =
+            (self.run.start.as_nanos().div_ceil(step)..).map_while(|tick| tick.checked_mul(step));
+        for time in ticks {
+            let column = self.column_of(SimTime(time));
+            let label = tick_label(time, step);
+            if column + label.len() >= last {
+                break;
+            }
+            if is_blank(&labels, column.saturating_sub(1), 2) {
+                axis[column] = '┬';
+                write_at(&mut labels, column, &label);
+            }
+        }
+        [axis, labels].map(String::from_iter)
+    }
+}
+
+fn is_blank(row: &[char], start: usize, length: usize) -> bool {
+    row.get(start..start + length)
+        .is_some_and(|cells| cells.iter().all(|cell| *cell == ' '))
+}
+
+fn write_at(row: &mut [char], start: usize, text: &str) {
+    for (cell, letter) in row[start..].iter_mut().zip(text.chars()) {
+        *cell = letter;
+    }
+}

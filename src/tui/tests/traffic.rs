@@ -1,0 +1,275 @@
+//! Traffic, and the score that the screen gives it.
+
+use std::sync::Arc;
+
+use laggard_live::{LaboratoryRequest, Snapshot, encode_session};
+use laggard_run::{Player, Progress, Timeline, check::run_history::OperationStatus};
+use laggard_sim::{SimDuration, action::TrafficLevel};
+use laggard_testkit::{expect_at_least, for_draws, runs, sample, scenario};
+
+use super::{key_sequences, stage::Stage};
+use crate::tui::keys::View;
+
+/// The keys that raise the traffic by one level.
+pub(super) const MORE_TRAFFIC: &str = ":traffic⏎►⎋";
+const LESS_TRAFFIC: &str = ":traffic⏎◄⎋";
+const HEAVY_TRAFFIC: &str = ":traffic⏎►►⎋";
+
+const PRESETS: [&str; 8] = [
+    "favorite-color",
+    "redis-failover",
+    "cart-siblings",
+    "postgres-saved-profile",
+    "chain",
+    "cassandra-multi-dc",
+    "dynamodb-global",
+    "quorum",
+];
+
+/// Presses the keys of the README.
+pub(super) fn demonstrate_cap(stage: &mut Stage) {
+    stage.keys(":timeout⏎⏎1s⏎▲⏎100⏎▲►►⇥⇥⇥");
+    stage.wait_secs(7).keys("p");
+    stage.wait_secs(14).keys("P");
+    stage.wait_secs(6).keys("K▲►▲►⎋");
+    stage.wait_secs(6).keys("p");
+    stage.wait_secs(14).keys("P");
+    stage.wait_secs(6).frame();
+}
+
+#[test]
+fn a_partition_costs_stale_reads_at_one_and_errors_at_quorum() {
+    let mut stage = Stage::launched("favorite-color");
+    demonstrate_cap(&mut stage);
+    let snapshot = stage.snapshot();
+    let mut scores: Vec<_> = snapshot
+        .run
+        .ledger()
+        .phases()
+        .iter()
+        .map(|phase| phase.score)
+        .collect();
+    scores.retain(|score| score.operations() > 0);
+    let [healthy, cut_at_one, _, _, cut_at_quorum, _] = scores[..] else {
+        panic!("{scores:?}")
+    };
+    assert!(
+        cut_at_one.stale_reads * healthy.reads() > 5 * healthy.stale_reads * cut_at_one.reads()
+    );
+    assert_eq!((cut_at_one.failed(), cut_at_quorum.stale_reads), (0, 0));
+    assert!(cut_at_quorum.failed() > 0);
+    insta::assert_snapshot!(
+        [stage.text(80, 24), stage.text(120, 36), stage.text(40, 28)].join("\n\n")
+    );
+}
+
+#[test]
+fn a_healthy_cluster_loses_no_write_and_each_client_stays_at_its_replica() {
+    let mut stage = Stage::launched("favorite-color");
+    stage.keys(HEAVY_TRAFFIC);
+    let snapshot = stage.wait_secs(30).snapshot();
+    assert_eq!(
+        (snapshot.score().lost_writes, snapshot.view.clients.len()),
+        (0, 3)
+    );
+    for operation in snapshot.operations.operations.iter() {
+        assert_eq!(
+            operation.contacted(),
+            [snapshot.view.clients[operation.client.index()].node]
+        );
+    }
+}
+
+#[test]
+fn traffic_is_undone_as_one_action_and_survives_a_restart() {
+    let level = |stage: &Stage| Some(stage.snapshot().run.simulation().traffic()?.level);
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys(MORE_TRAFFIC);
+    stage.keys("u");
+    assert_eq!(
+        (level(&stage), stage.snapshot().view.clients.len()),
+        (None, 2)
+    );
+    stage.keys(MORE_TRAFFIC);
+    stage.keys(":primary⏎⎋");
+    assert_eq!(level(&stage), Some(TrafficLevel::Light));
+}
+
+#[test]
+fn the_screen_opens_on_a_key_that_the_workload_uses() {
+    let stage = Stage::new(scenario(
+        "{title: Busy, data: {color: blue}, workload: {keys: 1}}",
+    ));
+    let snapshot = stage.snapshot();
+    assert_eq!(snapshot.key_name(snapshot.focus), "k1");
+}
+
+#[test]
+fn the_caption_and_the_explanation_stay_with_the_stale_read_of_the_user() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys(HEAVY_TRAFFIC);
+    stage.wait_secs(1).keys("2r");
+    let paused = stage.snapshot();
+    assert!(!paused.is_running() && paused.caption().kind.is_anomaly());
+    stage.keys(" ");
+    let later = stage.wait_secs(9).snapshot();
+    assert_eq!(later.caption().lead, paused.caption().lead);
+    let subject = |snapshot: &Snapshot| snapshot.shown_problem().expect("a stale read").subject;
+    assert_eq!(subject(&later), subject(&paused));
+}
+
+/// Starts traffic in several presets, presses random `keys`, and calls `check` after each.
+fn after_random_keys(keys: &[&str], length: usize, mut check: impl FnMut(&mut Stage)) {
+    let faults = [
+        "1p",
+        "2p",
+        "P",
+        "P",
+        "1c",
+        "3c",
+        "1C",
+        "3C",
+        "lx⎋",
+        "|",
+        "|||",
+        "|||",
+        "|||||",
+        MORE_TRAFFIC,
+        LESS_TRAFFIC,
+        ":read-level⏎►⎋",
+    ];
+    let choices: Vec<String> = faults.iter().chain(keys).map(ToString::to_string).collect();
+    for (index, preset) in sample(PRESETS.into_iter().enumerate(), 4) {
+        for_draws(
+            runs(1, 8),
+            &key_sequences(choices.clone(), length, index),
+            |sequence| {
+                let mut stage = Stage::launched(preset);
+                stage.keys(HEAVY_TRAFFIC);
+                for keys in sequence {
+                    stage.keys(&keys);
+                    check(&mut stage);
+                }
+                Ok(())
+            },
+        );
+    }
+}
+
+#[test]
+fn traffic_never_stops_the_clock_or_takes_the_caption() {
+    after_random_keys(&[], 30, |stage| {
+        let snapshot = stage.snapshot();
+        assert!(snapshot.is_running());
+        assert!(
+            snapshot.run.simulation().traffic().is_none() || !snapshot.caption().kind.is_trouble()
+        );
+    });
+}
+
+/// Saves the session up to the playhead, and plays that file without a screen.
+fn replay_saved(snapshot: &Snapshot) -> Timeline {
+    let log = snapshot.commands_so_far().expect("a short run");
+    let text = encode_session(
+        &snapshot.scenario,
+        snapshot.seed,
+        log,
+        snapshot.run.position(),
+    );
+    let mut run = Timeline::new(
+        Arc::new(scenario(&text.expect("it can be saved"))),
+        snapshot.seed,
+    );
+    let mut player = Player::of_script(&run);
+    while !matches!(player.make_move(&mut run), Progress::ScriptEnded) {}
+    run
+}
+
+/// Returns the numbers in the first row of a view that contains `word`.
+fn numbers_beside(word: &str, screen: &str) -> Vec<u64> {
+    let row = screen.lines().find(|row| row.contains(word));
+    let row = row.unwrap_or_else(|| panic!("no {word} in\n{screen}"));
+    row.split(' ')
+        .filter_map(|word| word.parse().ok())
+        .collect()
+}
+
+#[test]
+fn the_totals_on_the_screen_are_those_of_the_saved_session() {
+    let mut seen = [0; 3];
+    after_random_keys(&["w", "3w", "2r", ",", "u", "W1 key=x⏎⎋"], 20, |stage| {
+        stage.request(LaboratoryRequest::Pause);
+        let run = replay_saved(&stage.snapshot());
+        if run.simulation().has_had_workload() {
+            let tally = run.ledger().tally;
+            let trouble = [
+                tally.stale_reads,
+                run.ledger().lost_writes(run.simulation()),
+                tally.refused + tally.timed_out,
+            ];
+            stage.ui.view = View::Metrics;
+            let metrics = stage.text(80, 24);
+            let totals = ["stale reads ", "lost writes ", "failed "]
+                .map(|name| numbers_beside(name, &metrics));
+            assert_eq!(totals.concat(), trouble, "{metrics}");
+            stage.ui.view = View::Replicas;
+            let line = numbers_beside(" fresh    ", &stage.text(80, 24));
+            assert_eq!(
+                line,
+                [&[tally.reads - tally.stale_reads][..], &trouble].concat()
+            );
+            for (seen, count) in seen.iter_mut().zip(trouble) {
+                *seen += usize::from(count > 0);
+            }
+        }
+        stage.keys(" ");
+    });
+    for count in seen {
+        expect_at_least(count, 5, "screens with each kind of trouble");
+    }
+}
+
+#[test]
+fn a_column_has_the_operations_requested_in_it_and_the_lag_of_its_writes() {
+    after_random_keys(&[], 20, |stage| {
+        let run = Arc::clone(&stage.snapshot().run);
+        let operations = &run.history().operations;
+        if operations.forgotten() > 0 {
+            return;
+        }
+        let chart = run
+            .ledger()
+            .score_columns(54, SimDuration::ZERO, run.simulation());
+        assert!(chart.columns.len() <= 54);
+        let mut start = chart.start;
+        for column in &chart.columns {
+            let period = start..start + chart.length;
+            let (mut stale, mut failed) = (0, 0);
+            for operation in operations
+                .iter()
+                .filter(|operation| period.contains(&operation.invoked.time()))
+            {
+                match operation.status() {
+                    OperationStatus::Stale(_) => stale += 1,
+                    OperationStatus::Refused | OperationStatus::Unknown => failed += 1,
+                    _ => {}
+                }
+            }
+            assert_eq!(
+                (column.score.stale_reads, column.score.failed()),
+                (stale, failed)
+            );
+            if run
+                .ledger()
+                .converged_since
+                .is_some_and(|since| since < start)
+            {
+                assert_eq!(column.lag, SimDuration::ZERO);
+            }
+            if stale > 0 && run.ledger().lost_writes(run.simulation()) == 0 {
+                assert!(column.lag > SimDuration::ZERO);
+            }
+            start = period.end;
+        }
+    });
+}
