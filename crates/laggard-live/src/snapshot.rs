@@ -9,9 +9,11 @@ pub(crate) mod availability;
 pub(crate) mod cache;
 pub(crate) mod cached_key;
 pub(crate) mod client_messages;
+pub(crate) mod cure;
 pub(crate) mod events;
 pub(crate) mod freshness;
 pub(crate) mod gossip_scaling;
+pub(crate) mod incident;
 mod program;
 pub(crate) mod question_outcome;
 pub(crate) mod related_keys;
@@ -108,6 +110,8 @@ pub struct Snapshot {
     pub dropped_messages: LazyValue<Vec<DroppedMessage>>,
     /// What has last happened between the client and the replica of each recent operation.
     pub(crate) connection_events: LazyValue<BTreeMap<OperationId, ConnectionEvent>>,
+    /// See [`Self::cure_of`].
+    pub(crate) cures: LazyValue<BTreeMap<OperationId, cure::Cure>>,
     /// The latest events as sentences, newest first.
     pub events: Arc<[EventLine]>,
     /// The verdicts of the consistency checks on the newest operations.
@@ -426,6 +430,7 @@ impl Snapshot {
             write_outcomes: on_demand(&run, write_outcomes),
             dropped_messages: on_demand(&run, recent_drops),
             connection_events: on_demand(&run, connection_events),
+            cures: on_demand(&run, cure::recent_cures),
             events: cache.events.of(timeline),
             verdicts: verdicts_on_demand(&run, ConsistencyChecker::default()),
             explained: None,

@@ -20,7 +20,7 @@ use super::{
     commands::needs_own_caption,
     words::{MAX_LOOKBACK, is_acknowledged_write},
 };
-use crate::snapshot::Snapshot;
+use crate::snapshot::{Snapshot, incident::is_reported};
 
 #[derive(Clone, Copy)]
 pub(super) enum Event<'a> {
@@ -188,26 +188,7 @@ impl Snapshot {
     }
 
     pub(super) fn is_reported(&self, anomaly: &Anomaly) -> bool {
-        match anomaly.kind {
-            // These are reported as a failed operation and as two leaders.
-            AnomalyKind::Unavailable | AnomalyKind::SplitBrain => false,
-            _ => !self.is_unnoticeable(anomaly),
-        }
-    }
-
-    /// Returns true if a replica shows a write without an earlier one of the same key, which the
-    /// write replaces anyway. Only a client that asked for that order has reason to complain.
-    fn is_unnoticeable(&self, anomaly: &Anomaly) -> bool {
-        let (AnomalyKind::Broken(guarantee), Some((earlier_key, _))) =
-            (anomaly.kind, anomaly.dependency)
-        else {
-            return false;
-        };
-        let was_asked = anomaly
-            .client
-            .and_then(|id| self.view.clients.get(id.index()))
-            .is_some_and(|client| client.policy.guarantees.contains(&guarantee));
-        earlier_key == anomaly.key && !was_asked && !self.view.settings.is_crdt(anomaly.key)
+        is_reported(&self.run, anomaly)
     }
 
     /// Returns the present state of the cluster, if it says more than the latest event.

@@ -1,0 +1,110 @@
+//! Finds the operations in which a mechanism has repaired a replica or kept a session guarantee.
+
+use std::collections::BTreeMap;
+
+use laggard_run::{Timeline, check::run_history::RunOperation};
+use laggard_sim::{
+    EventKind, NodeId, OperationId, OperationOutcome, RunPosition,
+    action::SessionGuarantee,
+    protocol::{CoordinatorAction, MessageKind},
+};
+
+use crate::snapshot::Snapshot;
+
+/// The number of recent facts that are searched, which keeps a frame cheap.
+pub(crate) const SEARCHED_FACTS: usize = 2_048;
+
+/// What a mechanism did for one operation.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Cure {
+    /// The mechanism.
+    pub kind: CureKind,
+    /// The replicas that were behind, of which there is at least one.
+    pub nodes: Vec<NodeId>,
+    /// When it last acted.
+    pub position: RunPosition,
+}
+
+/// The mechanism of a [`Cure`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CureKind {
+    /// A read repair has arrived, and has changed the replicas.
+    Repaired,
+    /// The replicas could not keep this guarantee, so another one served the operation.
+    Redirected(SessionGuarantee),
+    /// The operation waited until its replica could keep this guarantee.
+    Waited(SessionGuarantee),
+}
+
+impl CureKind {
+    /// Returns the word that the picture shows in large letters.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Repaired => "REPAIRED",
+            Self::Redirected(_) => "REDIRECTED",
+            Self::Waited(_) => "WAITED",
+        }
+    }
+}
+
+impl Snapshot {
+    /// Returns the cure in a recent operation that has succeeded.
+    pub fn cure_of(&self, operation: &RunOperation) -> Option<&Cure> {
+        if !operation
+            .answer
+            .as_ref()
+            .is_some_and(OperationOutcome::is_ok)
+        {
+            return None;
+        }
+        self.cures.get(&operation.op)
+    }
+}
+
+/// Returns the last cure of each recent operation.
+pub(crate) fn recent_cures(run: &Timeline) -> BTreeMap<OperationId, Cure> {
+    let mut cures = BTreeMap::new();
+    // The facts come newest first, so a change comes before the repair that made it.
+    let mut changed = None;
+    for fact in run.fact_log().facts().rev().take(SEARCHED_FACTS) {
+        let position = fact.position;
+        let (op, node, kind) = match fact.kind {
+            EventKind::Stored { node, .. } => {
+                changed = Some((position, node));
+                continue;
+            }
+            EventKind::Delivered {
+                kind: MessageKind::Repair,
+                op: Some(op),
+                to,
+                ..
+            }
+            | EventKind::CoordinatorActed {
+                op,
+                effort: CoordinatorAction::Repaired { to, .. },
+                ..
+            } if changed == Some((position, to)) => (op, to, CureKind::Repaired),
+            EventKind::Redirected {
+                op,
+                from,
+                guarantee: Some(guarantee),
+                ..
+            } => (op, from, CureKind::Redirected(guarantee)),
+            EventKind::Deferred {
+                op,
+                node,
+                guarantee,
+            } => (op, node, CureKind::Waited(guarantee)),
+            _ => continue,
+        };
+        let cure = cures.entry(op).or_insert(Cure {
+            kind,
+            nodes: Vec::new(),
+            position,
+        });
+        if cure.kind == kind && !cure.nodes.contains(&node) {
+            cure.nodes.insert(0, node);
+        }
+    }
+    cures
+}

@@ -1,0 +1,421 @@
+//! An anomaly as the screen presents it: the operations that make it up, its large word and its
+//! textbook name. This module only groups what the checkers have found.
+
+use std::sync::Arc;
+
+use laggard_explain::sentences::{guarantee_text, times_label};
+use laggard_history::models::ConsistencyModel;
+use laggard_run::{
+    Timeline,
+    check::{
+        Anomaly, AnomalyKind, ConsistencyChecker, Verdict, VerdictSubject,
+        run_history::{RunHistory, RunOperation},
+    },
+};
+use laggard_sim::{
+    KeyId, NodeId, OperationId, OperationOutcome, RunPosition, WriteId,
+    action::{Command, SessionGuarantee},
+    data::KeyState,
+};
+
+use crate::snapshot::Snapshot;
+
+/// The limit for each search among anomalies and commands, which keeps a frame cheap.
+const MAX_LOOKBACK: usize = 64;
+
+/// An anomaly with the operations that make it up.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Incident {
+    /// What went wrong.
+    pub kind: IncidentKind,
+    /// When it was complete.
+    pub position: RunPosition,
+    /// The key of the witness.
+    pub key: KeyId,
+    /// The replica at which it appeared.
+    pub node: NodeId,
+    /// The operation that gets the word: the wrong read, or the write that is lost, overwrites
+    /// another or shows too early.
+    pub witness: OperationId,
+    /// The earlier read or write because of which the witness is wrong.
+    pub premise: Option<OperationId>,
+    /// All its operations that the run remembers, in the order in which they began.
+    pub operations: Vec<OperationId>,
+}
+
+/// What went wrong in an [`Incident`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum IncidentKind {
+    /// A read missed an acknowledged write, and broke no session guarantee.
+    StaleRead,
+    /// A session guarantee did not hold.
+    Broken(SessionGuarantee),
+    /// A client read a write, and then missed an earlier write on which that one depends.
+    EffectBeforeCause,
+    /// A read was not stale, but returned an older value than another client's earlier read.
+    Inversion,
+    /// An acknowledged write is lost.
+    LostWrite,
+    /// A client overwrote a write that its read had not returned.
+    LostUpdate,
+    /// A counter includes this many attempts of one update.
+    Counted(usize),
+}
+
+impl IncidentKind {
+    /// Returns the word that the picture shows in large letters.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::StaleRead | Self::Broken(SessionGuarantee::ReadYourWrites) => "STALE",
+            Self::Broken(SessionGuarantee::MonotonicReads) | Self::Inversion => "WENT BACK",
+            Self::Broken(_) | Self::EffectBeforeCause => "OUT OF ORDER",
+            Self::LostWrite => "LOST",
+            Self::LostUpdate => "LOST UPDATE",
+            Self::Counted(times) => times_label(times),
+        }
+    }
+
+    /// Returns the textbook's name of the guarantee that is broken, unless the word is that name.
+    pub fn guarantee(self) -> Option<String> {
+        match self {
+            Self::Broken(guarantee) => Some(guarantee_text(guarantee)),
+            Self::EffectBeforeCause => Some("causal consistency".into()),
+            Self::Inversion => Some("linearizability".into()),
+            Self::StaleRead | Self::LostWrite | Self::LostUpdate | Self::Counted(_) => None,
+        }
+    }
+}
+
+impl Snapshot {
+    /// Returns the incident of which `operation` is the witness. The loss or the order of a write
+    /// is found only among the latest anomalies.
+    pub fn incident_of(&self, operation: &RunOperation) -> Option<Incident> {
+        let run = &*self.run;
+        if operation.act.is_read() {
+            return judge_read(run, operation);
+        }
+        let anomaly = recent_anomalies(run).find(|anomaly| match anomaly.op {
+            Some(op) => op == operation.op,
+            None => anomaly.write.is_some() && anomaly.write == operation.write(),
+        })?;
+        group(run, anomaly)
+    }
+
+    /// Returns the latest incident of any client.
+    pub fn latest_incident(&self) -> Option<Incident> {
+        let run = &*self.run;
+        let logged = recent_anomalies(run).next().and_then(|last| {
+            let mut in_step = run.ledger().anomalies().in_step(last.position.step);
+            let loss = in_step.find(|anomaly| anomaly.kind == AnomalyKind::LostWrite);
+            group(run, loss.map_or(last, Arc::as_ref))
+        });
+        let since = logged.as_ref().map(|incident| incident.position);
+        commanded_operations(run)
+            .filter(|read| read.returned.map(|end| end.position) > since)
+            .find_map(|read| find_inversion(run, read))
+            .or(logged)
+    }
+
+    /// Returns the latest incident whose witness is not an operation of the workload.
+    pub fn latest_commanded_incident(&self) -> Option<Incident> {
+        commanded_operations(&self.run)
+            .filter_map(|operation| self.incident_of(operation))
+            .max_by_key(|incident| incident.position)
+    }
+}
+
+/// Returns the latest operations that a command has submitted, the newest first.
+pub(crate) fn commanded_operations(run: &Timeline) -> impl Iterator<Item = &RunOperation> {
+    let applied = run.log()[..run.applied_commands()].iter().rev();
+    applied
+        .take(MAX_LOOKBACK)
+        .filter(|logged| matches!(logged.command, Command::Submit(_)))
+        .filter_map(|logged| run.history().operation(logged.op))
+}
+
+/// Returns false for the anomalies that are shown as a failed operation or as two leaders, and for
+/// those that nobody can notice.
+pub(crate) fn is_reported(run: &Timeline, anomaly: &Anomaly) -> bool {
+    match (anomaly.kind, anomaly.dependency) {
+        (AnomalyKind::Unavailable | AnomalyKind::SplitBrain, _) => false,
+        // A write replaces an earlier one of its key anyway. Only a client that asked for their
+        // order has reason to complain.
+        (AnomalyKind::Broken(guarantee), Some((key, _))) if key == anomaly.key => {
+            let simulation = run.simulation();
+            let client = anomaly
+                .client
+                .and_then(|id| simulation.clients().get(id.index()));
+            simulation.settings().is_crdt(key)
+                || client.is_some_and(|client| client.policy.guarantees.contains(&guarantee))
+        }
+        _ => true,
+    }
+}
+
+fn recent_anomalies(run: &Timeline) -> impl Iterator<Item = &Anomaly> {
+    let newest_first = run.ledger().anomalies().iter().rev().map(Arc::as_ref);
+    newest_first
+        .take(MAX_LOOKBACK)
+        .filter(|anomaly| is_reported(run, anomaly))
+}
+
+/// Returns the incident that `anomaly` belongs to, or `None` if its witness is forgotten.
+pub(crate) fn group(run: &Timeline, anomaly: &Anomaly) -> Option<Incident> {
+    let write = anomaly.write.and_then(|write| writer(run, write));
+    let witness = match anomaly.op {
+        Some(op) => run.history().operation(op)?,
+        None => write?,
+    };
+    if witness.act.is_read() {
+        return judge_read(run, witness);
+    }
+    let (kind, premise, other) = match anomaly.kind {
+        AnomalyKind::LostWrite => {
+            let record = run.ledger().record(anomaly.key, anomaly.write?);
+            let winner = record.and_then(|record| writer(run, record.dropped_for?.winner));
+            (IncidentKind::LostWrite, None, [winner, None])
+        }
+        AnomalyKind::LostUpdate => {
+            let last_read = |update| own_reads_before(run, update, anomaly.key).next();
+            (
+                IncidentKind::LostUpdate,
+                last_read(witness),
+                [write, write.and_then(last_read)],
+            )
+        }
+        AnomalyKind::CountedTwice => {
+            let times = run
+                .ledger()
+                .times_counted(witness.op)
+                .or(anomaly.times_counted())?;
+            (IncidentKind::Counted(times), None, [None; 2])
+        }
+        AnomalyKind::Broken(guarantee) => {
+            let cause = anomaly.dependency.and_then(|(_, write)| writer(run, write));
+            let premise = match anomaly.dependency {
+                Some((key, write)) if guarantee == SessionGuarantee::WritesFollowReads => {
+                    own_reads_before(run, witness, key).find(|read| has_returned(read, write))
+                }
+                _ => cause,
+            };
+            (IncidentKind::Broken(guarantee), premise, [cause, None])
+        }
+        AnomalyKind::StaleRead | AnomalyKind::Unavailable | AnomalyKind::SplitBrain => return None,
+    };
+    Some(Incident {
+        kind,
+        position: anomaly.position,
+        key: anomaly.key,
+        node: anomaly.node,
+        witness: witness.op,
+        premise: premise.map(|premise| premise.op),
+        operations: sorted_ids(&[Some(witness), premise, other[0], other[1]]),
+    })
+}
+
+/// Returns what is wrong with a read. Of several anomalies, that with the most operations is chosen.
+pub(crate) fn judge_read(run: &Timeline, read: &RunOperation) -> Option<Incident> {
+    let step = read.returned?.position.step;
+    let broken = |guarantee| {
+        let mut in_step = run.ledger().anomalies().in_step(step);
+        let wanted = (Some(read.op), AnomalyKind::Broken(guarantee));
+        in_step
+            .find(|anomaly| (anomaly.op, anomaly.kind) == wanted)?
+            .write
+    };
+    if let Some(seen) = broken(SessionGuarantee::MonotonicReads) {
+        let kind = IncidentKind::Broken(SessionGuarantee::MonotonicReads);
+        let first = own_reads_before(run, read, read.key).find(|read| has_returned(read, seen));
+        return read_incident(kind, read, first, writer(run, seen));
+    }
+    if let Some(own) = broken(SessionGuarantee::ReadYourWrites) {
+        let kind = IncidentKind::Broken(SessionGuarantee::ReadYourWrites);
+        return read_incident(kind, read, writer(run, own), None);
+    }
+    let Some(staleness) = &read.staleness else {
+        return find_inversion(run, read);
+    };
+    find_effect_before_cause(run, read, &staleness.missing).or_else(|| {
+        let missed = staleness
+            .missing
+            .last()
+            .and_then(|write| writer(run, *write));
+        read_incident(IncidentKind::StaleRead, read, missed, None)
+    })
+}
+
+fn read_incident(
+    kind: IncidentKind,
+    read: &RunOperation,
+    premise: Option<&RunOperation>,
+    write: Option<&RunOperation>,
+) -> Option<Incident> {
+    Some(Incident {
+        kind,
+        position: read.returned?.position,
+        key: read.key,
+        node: read.source?,
+        witness: read.op,
+        premise: premise.map(|premise| premise.op),
+        operations: sorted_ids(&[Some(read), premise, write]),
+    })
+}
+
+/// Returns the incident if the client's previous read, of another key, returned a write that
+/// depends on one of the writes that `read` has `missed`.
+fn find_effect_before_cause(
+    run: &Timeline,
+    read: &RunOperation,
+    missed: &[WriteId],
+) -> Option<Incident> {
+    if read.by_workload {
+        return None;
+    }
+    let previous =
+        ended_before(run, read).find(|other| other.client == read.client && !other.by_workload)?;
+    if previous.key == read.key {
+        return None;
+    }
+    let effect = writer(run, found_by(previous)?.single_write()?)?;
+    let (link, cause) = ended_before(run, effect).find_map(|link| {
+        let write = link.versions().first()?.id;
+        (link.client == effect.client && missed.contains(&write)).then_some((link, write))
+    })?;
+    let operations = sorted_ids(&[
+        writer(run, cause),
+        Some(link),
+        Some(effect),
+        Some(previous),
+        Some(read),
+    ]);
+    let causal = VerdictSubject::Model(ConsistencyModel::Causal);
+    let incident = Incident {
+        operations,
+        ..read_incident(IncidentKind::EffectBeforeCause, read, Some(previous), None)?
+    };
+    violates(run, &incident, causal).then_some(incident)
+}
+
+/// Returns the incident if `read` went back behind an earlier read. The reads of a workload are left
+/// out, because the checker takes too long for so many.
+fn find_inversion(run: &Timeline, read: &RunOperation) -> Option<Incident> {
+    if read.by_workload {
+        return None;
+    }
+    let old = found_by(read)?.newest();
+    let (first, new) = ended_before(run, read)
+        .take(MAX_LOOKBACK)
+        .find_map(|first| {
+            let new = found_by(first)?.single_write()?;
+            (first.key == read.key && Some(new) > old).then_some((first, new))
+        })?;
+    let incident = read_incident(
+        IncidentKind::Inversion,
+        read,
+        Some(first),
+        Some(writer(run, new)?),
+    )?;
+    violates(run, &incident, VerdictSubject::Linearizable).then_some(incident)
+}
+
+/// Asks the checker whether the operations of `incident` violate `model`. It also gets every write
+/// that could explain one of their reads, so its verdict holds for the whole run.
+fn violates(run: &Timeline, incident: &Incident, model: VerdictSubject) -> bool {
+    let history = run.history();
+    let mut ids = incident.operations.clone();
+    for read in incident
+        .operations
+        .iter()
+        .filter_map(|op| history.operation(*op))
+    {
+        let Some(found) = found_by(read) else {
+            continue;
+        };
+        let initial = run.ledger().initial_version(read.key);
+        if found.shows_nothing() {
+            if history.operations.forgotten() > 0 {
+                return false;
+            }
+            let writes = history
+                .operations
+                .iter()
+                .filter(|other| other.key == read.key && other.write().is_some());
+            ids.extend(writes.map(|write| write.op));
+        } else if !initial.is_some_and(|initial| found.contains(initial)) {
+            let Some(write) = found.single_write().and_then(|write| writer(run, write)) else {
+                return false;
+            };
+            ids.push(write.op);
+        }
+    }
+    if ids.len() > MAX_LOOKBACK {
+        return false;
+    }
+    ids.sort();
+    ids.dedup();
+    let mut part = RunHistory::default();
+    for operation in ids.iter().filter_map(|op| history.operation(*op)) {
+        part.operations.push(operation.clone());
+    }
+    let verdicts = ConsistencyChecker::default().follow(&part, 0, run.simulation());
+    verdicts
+        .iter()
+        .any(|judged| judged.subject == model && matches!(judged.verdict, Verdict::Violated(_)))
+}
+
+fn sorted_ids(operations: &[Option<&RunOperation>]) -> Vec<OperationId> {
+    let mut ids: Vec<_> = operations
+        .iter()
+        .flatten()
+        .map(|operation| operation.op)
+        .collect();
+    ids.sort();
+    ids.dedup();
+    ids
+}
+
+/// Returns the operation that made `write`, if the run still remembers it.
+fn writer(run: &Timeline, write: WriteId) -> Option<&RunOperation> {
+    let history = run.history();
+    match run.ledger().find(write) {
+        Some(record) => history.operation(record.op),
+        None => history
+            .operations
+            .iter()
+            .rfind(|operation| operation.write() == Some(write)),
+    }
+}
+
+/// Returns the operations that had ended when `later` began, the newest first.
+fn ended_before<'a>(
+    run: &'a Timeline,
+    later: &'a RunOperation,
+) -> impl Iterator<Item = &'a RunOperation> {
+    let operations = &run.history().operations;
+    (0..operations.partition_point(|other| other.op < later.op))
+        .rev()
+        .filter_map(|index| operations.get(index))
+        .filter(|other| other.returned.is_some_and(|end| end < later.invoked))
+}
+
+/// Returns the successful reads of `key` that the client of `later` made before it, the newest first.
+fn own_reads_before<'a>(
+    run: &'a Timeline,
+    later: &'a RunOperation,
+    key: KeyId,
+) -> impl Iterator<Item = &'a RunOperation> {
+    ended_before(run, later).filter(move |read| {
+        (read.client, read.key) == (later.client, key) && found_by(read).is_some()
+    })
+}
+
+pub(crate) fn found_by(read: &RunOperation) -> Option<&KeyState> {
+    match &read.answer {
+        Some(OperationOutcome::Found(found)) => Some(found),
+        _ => None,
+    }
+}
+
+fn has_returned(read: &RunOperation, write: WriteId) -> bool {
+    read.versions().iter().any(|version| version.id == write)
+}
