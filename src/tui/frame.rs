@@ -1,11 +1,10 @@
 //! One frame of the laboratory. [`draw`] divides it among these parts, from the top down:
 //!
 //! ```text
-//! header     the title, the clock and the rules of the cluster
+//! header     the title, the tab_bar, the clock and the rules of the cluster
 //!            the current view, which is a widget of laggard-widgets, or a panel
 //! footer     caption   what has just happened, with a tip from the coach
 //!            notice    the response to the last key
-//!            tab_bar   the names of the views
 //! key_line   the keys that are useful now, which the coach chooses too
 //! ```
 //!

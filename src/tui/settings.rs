@@ -7,6 +7,7 @@ mod design;
 mod dial;
 mod error;
 mod fixed;
+mod followers;
 mod links;
 mod repair;
 mod requests;
@@ -66,6 +67,7 @@ settings! {
     WriteLevel "write level" requests::write_level, Some(requests::WRITE_LEVEL);
     ReadLevel "read level" requests::read_level, Some(requests::READ_LEVEL);
     Traffic "traffic" |snapshot| Ok(traffic::state(snapshot)), None;
+    Followers "write waits for" followers::awaited, None;
     Apply "apply" sql::apply, Some(sql::APPLY);
     SynchronousCommit "sync commit" sql::rule::<SynchronousCommit>, None;
     StandbyNames "sync standbys" sql::standby_names, None;
@@ -82,7 +84,7 @@ settings! {
     ReadPreference "reads from" read_preference, None;
     PrimaryAccess "access" repair::primary_rule::<PrimaryAccess>, None;
     Elsewhere "other writes" fixed::writes_elsewhere, None;
-    Failover "failover" fixed::failover, None;
+    Failover "promotion" fixed::failover, None;
     Durability "durability" fixed::durability, None;
     ReadRepair "read repair" rule_state::<ReadRepair>, None;
     Hints "hints" repair::hints, Some(repair::HINTS);
@@ -111,7 +113,7 @@ impl SettingId {
             | Self::Loss
             | Self::Duplication
             | Self::Order => None,
-            Self::WriteLevel | Self::ReadLevel => Some(NotForPrograms::Levels),
+            Self::Followers | Self::WriteLevel | Self::ReadLevel => Some(NotForPrograms::Levels),
             Self::Cache | Self::CacheTtl => Some(NotForPrograms::Cache),
             Self::Copies => Some(NotForPrograms::Copies),
             _ => Some(NotForPrograms::Setting),

@@ -35,6 +35,11 @@ impl Violation {
         let verdict = verdicts(run)
             .into_iter()
             .find(|verdict| is_violated(verdict) && verdict.first_anomaly.is_none())?;
+        Some(Self::new(run, verdict))
+    }
+
+    /// Returns the violation for a violated `verdict` on `run`.
+    pub fn new(run: &Timeline, verdict: PropertyVerdict) -> Self {
         let simulation = run.simulation();
         let mut operations = verdict.witness.clone();
         operations.sort();
@@ -47,13 +52,13 @@ impl Violation {
         } else {
             run.ledger().losses(simulation).first().map(|loss| loss.key)
         };
-        Some(Self {
+        Self {
             name: guarantee_name(verdict.subject),
             key: key.unwrap_or(simulation.scenario().focus),
             operations,
             position: verdict.location.map_or(run.position(), |at| at.position),
             verdict,
-        })
+        }
     }
 
     /// Returns the violation in a short run that has no anomaly. It is cheap enough for the screen.

@@ -10,6 +10,8 @@
 //! | `operations` | a read or a write that waits, succeeds, fails or is retried |
 //! | `client_messages` | a request or an answer that is lost, and what the client does about it |
 //! | `anomalies` | stale reads, lost writes and broken guarantees |
+//! | `incidents` | the order and the textbook name of an anomaly of several operations |
+//! | `cures` | read repair, redirected operations, gossip and merges |
 //! | `cluster` | convergence, conflicts, leaders, and replicas that fail, join or leave |
 //! | `network` | partitions and single links |
 //! | `commands` | changes of settings, clocks and links, and other commands |
@@ -25,6 +27,8 @@ mod cache;
 mod client_messages;
 mod cluster;
 mod commands;
+mod cures;
+mod incidents;
 mod latest;
 mod network;
 mod operations;
@@ -106,6 +110,19 @@ pub enum CaptionKind {
     },
     /// A read missed a write that the run no longer remembers. The read may be forgotten too.
     StaleReadOfUnknownWrite(Option<OperationId>),
+    /// The second read is not stale, but returned an older value than the first.
+    Inversion([OperationId; 2]),
+    /// This operation has repaired a replica, or was redirected or delayed to keep a guarantee.
+    Cure(OperationId),
+    /// Gossip is carrying a write to a replica.
+    Gossiping {
+        /// The write.
+        write: OperationId,
+        /// The replica.
+        lagging: LaggingReplica,
+    },
+    /// Gossip has changed this replica.
+    Gossiped(NodeId),
     /// This operation ended in an error.
     Failed(OperationId),
     /// A client repeats this write, or has repeated it.
@@ -186,6 +203,7 @@ impl CaptionKind {
             self,
             Self::StaleRead { .. }
                 | Self::StaleReadOfUnknownWrite(_)
+                | Self::Inversion(_)
                 | Self::CountedTwice
                 | Self::LostWrite(_)
                 | Self::LostUpdate(_)

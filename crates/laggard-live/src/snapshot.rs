@@ -65,7 +65,7 @@ use crate::{
 };
 use laggard_explain::{
     EventLine, Explanation, ReportedRead, ShownProblem,
-    diagnosis::{DeliveryPreviews, RepairPlan},
+    diagnosis::{DeliveryPreviews, DiagnosisSubject, RepairPlan},
     find_conflicts, preview_deliveries,
 };
 
@@ -560,7 +560,12 @@ impl Snapshot {
 
     /// Returns what would be explained if the user asked "why?" now.
     pub fn shown_problem(&self) -> Option<ShownProblem> {
-        ShownProblem::of(&self.run, self.reported_read)
+        let shown = ShownProblem::of(&self.run, self.reported_read);
+        match &shown {
+            Some(problem) if matches!(problem.subject, DiagnosisSubject::Violation(_)) => shown,
+            _ if self.reported_read.is_some_and(|read| read.is_judged) => shown,
+            _ => self.shown_inversion().or(shown),
+        }
     }
 
     /// Returns the number of anomalies on this branch.

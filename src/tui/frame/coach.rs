@@ -14,7 +14,7 @@ mod sql;
 
 use laggard_explain::{EventCategory, diagnosis::RepairPlan};
 use laggard_live::Snapshot;
-use laggard_run::check::Loss;
+use laggard_run::check::{Loss, run_history::FaultKind};
 use laggard_sim::{NodeId, action::KeyOperation, data::CrdtUpdate};
 use laggard_support::text::{clip, pluralize};
 use laggard_widgets::{
@@ -86,7 +86,7 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let mut advice = TOPICS
         .iter()
         .find_map(|topic| topic(ui, snapshot))
-        .unwrap_or_else(|| about_agreement(ui, snapshot));
+        .or_else(|| about_agreement(ui, snapshot))?;
     // Do not ask the user to select a replica that is already selected.
     advice.select.take_if(|node| *node == ui.selection.replica);
     let is_premature = is_under_way(&advice, ui, snapshot)
@@ -244,12 +244,12 @@ fn has_lost_copy(snapshot: &Snapshot, node: NodeId) -> bool {
 }
 
 /// Returns the advice for a cluster in which all replicas agree and there is no partition.
-fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Advice {
+fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let selected = name(snapshot, ui.selection.replica);
     let tally = &snapshot.tally;
     let is_alone = snapshot.view.replicas.len() == 1;
     let is_worth_reading = tally.reads == 0 || tally.writes > 0;
-    if !snapshot.run.branches().is_empty() {
+    Some(if !snapshot.run.branches().is_empty() {
         Advice::new(Action::Branches, "return to the branch that you left")
     } else if let Some(loss) = snapshot.losses.last() {
         let value = lost_value(snapshot, loss);
@@ -267,6 +267,8 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Advice {
             Action::Write,
             "write again; a single replica never disagrees",
         )
+    } else if tally.partition == 0 && has_own_plan(snapshot) {
+        return None;
     } else if tally.partition == 0 && snapshot.view.settings.sql().is_some() {
         let purpose = format!("cut {selected} off, then write and watch its lag");
         Advice::new(Action::Isolate, purpose)
@@ -280,7 +282,16 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Advice {
         )
     } else {
         Advice::new(Action::PauseOrRun, "let time run")
-    }
+    })
+}
+
+/// Returns true once the user has changed a setting or compares two runs, and so needs no idea for
+/// the next experiment.
+fn has_own_plan(snapshot: &Snapshot) -> bool {
+    let mut faults = snapshot.operations.faults.iter();
+    snapshot.comparison.is_some()
+        || snapshot.restarts.first_scenario.is_some()
+        || faults.any(|fault| matches!(fault.kind, FaultKind::Turned(_)))
 }
 
 /// Returns words such as `write green` or `add 1`.

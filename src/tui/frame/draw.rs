@@ -148,7 +148,15 @@ impl Canvas<'_> {
         let [header, rest] = Layout::vertical([Length(2), Fill(1)])
             .spacing(self.blank())
             .areas(area);
-        Header::new(self.ui, self.snapshot).render(header, self.buffer, &mut self.frame);
+        // The first screen stays calm, and its key line leads to the other views.
+        let has_tabs = self.ui.view != View::Replicas
+            && !self.ui.is_export
+            && matches!(self.open_panel(), None | Some(Panel::Prompt));
+        Header::new(self.ui, self.snapshot, has_tabs.then_some(self.ui.view)).render(
+            header,
+            self.buffer,
+            &mut self.frame,
+        );
         rest
     }
 

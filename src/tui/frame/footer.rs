@@ -9,8 +9,7 @@
 //! ```
 //!
 //! A text grows downwards, over the status row. The blank row above is the last reserve. If a preset
-//! has a text that is longer still, the footer is taller at all of its steps. Except in the Replicas
-//! view, a free status row holds the tab bar.
+//! has a text that is longer still, the footer is taller at all of its steps.
 
 use std::sync::Arc;
 
@@ -31,18 +30,17 @@ use ratatui::{
 use super::{
     caption::{self, Caption},
     notice::Notice,
-    tab_bar::TabBar,
 };
 use crate::tui::{
     keys::Action,
     panels::{QuestionLines, QuestionWidget},
-    state::{FooterHeight, LastFrame, Room, Ui, View},
+    state::{FooterHeight, LastFrame, Room, Ui},
 };
 
 /// An exported frame has no status row.
 const STATUS_ROWS: u16 = 1;
 
-/// The caption or the question, the notice, and the tab bar.
+/// The caption or the question, and the notice.
 pub(crate) struct Footer<'a> {
     ui: &'a Ui,
     snapshot: &'a Snapshot,
@@ -140,7 +138,7 @@ impl StatefulWidget for Footer<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         let usual_rows = area.height.saturating_sub(self.room.blank);
         let notice = self.notice();
-        let is_caption = matches!(self.subject, Subject::Caption(_));
+
         let QuestionLines { mut lines, choices } = match self.subject {
             Subject::Caption(lines) => QuestionLines {
                 lines,
@@ -175,16 +173,6 @@ impl StatefulWidget for Footer<'_> {
         };
         let places = choices.iter().map(|choice| choice.offset(origin));
         frame.choices = places.map(|place| place.intersection(text)).collect();
-
-        let has_tabs = is_caption && !self.ui.is_export && self.ui.view != View::Replicas;
-        if has_tabs && used < usual_rows {
-            let [_, row] = Layout::vertical([Fill(1), Length(1)]).areas(area);
-            let tabs = TabBar {
-                current: self.ui.view,
-                styles: self.ui.styles(),
-            };
-            tabs.render(row, buffer, frame);
-        }
     }
 }
 

@@ -9,7 +9,7 @@ mod rules;
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::{PauseKind, PlayheadCount, Snapshot, Speed};
-use laggard_sim::{SimDuration, SimTime};
+use laggard_sim::SimDuration;
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
@@ -24,8 +24,9 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
+use super::tab_bar::TabBar;
 use crate::tui::{
-    keys::{self, Action},
+    keys::{self, Action, View},
     state::{LastFrame, Overlay, Toggle, Ui},
 };
 use rules::Rules;
@@ -37,18 +38,20 @@ const MIN_TITLE_WIDTH: usize = 14;
 const MAX_KEY_WIDTH: usize = 16;
 /// The minimum width at which the server's address is shown next to the clock.
 const MIN_WIDTH_FOR_ADDRESS: u16 = 70;
-/// Says how an automatic pause ends.
-const AUTOMATIC_PAUSE_NOTE: &str = "until a write or fault  ";
+/// The tabs leave this many columns for the clock, so that they stay in place when it pauses.
+const CLOCK_WIDTH: u16 = 17;
 
 /// The header.
 pub(crate) struct Header<'a> {
     ui: &'a Ui,
     snapshot: &'a Snapshot,
+    /// The view that the tabs mark, or `None` for a header without tabs.
+    tab: Option<View>,
 }
 
 impl<'a> Header<'a> {
-    pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot) -> Self {
-        Self { ui, snapshot }
+    pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot, tab: Option<View>) -> Self {
+        Self { ui, snapshot, tab }
     }
 
     fn span(&self, text: impl Into<String>, role: ColourRole) -> Span<'static> {
@@ -125,24 +128,6 @@ impl<'a> Header<'a> {
 
     /// Returns the right part of the first row. An exported frame has only the time.
     fn clock(&self, width: u16) -> Line<'static> {
-        let mut line = self.time_and_state(width);
-        let Some(converged) = convergence_text(self.snapshot) else {
-            return line;
-        };
-        if self.snapshot.is_idle && !self.ui.is_export && self.snapshot.speed == Speed::NORMAL {
-            // It takes the place of the clock's state, which is last.
-            line.spans.pop();
-            return line + self.span(converged, ColourRole::Dim);
-        }
-        let converged = self.span(format!("{converged}  "), ColourRole::Dim);
-        let needed = self.title(u16::MAX).width() + converged.width() + line.width();
-        if needed + usize::from(GAP) <= usize::from(width) {
-            line.spans.insert(0, converged);
-        }
-        line
-    }
-
-    fn time_and_state(&self, width: u16) -> Line<'static> {
         let now = clock_text(SimDuration(self.snapshot.view.position.time.as_nanos()));
         if self.ui.is_export {
             return self.span(now, ColourRole::Title).into();
@@ -169,9 +154,7 @@ impl<'a> Header<'a> {
             " "
         };
         line += self.span(gap, ColourRole::Dim);
-        if self.explains_pause(usize::from(width).saturating_sub(line.width() + now.width())) {
-            line += self.span(AUTOMATIC_PAUSE_NOTE, ColourRole::Dim);
-        }
+
         line + self.span(now, ColourRole::Title)
     }
 
@@ -197,24 +180,6 @@ impl<'a> Header<'a> {
             self.span(past, ColourRole::Dim),
             self.span(format!(" {state} "), ColourRole::Selected),
         ]
-    }
-
-    /// Returns true during an automatic pause, except at a prompt, where the key line says how to
-    /// go on.
-    fn needs_pause_note(&self) -> bool {
-        self.snapshot.pause() == Some(PauseKind::Automatic)
-            && self.snapshot.script.said.is_none()
-            && self.snapshot.program_failure().is_none()
-    }
-
-    /// Returns true if the header says how the pause ends. It does so only if the note fits into
-    /// `room` beside the whole title.
-    fn explains_pause(&self, room: usize) -> bool {
-        if !self.needs_pause_note() {
-            return false;
-        }
-        let title = self.title(u16::MAX);
-        title.width() + usize::from(GAP) + AUTOMATIC_PAUSE_NOTE.width() <= room
     }
 
     /// Returns the address at which the cluster is served.
@@ -257,7 +222,20 @@ impl StatefulWidget for Header<'_> {
         let mut rows = area.rows();
         let Some(first) = rows.next() else { return };
         let clock = self.clock(area.width);
-        let [left, right] = split_right(first, &clock);
+        let [mut left, right] = split_right(first, &clock);
+        if let Some(current) = self.tab {
+            left.width = left.width.min(area.width.saturating_sub(CLOCK_WIDTH));
+            let position = self
+                .positions()
+                .last()
+                .map_or(0, |shortest| shortest.width() + 2);
+            let title_width = cells(self.snapshot.scenario.title.width() + position);
+            let tabs = TabBar {
+                current,
+                styles: self.ui.styles(),
+            };
+            left = tabs.draw(left, title_width, area.x + area.width / 2, buffer, frame);
+        }
         self.title(left.width).render(left, buffer);
         clock.render(right, buffer);
 
@@ -299,29 +277,6 @@ pub(crate) fn split_right(row: Rect, right: &Line<'_>) -> [Rect; 2] {
         Constraint::Length(cells(right.width())),
     ];
     Layout::horizontal(columns).spacing(GAP).areas(row)
-}
-
-/// Says when the replicas came to agree on a write. Returns `None` unless the cluster is healthy and
-/// no client waits.
-fn convergence_text(snapshot: &Snapshot) -> Option<String> {
-    let ledger = snapshot.run.ledger();
-    let since = ledger.converged_since?;
-    let view = &snapshot.view;
-    let is_calm = view.open.is_empty()
-        && view.transfer.is_none()
-        && snapshot.program_failure().is_none()
-        && view.partitions.is_empty()
-        && !snapshot.run.simulation().workload_running()
-        && !snapshot.is_cache_wrong(snapshot.focus)
-        && snapshot.node_ids().all(|node| snapshot.is_up(node));
-    let was_written = ledger.records(snapshot.focus).next().is_some();
-    let has_one_cluster = view.replicas.len() > 1 && snapshot.comparison.is_none();
-    (is_calm && was_written && has_one_cluster && !snapshot.has_question()).then(|| {
-        format!(
-            "converged at {}",
-            short_duration(since.since(SimTime::ZERO))
-        )
-    })
 }
 
 /// Returns the time of the clock. It keeps its tenths of a second, so that the row does not jump

@@ -86,6 +86,7 @@ fn response<'a>(ui: &'a Ui, snapshot: &Snapshot) -> Option<&'a StatusLine> {
         StatusLine::Reported(message) => match message {
             StatusMessage::StaleRead
             | StatusMessage::StaleReadReached(_)
+            | StatusMessage::Incident
             | StatusMessage::LostWrite => true,
             StatusMessage::Anomaly(_) => snapshot.caption().kind.is_trouble(),
             StatusMessage::Reached(_) => snapshot.caption().kind == CaptionKind::Converged,

@@ -1,19 +1,15 @@
-//! The tab bar, which names the views. A click on a name shows that view.
+//! The tabs in the header, which name the views. A click on a name shows that view.
 //!
 //! ```text
-//!  Replicas  Timeline  Events  Metrics  ──────────────────────────────────── Tab
-//!  Replicas  1/4 ─────────────────── Tab
+//! Favorite color       Replicas [Timeline] Events  Metrics        running  5.2 s
+//! A title that leaves no room for all four names    [Timeline]    running  5.2 s
 //! ```
 
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
 };
-use ratatui::{
-    buffer::Buffer,
-    layout::{Constraint, Layout, Rect},
-    widgets::{Block, Borders, StatefulWidget, Tabs, Widget},
-};
+use ratatui::{buffer::Buffer, layout::Rect, widgets::Widget};
 use strum::VariantArray;
 
 use crate::tui::{
@@ -21,14 +17,65 @@ use crate::tui::{
     state::{LastFrame, View},
 };
 
-const KEY: &str = "Tab";
-
 pub(crate) struct TabBar<'a> {
     pub(crate) current: View,
     pub(crate) styles: Styles<'a>,
 }
 
 impl TabBar<'_> {
+    /// Draws the tabs after the first `title_width` columns of `area`, around the column `centre`
+    /// if they fit there. Returns the area to their left.
+    pub(crate) fn draw(
+        &self,
+        area: Rect,
+        title_width: u16,
+        centre: u16,
+        buffer: &mut Buffer,
+        frame: &mut LastFrame,
+    ) -> Rect {
+        let width = |view: &View| cells(self.label(*view).len());
+        let all: u16 = View::VARIANTS.iter().map(width).sum();
+        let first = area.x.saturating_add(title_width).saturating_add(1);
+        let last = area.right().saturating_sub(all);
+        let (views, start) = if first <= last {
+            (
+                View::VARIANTS,
+                centre.saturating_sub(all / 2).clamp(first, last),
+            )
+        } else {
+            (
+                std::slice::from_ref(&self.current),
+                area.right()
+                    .saturating_sub(width(&self.current))
+                    .max(area.x),
+            )
+        };
+
+        let mut x = start;
+        for view in views {
+            let place = Rect::new(x, area.y, width(view), 1).intersection(area);
+            let label = if *view == self.current {
+                self.styles
+                    .span(self.label(*view), ColourRole::Title)
+                    .patch_style(self.styles.style(ColourRole::Raised))
+            } else {
+                self.styles.span(self.label(*view), ColourRole::Dim)
+            };
+            label.render(place, buffer);
+            let action = if views.len() > 1 {
+                Action::Show(*view)
+            } else {
+                Action::NextView
+            };
+            frame.hints.push((place, action));
+            x = place.right();
+        }
+        Rect {
+            width: (start - area.x).saturating_sub(1),
+            ..area
+        }
+    }
+
     /// Returns the name of a view between spaces. In a theme without backgrounds, the current view
     /// gets brackets instead.
     fn label(&self, view: View) -> String {
@@ -37,71 +84,5 @@ impl TabBar<'_> {
         } else {
             format!(" {} ", view.title())
         }
-    }
-}
-
-impl StatefulWidget for TabBar<'_> {
-    type State = LastFrame;
-
-    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
-        let mut selected = View::VARIANTS
-            .iter()
-            .position(|view| *view == self.current)
-            .unwrap_or(0);
-        let mut tabs: Vec<(String, Action)> = View::VARIANTS
-            .iter()
-            .map(|&view| (self.label(view), Action::Show(view)))
-            .collect();
-        let width =
-            |tabs: &[(String, Action)]| cells(tabs.iter().map(|(label, _)| label.len()).sum());
-        if width(&tabs) + cells(KEY.len()) + 2 > area.width {
-            let place = format!(" {}/{}", selected + 1, View::VARIANTS.len());
-            tabs = vec![
-                (self.label(self.current), Action::NextView),
-                (place, Action::NextView),
-            ];
-            selected = 0;
-        }
-        let columns = [
-            Constraint::Length(width(&tabs)),
-            Constraint::Fill(1),
-            Constraint::Length(cells(KEY.len())),
-        ];
-        let [names, rule, key] = Layout::horizontal(columns).spacing(1).areas(area);
-
-        let places = Layout::horizontal(
-            tabs.iter()
-                .map(|(label, _)| Constraint::Length(cells(label.len()))),
-        )
-        .split(names);
-        frame.hints.extend(
-            places
-                .iter()
-                .zip(&tabs)
-                .map(|(place, (_, action))| (*place, *action)),
-        );
-        frame.hints.push((key, Action::NextView));
-
-        let titles = tabs.into_iter().enumerate().map(|(index, (label, _))| {
-            let colour = if index == selected {
-                ColourRole::Title
-            } else {
-                ColourRole::Dim
-            };
-            self.styles.span(label, colour)
-        });
-        Tabs::new(titles)
-            .select(selected)
-            .highlight_style(self.styles.style(ColourRole::Raised))
-            .divider("")
-            .padding("", "")
-            .render(names, buffer);
-        Block::new()
-            .borders(Borders::TOP)
-            .border_style(self.styles.style(ColourRole::Border))
-            .render(rule, buffer);
-        self.styles
-            .span(KEY, ColourRole::Accent)
-            .render(key, buffer);
     }
 }

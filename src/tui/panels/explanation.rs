@@ -3,9 +3,10 @@
 
 use laggard_explain::{
     cause::{CauseLine, Role, short_value},
+    diagnosis::DiagnosisSubject,
     sentences::moment_text,
 };
-use laggard_live::Snapshot;
+use laggard_live::{IncidentKind, Snapshot};
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -27,8 +28,6 @@ use crate::tui::state::Ui;
 const MIN_ROOMY_WIDTH: u16 = 58;
 /// The rows for the heading and two fixes. In a low panel, the rest of the list scrolls.
 const MIN_LIST_HEIGHT: u16 = 3;
-/// The rows for the result of a fix, which are worth more than a general rule.
-const MIN_NOTES_HEIGHT: u16 = 2;
 
 pub(crate) struct WhyPanel<'a> {
     styles: Styles<'a>,
@@ -59,7 +58,7 @@ impl<'a> WhyPanel<'a> {
     }
 
     /// Returns the number of rows that the panel needs at this width. With fewer, it drops its
-    /// blank rows first.
+    /// notes first.
     pub(crate) fn height(&self, width: u16) -> u16 {
         let parts = [
             cells(self.cause_lines(width, None).len()),
@@ -106,6 +105,9 @@ impl<'a> WhyPanel<'a> {
                 margin = vec![Span::raw(" ".repeat(indent))];
             }
         }
+        if let Some(breach) = self.causal_breach() {
+            lines.extend(flow(&[self.styles.span(breach, ColourRole::Text)], width));
+        }
         for remark in self.snapshot.explanation.remarks() {
             if Some(remark) == omitted {
                 continue;
@@ -116,6 +118,19 @@ impl<'a> WhyPanel<'a> {
             lines.extend(flow(&[self.styles.span(repair, ColourRole::Text)], width));
         }
         lines
+    }
+
+    /// Names causal consistency if the explained read breaks it. The lines of the cause name the
+    /// other guarantees.
+    fn causal_breach(&self) -> Option<String> {
+        let Some(DiagnosisSubject::Anomaly(anomaly)) = &self.snapshot.explanation.subject else {
+            return None;
+        };
+        let read = self.snapshot.operations.operation(anomaly.op?)?;
+        match self.snapshot.incident_of(read)?.kind {
+            kind @ IncidentKind::EffectBeforeCause => kind.breach_text(),
+            _ => None,
+        }
     }
 
     /// Returns the words of a line, with a chip for each write. A chip has its key before it only if
@@ -163,8 +178,7 @@ impl Widget for &WhyPanel<'_> {
         let whole_list = self.list_height(area.width);
         let short_list = whole_list.min(MIN_LIST_HEIGHT);
         let mut cause = self.cause_lines(area.width, None);
-        if cells(cause.len()) + short_list + cells(notes.len()).min(MIN_NOTES_HEIGHT) > inner.height
-        {
+        if cells(cause.len()) + short_list + short_list.min(1) > inner.height {
             let rule = self
                 .snapshot
                 .explanation
@@ -173,7 +187,7 @@ impl Widget for &WhyPanel<'_> {
                 .and_then(|cause| cause.rule);
             cause = self.cause_lines(area.width, rule);
         }
-        // The cause gets its rows first, and the gaps last. The list and the notes take turns.
+        // The cause and the fixes are two blocks with a gap. The notes are left out unless they fit whole.
         let mut free = inner.height;
         let mut take = |wanted: u16| {
             let given = wanted.min(free);
@@ -182,13 +196,15 @@ impl Widget for &WhyPanel<'_> {
         };
         let cause_height = take(cells(cause.len()));
         let mut list_height = take(short_list);
-        let mut notes_height = take(cells(notes.len()).min(MIN_NOTES_HEIGHT));
-        list_height += take((whole_list - list_height).min(1));
-        notes_height += take(cells(notes.len()) - notes_height);
-        list_height += take(whole_list - list_height);
         let above_list = take(list_height.min(1));
-        let above_cause = take(1);
-        let above_notes = take(notes_height.min(1));
+        list_height += take(whole_list - list_height);
+        let notes_height = if cells(notes.len()) < free {
+            cells(notes.len())
+        } else {
+            0
+        };
+        let above_notes = notes_height.min(1);
+        let above_cause = (free - notes_height - above_notes).min(1);
 
         let heights = [
             above_cause,

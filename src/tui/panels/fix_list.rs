@@ -1,5 +1,5 @@
 //! The fixes in the explanation panel: a row for each with its price in this run, and below them the
-//! details of the chosen one.
+//! result of the chosen one.
 
 use laggard_explain::fixes::{FixReport, SearchState, TestedFix};
 use laggard_live::Snapshot;
@@ -9,7 +9,7 @@ use laggard_widgets::flow::flow;
 use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr as _;
 
-const ALL_CHANGES: &str = "Everything else, over many seeds …";
+const ALL_CHANGES: &str = "Costs, limits and all other changes …";
 /// A price is shown beside its fix if at least this many columns are left for it.
 const MIN_PRICE_WIDTH: usize = 16;
 /// The columns between a price and the words after it.
@@ -93,17 +93,14 @@ impl FixList<'_> {
     }
 
     fn details_of(&self, tested: &TestedFix, width: u16) -> Vec<Line<'static>> {
-        let labelled = |label: &str, text: String| {
-            let label = self.styles.span(label, ColourRole::Dim);
-            flow(&[label, self.styles.span(text, ColourRole::Text)], width)
-        };
-        let mut lines = labelled("Result:", tested.rerun.to_string());
-        lines.extend(labelled("Cost:", tested.cost_text()));
-        lines.extend(labelled(
-            "Does not prevent:",
-            tested.fix.leaves_open.clone(),
-        ));
-        lines
+        let label = self.styles.span("Result:", ColourRole::Dim);
+        flow(
+            &[
+                label,
+                self.styles.span(tested.rerun.to_string(), ColourRole::Text),
+            ],
+            width,
+        )
     }
 
     /// Returns the column at which the prices begin, or `None` if there is no room for them.

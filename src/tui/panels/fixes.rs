@@ -31,8 +31,9 @@ use crate::tui::state::{FilterList, LastFrame, ListChoice, ListEntry};
 /// When room is short, names are first shortened to this width, and only then do the figures lose
 /// detail. Names shrink to half this width before columns are dropped.
 const MIN_NAME_WIDTH: usize = 24;
-/// The rows below the list: a rule, the chosen change's name, its result, its cost and its `--set` options.
-const SETTINGS_HEIGHT: u16 = 6;
+/// The rows below the list: a rule, the chosen change's name, its result, its cost, its limits and
+/// its `--set` options.
+const SETTINGS_HEIGHT: u16 = 8;
 /// The settings are left out unless the list keeps this many rows.
 const MIN_LIST_HEIGHT: u16 = 4;
 
@@ -82,9 +83,15 @@ impl FixesPage<'_> {
     }
 
     fn settings_lines(&self, tested: &TestedFix, width: u16) -> Vec<Line<'static>> {
-        let price = format!("Result: {} Cost: {}", tested.rerun, tested.cost_text());
+        let result = format!("Result: {}", tested.rerun);
+        let price = format!(
+            "Cost: {} Does not prevent: {}",
+            tested.cost_text(),
+            tested.fix.leaves_open
+        );
         let spans = [
             self.styles.span(tested.fix.full_title(), ColourRole::Title),
+            self.styles.span(result, ColourRole::Text),
             self.styles.span(price, ColourRole::Text),
             self.styles
                 .span(set_options(&tested.fix.change.set), ColourRole::Dim),

@@ -3,7 +3,7 @@
 
 use laggard_live::Snapshot;
 use laggard_sim::{
-    action::Protocol,
+    action::{FailoverMode, Protocol},
     data::{ConflictResolution, ValueKind},
     protocol::program::NotForPrograms,
     scenario::Scenario,
@@ -24,6 +24,7 @@ pub(crate) enum DesignSetting {
     Replication,
     Conflicts,
     Zones,
+    Failover,
 }
 
 /// A value of a [`DesignSetting`], with which a new run can begin.
@@ -34,6 +35,14 @@ pub(crate) enum Restart {
     Conflicts(ConflictRule),
     /// A cluster whose preset names no zones has one.
     Zones(usize),
+    Failover(Failover),
+}
+
+/// Who replaces a primary that has failed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Failover {
+    ByHand,
+    Automatic,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -62,6 +71,7 @@ pub(super) struct Design {
     pub(super) replication: Replication,
     pub(super) conflicts: ConflictRule,
     pub(super) zones: usize,
+    pub(super) failover: Failover,
 }
 
 /// The reason why a run allows no other value of a [`DesignSetting`].
@@ -77,6 +87,8 @@ pub(crate) enum RestartObstacle {
     System,
     #[error("the preset gives the shown key a rule of its own")]
     OtherKey,
+    #[error("only a primary fails over; :primary begins a run with one")]
+    NoPrimary,
     #[error(transparent)]
     Program(NotForPrograms),
 }
@@ -100,6 +112,10 @@ impl Design {
             replication,
             conflicts,
             zones: scenario.topology().zones().len().max(1),
+            failover: match settings.primary() {
+                Some(policy) if policy.failover != FailoverMode::Manual => Failover::Automatic,
+                _ => Failover::ByHand,
+            },
         }
     }
 
@@ -111,6 +127,7 @@ impl Design {
             Restart::Replication(replication) => self.replication = replication,
             Restart::Conflicts(rule) => self.conflicts = rule,
             Restart::Zones(count) => self.zones = count,
+            Restart::Failover(failover) => self.failover = failover,
         }
         let rules = self.replication.conflict_rules();
         if !rules.contains(&self.conflicts) {
@@ -127,11 +144,12 @@ pub(super) fn opened_preset(snapshot: &Snapshot) -> &Scenario {
 }
 
 impl DesignSetting {
-    pub(crate) const ALL: [Self; 4] = [
+    pub(crate) const ALL: [Self; 5] = [
         Self::Replicas,
         Self::Replication,
         Self::Conflicts,
         Self::Zones,
+        Self::Failover,
     ];
 
     pub(crate) fn name(self) -> &'static str {
@@ -140,6 +158,7 @@ impl DesignSetting {
             Self::Replication => "replication",
             Self::Conflicts => "conflict rule",
             Self::Zones => "zones",
+            Self::Failover => "failover",
         }
     }
 
@@ -150,6 +169,7 @@ impl DesignSetting {
             Self::Replication => Restart::Replication(design.replication),
             Self::Conflicts => Restart::Conflicts(design.conflicts),
             Self::Zones => Restart::Zones(design.zones),
+            Self::Failover => Restart::Failover(design.failover),
         }
     }
 
@@ -166,6 +186,9 @@ impl DesignSetting {
                 rules.iter().copied().map(Restart::Conflicts).collect()
             }
             Self::Zones => (1..=MAX_ZONES).map(Restart::Zones).collect(),
+            Self::Failover => [Failover::ByHand, Failover::Automatic]
+                .map(Restart::Failover)
+                .into(),
         }
     }
 
@@ -186,7 +209,7 @@ impl DesignSetting {
         match self {
             Self::Replicas => None,
             Self::Replication => Some(NotForPrograms::OtherProtocol),
-            Self::Conflicts | Self::Zones => Some(NotForPrograms::Setting),
+            Self::Failover | Self::Conflicts | Self::Zones => Some(NotForPrograms::Setting),
         }
     }
 
@@ -212,6 +235,10 @@ impl DesignSetting {
         match self {
             Self::Replicas | Self::Zones if has_zones => Some(RestartObstacle::Zones),
             Self::Zones if has_regions => Some(RestartObstacle::System),
+            Self::Failover if has_regions || settings.sql().is_some() || settings.is_mongodb() => {
+                Some(RestartObstacle::System)
+            }
+            Self::Failover if settings.primary().is_none() => Some(RestartObstacle::NoPrimary),
             Self::Replication if is_system => Some(RestartObstacle::System),
             Self::Conflicts if is_system && !settings.protocol.has_no_leader() => {
                 Some(RestartObstacle::System)
@@ -229,6 +256,7 @@ impl Restart {
             Self::Replication(_) => DesignSetting::Replication,
             Self::Conflicts(_) => DesignSetting::Conflicts,
             Self::Zones(_) => DesignSetting::Zones,
+            Self::Failover(_) => DesignSetting::Failover,
         }
     }
 
@@ -246,6 +274,8 @@ impl Restart {
             Self::Replication(Replication::Primary) => "primary".into(),
             Self::Replication(Replication::Chain) => "chain".into(),
             Self::Conflicts(rule) => rule.name().into(),
+            Self::Failover(Failover::ByHand) => "by hand".into(),
+            Self::Failover(Failover::Automatic) => "automatic".into(),
         }
     }
 
@@ -255,6 +285,8 @@ impl Restart {
             Self::Replicas(count) => pluralize(count as u64, "replica"),
             Self::Zones(count) => pluralize(count as u64, "zone"),
             Self::Replication(Replication::Leaderless) => "no leader".into(),
+            Self::Failover(Failover::ByHand) => "failover by hand".into(),
+            Self::Failover(Failover::Automatic) => "automatic failover".into(),
             Self::Replication(_) | Self::Conflicts(ConflictRule::Counter | ConflictRule::Set) => {
                 format!("a {}", self.label())
             }
@@ -272,12 +304,18 @@ impl Restart {
                 "Any replica takes a write, and sends it to the others."
             }
             Self::Replication(Replication::Primary) => {
-                "One replica takes all writes, and the others follow. :promote picks another."
+                "One replica takes all writes, and the others follow its log."
             }
             Self::Replication(Replication::Chain) => {
                 "A write passes through all replicas in order, and the last one answers."
             }
             Self::Conflicts(rule) => rule.meaning(),
+            Self::Failover(Failover::ByHand) => {
+                "If the primary fails, select a follower and type :promote."
+            }
+            Self::Failover(Failover::Automatic) => {
+                "If the primary falls silent, a vote replaces it. That needs a majority."
+            }
         }
     }
 }

@@ -29,6 +29,12 @@ pub(crate) enum MissingSetting {
     HintsOff,
     #[error("{}", ANTI_ENTROPY_OFF)]
     AntiEntropyOff,
+    #[error("the primary has no follower")]
+    NoFollower,
+    #[error("Patroni chooses the synchronous standbys")]
+    SetByPatroni,
+    #[error("with this value of sync commit, no commit waits for a standby")]
+    LocalCommits,
     #[error("there is no cache")]
     CacheOff,
     /// A user's program is the protocol. Lists leave such a setting out.

@@ -3,16 +3,15 @@
 //! The new preset has no script and no expectations, because their sentences and claims describe
 //! the old cluster.
 
-use std::{mem::discriminant, sync::Arc};
+use std::sync::Arc;
 
 use laggard_explain::sentences::setting_text;
-use laggard_live::{NewRun, Snapshot};
+use laggard_live::{NewRun, Snapshot, is_replaced_by};
 use laggard_run::CommandSource;
 use laggard_sim::{
     NodeId, SimDuration, Simulation,
     action::{Command, ReplicationFactor, SettingChange},
     data,
-    net::LinkSelector,
     scenario::Scenario,
     units::{parse_duration, write_duration},
 };
@@ -21,8 +20,12 @@ use serde_json::json;
 use serde_yaml::{Value, to_value};
 use thiserror::Error;
 
-use super::design::{ConflictRule, Design, Replication, Restart, RestartObstacle, opened_preset};
-use super::traffic;
+use super::{
+    design::{
+        ConflictRule, Design, Failover, Replication, Restart, RestartObstacle, opened_preset,
+    },
+    traffic,
+};
 
 /// The names for new replicas, if the names of the others do not end in numbers.
 const CITIES: [&str; 9] = [
@@ -32,6 +35,11 @@ const CITIES: [&str; 9] = [
 /// Up to this many replicas, the links that the preset names keep their latency. In a larger
 /// cluster they would be holes in the wave of a write.
 const MAX_REPLICAS_WITH_NAMED_LATENCY: usize = 6;
+
+/// The silence after which an automatic failover begins.
+const FAILOVER_TIMEOUT: &str = "6s";
+/// On slower links, candidates would split their votes for minutes.
+const MAX_LATENCY_FOR_VOTES: SimDuration = SimDuration::millis(200);
 
 /// A new run, and the sentence that confirms it. The sentence names what the run does not keep.
 #[derive(Debug)]
@@ -84,7 +92,12 @@ impl Restart {
             .partition(|change| self.keeps(change) && trial.apply(change, &mut Vec::new()).is_ok());
         commands.extend(traffic::carry_over(snapshot, &trial));
 
-        let change = self.describe();
+        let mut change = self.describe();
+        if matches!(self, Self::Failover(_))
+            && usual_latency(&scenario) < usual_latency(&snapshot.scenario)
+        {
+            change += " and faster links";
+        }
         let dropped = self.dropped(&rejected, &scenario, snapshot);
         let confirmation = if dropped.is_empty() {
             format!("a new run with {change}; u goes back")
@@ -101,8 +114,8 @@ impl Restart {
         Ok(RestartPlan { run, confirmation })
     }
 
-    /// Returns false for the levels of a cluster that gets a leader. The simulation would take
-    /// them, but they would count no replicas.
+    /// Returns false for the levels of a cluster that gets a leader. They would mean
+    /// something else there.
     fn keeps(self, change: &Command) -> bool {
         use SettingChange::{ReadLevel, WriteLevel};
         let is_level = matches!(change, Command::Set(ReadLevel(_) | WriteLevel(_)));
@@ -166,6 +179,9 @@ impl Restart {
             spread_out(&mut yaml["network"], new.replicas, first);
         }
 
+        if new.replication == Replication::Primary && new.failover != old.failover {
+            set_failover(&mut yaml, new.failover, first);
+        }
         let text = serde_yaml::to_string(&yaml)?;
         let scenario = laggard_preset::parse("the preset", text.as_bytes()).map_err(|errors| {
             let first_problem = errors.list()[0].message.clone();
@@ -205,13 +221,50 @@ fn set_replication(
         Replication::Leaderless => {
             json!({"leaderless": {"n": "all", "timeout": timeout, "anti_entropy": {"every": "5s"}}})
         }
-        // Monitors would split their votes for ever on links that are slow enough to watch.
+
         Replication::Primary => json!({"primary": {"timeout": timeout}}),
         Replication::Chain => json!({"chain": {}}),
     })?;
     remove(cluster, "conflicts");
     remove(cluster, "versions");
     Ok(())
+}
+
+/// Gives Redis its monitors and any other primary an election, or takes them away.
+fn set_failover(preset: &mut Value, failover: Failover, old: &Scenario) {
+    let primary = &mut preset["cluster"]["replication"]["primary"];
+    remove(primary, "election");
+    remove(primary, "failover");
+    if failover == Failover::ByHand {
+        primary["failover"] = "off".into();
+        return;
+    }
+    if old.settings.primary().is_some_and(|policy| policy.is_redis) {
+        primary["failover"]["after"] = FAILOVER_TIMEOUT.into();
+    } else {
+        primary["election"]["timeout"] = FAILOVER_TIMEOUT.into();
+    }
+
+    let divisor = usual_latency(old).whole(MAX_LATENCY_FOR_VOTES);
+    if divisor > 1 {
+        let network = &mut preset["network"];
+        if network["latency"].is_null() {
+            network["latency"] = write_duration(usual_latency(old).as_nanos()).into();
+        }
+        divide_durations(&mut network["latency"], divisor);
+        let links = network.get_mut("links").and_then(Value::as_sequence_mut);
+        for latency in links
+            .into_iter()
+            .flatten()
+            .filter_map(|link| link.get_mut("latency"))
+        {
+            divide_durations(latency, divisor);
+        }
+    }
+}
+
+fn usual_latency(scenario: &Scenario) -> SimDuration {
+    scenario.network.typical(NodeId(0), NodeId(0))
 }
 
 /// Gives the preset's first key a rule. A key that holds no number cannot count, so the key `likes`
@@ -284,7 +337,7 @@ fn divide_into_zones(preset: &mut Value, design: Design, old: &Scenario) -> serd
         }
     }
 
-    let usual = old.network.typical(NodeId(0), NodeId(0)).as_nanos();
+    let usual = usual_latency(old).as_nanos();
     let network = &mut preset["network"];
     remove(network, "by_distance");
     network["latency"] = write_duration(usual / 4).into();
@@ -378,7 +431,7 @@ fn spread_out(network: &mut Value, count: usize, old: &Scenario) {
     }
 
     if network["latency"].is_null() {
-        let usual = old.network.typical(NodeId(0), NodeId(0));
+        let usual = usual_latency(old);
         network["latency"] = write_duration(usual.0).into();
     }
     let divisor = match count {
@@ -466,29 +519,4 @@ fn changed_settings(snapshot: &Snapshot, scenario: &Scenario) -> Vec<Command> {
     let automatic = chain_timeout(&snapshot.scenario);
     changes.retain(|change| Some(change) != automatic.as_ref());
     changes
-}
-
-/// Returns true if two commands change the same setting.
-fn is_replaced_by(earlier: &Command, later: &Command) -> bool {
-    use SettingChange::{Apply, Protocol};
-    match (earlier, later) {
-        (Command::Set(Protocol(one)), Command::Set(Protocol(other))) => {
-            discriminant(one) == discriminant(other)
-        }
-        (Command::Set(Apply { standby: one, .. }), Command::Set(Apply { standby, .. })) => {
-            standby.is_none() || one == standby
-        }
-        (Command::Set(one), Command::Set(other)) => discriminant(one) == discriminant(other),
-        (
-            Command::SetLink {
-                scope: links,
-                change: one,
-            },
-            Command::SetLink { scope, change },
-        ) => {
-            let covers = *scope == LinkSelector::All || scope == links;
-            covers && discriminant(one) == discriminant(change)
-        }
-        _ => false,
-    }
 }

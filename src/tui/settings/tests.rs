@@ -22,7 +22,7 @@ fn changed_by(command: &Command) -> &'static [SettingId] {
         Command::Set(setting) => match setting {
             SettingChange::LatencyPercent(_) => &[SettingId::Latency],
             SettingChange::Copies(_) => &[SettingId::Copies],
-            SettingChange::WriteLevel(_) => &[SettingId::WriteLevel],
+            SettingChange::WriteLevel(_) => &[SettingId::WriteLevel, SettingId::Followers],
             SettingChange::ReadLevel(_) => &[SettingId::ReadLevel],
             SettingChange::AntiEntropy(_) => &[
                 SettingId::AntiEntropy,
@@ -33,9 +33,12 @@ fn changed_by(command: &Command) -> &'static [SettingId] {
             SettingChange::Timeout(_) => &[SettingId::Timeout],
             SettingChange::MinReplicas(_) => &[SettingId::MinReplicas],
             SettingChange::MaxLag(_) => &[SettingId::MaxLag],
+            SettingChange::Protocol(ProtocolOption::SemiSyncMode(_)) => {
+                &[SettingId::SemiSyncMode, SettingId::Followers]
+            }
             SettingChange::Protocol(rule) => setting_of_option(*rule),
             SettingChange::Apply { .. } => &[SettingId::Apply],
-            SettingChange::StandbyNames(_) => &[SettingId::StandbyNames],
+            SettingChange::StandbyNames(_) => &[SettingId::StandbyNames, SettingId::Followers],
             SettingChange::Cache(_) => &[SettingId::Cache, SettingId::CacheTtl],
             SettingChange::Hints(_) => &[SettingId::Hints, SettingId::HintHolder],
         },

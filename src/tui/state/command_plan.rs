@@ -158,6 +158,15 @@ impl CommandPlan {
 
     /// Plans the step to the next write level or read level. After the highest comes the lowest.
     pub(crate) fn level(action: Action, selection: &Selection, snapshot: &Snapshot) -> PlanResult {
+        if action == Action::WriteLevel
+            && let Some(command) =
+                setting_command(SettingId::Followers, TurnDirection::Cycle, snapshot)
+        {
+            return Ok(Self::new(
+                command,
+                "changed what a write waits for".to_owned(),
+            ));
+        }
         let mut settings = snapshot.view.settings.clone();
         let has_regions = settings.regions().is_some();
         match settings.protocol.leader_role() {

@@ -15,9 +15,11 @@ pub(crate) enum SettingRow {
 }
 
 /// The settings that a lecture changes, in the order of the panel.
-const FIRST: [SettingRow; 13] = [
+const FIRST: [SettingRow; 15] = [
     SettingRow::Design(DesignSetting::Replicas),
     SettingRow::Design(DesignSetting::Replication),
+    SettingRow::Live(SettingId::Followers),
+    SettingRow::Design(DesignSetting::Failover),
     SettingRow::Live(SettingId::WriteLevel),
     SettingRow::Live(SettingId::ReadLevel),
     SettingRow::Live(SettingId::Traffic),
@@ -87,7 +89,7 @@ impl SettingRow {
 
     /// Returns other words by which a search finds the setting.
     pub(crate) fn synonyms(self) -> &'static str {
-        use DesignSetting::{Conflicts, Replicas, Replication, Zones};
+        use DesignSetting::{Conflicts, Failover, Replicas, Replication, Zones};
         use SettingId as Id;
         match self {
             Self::Design(Replicas) => "nodes servers machines cluster size",
@@ -96,6 +98,10 @@ impl SettingRow {
             Self::Design(Zones) => "data centres data centers datacenters dc regions sites geo",
             Self::Live(Id::WriteLevel | Id::ReadLevel) => "consistency levels quorums",
             Self::Live(Id::Traffic) => "workload load busy random light heavy",
+            Self::Design(Failover) => "automatic manual election",
+            Self::Live(Id::Followers) => {
+                "sync synchronous asynchronous acks write concern followers"
+            }
             Self::Live(Id::Cache) => "caches caching invalidation memcached",
             Self::Live(Id::CacheTtl) => "expiry time to live",
             Self::Live(Id::Loss) => "packet loss lossy lose lost messages dropped unreliable",

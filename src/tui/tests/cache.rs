@@ -95,7 +95,7 @@ fn a_delivered_fill_leaves_the_cache_behind_and_the_next_read_is_a_stale_hit() {
         "6 hit  10 v1",
         "3 commit ─── 4 delete ─── 5 fill",
         "read  10  STALE",
-        "Ann read 10 from the cache. That was stale.",
+        "Ann read 10 from the cache. This breaks \"read your writes\".",
         "The cache serves the old 10 until the next write",
         "e why?",
     ]);

@@ -8,7 +8,7 @@ use laggard_explain::{
     sentences::{CopyState, name_list, short_duration, values_text},
 };
 use laggard_live::{
-    LinkCut, Snapshot,
+    CureKind, LinkCut, Snapshot,
     caption::{CaptionKind, LaggingReplica, MissedWrite},
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
@@ -63,7 +63,7 @@ fn the_caption_tells_the_first_minute() {
         ),
         (
             "2r",
-            "Ann saved green and then read blue.\nlima is behind. Version 2 arrives there in 1 s.",
+            "Ann saved green and then read blue. This breaks \"read your writes\".\nlima is behind. Version 2 arrives there in 1 s.",
         ),
         (
             "g|||",
@@ -322,6 +322,20 @@ impl Judge<'_> {
         if operation.answer.is_some() {
             return false;
         }
+        if let Some(left) = self.snapshot.time_until_success(operation.op) {
+            let mut ahead = self.snapshot.run.copy(None);
+            let due = ahead.position().time + left;
+            ahead.advance_to(due);
+            let later = ahead
+                .history()
+                .operation(operation.op)
+                .expect("a recent operation");
+            if later.returned.is_none_or(|end| end.time() != due)
+                || !later.answer.as_ref().is_some_and(OperationOutcome::is_ok)
+            {
+                return false;
+            }
+        }
         let wait = self.snapshot.wait_of(operation);
         // For a client that retries, the timeout ends only an attempt.
         let policy = &self.snapshot.view.clients[operation.client.index()].policy;
@@ -428,7 +442,9 @@ impl Judge<'_> {
     /// Returns a state of the focused key as a caption words it.
     fn value_text(&self, held: &KeyState) -> String {
         let key = self.snapshot.focus;
-        RunWords::new(&self.snapshot.run, key).held_text(key, held)
+        RunWords::new(&self.snapshot.run, key)
+            .naming_every_key()
+            .held_text(key, held)
     }
 
     fn is_true_of_start(&self) -> bool {
@@ -452,7 +468,10 @@ impl Judge<'_> {
         let held = simulation.held(owner, key);
         let contents = match held.versions() {
             _ if snapshot.view.settings.is_crdt(key) => self.value_text(held),
-            [version] if snapshot.version_number(version.id).is_some() => {
+            [version]
+                if snapshot.view.keys.len() == 1
+                    && snapshot.version_number(version.id).is_some() =>
+            {
                 format!("version {}", version.number)
             }
             [] | [_] => self.value_text(held),
@@ -472,7 +491,10 @@ impl Judge<'_> {
         self.have_converged()
             && self.lead.ends_with(&format!(" {contents}."))
             && took > SimDuration::ZERO
-            && (self.rest == format!("{differed}.") || self.rest == healed)
+            && (self.rest == format!("{differed}.")
+                || self.rest == healed
+                || self.rest.starts_with("The add wins") && held.as_crdt().is_some()
+                || self.rest.contains("around the cut") && !snapshot.view.partitions.is_empty())
     }
 
     /// Checks the replicas that answered, and those of them that had acknowledged the write.
@@ -494,6 +516,29 @@ impl Judge<'_> {
         };
         let answers = format!("answers from {}.", self.names(&read.answered));
         read.answered.len() > 1 && self.lead.ends_with(&answers) && self.rest.contains(&rest)
+    }
+
+    /// Returns true if `node` has stored a write in `step` or later.
+    fn has_stored(&self, node: NodeId, step: u64) -> bool {
+        let facts = self.snapshot.run.fact_log().facts().rev();
+        facts.take_while(|fact| fact.position.step >= step).any(
+            |fact| matches!(fact.kind, EventKind::Stored { node: changed, .. } if changed == node),
+        )
+    }
+
+    fn is_true_of_cure(&self, operation: &RunOperation) -> bool {
+        let cure = self.snapshot.cure_of(operation).expect("a cure");
+        self.is_acknowledged(operation.op)
+            && cure.nodes.iter().all(|node| match cure.kind {
+                CureKind::Repaired => {
+                    operation.asked.contains(node)
+                        && self.has_stored(*node, operation.invoked.position.step)
+                }
+                CureKind::Redirected(_) => {
+                    operation.contacts.len() > 1 && operation.contacts.contains(node)
+                }
+                CureKind::Waited(_) => operation.contacts.contains(node),
+            })
     }
 
     fn is_true_of_retry(&self, write: &RunOperation) -> bool {
@@ -563,6 +608,18 @@ impl Judge<'_> {
             }
             CaptionKind::StaleCacheEntry(key) => {
                 self.have_converged() && self.is_true_of_cache(key)
+            }
+            CaptionKind::Inversion(reads) => {
+                let [first, second] = reads.map(|read| self.operation(read));
+                first.returned < Some(second.invoked)
+                    && first.versions() != second.versions()
+                    && !self.is_stale(second.op)
+            }
+            CaptionKind::Cure(op) => self.is_true_of_cure(self.operation(op)),
+            CaptionKind::Gossiping { write, lagging } => self.is_true_of_copy(write, lagging),
+            CaptionKind::Gossiped(node) => {
+                snapshot.view.settings.anti_entropy.is_some()
+                    && self.has_stored(node, snapshot.caption_step())
             }
             CaptionKind::Read(read) => !self.is_stale(read),
             CaptionKind::QuorumRead(read) => {
@@ -637,7 +694,7 @@ impl Judge<'_> {
 }
 
 /// Checks the present caption, and returns the name of its kind.
-fn check(stage: &Stage, context: &str) -> &'static str {
+pub(super) fn check(stage: &Stage, context: &str) -> &'static str {
     let snapshot = stage.snapshot();
     let caption = snapshot.caption();
     let judge = Judge {

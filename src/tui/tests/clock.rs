@@ -29,7 +29,7 @@ fn played(keys: &str) -> Stage {
 fn header(stage: &Stage) -> String {
     let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 1));
     let snapshot = stage.snapshot();
-    Header::new(&stage.ui, &snapshot).render(buffer.area, &mut buffer, &mut LastFrame::default());
+    Header::new(&stage.ui, &snapshot, None).render(buffer.area, &mut buffer, &mut LastFrame::default());
     let row = rows(&buffer).concat();
     row.split_whitespace().collect::<Vec<_>>().join(" ")
 }
@@ -76,11 +76,7 @@ fn a_fresh_read_leaves_the_countdown_alone_and_a_panel_ends_it() {
         let mut stage = played("w||");
         stage.keys(keys);
         stage.wait(60_000);
-        assert_eq!(
-            header(&stage),
-            "Favorite color PAUSED until a write or fault 1.5 s",
-            "{keys}"
-        );
+        assert_eq!(header(&stage), "Favorite color PAUSED 1.5 s", "{keys}");
     }
 }
 
@@ -275,7 +271,12 @@ fn has_typed_write_or_fault(before: &Snapshot, after: &Snapshot) -> bool {
 fn has_new_reason_to_stop(before: &Snapshot, after: &Snapshot) -> bool {
     let is_reason = matches!(
         after.notification.message,
-        Some(StatusMessage::StaleRead | StatusMessage::LostWrite | StatusMessage::RunsDiffer(_))
+        Some(
+            StatusMessage::StaleRead
+                | StatusMessage::Incident
+                | StatusMessage::LostWrite
+                | StatusMessage::RunsDiffer(_)
+        )
     );
     let has_new_prompt = after.script.said.is_some() && after.script.next != before.script.next;
     (is_reason && after.notification.number != before.notification.number) || has_new_prompt

@@ -153,23 +153,18 @@ fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
         "slowest read and write 0 s → 4 s",
         "A session token",
         "slowest read 0 s → 1 s",
-        "Cost: Operations fail without a majority.",
     ]);
-    assert!(
-        stage
-            .text(80, 26)
-            .contains("Does not prevent: Write conflicts")
-    );
+    assert!(stage.text(80, 28).contains("Result: Ann reads"));
     let narrow = stage.text(40, 28);
     for text in [
         "Why did Ann read color = \"blue\"?",
         "lima will store",
         "Enter compare",
-        "Result: Ann reads",
+        "A session token",
     ] {
         assert!(narrow.contains(text), "{text}\n{narrow}");
     }
-    assert!(stage.text(40, 32).contains("Cost: Operations fail"));
+    assert!(stage.text(40, 36).contains("Result: Ann reads"));
     let second = stage.snapshot().explanation.fixes.named[1]
         .fix
         .change
@@ -295,4 +290,19 @@ fn a_compared_run_keeps_both_writes_inside_their_partition() {
             .collect::<Vec<_>>()
     });
     assert_eq!(own, compared);
+}
+
+#[test]
+fn a_gap_divides_cause_and_fixes_and_the_caveats_follow_on_enter() {
+    let screen = favorite_color("w2rp||w|||3w|||P|||||||e").text(80, 24);
+    assert!(screen.contains("\n\n Ways to prevent it"), "{screen}");
+
+    let mut stage = favorite_color("w|2re▼▼▼⏎");
+    while stage.snapshot().explanation.fixes.figures.is_none() {
+        stage.settle();
+    }
+    stage.assert_shows(&[
+        "Cost: Operations fail without a majority.",
+        "Does not prevent: Write",
+    ]);
 }

@@ -28,10 +28,7 @@ fn click(stage: &mut Stage, row: u16, text: &str) {
 #[test]
 fn the_header_has_the_title_the_clock_the_levels_and_the_latency() {
     let mut stage = Stage::after(3, "w|2r");
-    assert_eq!(
-        row(&mut stage, 80, 24, 0),
-        "Favourite colour PAUSED until a write or fault 1.0 s"
-    );
+    assert_eq!(row(&mut stage, 80, 24, 0), "Favourite colour PAUSED 1.0 s");
     assert_eq!(
         row(&mut stage, 80, 24, 1),
         "3 copies · write waits for 1 · read asks 1 latency - 2 s +"
@@ -95,7 +92,7 @@ fn clicks_change_the_tab_and_the_latency() {
     click(&mut stage, 23, "Tab views");
     assert_eq!(stage.ui.view, View::Timeline);
     for view in View::VARIANTS.iter().copied().rev() {
-        click(&mut stage, 22, view.title());
+        click(&mut stage, 0, view.title());
         assert_eq!(stage.ui.view, view);
     }
     click(&mut stage, 1, "+");
@@ -107,11 +104,8 @@ fn clicks_change_the_tab_and_the_latency() {
 #[test]
 fn tab_goes_round_four_views_and_a_phone_names_only_the_current_one() {
     let mut stage = Stage::after(3, "⇥⇥");
-    let bar = row(&mut stage, 40, 28, 26);
-    assert!(
-        bar.starts_with("Events 3/4") && bar.ends_with("Tab"),
-        "{bar}"
-    );
+    let bar = row(&mut stage, 40, 28, 0);
+    assert!(bar.contains("Events") && !bar.contains("Metrics"), "{bar}");
     stage.keys("⇥⇥");
     assert_eq!(stage.ui.view, View::Replicas);
 }

@@ -420,7 +420,7 @@ fn a_key_that_does_nothing_here_says_why() {
     for (keys, why) in [
         (":promote⏎", Refusal::AlreadyPrimary("ams".into())),
         ("f", Refusal::NoRepair("primary")),
-        (":write-level⏎", Refusal::NoLevels("primary")),
+        (":read-level⏎", Refusal::NoLevels("primary")),
         ("2c:promote⏎", unavailable("lon", NodeStatus::Crashed)),
         ("Cz:promote⏎", unavailable("lon", NodeStatus::Frozen)),
     ] {

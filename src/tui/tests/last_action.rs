@@ -147,7 +147,7 @@ data: {x: tea}
         stage.keys(keys);
         caption(&stage)
     });
-    insta::assert_snapshot!(captions.join("\n\n"), @r"
+    insta::assert_snapshot!(captions.join("\n\n"), @r#"
     Your write ended in an error, but may have been applied.
     The timeout of 2 s is shorter than the round trip of 6 s.
 
@@ -157,9 +157,9 @@ data: {x: tea}
     You saved jam at a.
     The copy for b is dropped. Gossip tries to repair that every 5 s.
 
-    You saved jam and then read tea.
+    You saved jam and then read tea. This breaks "read your writes".
     The old tea is filling the cache, and will stay there.
-    ");
+    "#);
 }
 
 #[test]
@@ -170,7 +170,7 @@ fn a_wait_for_a_failover_names_each_step_and_counts_down() {
         caption(&stage)
     });
     insta::assert_snapshot!(captions.join("\n\n"), @r"
-    Alice saved alice at redis1.
+    Alice saved ticket=alice at redis1.
     A partition blocks the message to redis2. redis2 takes over in 4 s.
 
     Split brain: redis1 and redis2 both act as the primary.
@@ -195,17 +195,6 @@ fn asking_why_stops_the_clock_and_explains_a_conflict_at_every_moment() {
         let snapshot = stage.snapshot();
         assert!(!snapshot.is_running());
         assert!(snapshot.explanation.cause.is_some(), "after {seconds} s");
-    }
-}
-
-#[test]
-fn the_header_says_when_the_replicas_converged() {
-    let mut stage = Stage::built_in("favorite-color");
-    for (keys, has_converged) in [("", false), ("w|", false), ("|||", true), ("p", false)] {
-        stage.keys(keys);
-        let text = stage.text(80, 24);
-        let header = text.lines().next().expect("a row");
-        assert_eq!(header.contains("converged at 3 s"), has_converged, "{text}");
     }
 }
 

@@ -171,7 +171,9 @@ fn a_chain_does_not_leave_its_timeout_behind() {
 }
 
 /// The rows that the law turns.
-const ROWS: [SettingRow; 7] = [
+const ROWS: [SettingRow; 9] = [
+    SettingRow::Live(SettingId::Followers),
+    SettingRow::Design(DesignSetting::Failover),
     SettingRow::Design(DesignSetting::Replicas),
     SettingRow::Design(DesignSetting::Replication),
     SettingRow::Design(DesignSetting::Conflicts),

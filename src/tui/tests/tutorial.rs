@@ -162,7 +162,7 @@ fn the_tutorial_loses_a_write_in_a_partition_and_keeps_it_with_siblings() {
         stage.keys_slowly("e", pace);
         stage.assert_shows(&[
             "Why was Cleo's write of color = \"green\" lost?",
-            "Readers must merge the conflicting values",
+            "Siblings",
         ]);
         stage.keys_slowly("⏎", pace);
         stage.assert_shows(&["with siblings", "PAUSED"]);

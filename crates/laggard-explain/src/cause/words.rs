@@ -42,6 +42,7 @@ pub fn short_name(name: &str) -> String {
 pub struct RunWords<'a> {
     pub(super) timeline: &'a Timeline,
     pub(super) key: KeyId,
+    names_every_key: bool,
 }
 
 /// A write or an initial value, with as much as the run remembers of it.
@@ -60,7 +61,20 @@ pub(super) struct Write<'a> {
 impl<'a> RunWords<'a> {
     /// Returns the words for `timeline` in sentences that are about `key`.
     pub fn new(timeline: &'a Timeline, key: KeyId) -> Self {
-        Self { timeline, key }
+        Self {
+            timeline,
+            key,
+            names_every_key: false,
+        }
+    }
+
+    /// Gives every value with its key, if the run has several keys.
+    #[must_use]
+    pub fn naming_every_key(self) -> Self {
+        Self {
+            names_every_key: self.simulation().keys().len() > 1,
+            ..self
+        }
     }
 
     /// Returns the values of a state, or `nothing`.
@@ -319,7 +333,7 @@ impl<'a> RunWords<'a> {
 
     /// Returns a value for a sentence, with its key unless the sentence is about that key.
     fn keyed_value(self, key: KeyId, value: &str) -> String {
-        if key == self.key {
+        if key == self.key && !self.names_every_key {
             return short_value(value);
         }
         let name = clip(

@@ -18,7 +18,10 @@ use laggard_sim::{
 };
 use laggard_support::text::capitalize;
 
-use super::{Caption, CaptionKind, LaggingReplica, MissedWrite, words::written_version};
+use super::{
+    Caption, CaptionKind, LaggingReplica, MissedWrite,
+    words::{fits_row, written_version},
+};
 use crate::snapshot::Snapshot;
 
 impl Snapshot {
@@ -29,7 +32,10 @@ impl Snapshot {
             AnomalyKind::LostUpdate => self.lost_update_caption(anomaly),
             _ => self
                 .stale_hit_caption(anomaly)
-                .or_else(|| self.stale_read_caption(anomaly))
+                .or_else(|| {
+                    let caption = self.stale_read_caption(anomaly)?;
+                    Some(self.with_broken_guarantee(caption, self.operation_of(anomaly)?))
+                })
                 .unwrap_or_else(|| self.general_anomaly_caption(anomaly)),
         }
     }
@@ -133,12 +139,27 @@ impl Snapshot {
             };
             let client = mid_sentence(&client);
             format!("{whose} read at {replica} missed a version that {client} had {verb}.")
+        } else if let Some(text) = self.order_text(anomaly, &replica) {
+            text
         } else {
             let whose = mid_sentence(&whose);
             format!("{replica} showed {whose} write without a write that came before it.")
         };
         let rest = format!("This breaks \"{}\".", guarantee_text(guarantee));
         Caption::new(CaptionKind::GuaranteeBroken(guarantee), lead, rest)
+    }
+
+    /// Names the write that `replica` showed too early, and the one that it lacked.
+    fn order_text(&self, anomaly: &Anomaly, replica: &str) -> Option<String> {
+        let (_, earlier) = anomaly.dependency?;
+        let shown = self.words().write_words(self.write_of(anomaly)?)?;
+        let lacked = self.words().write_words(self.writing_operation(earlier)?)?;
+        let text = format!(
+            "{replica} showed {} without the earlier {}.",
+            shown.text, lacked.text
+        );
+        (shown.kind == WriteKind::Value && lacked.kind == WriteKind::Value && fits_row(&text))
+            .then_some(text)
     }
 
     /// Returns `None` unless the anomaly is a read that missed a write.

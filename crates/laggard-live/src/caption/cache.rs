@@ -10,7 +10,10 @@ use laggard_sim::{
 };
 use laggard_support::text::clip;
 
-use super::{Caption, CaptionKind, words::MAX_LOOKBACK};
+use super::{
+    Caption, CaptionKind,
+    words::{MAX_LOOKBACK, first_fitting},
+};
 use crate::snapshot::Snapshot;
 
 /// The most columns of a client's name.
@@ -86,12 +89,21 @@ impl Snapshot {
     fn caption_of_stale_hit(&self, read: &RunOperation, found: &KeyState) -> Caption {
         let client = self.cache_client_name(read.client);
         let value = self.words().held_text(read.key, found);
+        let lead = format!("{client} read {value} from the cache.");
+        let stale = format!("{lead} That was stale.");
+        let lead = match self
+            .incident_of(read)
+            .and_then(|incident| incident.kind.breach_text())
+        {
+            Some(breach) => first_fitting(format!("{lead} {breach}"), stale),
+            None => stale,
+        };
         Caption::new(
             CaptionKind::StaleCacheHit {
                 read: read.op,
                 key: read.key,
             },
-            format!("{client} read {value} from the cache. That was stale."),
+            lead,
             self.cache_outlook(read.key),
         )
     }

@@ -2,7 +2,7 @@
 //! fail, join or leave.
 
 use laggard_explain::{
-    cause::{Promotion, promotions},
+    cause::{Promotion, promotions, short_name},
     sentences::{count_word, member_consequence, member_headline, mid_sentence, short_duration},
 };
 use laggard_run::check::{
@@ -57,15 +57,26 @@ impl Snapshot {
             [] => value(),
             [version] => self
                 .version_number(version.id)
+                .filter(|_| self.view.keys.len() == 1)
                 .map_or_else(value, |number| format!("version {number}")),
             siblings => format!("the same {} siblings", siblings.len()),
         };
         let all_hold = all_hold(self.convergence.copies, "");
-        Some(Caption::new(
-            CaptionKind::Converged,
-            format!("The replicas have converged: {all_hold} {contents}."),
-            self.divergence_length_text(since),
-        ))
+        let gossip = self
+            .last_gossip_update()
+            .filter(|update| update.position.time == since);
+        let mut lead = format!("The replicas have converged: {all_hold} {contents}.");
+        if gossip.is_some() {
+            lead = first_fitting(
+                format!("The replicas have converged by gossip: {all_hold} {contents}."),
+                lead,
+            );
+        }
+        let mechanism = self
+            .add_wins_text(held)
+            .or_else(|| self.detour_text(gossip?));
+        let rest = mechanism.unwrap_or_else(|| self.divergence_length_text(since));
+        Some(Caption::new(CaptionKind::Converged, lead, rest))
     }
 
     /// Says how long the replicas differed until `agreed`, and how much of that followed a heal.
@@ -123,9 +134,35 @@ impl Snapshot {
         // An old primary that comes back has not heard of its successor.
         let rest = match self.two_leaders_caption() {
             Some(split_brain) if rest.is_empty() => split_brain.lead,
-            _ => rest.to_owned(),
+            _ => self
+                .zone_outage_text(node)
+                .unwrap_or_else(|| rest.to_owned()),
         };
         Caption::new(CaptionKind::Fault(node, fault), lead, rest)
+    }
+
+    /// Returns `None` unless every replica in the zone of `node` is down.
+    fn zone_outage_text(&self, node: NodeId) -> Option<String> {
+        let zone = self.zone_of(node)?;
+        let simulation = self.run.simulation();
+        let members = || {
+            simulation
+                .member_ids()
+                .filter(|other| self.zone_of(*other) == Some(zone))
+        };
+        if !members().all(|member| simulation.status(member) == NodeStatus::Crashed) {
+            return None;
+        }
+        let is_wiped = |member| {
+            self.run.ledger().lost_its_disk(member)
+                && self.replica(member).held.iter().all(KeyState::is_empty)
+        };
+        let name = short_name(simulation.topology().zones().get(zone.index())?);
+        Some(if members().all(is_wiped) {
+            format!("The whole zone {name} is destroyed, with all its data.")
+        } else {
+            format!("The whole zone {name} is down.")
+        })
     }
 
     pub(super) fn promotion_caption(&self, promotion: Promotion) -> Caption {

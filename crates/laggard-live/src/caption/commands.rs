@@ -13,7 +13,7 @@ use laggard_sim::{
     data::ClockKind,
     net::{DeliveryOrder, LinkChange, LinkSelector},
 };
-use laggard_support::text::capitalize;
+use laggard_support::text::{capitalize, pluralize};
 
 use super::{
     Caption, CaptionKind, LinkTopic,
@@ -173,6 +173,21 @@ impl Snapshot {
                     "The latency is now {} times its initial value.",
                     ratio(*percent)
                 )
+            }
+            SettingChange::WriteLevel(level) if self.view.settings.primary().is_some() => {
+                match self
+                    .view
+                    .settings
+                    .block_for(*level, None)
+                    .count
+                    .saturating_sub(1)
+                {
+                    0 => "A write now waits for no follower.".into(),
+                    count => format!(
+                        "A write now waits for {}.",
+                        pluralize(count.into(), "follower")
+                    ),
+                }
             }
             SettingChange::WriteLevel(level) => format!("The write level is now {level}."),
             SettingChange::ReadLevel(level) => format!("The read level is now {level}."),

@@ -72,7 +72,8 @@ impl Snapshot {
             None => self.start_caption(),
         };
         let step = event.map_or(0, |event| event.position().step);
-        self.cache_caption(of_store.kind, step).unwrap_or(of_store)
+        self.cache_caption(of_store.kind, step)
+            .unwrap_or_else(|| self.with_gossip(of_store, step))
     }
 
     /// Returns the step of the event that [`Self::caption`] reports, or 0 if nothing has happened.
@@ -121,9 +122,12 @@ impl Snapshot {
             })
     }
 
-    /// Returns when an operation last changed, which includes the loss of its answer.
+    /// Returns when an operation last changed, which includes the loss of its answer and a repair.
     fn last_news_of(&self, operation: &RunOperation) -> RunPosition {
         let position = Event::Operation(operation).position();
+        if let Some(cure) = self.cure_of(operation) {
+            return cure.position.max(position);
+        }
         let waiting = operation.answer.is_none().then_some(operation);
         let dropped = waiting.and_then(|operation| self.latest_drop(operation));
         dropped.map_or(position, |dropped| dropped.position.max(position))
@@ -220,7 +224,11 @@ impl Snapshot {
                 ..
             }) if self.view.transfer.is_some() => None,
             Event::Promotion(_) => self.two_leaders_caption().or_else(converged),
-            Event::Operation(_) | Event::Command(_) | Event::Fault(_) => converged(),
+            // If its repair has made the replicas agree, the read remains the news.
+            Event::Operation(operation) => {
+                self.convergence_caption(self.last_news_of(operation).time)
+            }
+            Event::Command(_) | Event::Fault(_) => converged(),
         }
     }
 

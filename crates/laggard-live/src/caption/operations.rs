@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// If a key has more copies than this, a caption counts the replicas instead of naming one.
-const MAX_NAMED_COPIES: usize = 9;
+pub(super) const MAX_NAMED_COPIES: usize = 9;
 
 const FRESH_READ: &str = "That read was fresh.";
 
@@ -27,7 +27,9 @@ impl Snapshot {
         let special = self
             .lost_message_caption(operation)
             .or_else(|| self.read_back_caption(operation))
-            .or_else(|| self.retry_caption(operation));
+            .or_else(|| self.retry_caption(operation))
+            .or_else(|| self.inversion_caption(operation))
+            .or_else(|| self.cure_caption(operation));
         if let Some(caption) = special {
             return caption;
         }
@@ -331,7 +333,7 @@ impl Snapshot {
     }
 
     /// Returns true if one partition has blocked the messages from `from` to `to` ever since `time`.
-    fn is_blocked_since(&self, from: NodeId, to: NodeId, time: SimTime) -> bool {
+    pub(super) fn is_blocked_since(&self, from: NodeId, to: NodeId, time: SimTime) -> bool {
         self.view
             .partitions
             .iter()

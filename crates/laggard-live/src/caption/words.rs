@@ -15,13 +15,13 @@ pub(super) const MAX_LOOKBACK: usize = 64;
 /// The columns of a caption on a screen of 80.
 const ROW_WIDTH: usize = 78;
 
+pub(super) fn fits_row(text: &str) -> bool {
+    text.width() <= ROW_WIDTH
+}
+
 /// Returns the long text if it fits a row, and else the short one.
 pub(super) fn first_fitting(long: String, short: String) -> String {
-    if long.width() <= ROW_WIDTH {
-        long
-    } else {
-        short
-    }
+    if fits_row(&long) { long } else { short }
 }
 
 /// Joins two sentences, either of which may be empty.
@@ -46,7 +46,7 @@ pub(super) fn is_acknowledged_write(operation: &RunOperation) -> bool {
 
 impl Snapshot {
     pub(super) fn words(&self) -> RunWords<'_> {
-        RunWords::new(&self.run, self.focus)
+        RunWords::new(&self.run, self.focus).naming_every_key()
     }
 
     pub(super) fn short_replica_name(&self, node: NodeId) -> String {

@@ -24,7 +24,9 @@ use crate::{
     notification::Notification,
     reload_report::ReloadReport,
     sentences::StatusMessage,
-    snapshot::{BreakpointTarget, ClockState, ScriptView, cache::SnapshotCache},
+    snapshot::{
+        BreakpointTarget, ClockState, ScriptView, cache::SnapshotCache, incident::IncidentKind,
+    },
     speed::Speed,
 };
 
@@ -225,6 +227,8 @@ pub(super) struct AutomaticStops {
     pub(super) first_stale_read: StaleReadAction,
     /// The action that is still pending. It becomes `Ignore` after the first stale read.
     pub(super) stale_read_awaited: StaleReadAction,
+    /// The kinds of incidents that have stopped the clock, which each does only once.
+    pub(super) seen_incidents: Vec<IncidentKind>,
     /// The number of lost writes at the last check.
     pub(super) seen_losses: u64,
     /// The time at which the clock will be held to invite the user to make a stale read.
@@ -287,6 +291,7 @@ impl Laboratory {
                 first_stale_read: start.first_stale_read,
                 stale_read_awaited: start.first_stale_read,
                 seen_losses: 0,
+                seen_incidents: Vec::new(),
                 invitation_at: None,
             },
             cache: SnapshotCache::default(),

@@ -7,13 +7,19 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind},
     script::{AwaitedEvent, DEFAULT_LIMIT, RunTarget, TargetState},
 };
-use laggard_sim::{KeyId, RunPosition, SimTime, action::Condition};
+use laggard_sim::{
+    KeyId, RunPosition, SimTime,
+    action::{Condition, SessionGuarantee},
+};
 
 use super::state::{Breakpoint, Laboratory, RunUntil, ScriptAdvance, StaleReadAction};
 use crate::{
     comparison::ComparisonRun,
     sentences::{ANOMALY_SEARCH_LIMIT, StatusMessage},
-    snapshot::ClockState,
+    snapshot::{
+        ClockState,
+        incident::{Incident, IncidentKind, new_typed_incident},
+    },
 };
 use laggard_explain::{is_quiescent, sentences::condition_text, why_never};
 
@@ -325,7 +331,37 @@ impl Laboratory {
             self.give_up(StatusMessage::LostWrite);
             return true;
         }
-        self.check_stale_read()
+        let is_new_incident = self.check_incident();
+        self.check_stale_read() || is_new_incident
+    }
+
+    /// Stops the clock and returns true at the user's first anomaly of several operations of each kind.
+    fn check_incident(&mut self) -> bool {
+        if self.stops.first_stale_read == StaleReadAction::Ignore
+            || self.awaited_by_script().is_some()
+        {
+            return false;
+        }
+        let Some(Incident { kind, .. }) = new_typed_incident(&self.timeline) else {
+            return false;
+        };
+        let has_other_rule = matches!(
+            kind,
+            IncidentKind::StaleRead
+                | IncidentKind::Broken(SessionGuarantee::ReadYourWrites)
+                | IncidentKind::LostWrite
+                | IncidentKind::Counted(_)
+        );
+        if has_other_rule || self.stops.seen_incidents.contains(&kind) {
+            return false;
+        }
+        self.stops.seen_incidents.push(kind);
+        if !self.is_running() && !self.is_holding() {
+            return false;
+        }
+        self.stop();
+        self.notify(StatusMessage::Incident);
+        true
     }
 
     /// Returns true if the write of a command was lost in the present step, and only once for that

@@ -55,6 +55,8 @@ pub enum StatusMessage {
     Reached(String),
     #[error("a stale read stopped the clock")]
     StaleRead,
+    #[error("an anomaly stopped the clock")]
+    Incident,
     #[error("a stale read stopped the clock; reached: {0}")]
     StaleReadReached(String),
     #[error("{RUNS_DIFFER} {0}")]
@@ -141,6 +143,7 @@ impl StatusMessage {
                 | Self::AlreadyHappened(_)
                 | Self::Reached(_)
                 | Self::RunsDiffer(_)
+                | Self::Incident
                 | Self::StaleRead
                 | Self::StaleReadReached(_)
                 | Self::LostWrite

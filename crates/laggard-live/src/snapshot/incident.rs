@@ -3,12 +3,16 @@
 
 use std::sync::Arc;
 
-use laggard_explain::sentences::{guarantee_text, times_label};
+use laggard_explain::{
+    ShownProblem, Violation,
+    diagnosis::DiagnosisSubject,
+    sentences::{guarantee_text, times_label},
+};
 use laggard_history::models::ConsistencyModel;
 use laggard_run::{
-    Timeline,
+    CommandSource, Timeline,
     check::{
-        Anomaly, AnomalyKind, ConsistencyChecker, Verdict, VerdictSubject,
+        Anomaly, AnomalyKind, ConsistencyChecker, PropertyVerdict, Verdict, VerdictSubject,
         run_history::{RunHistory, RunOperation},
     },
 };
@@ -75,6 +79,11 @@ impl IncidentKind {
         }
     }
 
+    /// Returns the sentence that names the broken [guarantee](Self::guarantee).
+    pub fn breach_text(self) -> Option<String> {
+        Some(format!("This breaks \"{}\".", self.guarantee()?))
+    }
+
     /// Returns the textbook's name of the guarantee that is broken, unless the word is that name.
     pub fn guarantee(self) -> Option<String> {
         match self {
@@ -101,6 +110,24 @@ impl Snapshot {
         group(run, anomaly)
     }
 
+    /// Returns the last commanded operation as a problem if it is an inversion, and no command's
+    /// anomaly is newer. The log of anomalies has no entry for it.
+    pub(super) fn shown_inversion(&self) -> Option<ShownProblem> {
+        let incident = self.latest_commanded_incident()?;
+        if incident.kind != IncidentKind::Inversion
+            || commanded_operations(&self.run).next()?.op != incident.witness
+        {
+            return None;
+        }
+        let verdict = find_violation(&self.run, &incident, VerdictSubject::Linearizable)?;
+        Some(ShownProblem {
+            subject: DiagnosisSubject::Violation(Arc::new(Violation::new(&self.run, verdict))),
+            read: Some(incident.witness),
+            node: incident.node,
+            key: incident.key,
+        })
+    }
+
     /// Returns the latest incident of any client.
     pub fn latest_incident(&self) -> Option<Incident> {
         let run = &*self.run;
@@ -122,6 +149,30 @@ impl Snapshot {
             .filter_map(|operation| self.incident_of(operation))
             .max_by_key(|incident| incident.position)
     }
+}
+
+/// Returns the incident that the last step has completed, if the user has typed its witness. It is
+/// cheap enough to be asked after every step.
+pub(crate) fn new_typed_incident(run: &Timeline) -> Option<Incident> {
+    let step = run.position().step;
+    let is_typed = |op| {
+        run.logged_op(op)
+            .is_some_and(|logged| matches!(logged.cause, CommandSource::Key(_)))
+    };
+    if let Some(read) = &run.ledger().last_read
+        && read.position.step == step
+        && is_typed(read.op)
+    {
+        return judge_read(run, run.history().operation(read.op)?);
+    }
+    if run.simulation().workload_running() {
+        return None;
+    }
+    let in_step = run.ledger().anomalies().in_step(step);
+    in_step
+        .filter(|anomaly| is_reported(run, anomaly))
+        .filter_map(|anomaly| group(run, anomaly))
+        .find(|incident| is_typed(incident.witness))
 }
 
 /// Returns the latest operations that a command has submitted, the newest first.
@@ -160,7 +211,7 @@ fn recent_anomalies(run: &Timeline) -> impl Iterator<Item = &Anomaly> {
 }
 
 /// Returns the incident that `anomaly` belongs to, or `None` if its witness is forgotten.
-pub(crate) fn group(run: &Timeline, anomaly: &Anomaly) -> Option<Incident> {
+fn group(run: &Timeline, anomaly: &Anomaly) -> Option<Incident> {
     let write = anomaly.write.and_then(|write| writer(run, write));
     let witness = match anomaly.op {
         Some(op) => run.history().operation(op)?,
@@ -214,7 +265,7 @@ pub(crate) fn group(run: &Timeline, anomaly: &Anomaly) -> Option<Incident> {
 }
 
 /// Returns what is wrong with a read. Of several anomalies, that with the most operations is chosen.
-pub(crate) fn judge_read(run: &Timeline, read: &RunOperation) -> Option<Incident> {
+fn judge_read(run: &Timeline, read: &RunOperation) -> Option<Incident> {
     let step = read.returned?.position.step;
     let broken = |guarantee| {
         let mut in_step = run.ledger().anomalies().in_step(step);
@@ -293,7 +344,7 @@ fn find_effect_before_cause(
         operations,
         ..read_incident(IncidentKind::EffectBeforeCause, read, Some(previous), None)?
     };
-    violates(run, &incident, causal).then_some(incident)
+    find_violation(run, &incident, causal).map(|_| incident)
 }
 
 /// Returns the incident if `read` went back behind an earlier read. The reads of a workload are left
@@ -315,12 +366,16 @@ fn find_inversion(run: &Timeline, read: &RunOperation) -> Option<Incident> {
         Some(first),
         Some(writer(run, new)?),
     )?;
-    violates(run, &incident, VerdictSubject::Linearizable).then_some(incident)
+    find_violation(run, &incident, VerdictSubject::Linearizable).map(|_| incident)
 }
 
 /// Asks the checker whether the operations of `incident` violate `model`. It also gets every write
 /// that could explain one of their reads, so its verdict holds for the whole run.
-fn violates(run: &Timeline, incident: &Incident, model: VerdictSubject) -> bool {
+fn find_violation(
+    run: &Timeline,
+    incident: &Incident,
+    model: VerdictSubject,
+) -> Option<PropertyVerdict> {
     let history = run.history();
     let mut ids = incident.operations.clone();
     for read in incident
@@ -334,7 +389,7 @@ fn violates(run: &Timeline, incident: &Incident, model: VerdictSubject) -> bool 
         let initial = run.ledger().initial_version(read.key);
         if found.shows_nothing() {
             if history.operations.forgotten() > 0 {
-                return false;
+                return None;
             }
             let writes = history
                 .operations
@@ -342,14 +397,11 @@ fn violates(run: &Timeline, incident: &Incident, model: VerdictSubject) -> bool 
                 .filter(|other| other.key == read.key && other.write().is_some());
             ids.extend(writes.map(|write| write.op));
         } else if !initial.is_some_and(|initial| found.contains(initial)) {
-            let Some(write) = found.single_write().and_then(|write| writer(run, write)) else {
-                return false;
-            };
-            ids.push(write.op);
+            ids.push(writer(run, found.single_write()?)?.op);
         }
     }
     if ids.len() > MAX_LOOKBACK {
-        return false;
+        return None;
     }
     ids.sort();
     ids.dedup();
@@ -359,8 +411,8 @@ fn violates(run: &Timeline, incident: &Incident, model: VerdictSubject) -> bool 
     }
     let verdicts = ConsistencyChecker::default().follow(&part, 0, run.simulation());
     verdicts
-        .iter()
-        .any(|judged| judged.subject == model && matches!(judged.verdict, Verdict::Violated(_)))
+        .into_iter()
+        .find(|judged| judged.subject == model && matches!(judged.verdict, Verdict::Violated(_)))
 }
 
 fn sorted_ids(operations: &[Option<&RunOperation>]) -> Vec<OperationId> {

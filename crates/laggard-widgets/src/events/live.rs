@@ -9,7 +9,7 @@ use laggard_explain::{
     },
 };
 use laggard_history::HistoryOutcome;
-use laggard_live::Snapshot;
+use laggard_live::{Snapshot, is_replaced_by};
 use laggard_run::check::{
     AnomalyKind, WriteOutcome,
     run_history::{AnomaliesByOperation, OperationStatus, RunOperation},
@@ -49,13 +49,23 @@ const MAX_ROUTINE_SERIES: usize = 3;
 enum Subject<'a> {
     Operation(&'a RunOperation),
     Event(&'a EventLine),
-    /// A line that stands for several routine events.
+    /// A line that stands for several routine events, or for several changes of one setting.
     Folded(EventLine),
 }
 
 struct Row<'a> {
     id: u64,
     subject: Subject<'a>,
+}
+
+impl Row<'_> {
+    fn event(&self) -> Option<&EventLine> {
+        match &self.subject {
+            Subject::Operation(_) => None,
+            Subject::Event(event) => Some(event),
+            Subject::Folded(line) => Some(line),
+        }
+    }
 }
 
 /// The verdict on an operation in a few words.
@@ -118,7 +128,7 @@ impl<'a> RunRows<'a> {
     pub fn of(snapshot: &'a Snapshot, state: &TableState) -> Self {
         let mut rows = subjects(snapshot);
         if !state.is_unfolded && !state.is_filtered() {
-            rows = folded(rows);
+            rows = folded(merge_repeated_changes(rows, snapshot));
         }
         Self {
             snapshot,
@@ -144,11 +154,7 @@ impl<'a> RunRows<'a> {
 
     /// Returns the event of a row, or `None` for the row of an operation.
     pub fn event(&self, index: usize) -> Option<&EventLine> {
-        match &self.rows.get(index)?.subject {
-            Subject::Operation(_) => None,
-            Subject::Event(event) => Some(event),
-            Subject::Folded(line) => Some(line),
-        }
+        self.rows.get(index)?.event()
     }
 
     /// Returns true if a row stands for several events.
@@ -238,7 +244,14 @@ impl<'a> RunRows<'a> {
                 }
             }
             _ if !broken.is_empty() => wrong.saying(broken),
-            OperationStatus::Fresh => Notable.saying("fresh"),
+            OperationStatus::Fresh => match self
+                .snapshot
+                .incident_of(operation)
+                .and_then(|incident| incident.kind.guarantee())
+            {
+                Some(guarantee) => wrong.saying(format!("breaks {guarantee}")),
+                None => Notable.saying("fresh"),
+            },
             OperationStatus::Acknowledged => {
                 match self.snapshot.write_outcomes.get(&operation.op) {
                     Some(WriteOutcome::Overwritten) => Anomaly.saying("overwritten"),
@@ -338,6 +351,32 @@ fn subjects(snapshot: &Snapshot) -> Vec<Row<'_>> {
         rows.push(Row { id, subject });
     }
     rows
+}
+
+/// Replaces consecutive changes of one setting by a row for the last, which has the ID of the first.
+fn merge_repeated_changes<'a>(rows: Vec<Row<'a>>, snapshot: &Snapshot) -> Vec<Row<'a>> {
+    let command = |event: &EventLine| snapshot.run.logged_at(event.position.step);
+    let mut kept: Vec<Row<'a>> = Vec::new();
+    let mut changes = 1;
+    for row in rows {
+        if let Subject::Event(event) = row.subject
+            && let Some(last) = kept.last_mut()
+            && let Some(earlier) = last.event().and_then(command)
+            && let Some(later) = command(event)
+            && earlier.position != later.position
+            && is_replaced_by(&earlier.command, &later.command)
+        {
+            changes += 1;
+            last.subject = Subject::Folded(EventLine {
+                text: format!("{} ({changes} changes)", event.text),
+                ..event.clone()
+            });
+        } else {
+            changes = 1;
+            kept.push(row);
+        }
+    }
+    kept
 }
 
 /// Replaces each long series of routine events by one row, which has the ID of the first.
@@ -442,11 +481,11 @@ fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
 
     vec![
         TableColumn::new("time", time..=time),
-        TableColumn::new("client", client.clamp(6, 8)..=client.clamp(6, 16)).drop_priority(1),
-        TableColumn::new("key", key.min(6)..=key.min(20)).drop_priority(3),
-        TableColumn::new("operation", 16..=28),
-        TableColumn::new("at", replica.min(7)..=replica).drop_priority(4),
-        TableColumn::new("level", level.min(5)..=level).drop_priority(5),
+        TableColumn::new("who", client.clamp(3, 10)..=client.clamp(3, 16)).drop_priority(1),
+        TableColumn::new("key", key.min(10)..=key.min(20)).drop_priority(3),
+        TableColumn::new("what", 16..=28),
+        TableColumn::new("at", replica..=replica).drop_priority(4),
+        TableColumn::new("level", level..=level).drop_priority(5),
         TableColumn::new("verdict", verdict..=34),
     ]
 }

@@ -280,10 +280,23 @@ impl EventTable<'_> {
                 CellStyle::Value(value) => self.styles.chip(value, text),
             };
             let left = usize::from(width).saturating_sub(line.width());
-            span.content = clip(&span.content, left, "…").into();
+            span.content = match style {
+                CellStyle::Plain(_) => clip_at_word(&span.content, left),
+                CellStyle::Value(_) => clip(&span.content, left, "…"),
+            }
+            .into();
             line.push_span(span);
         }
         line
+    }
+}
+
+/// Shortens `text` to `width` columns. It cuts a word only if not even the first one fits.
+fn clip_at_word(text: &str, width: usize) -> String {
+    let clipped = clip(text, width, "…");
+    match clipped.rsplit_once(' ') {
+        Some((words, _)) if clipped != text => format!("{words} …"),
+        _ => clipped,
     }
 }
 

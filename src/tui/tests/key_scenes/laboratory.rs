@@ -24,7 +24,7 @@ pub(super) const SCENES: &[Scene] = &[
         rows: &[
             PAUSE,
             shows(Main, "write", "w", &["Ann wrote", "green"]),
-            shows(Main, "read", "r", &["Ann read green at oslo"]),
+            shows(Main, "read", "r", &["Ann read color=green at oslo"]),
             shows(Main, "delete", ":delete", &["Ann deleted color"]),
             shows(Main, "write-typed", "W", &["write:"]),
             close("⎋", &["write:"]),

@@ -1,0 +1,247 @@
+//! The captions for what mends or avoids an anomaly: read repair, a session guarantee, gossip, and
+//! the merge of a set.
+
+use laggard_explain::{
+    cause::short_value,
+    sentences::{CopyState, guarantee_text},
+};
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{
+    EventKind, NodeId, RunPosition, WriteId,
+    action::{KeyOperation, NodeFault},
+    data::{CrdtUpdate, KeyState},
+    protocol::MessageKind,
+};
+
+use super::{
+    Caption, CaptionKind, LaggingReplica,
+    operations::MAX_NAMED_COPIES,
+    words::{MAX_LOOKBACK, first_fitting, written_version},
+};
+use crate::snapshot::{
+    Snapshot,
+    cure::{CureKind, SEARCHED_FACTS},
+    incident::found_by,
+};
+
+/// A message of anti-entropy that has changed a replica.
+#[derive(Clone, Copy)]
+pub(super) struct GossipUpdate {
+    pub(super) position: RunPosition,
+    from: NodeId,
+    to: NodeId,
+    write: WriteId,
+}
+
+impl Snapshot {
+    /// Returns `None` unless the operation has repaired a replica, was redirected or had to wait.
+    pub(super) fn cure_caption(&self, operation: &RunOperation) -> Option<Caption> {
+        let cure = self.cure_of(operation)?;
+        let words = self.words();
+        let (noun, deed) = match found_by(operation) {
+            Some(found) => (
+                "read",
+                format!("read {}", words.held_text(operation.key, found)),
+            ),
+            None => ("write", words.write_words(operation)?.saved()),
+        };
+        let client = self.short_client_name(operation);
+        let lead = format!("{client} {deed} at {}.", words.contact(operation));
+        let behind = self.replica_list(&cure.nodes);
+        let (long, short) = match cure.kind {
+            CureKind::Repaired => {
+                let them = if cure.nodes.len() == 1 { "it" } else { "them" };
+                (
+                    format!("{behind} lacked a write, so read repair has updated {them}."),
+                    format!("Read repair has updated {behind}."),
+                )
+            }
+            CureKind::Redirected(guarantee) => {
+                let name = guarantee_text(guarantee);
+                (
+                    format!("The {noun} was redirected from {behind}, to keep \"{name}\"."),
+                    format!("The {noun} was redirected to keep \"{name}\"."),
+                )
+            }
+            CureKind::Waited(guarantee) => {
+                let name = guarantee_text(guarantee);
+                (
+                    format!("The {noun} waited for {behind} to catch up, to keep \"{name}\"."),
+                    format!("The {noun} waited, to keep \"{name}\"."),
+                )
+            }
+        };
+        Some(Caption::new(
+            CaptionKind::Cure(operation.op),
+            lead,
+            first_fitting(long, short),
+        ))
+    }
+
+    /// Names gossip in the second row, if it has changed a replica after `step` or is about to,
+    /// and the row has nothing more urgent to say.
+    pub(super) fn with_gossip(&self, caption: Caption, step: u64) -> Caption {
+        let is_free = match caption.kind {
+            CaptionKind::Healed => {
+                self.view.partitions.is_empty() && self.conflicting_writes_where(|_| true).is_none()
+            }
+            CaptionKind::Fault(_, fault) => matches!(fault, NodeFault::Restart | NodeFault::Thaw),
+            CaptionKind::Read(_)
+            | CaptionKind::Link(..)
+            | CaptionKind::Command
+            | CaptionKind::Saved { .. } => true,
+            _ => false,
+        };
+        // The response to a command must first be seen.
+        let is_new = self.run.position().step == step;
+        if !is_free
+            || is_new
+            || self.convergence.copies > MAX_NAMED_COPIES
+            || self.view.settings.anti_entropy.is_none()
+        {
+            return caption;
+        }
+        let done = || {
+            let update = self
+                .last_gossip_update()
+                .filter(|update| update.position.step > step)?;
+            let [from, to] = [update.from, update.to].map(|node| self.short_replica_name(node));
+            let rest = self
+                .detour_text(update)
+                .unwrap_or_else(|| format!("Gossip from {from} has updated {to}."));
+            Some((CaptionKind::Gossiped(update.to), rest))
+        };
+        let news = match caption.kind {
+            // Its own forecast names gossip, and its other sentences name an obstacle.
+            CaptionKind::Saved {
+                lagging: Some(_), ..
+            } => None,
+            CaptionKind::Link(..) | CaptionKind::Command | CaptionKind::Read(_) => done(),
+            _ => self.coming_gossip().or_else(done),
+        };
+        match news {
+            Some((kind, rest)) => Caption {
+                kind,
+                rest,
+                ..caption
+            },
+            None => caption,
+        }
+    }
+
+    /// Forecasts the next gossip in flight that will change a replica of the focused key.
+    fn coming_gossip(&self) -> Option<(CaptionKind, String)> {
+        let rule = self.view.settings.conflict_resolution(self.focus);
+        let messages = self.view.messages.iter();
+        let gossip = messages
+            .filter(|message| is_anti_entropy(message.kind) && message.blocked_by.is_none());
+        let useful = gossip.filter_map(|message| {
+            let record = self.run.ledger().record(self.focus, message.carries?)?;
+            let held = self.run.simulation().held(message.to, self.focus);
+            (!held.reflects(&record.version, rule)).then_some((message, record.op))
+        });
+        let (message, op) = useful.min_by_key(|(message, _)| message.arrives)?;
+        let write = self.operations.operation(op)?;
+        let node = message.to;
+        let copy @ CopyState::Gossiped(_) = self.steady_copy_state(written_version(write)?, node)
+        else {
+            return None;
+        };
+        let kind = CaptionKind::Gossiping {
+            write: op,
+            lagging: LaggingReplica { node, copy },
+        };
+        Some((
+            kind,
+            copy.text(
+                &self.words().write_words(write)?,
+                &self.short_replica_name(node),
+            ),
+        ))
+    }
+
+    /// Returns the last change of the focused key at any replica, if gossip has made it.
+    pub(super) fn last_gossip_update(&self) -> Option<GossipUpdate> {
+        self.view.settings.anti_entropy?;
+        let mut facts = self.run.fact_log().facts().rev().take(SEARCHED_FACTS);
+        let (position, node, write) = facts.find_map(|fact| match fact.kind {
+            EventKind::Stored {
+                node, key, write, ..
+            } if key == self.focus => Some((fact.position, node, write)),
+            _ => None,
+        })?;
+        facts
+            .take_while(|fact| fact.position == position)
+            .find_map(|fact| match fact.kind {
+                EventKind::Delivered { from, to, kind, .. }
+                    if to == node && is_anti_entropy(kind) =>
+                {
+                    Some(GossipUpdate {
+                        position,
+                        from,
+                        to,
+                        write,
+                    })
+                }
+                _ => None,
+            })
+    }
+
+    /// Returns `None` unless a cut lies between the write's coordinator and the updated replica.
+    pub(super) fn detour_text(&self, update: GossipUpdate) -> Option<String> {
+        let origin = self
+            .run
+            .ledger()
+            .record(self.focus, update.write)?
+            .coordinator;
+        if origin == update.from
+            || !self.is_blocked_since(origin, update.to, update.position.time)
+            || self.has_wall(origin, update.to)
+        {
+            return None;
+        }
+        let [from, to] = [update.from, update.to].map(|node| self.short_replica_name(node));
+        Some(format!(
+            "The write went around the cut: {to} got it from {from}."
+        ))
+    }
+
+    /// Returns `None` unless the set `held` has kept an element although its last two updates were
+    /// a concurrent add and removal, one of which is the last update of the set.
+    pub(super) fn add_wins_text(&self, held: &KeyState) -> Option<String> {
+        held.as_crdt()?;
+        let recent = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
+        let mut updates = recent.filter_map(|operation| match &*operation.act {
+            KeyOperation::Update(
+                update @ (CrdtUpdate::Add(element) | CrdtUpdate::Remove(element)),
+            ) => Some((
+                update,
+                element,
+                self.run.ledger().record(self.focus, operation.write()?)?,
+            )),
+            _ => None,
+        });
+        let (last, element, later) = updates.next()?;
+        let (previous, _, earlier) = updates.find(|(_, other, _)| *other == element)?;
+        let was_unseen = earlier.reflected(later.coordinator)? > later.accepted.time;
+        let is_kept = held.versions().first()?.value.elements().contains(element);
+        if last == previous
+            || !was_unseen
+            || !is_kept
+            || !self.view.settings.protocol.has_no_leader()
+        {
+            return None;
+        }
+        let element = short_value(&element.to_string());
+        Some(format!(
+            "The add wins: the removal of {element} had not seen that add."
+        ))
+    }
+}
+
+fn is_anti_entropy(kind: MessageKind) -> bool {
+    matches!(
+        kind,
+        MessageKind::Sync | MessageKind::SyncReply | MessageKind::Compare
+    )
+}

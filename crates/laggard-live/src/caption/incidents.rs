@@ -1,0 +1,81 @@
+//! Tells the operations of an anomaly in their order, and gives it its textbook name.
+
+use laggard_explain::sentences::mid_sentence;
+use laggard_run::check::run_history::RunOperation;
+
+use super::{
+    Caption, CaptionKind,
+    words::{fits_row, is_acknowledged_write, join_sentences},
+};
+use crate::snapshot::{
+    Snapshot,
+    incident::{Incident, IncidentKind, found_by},
+};
+
+impl Snapshot {
+    /// Adds the guarantee that `read` has broken to its caption. If the first row has no room for
+    /// the name, it replaces the second row.
+    pub(super) fn with_broken_guarantee(
+        &self,
+        mut caption: Caption,
+        read: &RunOperation,
+    ) -> Caption {
+        let Some(incident) = self.incident_of(read) else {
+            return caption;
+        };
+        let Some(verdict) = incident.kind.breach_text() else {
+            return caption;
+        };
+        if let Some(reads) = self.two_reads_text(&incident).filter(|text| fits_row(text)) {
+            caption.lead = reads;
+        }
+        let lead = join_sentences(&caption.lead, &verdict);
+        let rest = join_sentences(&verdict, &caption.rest);
+        if fits_row(&lead) {
+            caption.lead = lead;
+        } else if fits_row(&rest) {
+            caption.rest = rest;
+        } else {
+            caption.rest = verdict;
+        }
+        caption
+    }
+
+    /// Returns `None` unless `read` went back behind the read of another client.
+    pub(super) fn inversion_caption(&self, read: &RunOperation) -> Option<Caption> {
+        let incident = self.incident_of(read)?;
+        if incident.kind != IncidentKind::Inversion {
+            return None;
+        }
+        let first = self.operations.operation(incident.premise?)?;
+        let write = self.writing_operation(found_by(first)?.single_write()?)?;
+        let rest = if is_acknowledged_write(write) && write.returned < Some(read.invoked) {
+            ""
+        } else {
+            "The second read is not stale, because the write had not been acknowledged."
+        };
+        let kind = CaptionKind::Inversion([first.op, read.op]);
+        let caption = Caption::new(kind, "A later read returned an older value.", rest);
+        Some(self.with_broken_guarantee(caption, read))
+    }
+
+    /// Returns `None` unless the incident consists of a read and an earlier read with another result.
+    fn two_reads_text(&self, incident: &Incident) -> Option<String> {
+        let first = self.operations.operation(incident.premise?)?;
+        let second = self.operations.operation(incident.witness)?;
+        let earlier = self.words().held_text(first.key, found_by(first)?);
+        let later = self.words().held_text(second.key, found_by(second)?);
+        let client = self.short_client_name(first);
+        if earlier == later {
+            None
+        } else if first.client == second.client {
+            Some(format!("{client} read {earlier} and then {later}."))
+        } else {
+            let other = self.short_client_name(second);
+            Some(format!(
+                "{client} read {earlier}, and then {} read {later}.",
+                mid_sentence(&other)
+            ))
+        }
+    }
+}

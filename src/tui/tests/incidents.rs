@@ -1,0 +1,198 @@
+//! An anomaly of several operations stops the clock and gets its textbook name, and a cure is told.
+
+use laggard_live::{IncidentKind, Snapshot};
+use laggard_run::check::{AnomalyKind, Verdict, VerdictSubject};
+use laggard_testkit::{for_draws, runs};
+
+use super::{
+    captions::{caption, check},
+    key_sequences,
+    stage::Stage,
+};
+
+const QUORUM: &str = ":write level⏎►▼►⎋";
+const NO_GOSSIP: &str = ":anti-entropy⏎◄◄◄⎋";
+const READ_REPAIR: &str = ":read repair⏎►⎋";
+/// Ann's write stays at oslo for half a minute, and later messages to lima are fast again.
+const SLOW_WRITE: &str = "1l2++++⎋1l3++++⎋1w1l2----⎋";
+
+fn played(keys: &[&str]) -> Stage {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys(&keys.concat());
+    stage
+}
+
+#[track_caller]
+fn assert_tells(stage: &Stage, text: &str) {
+    check(stage, text);
+    assert!(caption(stage).contains(text), "{}", caption(stage));
+}
+
+#[test]
+fn a_read_that_goes_back_stops_the_clock_and_is_named() {
+    let stale_read_before = "w2r ||||";
+    for (keys, reads, name) in [
+        (
+            &[":primary⏎⎋1l3++⎋1w|||i2r3r"][..],
+            "Ben read green and then blue.",
+            "monotonic reads",
+        ),
+        (
+            &[QUORUM, NO_GOSSIP, SLOW_WRITE, "i1r|||||3r|||||"],
+            "Ben read green and then blue.",
+            "monotonic reads",
+        ),
+        (
+            &[stale_read_before, ":write level⏎►►⎋1wi1ri2r"],
+            "Ben read red, and then Ann read green.",
+            "linearizability",
+        ),
+    ] {
+        let mut stage = played(keys);
+        assert!(!stage.snapshot().is_running(), "{keys:?}");
+        assert_tells(&stage, &format!("{reads} This breaks \"{name}\"."));
+        stage.keys("e");
+        let lines = stage.snapshot().explanation.lines.join("\n");
+        assert!(lines.contains(name), "{lines}");
+    }
+}
+
+#[test]
+fn an_effect_before_its_cause_is_named_with_both_keys() {
+    let mut stage = played(&[NO_GOSSIP, "1l3++++⎋1w1l3----⎋W1 key=x⏎||||"]);
+    assert!(!stage.snapshot().is_running());
+    assert_tells(&stage, "tokyo showed x=1 without the earlier color=green.");
+    stage.keys("3rar");
+    assert_tells(
+        &stage,
+        "Ben read x=1 and then color=blue. This breaks \"causal consistency\".",
+    );
+    stage.keys("e");
+    stage.assert_shows(&["causal consistency"]);
+}
+
+#[test]
+fn the_caption_names_what_has_helped() {
+    for (keys, text) in [
+        (
+            &[QUORUM, NO_GOSSIP, READ_REPAIR, "3c1w||||||3Cr|||||"][..],
+            "read repair has updated it",
+        ),
+        (&["3c1w||||3C||||||||||"], "converged by gossip"),
+        (
+            &["1l3x⎋1w||||||||||||||||||||"],
+            "around the cut: tokyo got it from lima",
+        ),
+        (&[":zones⏎►⎋1c2c"], "The whole zone dc1 is down."),
+        (&[":zones⏎►⎋3:destroy⏎"], "The whole zone dc2 is destroyed"),
+    ] {
+        assert_tells(&played(keys), text);
+    }
+}
+
+#[test]
+fn the_caption_tells_of_a_redirected_read_and_of_an_add_that_wins() {
+    for (preset, text) in [
+        (
+            "data: {x: 0}
+clients: [{name: ann, at: a, guarantees: [read_your_writes], by: token, when_unable: redirect}]
+script: [{write: {key: x, value: 1}}, {read: {key: x, at: b}}]",
+            "redirected from b",
+        ),
+        (
+            "data: {x: {set: [tea]}}
+script: [{add: {key: x, value: tea, at: a}}, {remove: {key: x, value: tea, at: b}}, {pause: 3s}]",
+            "The add wins",
+        ),
+    ] {
+        let preset = format!("title: t\ncluster: {{replicas: [a, b]}}\nnetwork: {{latency: 1s}}\n{preset}");
+        let mut stage = Stage::played(laggard_testkit::scenario(&preset), "n");
+        stage.wait_for_script();
+        assert_tells(&stage, text);
+    }
+}
+
+#[test]
+fn repeated_changes_are_one_event_and_end_the_advice_to_partition() {
+    let mut stage = played(&[QUORUM, "1l2++--⎋w||||||||"]);
+    assert!(!caption(&stage).contains("Press p"));
+    stage.keys("⇥⇥");
+    stage.assert_shows(&["became 2 s (4 changes)", "oslo  QUORUM"]);
+}
+
+/// Checks the latest incident against the verdicts on the whole run.
+fn check_incident(snapshot: &Snapshot) {
+    let Some(incident) = snapshot.latest_incident() else {
+        return;
+    };
+    assert!(incident.operations.contains(&incident.witness));
+    let operation = |op| snapshot.operations.operation(op).expect("an operation");
+    let witness = operation(incident.witness);
+    if let Some(premise) = incident.premise {
+        assert!(incident.operations.contains(&premise));
+        assert!(operation(premise).invoked < witness.invoked, "{incident:?}");
+    }
+    let is_logged = |kind| snapshot.run.ledger().anomalies().count_of(kind) > 0;
+    let is_confirmed = match incident.kind {
+        IncidentKind::StaleRead => witness.staleness.is_some(),
+        IncidentKind::Broken(guarantee) => is_logged(AnomalyKind::Broken(guarantee)),
+        IncidentKind::LostWrite => is_logged(AnomalyKind::LostWrite),
+        IncidentKind::LostUpdate => is_logged(AnomalyKind::LostUpdate),
+        IncidentKind::Counted(_) => is_logged(AnomalyKind::CountedTwice),
+        IncidentKind::Inversion | IncidentKind::EffectBeforeCause => {
+            snapshot.verdicts.iter().any(|judged| {
+                judged.subject == VerdictSubject::Linearizable && judged.verdict != Verdict::Holds
+            })
+        }
+    };
+    assert!(is_confirmed, "{incident:?}");
+}
+
+#[test]
+fn forecasts_come_true_and_the_checkers_confirm_each_name_under_random_keys() {
+    const KEYS: [&str; 21] = [
+        "1w",
+        "3w",
+        "1r",
+        "2r",
+        "3r",
+        "r",
+        "i",
+        "i",
+        "a",
+        "W1 key=x⏎",
+        "1l3++⎋",
+        "1l3--⎋",
+        "1l2x⎋",
+        "2p",
+        "P",
+        "3c",
+        "3C",
+        "|",
+        "|",
+        "|||",
+        "||||||",
+    ];
+    let setups: [&[&str]; 5] = [
+        &["1l3+++⎋"],
+        &[QUORUM, NO_GOSSIP, SLOW_WRITE],
+        &[QUORUM, NO_GOSSIP, READ_REPAIR, "3c1w||||||3C"],
+        &[":primary⏎▼►►►⎋"],
+        &[":traffic⏎►⎋"],
+    ];
+    for (index, setup) in setups.into_iter().enumerate() {
+        let sequences = key_sequences(KEYS.map(String::from).into(), 25, index);
+        for_draws(runs(1, 60), &sequences, |sequence| {
+            let mut stage = played(setup);
+            for keys in &sequence {
+                if keys.starts_with('|') && !stage.snapshot().is_running() {
+                    stage.keys(" ");
+                }
+                stage.keys(keys);
+                check(&stage, &format!("{setup:?} {sequence:?}"));
+                check_incident(&stage.snapshot());
+            }
+            Ok(())
+        });
+    }
+}
