@@ -29,7 +29,7 @@ MAX_STOPS = 4
 END_OF_FRAME = b"\x1b[?2026l"
 
 
-def start(program, size, home):
+def start(program, size, home, preset=PRESET):
     """Starts the program in a new pseudo-terminal, and returns its process id and the terminal."""
     columns, rows = size
     pid, terminal = pty.fork()
@@ -41,7 +41,7 @@ def start(program, size, home):
             "LC_ALL": "C.UTF-8",
             "HOME": home,
         }
-        os.execve(program, [program, "--theme", "dark", str(PRESET)], environment)
+        os.execve(program, [program, "--theme", "dark", str(preset)], environment)
     return pid, terminal
 
 

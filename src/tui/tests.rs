@@ -32,6 +32,7 @@ mod key_scenes;
 mod keys;
 mod last_action;
 mod live;
+mod long_runs;
 mod members;
 mod network_laws;
 mod operations;

@@ -48,6 +48,7 @@ pub use line::{CauseLine, Event, LineBasis, Role};
 pub(crate) use loss::loss_of;
 pub use loss::loss_summary;
 pub use observation::Observation;
+pub(crate) use past::{is_long, run_at};
 pub use promotion::{Promotion, promotions};
 use story::Story;
 pub use symptom::Relief;
@@ -56,6 +57,9 @@ pub(crate) use words::version_of;
 pub use words::{RunWords, short_name, short_value};
 
 use crate::{conflicts::kept_conflict, subject::DiagnosisSubject};
+
+/// How many steps before the problem [`Effort::NearbyReruns`] reaches.
+const NEARBY_STEPS: u64 = 50_000;
 
 /// The answer to "why?".
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -80,6 +84,8 @@ pub enum Effort {
     /// The run is also played without each fault. That may take some hundred thousand steps, so a
     /// caller that draws frames must keep the result.
     Reruns,
+    /// Like `Reruns`, but in a long run only the faults shortly before the problem are left out.
+    NearbyReruns,
 }
 
 impl Cause {
@@ -90,7 +96,7 @@ impl Cause {
         let mut story;
         match subject {
             DiagnosisSubject::Anomaly(anomaly) => {
-                then = past::run_at(timeline, anomaly.position);
+                then = run_at(timeline, anomaly.position);
                 story = Story::new(then.as_deref().unwrap_or(timeline), anomaly.key);
                 story.show_anomaly(anomaly);
             }
@@ -110,9 +116,12 @@ impl Cause {
         // Replicas that are only in conflict have no verdict that a rerun could change.
         let is_conflict = matches!(subject, DiagnosisSubject::Replica(..)) && story.write.is_none();
         let mut reruns = Reruns::default();
-        if effort == Effort::Reruns && !is_conflict {
+        if effort != Effort::Events && !is_conflict {
             let write = story.write.as_ref().and_then(|write| write.operation);
-            reruns = find_decisive_steps(&Symptom::new(story.run.timeline, subject, write));
+            let symptom = Symptom::new(story.run.timeline, subject, write);
+            let reach =
+                (effort == Effort::NearbyReruns && is_long(timeline)).then_some(NEARBY_STEPS);
+            reruns = find_decisive_steps(&symptom, reach);
         }
         Some(Self::new(story, reruns))
     }

@@ -122,6 +122,15 @@ pub struct Diagnosis {
 impl Diagnosis {
     /// Prepares the experiments about `subject`, as seen from the playhead of `timeline`.
     pub fn new(timeline: &Timeline, subject: &DiagnosisSubject) -> Self {
+        Self::with_search(timeline, subject, FixSearch::new(timeline, subject))
+    }
+
+    /// Works like [`Self::new`], but in a long run it tries the fixes on a stretch around the problem.
+    pub fn bounded(timeline: &Timeline, subject: &DiagnosisSubject) -> Self {
+        Self::with_search(timeline, subject, FixSearch::bounded(timeline, subject))
+    }
+
+    fn with_search(timeline: &Timeline, subject: &DiagnosisSubject, search: FixSearch) -> Self {
         let here = SimulationFork::of(timeline);
         let missing = |node, key| MissingWrites::at(&here, node, key).map(RepairGoal::Caught);
         let goal = match *subject {
@@ -160,7 +169,7 @@ impl Diagnosis {
             DiagnosisSubject::Violation(_) => None,
             DiagnosisSubject::CacheEntry(key) => RepairGoal::fresh_cache(&here, key, &[]),
         };
-        let search = FixSearch::new(timeline, subject);
+
         let mut diagnosis = Self::with_goal(here, goal);
         diagnosis.findings.fixes.clone_from(search.report());
         diagnosis.fixes = Some(search);

@@ -7,7 +7,7 @@
 //!                                                                       └──► and with shifted faults?
 //! ```
 //!
-//! `laggard why` and the screen use one [`FixSearch`].
+//! `laggard why` and the screen use one [`FixSearch`]. In a long run, the screen gives it only a stretch.
 
 mod baseline;
 mod change;
@@ -24,6 +24,7 @@ mod report;
 mod schedule;
 mod search;
 mod shift;
+mod stretch;
 mod table;
 mod timers;
 mod trial;

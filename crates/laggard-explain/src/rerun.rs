@@ -196,6 +196,12 @@ impl Rerun {
         }
     }
 
+    /// Drops the sentences about single operations, for a run whose versions have other numbers than
+    /// those that the user sees.
+    pub(crate) fn keep_only_counts(&mut self) {
+        self.results.clear();
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.counts.is_empty() && self.results.is_empty() && self.latency_texts().is_empty()
     }

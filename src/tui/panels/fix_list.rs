@@ -33,7 +33,17 @@ impl FixList<'_> {
         let report = self.report();
         let notes = report.notes();
         let mut lines = if !report.named.is_empty() {
-            vec![self.clipped(report.heading(), ColourRole::Title, width)]
+            match report.stretch_text() {
+                Some(stretch) => flow(
+                    &[
+                        self.styles.span(report.heading(), ColourRole::Title),
+                        self.styles
+                            .span(format!("(replayed only {stretch})"), ColourRole::Text),
+                    ],
+                    width,
+                ),
+                None => vec![self.clipped(report.heading(), ColourRole::Title, width)],
+            }
         } else if notes.is_empty() {
             Vec::new()
         } else {

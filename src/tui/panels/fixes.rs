@@ -108,8 +108,10 @@ impl StatefulWidget for FixesPage<'_> {
 
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         let styles = self.styles;
+        let stretch = self.snapshot.explanation.fixes.stretch_text();
+        let stretch = stretch.map_or_else(String::new, |stretch| format!(", {stretch}"));
         let block = self.rule(&format!(
-            "All changes, over seeds 1 to {}",
+            "All changes, over seeds 1 to {}{stretch}",
             group_digits(self.figures.runs)
         ));
         let inner = block.inner(area);

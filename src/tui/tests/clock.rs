@@ -29,7 +29,11 @@ fn played(keys: &str) -> Stage {
 fn header(stage: &Stage) -> String {
     let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 1));
     let snapshot = stage.snapshot();
-    Header::new(&stage.ui, &snapshot, None).render(buffer.area, &mut buffer, &mut LastFrame::default());
+    Header::new(&stage.ui, &snapshot, None).render(
+        buffer.area,
+        &mut buffer,
+        &mut LastFrame::default(),
+    );
     let row = rows(&buffer).concat();
     row.split_whitespace().collect::<Vec<_>>().join(" ")
 }

@@ -105,7 +105,8 @@ script: [{add: {key: x, value: tea, at: a}}, {remove: {key: x, value: tea, at: b
             "The add wins",
         ),
     ] {
-        let preset = format!("title: t\ncluster: {{replicas: [a, b]}}\nnetwork: {{latency: 1s}}\n{preset}");
+        let preset =
+            format!("title: t\ncluster: {{replicas: [a, b]}}\nnetwork: {{latency: 1s}}\n{preset}");
         let mut stage = Stage::played(laggard_testkit::scenario(&preset), "n");
         stage.wait_for_script();
         assert_tells(&stage, text);

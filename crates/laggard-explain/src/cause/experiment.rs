@@ -93,7 +93,8 @@ pub(super) fn position_after(logged: &LoggedCommand) -> RunPosition {
 }
 
 /// Plays the run of `symptom` without each fault and each operator's command, the latest first.
-pub(super) fn find_decisive_steps(symptom: &Symptom<'_>) -> Reruns {
+/// Those that lie more than `reach` steps before the problem stay untried.
+pub(super) fn find_decisive_steps(symptom: &Symptom<'_>, reach: Option<u64>) -> Reruns {
     let timeline = symptom.timeline;
     let all = suspects(timeline.log(), symptom.position());
     let mut experiment = Experiment {
@@ -104,6 +105,10 @@ pub(super) fn find_decisive_steps(symptom: &Symptom<'_>) -> Reruns {
     let mut decisive = Vec::new();
     for suspect in all.iter().take(MAX_SUSPECTS) {
         let command = &timeline.log()[suspect.start];
+        if reach.is_some_and(|reach| command.position.step + reach < symptom.position().step) {
+            is_incomplete = true;
+            break;
+        }
         match experiment.play_without(&[*suspect]) {
             Ok(Some(relief)) => decisive.push(DecisiveStep {
                 command: command.clone(),

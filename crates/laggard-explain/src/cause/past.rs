@@ -10,8 +10,15 @@ const MAX_REPLAYED_STEPS: usize = 50_000;
 /// A look ahead performs at most this many steps.
 const MAX_STEPS_AHEAD: usize = 1_000;
 
+/// Returns true if the run has had so many operations that a person would not wait for its reruns.
+pub(crate) fn is_long(timeline: &Timeline) -> bool {
+    const MIN_OPERATIONS: u64 = 600;
+    let operations = &timeline.history().operations;
+    operations.forgotten() + operations.len() as u64 >= MIN_OPERATIONS
+}
+
 /// Returns the run after the step of `position`, or `None` if going there would take too long.
-pub(super) fn run_at(timeline: &Timeline, position: RunPosition) -> Option<Cow<'_, Timeline>> {
+pub(crate) fn run_at(timeline: &Timeline, position: RunPosition) -> Option<Cow<'_, Timeline>> {
     if timeline.position().step == position.step {
         return Some(Cow::Borrowed(timeline));
     }

@@ -11,6 +11,7 @@ use super::{
     playback::{Playback, PlayedRun},
     problem::Problem,
     schedule::{Schedule, has_only_scripted_commands, is_part_of},
+    stretch::Stretch,
 };
 use crate::cause::{Cause, CauseKind, Effort};
 
@@ -29,7 +30,7 @@ pub(super) struct Baseline {
 /// A [`Baseline`] that is still being played.
 #[derive(Debug)]
 pub(super) struct BaselineRun {
-    problem: Problem,
+    pub(super) problem: Problem,
     /// The run at the moment of the question.
     asked: Timeline,
     playback: Playback,
@@ -42,6 +43,8 @@ enum Stage {
     Script,
     /// The run is played on, to get all its commands.
     Completion,
+    /// The same for the short run of a [`Stretch`].
+    StretchCompletion,
     /// Those commands are repeated.
     Repetition(Schedule),
 }
@@ -53,6 +56,17 @@ pub(super) enum Progress {
     /// No client would notice the problem.
     Harmless,
     TooLong,
+}
+
+impl From<Stretch> for BaselineRun {
+    fn from(Stretch { run, problem, .. }: Stretch) -> Self {
+        Self {
+            problem,
+            playback: Playback::continuing(&run),
+            asked: run,
+            stage: Stage::StretchCompletion,
+        }
+    }
 }
 
 impl BaselineRun {
@@ -90,8 +104,11 @@ impl BaselineRun {
                 return judged(problem, Schedule::of(&played.run, true), played, &asked);
             }
             Stage::Script => (Playback::continuing(&asked), Stage::Completion),
-            Stage::Completion => {
-                let schedule = Schedule::of(&played.run, false);
+            Stage::Completion | Stage::StretchCompletion => {
+                let mut schedule = Schedule::of(&played.run, false);
+                if matches!(stage, Stage::StretchCompletion) {
+                    schedule.keep_times_of_workload();
+                }
                 let playback = schedule.play(&schedule.unchanged(), schedule.seed);
                 (playback, Stage::Repetition(schedule))
             }

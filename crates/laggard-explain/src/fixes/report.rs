@@ -1,9 +1,9 @@
 //! The results of a search for fixes, and their words.
 
-use std::sync::Arc;
+use std::{ops::RangeInclusive, sync::Arc};
 
 use laggard_sim::{
-    SimDuration,
+    SimDuration, SimTime,
     protocol::program::NotForPrograms,
     scenario::{PresetChange, Scenario},
     units::write_duration,
@@ -15,7 +15,11 @@ use super::{
     Crossing, FIX_TABLE, FixFigures, Platform, Practice, UnsimulatedPractice,
     circumstances::Circumstances,
 };
-use crate::{cause::CauseKind, rerun::Rerun, sentences::in_prose};
+use crate::{
+    cause::CauseKind,
+    rerun::Rerun,
+    sentences::{in_prose, moment_text},
+};
 
 /// A practice of the table, made to measure for one run.
 #[derive(Debug, Clone, PartialEq)]
@@ -102,6 +106,8 @@ pub struct FixReport {
     /// True if the problem is a stale replica. A fix must then protect a read there, but need not
     /// bring the replica up to date.
     pub is_about_replica: bool,
+    /// The stretch of a long run on which the fixes were tried, or `None` for the whole run.
+    pub stretch: Option<RangeInclusive<SimTime>>,
     /// The figures over many seeds, if they were asked for.
     pub figures: Option<Arc<FixFigures>>,
 }
@@ -223,6 +229,16 @@ impl FixReport {
         }
     }
 
+    /// Returns words such as `from 58 s to 60 s`, if the fixes were tried on a stretch.
+    pub fn stretch_text(&self) -> Option<String> {
+        let stretch = self.stretch.as_ref()?;
+        Some(format!(
+            "from {} to {}",
+            moment_text(*stretch.start()),
+            moment_text(*stretch.end())
+        ))
+    }
+
     /// Returns true while the named fixes may still change.
     pub fn is_searching(&self) -> bool {
         matches!(self.state, SearchState::Searching(_))
@@ -267,6 +283,9 @@ impl FixReport {
             }
             SearchState::Done => Vec::new(),
         };
+        if let Some(stretch) = self.stretch_text() {
+            notes.push(format!("The fixes were tried and counted only {stretch}."));
+        }
         if let Some(practice) = self.not_simulated {
             notes.push(format!(
                 "General advice, not simulated: {}.",

@@ -44,6 +44,24 @@ impl Schedule {
         }
     }
 
+    /// Lets the commands that stand for a workload wait for nothing, as a workload does.
+    pub(super) fn keep_times_of_workload(&mut self) {
+        let commands = Arc::make_mut(&mut self.commands);
+        let is_workload = |timed: &TimedCommand| timed.original.cause == CommandSource::Program;
+        let workload: Vec<_> = commands
+            .iter()
+            .filter(|timed| is_workload(timed))
+            .map(|timed| timed.original.op)
+            .collect();
+        for timed in commands {
+            if is_workload(timed) {
+                timed.wait_for_nothing();
+            } else {
+                timed.ignore_writes(&workload);
+            }
+        }
+    }
+
     pub(super) fn unchanged(&self) -> ChangedPreset {
         ChangedPreset {
             change: PresetChange {

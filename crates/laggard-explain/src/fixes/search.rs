@@ -11,6 +11,7 @@ use super::{
     circumstances::Circumstances,
     figures::FigureRuns,
     problem::{Problem, Symptom},
+    stretch::Stretch,
     table::Uptake,
     trial::{self, Trial},
 };
@@ -75,6 +76,18 @@ impl FixSearch {
             scope: Scope::Named,
             figure_runs: None,
         }
+    }
+
+    /// Works like [`Self::new`], but uses only a stretch of a long run, if one shows the problem.
+    pub(crate) fn bounded(timeline: &Timeline, subject: &DiagnosisSubject) -> Self {
+        let mut search = Self::new(timeline, subject);
+        if let Some(whole) = &search.baseline_run
+            && let Some(stretch) = Stretch::around(&whole.problem, timeline)
+        {
+            search.report.stretch = Some(stretch.times.clone());
+            search.baseline_run = Some(Box::new(BaselineRun::from(stretch)));
+        }
+        search
     }
 
     /// Makes the search also try everything else that the system has. The named fixes stay the same.
@@ -162,6 +175,15 @@ impl FixSearch {
                 .position(|cause| causes.contains(cause))
         };
         let mut fixes = all_fixes(&baseline.circumstances, &baseline.causes);
+        if self.report.stretch.is_some() {
+            // No step can be inserted beside the operations of a real workload.
+            let paces_operations = |set: &String| {
+                ["before.read", "before.write", "after.read", "after.write"]
+                    .iter()
+                    .any(|path| set.starts_with(path))
+            };
+            fixes.retain(|fix| !fix.change.set.iter().any(paces_operations));
+        }
         fixes.sort_by_key(|fix| {
             (
                 rank_among(&fix.practice.causes).unwrap_or(baseline.causes.len()),
@@ -238,7 +260,10 @@ impl FixSearch {
     }
 
     /// A fix that is partial, or merely turns the problem into an error, gives way to a better one.
-    fn add_result(&mut self, tested: TestedFix) {
+    fn add_result(&mut self, mut tested: TestedFix) {
+        if self.report.stretch.is_some() {
+            tested.rerun.keep_only_counts();
+        }
         let is_candidate = self.report.is_searching()
             && tested.fix.addresses_cause
             && tested.outcome.removes_the_problem();

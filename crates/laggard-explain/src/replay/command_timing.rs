@@ -168,6 +168,18 @@ impl TimedCommand {
         }
     }
 
+    /// Lets the command come at its own time, whatever is still open.
+    pub(crate) fn wait_for_nothing(&mut self) {
+        self.follows.clear();
+        self.gap = SimDuration::ZERO;
+        self.original.overlaps = true;
+    }
+
+    /// Keeps the command from waiting for the writes among `operations`.
+    pub(crate) fn ignore_writes(&mut self, operations: &[OperationId]) {
+        self.follows.retain(|write| !operations.contains(&write.op));
+    }
+
     /// Returns true if the command may wait for the answer to an earlier write.
     pub(crate) fn may_wait(&self) -> bool {
         !self.follows.is_empty()

@@ -180,7 +180,7 @@ impl ActiveDiagnoses {
                 Some(active) if active.started == now && active.subject == subject => active,
                 _ => SubjectDiagnosis {
                     started: now,
-                    diagnosis: Diagnosis::new(timeline, &subject),
+                    diagnosis: Diagnosis::bounded(timeline, &subject),
                     subject,
                 },
             };
@@ -236,7 +236,7 @@ impl ActiveDiagnoses {
         let effort = if clock == ClockState::Running && !is_past {
             Effort::Events
         } else {
-            Effort::Reruns
+            Effort::NearbyReruns
         };
         self.cause.take_if(|known| {
             let is_valid = if is_past {

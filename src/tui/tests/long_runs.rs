@@ -1,0 +1,79 @@
+//! In a long run, `e` tries its fixes on a stretch around the anomaly, and names that stretch.
+
+use laggard_explain::{
+    fixes::{FixReport, FixSearch, SearchState},
+    rerun::Count,
+};
+use laggard_live::LaboratoryRequest;
+use laggard_sim::SimDuration;
+use laggard_testkit::scenario;
+
+use super::stage::Stage;
+
+fn fast_forward(stage: &mut Stage, seconds: u64) {
+    let span = SimDuration::secs(seconds);
+    let end = stage.snapshot().run.position().time + span;
+    stage.request(LaboratoryRequest::Wait(span));
+    while stage.snapshot().run.position().time < end {
+        stage.wait(100);
+    }
+}
+
+fn fixes(stage: &mut Stage) -> FixReport {
+    stage.keys("e");
+    while stage.snapshot().explanation.fixes.is_searching() {
+        stage.wait(100);
+    }
+    let report = stage.snapshot().explanation.fixes.clone();
+    assert_eq!(report.state, SearchState::Done);
+    assert!(!report.named.is_empty(), "{}", stage.text(80, 24));
+    stage.assert_shows(&[&report.stretch_text().expect("a stretch")]);
+    report
+}
+
+#[test]
+fn the_counts_of_a_fix_are_those_of_the_named_stretch() {
+    let mut stage = Stage::new(scenario(
+        "title: Busy
+cluster: {replicas: [a, b, c], replication: {leaderless: {write: one, read: one}}}
+network: {latency: 50ms}
+data: {x: 0}
+workload: {rate: 20/s, reads: 90%}",
+    ));
+    fast_forward(&mut stage, 120);
+    stage.keys("1w2r");
+    let report = fixes(&mut stage);
+
+    let snapshot = stage.snapshot();
+    let stretch = report.stretch.expect("a stretch");
+    assert!(stretch.end().since(*stretch.start()) < SimDuration::secs(10));
+    let operations = snapshot.operations.operations.iter();
+    let stale = operations
+        .filter(|read| read.staleness.is_some() && stretch.contains(&read.invoked.time()));
+    let mut counts = report.named.iter().flat_map(|fix| fix.rerun.counts());
+    let counted = counts
+        .find(|change| change.count == Count::StaleReads)
+        .expect("fewer stale reads");
+    assert_eq!(counted.before, stale.count() as u64);
+
+    let subject = snapshot.explanation.subject.as_ref().expect("a subject");
+    assert_eq!(
+        FixSearch::new(&snapshot.run, subject).report().stretch,
+        None
+    );
+}
+
+#[test]
+fn a_stretch_keeps_the_traffic_and_the_partition_that_commands_began_long_before() {
+    let mut stage = Stage::built_in("favorite-color");
+    stage.keys("||:traffic⏎►►⎋||3p");
+    fast_forward(&mut stage, 120);
+    let report = fixes(&mut stage);
+    let quorum = report
+        .named
+        .iter()
+        .find(|tested| tested.fix.change.set == ["levels=quorum"]);
+    // Only a partition makes a quorum fail, and it would do so some 800 times in the whole run.
+    let failures = quorum.expect("QUORUM is named").rerun.new_failures();
+    assert!((20..=140).contains(&failures), "{failures}");
+}
