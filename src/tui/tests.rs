@@ -5,6 +5,7 @@ mod availability;
 mod budget;
 mod cache;
 mod captions;
+mod card_laws;
 mod class;
 mod client_messages;
 mod clock;

@@ -97,9 +97,9 @@ fn a_player_shows_the_frame_of_each_marker_and_plays_to_the_end() {
     };
     let recording = recording::export();
     let (frames, _) = recording::moments(&recording);
-    // The player draws half blocks as shapes, so they are missing from its text.
+    // The player draws half and quarter blocks as shapes, so they are missing from its text.
     let without_blocks = |frame: &String| {
-        let frame = frame.replace(['▀', '▄'], " ");
+        let frame = frame.replace(|sign| "▀▄▌▐▖▗▘▙▚▛▜▝▞▟".contains(sign), " ");
         frame
             .lines()
             .map(str::trim_end)

@@ -302,8 +302,7 @@ pub struct ConvergenceStatus {
     pub groups: Vec<(KeyState, Vec<NodeId>)>,
     /// The number of replicas that hold the key.
     pub copies: usize,
-    /// The number of other keys on which replicas differ.
-    pub other_keys_diverged: usize,
+
     /// How far each replica is behind, or `None` for one that is not stale.
     pub staleness: Vec<Option<Staleness>>,
     /// For each replica, whether another replica holds a concurrent write.
@@ -379,13 +378,11 @@ impl ConvergenceStatus {
         }
         groups.shared_sort_by_key(|(_, nodes)| Reverse(nodes.len()));
 
-        let others = simulation.key_ids().filter(|key| *key != focus);
-        let other_keys_diverged = others.filter(|key| timeline.ledger().differs(*key)).count();
         let unconfirmed = unconfirmed(timeline, focus);
         Self {
             copies: owners.len(),
             groups,
-            other_keys_diverged,
+
             staleness,
             conflicts,
             unconfirmed,

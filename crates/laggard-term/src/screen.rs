@@ -117,7 +117,7 @@ impl Screen {
         let shown = &mut self.shown.content;
         for (index, next) in self.next.content.iter().enumerate() {
             let symbol = shown[index].symbol();
-            if symbol.len() == 1 || !matches!(symbol, "▀" | "▄") || shown[index] == *next {
+            if symbol.len() == 1 || !symbol.starts_with(is_part_block) || shown[index] == *next {
                 continue;
             }
             for neighbour in [index.saturating_sub(1), index + 1] {
@@ -161,6 +161,11 @@ impl Screen {
         }
         out.extend(END_SYNCHRONIZED_OUTPUT);
     }
+}
+
+/// Returns true for the signs that fill a half or some quarters of a cell.
+pub(crate) fn is_part_block(sign: char) -> bool {
+    matches!(sign, '▀' | '▄' | '▌' | '▐' | '▖'..='▟')
 }
 
 #[cfg(test)]

@@ -12,10 +12,12 @@
 //! - A *wall* is the line that a partition draws between its sides.
 //! - The *forms* of a text are its versions from long to short. The first that fits is drawn.
 
+mod acting_client;
 mod banner;
 mod below_cards;
 mod cache;
 mod canvas;
+mod capitals;
 mod card;
 mod census;
 mod chips;
@@ -26,6 +28,7 @@ mod cuts;
 pub mod fork;
 mod grid;
 mod ink;
+mod key_rows;
 mod key_view;
 mod labels;
 mod legend;
@@ -33,7 +36,6 @@ mod letters;
 pub mod logs;
 mod marks;
 mod network;
-mod other_keys;
 mod placement;
 mod printed;
 mod quorum;
@@ -44,6 +46,7 @@ mod scene;
 mod sides;
 mod slide;
 mod stack;
+mod story;
 mod strip;
 mod transfer;
 mod verdict;
@@ -59,6 +62,7 @@ use ratatui::{
 };
 
 use crate::spacing::split_top;
+pub use acting_client::ActingClient;
 use cache::CacheAndStore;
 use chips::MessageNote;
 pub(crate) use clients::waiting_time;
@@ -134,6 +138,13 @@ impl<'a> ClusterPicture<'a> {
         self
     }
 
+    /// Marks the client that the next read or write will come from.
+    #[must_use]
+    pub fn acting(mut self, client: Option<ActingClient>) -> Self {
+        self.options.acting = client;
+        self
+    }
+
     /// Arranges up to six cards as if the area lacked its last `rows`. The links below a row of cards
     /// may still use them.
     #[must_use]
@@ -156,7 +167,7 @@ impl<'a> ClusterPicture<'a> {
         self
     }
 
-    /// Draws a band of each card for each of these keys.
+    /// Gives each of these keys a row of each card, as far as they fit.
     #[must_use]
     pub fn keys(mut self, keys: Vec<KeyId>) -> Self {
         self.options.keys = keys;
@@ -198,6 +209,7 @@ impl<'a> ClusterPicture<'a> {
         for place in places {
             cards[place.node.index()] = place.area;
         }
+        layout.keys = scene.drawn_keys.take();
         layout
     }
 }

@@ -143,26 +143,22 @@ impl Canvas<'_> {
         row_if(self.buffer.area.height >= MIN_HEIGHT_FOR_BLANKS)
     }
 
-    /// Draws the header. Returns the area below it.
-    fn draw_header(&mut self, area: Rect) -> Rect {
-        let [header, rest] = Layout::vertical([Length(2), Fill(1)])
-            .spacing(self.blank())
-            .areas(area);
+    /// Draws the header. It comes after the body, because it counts the keys that the cards show.
+    fn draw_header(&mut self, header: Rect) {
         // The first screen stays calm, and its key line leads to the other views.
         let has_tabs = self.ui.view != View::Replicas
             && !self.ui.is_export
             && matches!(self.open_panel(), None | Some(Panel::Prompt));
-        Header::new(self.ui, self.snapshot, has_tabs.then_some(self.ui.view)).render(
-            header,
-            self.buffer,
-            &mut self.frame,
-        );
-        rest
+        Header::new(self.ui, self.snapshot, has_tabs.then_some(self.ui.view))
+            .with_drawn_keys(self.frame.network.keys.clone())
+            .render(header, self.buffer, &mut self.frame);
     }
 
     /// Draws the header, the body, and below it either a panel or the footer.
     fn draw_laboratory(&mut self, area: Rect) {
-        let area = self.draw_header(area);
+        let [header, area] = Layout::vertical([Length(2), Fill(1)])
+            .spacing(self.blank())
+            .areas(area);
         let mut height = FooterHeight::of_preset(self.ui, self.snapshot, area.width, self.blank());
         if let Some(panel) = self.open_panel() {
             self.draw_body_and_panel(area, panel, height.rows());
@@ -172,6 +168,7 @@ impl Canvas<'_> {
             footer.render(below, self.buffer, &mut self.frame);
         }
         self.frame.footer = Some(height);
+        self.draw_header(header);
     }
 
     /// Draws the body, and below it a panel that takes at least the rows of the footer.
@@ -259,17 +256,19 @@ impl Canvas<'_> {
             return;
         }
 
-        // Each ribbon needs two rows, and so does the axis.
-        let cache_rows = 2 * row_if(self.snapshot.has_cache());
-        let needed = cells(2 * self.snapshot.view.replicas.len() + 2).saturating_add(cache_rows);
+        // Each ribbon needs one row and wants two. The rest is for the marks and the axis.
+        let needed = cells(self.snapshot.view.replicas.len() + 4)
+            .saturating_add(row_if(self.snapshot.has_cache()));
         let preferred = ClusterPicture::preferred_height(area.as_size());
-        let left_over = area.height.saturating_sub(needed.saturating_add(1));
+        let wanted = cells(2 * self.snapshot.view.replicas.len() + 2)
+            .saturating_add(2 * row_if(self.snapshot.has_cache()));
+        let left_over = area.height.saturating_sub(wanted.saturating_add(1));
         let picture_height = left_over.clamp(preferred.saturating_sub(SPARE_CARD_ROWS), preferred);
         let [picture, ribbons] = Layout::vertical([Length(picture_height), Fill(1)])
             .spacing(1)
             .areas(area);
         let is_tall = self.buffer.area.height >= MIN_HEIGHT_FOR_RIBBONS;
-        if is_tall && ribbons.height >= needed {
+        if is_tall && ribbons.height >= needed.min(wanted) {
             self.draw_cluster(picture);
             self.draw_ribbons(ribbons);
         } else {
@@ -296,10 +295,13 @@ impl Canvas<'_> {
     fn draw_cluster_above(&mut self, reserved: u16, area: Rect) {
         let snapshot = self.ui.calm_picture.shown(self.snapshot);
         let mut picture = ClusterPicture::new(snapshot, self.ui.styles())
+            .keys(self.ui.colours.in_rows(snapshot.shown_keys()))
             .reserving(reserved)
             .sliding(self.ui.card_slide.current().cloned());
         if !self.ui.is_export {
-            picture = picture.selected(self.ui.selection.replica);
+            picture = picture
+                .selected(self.ui.selection.replica)
+                .acting(self.ui.selection.acting_client(self.snapshot));
         }
         if !self.ui.is_export
             && let Some(link) = self.ui.selection.link

@@ -9,7 +9,7 @@ mod rules;
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::{PauseKind, PlayheadCount, Snapshot, Speed};
-use laggard_sim::SimDuration;
+use laggard_sim::{KeyId, SimDuration};
 use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
@@ -47,11 +47,22 @@ pub(crate) struct Header<'a> {
     snapshot: &'a Snapshot,
     /// The view that the tabs mark, or `None` for a header without tabs.
     tab: Option<View>,
+    /// The keys that the cards show.
+    drawn_keys: Vec<KeyId>,
 }
 
 impl<'a> Header<'a> {
     pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot, tab: Option<View>) -> Self {
-        Self { ui, snapshot, tab }
+        Self {
+            ui,
+            snapshot,
+            tab,
+            drawn_keys: Vec::new(),
+        }
+    }
+
+    pub(crate) fn with_drawn_keys(self, drawn_keys: Vec<KeyId>) -> Self {
+        Self { drawn_keys, ..self }
     }
 
     fn span(&self, text: impl Into<String>, role: ColourRole) -> Span<'static> {
@@ -101,7 +112,11 @@ impl<'a> Header<'a> {
             "…",
         );
         let number = self.snapshot.focus.index() + 1;
-        let place = format!("{name}, key {number} of {keys}");
+        let place = match self.drawn_keys.len() {
+            0 | 1 => format!("{name}, key {number} of {keys}"),
+            drawn if drawn == keys => format!("key: {name}"),
+            drawn => format!("key: {name} · {} not shown", keys.saturating_sub(drawn)),
+        };
         let mut forms = Vec::new();
         if let Some(note) = self.other_keys_note() {
             forms.extend([format!("{place} · {note}"), format!("{name} · {note}")]);
@@ -119,7 +134,15 @@ impl<'a> Header<'a> {
         if snapshot.has_question() || snapshot.scenario.workload.is_some() {
             return None;
         }
-        match snapshot.convergence.other_keys_diverged {
+        let others = snapshot
+            .run
+            .simulation()
+            .key_ids()
+            .filter(|key| *key != snapshot.focus && !self.drawn_keys.contains(key));
+        match others
+            .filter(|key| snapshot.run.ledger().differs(*key))
+            .count()
+        {
             0 => None,
             1 => Some("1 other key differs".to_owned()),
             count => Some(format!("{count} other keys differ")),

@@ -1,8 +1,10 @@
 //! The bottom row of the screen: up to five keys that are useful at this moment, and the keys
 //! for the other views and for help.
 
+use laggard_explain::sentences::is_second_person;
 use laggard_live::{GoalAttempt, GoalProgress, LinkCut, Snapshot, caption::CaptionKind};
 use laggard_run::script::LessonPrompt;
+use laggard_support::text::clip;
 use laggard_term::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -28,6 +30,9 @@ pub(crate) const MAX_KEYS: usize = 5;
 const GAP: u16 = 3;
 /// A narrower screen has shorter labels.
 const NARROW_WIDTH: u16 = 58;
+const MAX_NAME_WIDTH: usize = 8;
+/// On a narrower screen, only the first of the keys that write and read names the client.
+const MIN_WIDTH_FOR_BOTH_NAMES: u16 = 100;
 const COMPARE: &str = "compare side by side";
 const VIEWS: &str = "views";
 
@@ -47,6 +52,8 @@ pub(crate) struct KeyLine<'a> {
     /// The key for the other views, where no tab bar names them.
     views: Option<KeyHint>,
     help: Option<KeyHint>,
+    /// The name of the client that will write or read.
+    acting: Option<String>,
 }
 
 /// Collects hints, the most useful first.
@@ -153,6 +160,11 @@ impl<'a> KeyLine<'a> {
             && !ui.views.join.is_open;
         Self {
             views: hint(layer, Action::NextView, VIEWS).filter(|_| shows_picture_alone),
+            acting: ui
+                .selection
+                .acting_client(snapshot)
+                .map(|client| clip(&client.name, MAX_NAME_WIDTH, "…"))
+                .filter(|name| !is_second_person(name)),
             ..Self::of_hints(hints.hints, layer, ui.styles())
         }
     }
@@ -168,6 +180,7 @@ impl<'a> KeyLine<'a> {
             styles,
             hints,
             views: None,
+            acting: None,
             help: hint(layer, Action::Help, "help"),
         }
     }
@@ -182,11 +195,37 @@ impl<'a> KeyLine<'a> {
         if label.is_empty() {
             return Line::from(key);
         }
+        let label = self
+            .label_with_client(hint, screen_width)
+            .unwrap_or_else(|| label.to_owned());
         Line::from(vec![
             key,
             Span::raw(" "),
             self.styles.span(label, ColourRole::Dim),
         ])
+    }
+
+    /// Returns the label of a key that writes or reads, such as `Ann writes`.
+    fn label_with_client(&self, hint: &KeyHint, screen_width: u16) -> Option<String> {
+        let verb_of = |hint: &KeyHint| match hint.action? {
+            Action::Write => Some("writes"),
+            Action::Read => Some("reads"),
+            _ => None,
+        };
+        let verb = verb_of(hint)?;
+        let name = self
+            .acting
+            .as_ref()
+            .filter(|_| screen_width >= NARROW_WIDTH)?;
+        let follows_name = self
+            .hints
+            .windows(2)
+            .any(|pair| verb_of(&pair[0]).is_some() && pair[1] == *hint);
+        Some(if follows_name && screen_width < MIN_WIDTH_FOR_BOTH_NAMES {
+            verb.to_owned()
+        } else {
+            format!("{name} {verb}")
+        })
     }
 
     fn render_hint(&self, hint: &KeyHint, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {

@@ -1,11 +1,15 @@
 //! The selected replica, client and data key, which key presses act on.
 
+use laggard_explain::sentences::client_name;
 use laggard_live::Snapshot;
 use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, Command, KeyOperation},
 };
-use laggard_widgets::members::{is_gone, present_replicas};
+use laggard_widgets::{
+    cluster::ActingClient,
+    members::{is_gone, present_replicas},
+};
 
 use super::side_clients::{
     client_beside, has_sided_clients, is_beside, newcomer, submit_from_place,
@@ -103,6 +107,29 @@ impl Selection {
         }
         commands.extend(submit_from_place(operation, snapshot));
         commands
+    }
+
+    /// Returns the client that the next read or write will come from. Returns `None` in a preset
+    /// without clients, where it can only be the user.
+    pub(crate) fn acting_client(&self, snapshot: &Snapshot) -> Option<ActingClient> {
+        if snapshot.scenario.has_no_clients() && snapshot.view.active_clients().nth(1).is_none() {
+            return None;
+        }
+        let commands = self.submit_on_side(self.operation(KeyOperation::Read, snapshot), snapshot);
+        let Some(Command::Submit(read)) = commands.last() else {
+            return None;
+        };
+        let name = match &commands[0] {
+            Command::Join(newcomer) => client_name(&newcomer.name),
+            _ => snapshot.client_name(read.client),
+        };
+        Some(ActingClient {
+            id: read.client,
+            name,
+            node: read
+                .node
+                .or_else(|| snapshot.replica_of_client(read.client))?,
+        })
     }
 
     fn crosses_unasked(&self, node: NodeId, snapshot: &Snapshot) -> bool {

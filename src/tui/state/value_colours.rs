@@ -14,22 +14,33 @@ use laggard_widgets::{absence::absence_word, drawings::latest_operations};
 /// The number of recent writes of a key whose values keep their colours if they can.
 const RECENT_WRITES: usize = 8;
 
-/// The colours of the values of the shown keys.
+/// The rows of the shown keys, and the colours of their values.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ColourAssignment {
     pub(crate) colours: ValueColours,
-    /// The first shown key. The colours start anew when it changes.
-    key: Option<KeyId>,
+    /// The shown keys in the order in which they appeared, which is the order of their rows.
+    keys: Vec<KeyId>,
 }
 
 impl ColourAssignment {
+    /// Returns `keys` in the order of their rows. A new key comes last, so that no other one moves.
+    pub(crate) fn in_rows(&self, mut keys: Vec<KeyId>) -> Vec<KeyId> {
+        keys.shared_sort_by_key(|key| {
+            self.keys
+                .iter()
+                .position(|known| known == key)
+                .unwrap_or(usize::MAX)
+        });
+        keys
+    }
+
     /// Gives colours to the values of `keys` in a snapshot, and in the run that it is compared with.
     pub(crate) fn update(&mut self, snapshot: &Snapshot, keys: &[KeyId]) {
         // The bars of all keys stay on the screen when the shown key changes.
         let has_bars = snapshot.drawing() == Drawing::Operations;
-        let keeps_colours = has_bars && self.key.is_some();
-        if self.key != keys.first().copied() && !keeps_colours {
-            self.key = keys.first().copied();
+        let is_new_story = keys.iter().all(|key| !self.keys.contains(key))
+            && scripted_values(&snapshot.scenario, keys).next().is_some();
+        if self.keys.is_empty() || (is_new_story && !has_bars) {
             self.colours = ValueColours::default();
             // The script's values get their colours first, so that they do not depend on which
             // frame is drawn first.
@@ -37,6 +48,7 @@ impl ColourAssignment {
             self.colours.assign(scripted.map(ToString::to_string));
         }
 
+        self.keys = self.in_rows(keys.to_vec());
         let mut runs = vec![snapshot];
         if let Some(comparison) = &snapshot.comparison {
             runs.push(&comparison.other);
@@ -46,10 +58,14 @@ impl ColourAssignment {
         for run in runs {
             for key in keys {
                 held.extend(held_values(run, *key));
-                recent.extend(recent_values(run, *key));
+                recent.extend(recent_values(run, *key).into_iter().enumerate());
             }
         }
 
+        if keys.len() > 1 {
+            // If the palette runs out, a value that has a colour keeps it.
+            held.shared_sort_by_key(|value| !self.colours.has_colour(&value.to_string()));
+        }
         if has_bars {
             let operations = latest_operations(snapshot).into_iter().rev();
             let versions = operations.flat_map(RunOperation::versions);
@@ -57,6 +73,8 @@ impl ColourAssignment {
         }
 
         let merged = merged_values(snapshot);
+        recent.shared_sort_by_key(|(age, _)| *age);
+        let recent = recent.into_iter().map(|(_, value)| value);
         let values = held.into_iter().chain(&merged).chain(recent);
         let values = values.filter(|value| has_colour(value));
         self.colours.assign(values.map(ToString::to_string));

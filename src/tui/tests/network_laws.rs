@@ -28,7 +28,7 @@ use super::{
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 36), (200, 55)];
 /// The settings of `replication`. `N` stands for the number of replicas, and `M` for at most three.
-const SYSTEMS: [&str; 6] = [
+pub(super) const SYSTEMS: [&str; 6] = [
     "leaderless: {n: M, write: quorum, read: one, timeout: 8s}",
     "leaderless: {n: N, write: one, read: one, timeout: 8s, anti_entropy: {every: 5s}}",
     "leaderless: {n: N, write: quorum, read: quorum, timeout: 8s}",
@@ -40,17 +40,17 @@ const SYSTEMS: [&str; 6] = [
 /// The cells of the smallest band, which is one row of the narrowest card.
 const MIN_BAND_CELLS: usize = 9;
 
-type Verdict = Result<(), String>;
+pub(super) type Verdict = Result<(), String>;
 
 /// What a cluster has besides its replicas.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Extra {
+pub(super) enum Extra {
     Nothing,
     Zones(usize),
     Cache,
 }
 
-fn scenario(replicas: usize, system: &str, extra: Extra) -> Scenario {
+pub(super) fn scenario(replicas: usize, system: &str, extra: Extra) -> Scenario {
     let replication = system
         .replace('N', &replicas.to_string())
         .replace('M', &replicas.min(3).to_string());
@@ -185,7 +185,8 @@ impl<'a> Frame<'a> {
             Some(outcome) if outcome.last_answer().is_refusal() => self.expect("REFUSED"),
             // The verdict of a read fades once its replica has something newer.
             Some(OperationOutcome::Found(found)) if latest.staleness.is_some() && found == held => {
-                self.expect("STALE")
+                let incident = snapshot.incident_of(latest).ok_or("no incident")?;
+                self.expect(incident.kind.word())
             }
             _ => Ok(()),
         }
@@ -423,7 +424,7 @@ impl<'a> Frame<'a> {
     }
 }
 
-fn require(holds: bool, why: impl FnOnce() -> String) -> Verdict {
+pub(super) fn require(holds: bool, why: impl FnOnce() -> String) -> Verdict {
     if holds { Ok(()) } else { Err(why()) }
 }
 
@@ -452,7 +453,13 @@ fn sides(snapshot: &Snapshot) -> Vec<NodeId> {
 /// Returns true if the replicas divide the keys among them, and the keys or the shown one have
 /// changed. The picture then shows the ring and other owners.
 fn has_other_owners(before: &Snapshot, after: &Snapshot) -> bool {
-    let keys = |snapshot: &Snapshot| (snapshot.view.keys.len(), snapshot.shown_keys());
+    let keys = |snapshot: &Snapshot| {
+        (
+            snapshot.view.keys.len(),
+            snapshot.focus,
+            snapshot.shown_keys(),
+        )
+    };
     let copies = usize::from(after.view.settings.copies);
     copies < after.view.replicas.len() && keys(before) != keys(after)
 }

@@ -173,7 +173,7 @@ fn the_picture_tells_who_asked_and_what_came_back() {
 fn a_read_that_another_replica_has_just_answered_keeps_its_verdict() {
     let mut stage = Stage::built_in("cassandra-new-node");
     play_until(&mut stage, "no longer a replica of the key");
-    stage.assert_shows(&["Alice read", "STALE"]);
+    stage.assert_shows(&["Alice read", "WENT BACK"]);
 }
 
 #[test]

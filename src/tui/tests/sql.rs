@@ -64,7 +64,7 @@ fn a_standby_shows_what_it_has_received_and_what_it_has_applied() {
     card_shows(
         &mut stage,
         2,
-        &["[#1", "[#2", "applies #1 in 30", "2 behind"],
+        &["log [", "] [", "applies in 30", "2 behind"],
     );
     advises(
         &mut stage,
@@ -79,7 +79,7 @@ fn a_standby_shows_what_it_has_received_and_what_it_has_applied() {
     stage.keys("|");
     let applied = card(&mut stage, 2, 80, 24);
     assert!(
-        applied.contains(" #2 ") && !applied.contains('['),
+        applied.contains("version 3") && !applied.contains('['),
         "{applied}"
     );
     details_show(&mut stage, &["received 2, applied 2", "replay_lag 0.4s"]);
@@ -90,7 +90,7 @@ fn the_reported_lag_stays_wrong_for_the_first_minute_of_a_partition() {
     let mut stage = stage("mariadb-zero-lag");
     stage.keys("3p1w");
     stage.wait(50_000);
-    card_shows(&mut stage, 3, &["reports lag 0", "1 behind", "log empty"]);
+    card_shows(&mut stage, 3, &["reports lag 0", "1 behind"]);
     assert!(card(&mut stage, 3, 200, 55).contains("Seconds_Behind_Master: 0"));
     stage.wait(20_000);
     card_shows(&mut stage, 3, &["reports lag NULL", "not connected"]);
@@ -107,7 +107,7 @@ fn a_waiting_commit_stands_under_the_card_and_can_be_cancelled() {
     card_shows(
         &mut stage,
         1,
-        &["PRIMARY", "[#1", "1 commit waits", "version 1"],
+        &["PRIMARY", "[jam]", "1 commit waits", "version 1"],
     );
     details_show(&mut stage, &["synchronous: db2; 1 waits"]);
     stage.keys("f⏎");

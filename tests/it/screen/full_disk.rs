@@ -56,7 +56,7 @@ fn a_failed_save_warns_until_dismissed_and_leaves_no_file() {
         &mut pty,
         "not saved: file size limit reached (laggard-favorite-color-",
     );
-    pty.wait_text("w write");
+    pty.wait_text("w Ann writes");
     assert_eq!(
         (home.files(""), home.files("state/laggard")),
         (Vec::new(), Vec::new())

@@ -1,10 +1,56 @@
-//! Finds a second key to show, such as the post that a reply answers.
+//! Chooses the keys that the picture shows together.
 
-use laggard_run::{Timeline, check::run_history::RunOperation};
-use laggard_sim::{KeyId, OperationOutcome};
+use laggard_run::{CommandSource, Timeline, check::run_history::RunOperation};
+use laggard_sim::{KeyId, OperationOutcome, action::Command};
+
+use crate::snapshot::Snapshot;
 
 /// The number of recent operations in which a write relates two keys.
 const RECENT_OPERATIONS: usize = 8;
+/// The number of recent commands, and of recent operations of a workload, whose keys are in use.
+const SEARCHED: usize = 256;
+/// A card has no rows for more keys.
+const MAX_SHOWN_KEYS: usize = 8;
+
+impl Snapshot {
+    /// Returns the focused key and the keys that are in use, sorted by id.
+    ///
+    /// A lesson tells one story after the other, so its script only adds a key that belongs to the
+    /// focused one. A workload adds its keys only if all of them can be shown.
+    pub fn shown_keys(&self) -> Vec<KeyId> {
+        let run = &self.run;
+        let count = run.simulation().keys().len();
+        let is_lesson = self.scenario.lesson.is_some();
+        let commands = run.log()[..run.applied_commands()]
+            .iter()
+            .rev()
+            .take(SEARCHED);
+        let commanded = commands.filter_map(|logged| match (&logged.command, &logged.cause) {
+            (_, CommandSource::Script(_)) if is_lesson => None,
+            (Command::Submit(operation), _) => Some(operation.key),
+            _ => None,
+        });
+        let operations = self.operations.operations.iter().rev().take(SEARCHED);
+        let loaded = operations
+            .filter(|operation| operation.by_workload && count <= MAX_SHOWN_KEYS)
+            .map(|operation| operation.key);
+        let mut keys = vec![self.focus];
+        for key in related_key(run, self.focus)
+            .into_iter()
+            .chain(commanded)
+            .chain(loaded)
+        {
+            if keys.len() == count.min(MAX_SHOWN_KEYS) {
+                break;
+            }
+            if !keys.contains(&key) {
+                keys.push(key);
+            }
+        }
+        keys.sort();
+        keys
+    }
+}
 
 /// Returns another key for which it matters whether its writes arrive before or after the writes of
 /// `key`.
@@ -12,15 +58,12 @@ const RECENT_OPERATIONS: usize = 8;
 /// Two keys are related if a client recently read or wrote one key, and then wrote the other key
 /// before the first key's version had reached all replicas. The later write may then overtake that
 /// version.
-pub(crate) fn related_key(timeline: &Timeline, key: KeyId) -> Option<KeyId> {
-    let simulation = timeline.simulation();
-    if simulation.scenario().workload.is_some()
-        || simulation.settings().protocol.leader_role().is_some()
-    {
-        return None;
-    }
+fn related_key(timeline: &Timeline, key: KeyId) -> Option<KeyId> {
     let operations = timeline.history().operations.iter().rev();
-    let recent: Vec<&RunOperation> = operations.take(RECENT_OPERATIONS).collect();
+    let recent: Vec<&RunOperation> = operations
+        .take(RECENT_OPERATIONS)
+        .filter(|operation| !operation.by_workload)
+        .collect();
     for (index, write) in recent.iter().enumerate() {
         let mut earlier = recent[index + 1..].iter();
         let Some(cause) = earlier.find(|operation| operation.client == write.client) else {

@@ -7,18 +7,9 @@ use laggard_sim::{
     action::{SessionGuarantee, SessionMechanism},
 };
 
-use super::related_keys::related_key;
 use crate::snapshot::Snapshot;
 
 impl Snapshot {
-    /// Returns the keys that get a row of cards each.
-    pub fn shown_keys(&self) -> Vec<KeyId> {
-        let mut keys = vec![self.focus];
-        keys.extend(related_key(&self.run, self.focus));
-        keys.sort();
-        keys
-    }
-
     /// Returns the number of a write among the versions of its key. The initial value is version 1.
     ///
     /// Code that has the version itself reads [`Version::number`](laggard_sim::data::Version::number).

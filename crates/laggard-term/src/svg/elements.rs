@@ -11,6 +11,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
+use crate::screen::is_part_block;
 use crate::theme::{Rgb, ThemeKind, ansi_index, visible_modifier};
 
 /// The size of a cell, in pixels.
@@ -329,7 +330,10 @@ impl<'a> CellRun<'a> {
         let foreground = colours.foreground_of(self.first);
         let Point { x, y } = self.at;
         let width = u32::from(self.cells) * CELL_WIDTH;
-        let is_block = matches!(self.first.symbol(), "█" | "▀" | "▄");
+        let is_block = self
+            .first
+            .symbol()
+            .starts_with(|sign| sign == '█' || is_part_block(sign));
         let mut add = |modifier, primitive| {
             let style = SvgStyle::new(foreground.clone(), modifier);
             elements.push(SvgElement {

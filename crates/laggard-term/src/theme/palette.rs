@@ -217,6 +217,11 @@ impl ValueColours {
         colours
     }
 
+    /// Returns true unless `value` is grey.
+    pub fn has_colour(&self, value: &str) -> bool {
+        self.swatch_of(value).is_some()
+    }
+
     /// Marks the value that stands out on terminals without colours.
     pub fn set_newest(&mut self, value: Option<String>) {
         self.newest = value;

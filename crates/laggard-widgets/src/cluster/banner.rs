@@ -15,10 +15,14 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::letters::{BlockLetters, LetterSize};
+use super::{
+    capitals::{CAPITAL_ROWS, Capitals},
+    letters::{BlockLetters, LetterSize},
+};
+use crate::spacing::split_top;
 
-/// The rows of an alarm that has no room for block letters.
-const ALARM_HEIGHT: u16 = 3;
+/// The rows of an event that has no room for block letters.
+const EVENT_HEIGHT: u16 = 3;
 /// The rows above and below block letters.
 const LETTER_MARGINS: u16 = 2;
 
@@ -27,6 +31,8 @@ const LETTER_MARGINS: u16 = 2;
 pub(super) enum Tone {
     /// Something went wrong.
     Alarm,
+    /// A mechanism has prevented or repaired something.
+    Cure,
     /// A role or the quorum of a write.
     Strong,
     /// The quorum of a read.
@@ -44,6 +50,12 @@ pub(super) struct Banner {
     pub(super) subject: Vec<String>,
 }
 
+/// The block letters of an event.
+enum Letters {
+    Tall(LetterSize),
+    Low(Capitals),
+}
+
 impl Banner {
     pub(super) fn new(tone: Tone, forms: impl IntoIterator<Item = impl Into<String>>) -> Self {
         Self {
@@ -53,11 +65,17 @@ impl Banner {
         }
     }
 
-    /// Returns the rows that the banner takes if `room` is free. Only an alarm takes more than one.
+    /// Returns true if the banner announces something that has happened.
+    pub(super) fn is_event(&self) -> bool {
+        matches!(self.tone, Tone::Alarm | Tone::Cure)
+    }
+
+    /// Returns the rows that the banner takes if `room` is free. Only an event takes more than one.
     pub(super) fn height(&self, room: Size, styles: Styles<'_>) -> u16 {
         match self.letters(room, styles) {
-            Some(size) => size.capital_rows() + LETTER_MARGINS,
-            None if self.tone == Tone::Alarm => room.height.min(ALARM_HEIGHT),
+            Some(Letters::Tall(size)) => size.capital_rows() + LETTER_MARGINS,
+            Some(Letters::Low(_)) => CAPITAL_ROWS + 1,
+            None if self.is_event() => room.height.min(EVENT_HEIGHT),
             None => room.height.min(1),
         }
     }
@@ -78,7 +96,7 @@ impl Banner {
                 (false, _) => cell.set_style(style),
                 (true, Tone::Alarm) => cell.set_char('▒'),
                 (true, Tone::Quiet) => cell.set_char('─'),
-                (true, Tone::Strong | Tone::Accent) => cell.set_char('═'),
+                (true, Tone::Cure | Tone::Strong | Tone::Accent) => cell.set_char('═'),
             };
         }
 
@@ -87,9 +105,19 @@ impl Banner {
             let forms = self.forms_with_subject();
             return draw_centred(&forms, row(0), style, buffer);
         }
-        draw_centred(&self.subject, row(0), style, buffer);
+        if let Some(subject) = self
+            .subject
+            .iter()
+            .find(|form| cells(form.width()) <= area.width)
+        {
+            draw_centred(std::slice::from_ref(subject), row(0), style, buffer);
+        }
         match letters {
-            Some(size) => {
+            Some(Letters::Low(capitals)) => {
+                let [_, below_subject] = split_top(area, 1);
+                capitals.draw(below_subject, style, buffer);
+            }
+            Some(Letters::Tall(size)) => {
                 let word = &self.forms[0];
                 BlockLetters { word, size, style }.render(area, buffer);
             }
@@ -110,20 +138,21 @@ impl Banner {
         forms
     }
 
-    /// Returns the size of the block letters of an alarm, if they fit into `room`.
-    fn letters(&self, room: Size, styles: Styles<'_>) -> Option<LetterSize> {
-        if self.tone != Tone::Alarm || styles.glyphs.is_ascii() {
+    /// Returns the largest block letters of an event that fit into `room`.
+    fn letters(&self, room: Size, styles: Styles<'_>) -> Option<Letters> {
+        if !self.is_event() || styles.glyphs.is_ascii() || room.height <= CAPITAL_ROWS {
             return None;
         }
-        // The letters keep the row above them free themselves.
-        let room = Size::new(room.width, room.height.saturating_sub(LETTER_MARGINS - 1));
-        LetterSize::largest(self.forms.get(..1)?, room)
+        // Tall letters keep the row above them free themselves.
+        let tall_room = Size::new(room.width, room.height - (LETTER_MARGINS - 1));
+        let tall = LetterSize::largest(self.forms.get(..1)?, tall_room).map(Letters::Tall);
+        tall.or_else(|| Capitals::fitting(&self.forms[0], room.width).map(Letters::Low))
     }
 
     pub(super) fn style(&self, styles: Styles<'_>) -> Style {
         match self.tone {
             Tone::Alarm => styles.alarm(),
-            Tone::Strong => styles.style(ColourRole::Selected),
+            Tone::Cure | Tone::Strong => styles.style(ColourRole::Selected),
             Tone::Accent => styles.style(ColourRole::Accent).reversed(),
             Tone::Quiet if styles.has_fills() => styles.fill("").add_modifier(Modifier::BOLD),
             Tone::Quiet => styles.style(ColourRole::Text),

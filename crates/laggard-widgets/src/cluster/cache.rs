@@ -34,9 +34,11 @@ use ratatui::{
 use super::{
     MAX_OWNER_CARDS,
     canvas::first_fitting,
-    card::{Card, CardName, CardVersion, Face, draw_cards},
+    card::{Card, CardName, CardVersion, Face},
     clients::operation_line,
     draw_scene,
+    key_rows::KeyRows,
+    key_view::KeyView,
     network::NetworkLayout,
     placement::Placement,
     row::CARD_HEIGHT,
@@ -162,7 +164,10 @@ impl<'a> CacheAndStore<'a> {
         let cache_rows = cache_height(area.height);
         let order_rows = row_if(cache_rows > MIN_CACHE_HEIGHT_FOR_STEPS);
         let [stage, order] = split_top(stage, stage.height - order_rows);
-        if let Some(line) = self.order_line(order.width) {
+        let anomaly = self.scene.story.as_ref().filter(|story| story.is_long());
+        let anomaly =
+            anomaly.and_then(|story| story.rows(order.as_size(), false, self.scene.styles).pop());
+        if let Some(line) = anomaly.or_else(|| self.order_line(order.width)) {
             line.centered().render(order, buffer);
         }
         let [top, store] = split_top(stage, cache_rows - order_rows + LINK_HEIGHT);
@@ -218,7 +223,7 @@ impl<'a> CacheAndStore<'a> {
         if area.is_empty() {
             return Vec::new();
         }
-        if self.replica_count() > 1 || scene.views.len() > 1 {
+        if self.replica_count() > 1 {
             return draw_scene(scene, area, buffer, layout);
         }
         // A single replica sends no messages, so its card gets all rows.
@@ -229,7 +234,7 @@ impl<'a> CacheAndStore<'a> {
             ..card
         };
         scene.draw_name(Placement { node, area: name }, Vec::new(), buffer);
-        scene.draw_cards(scene.focus(), &[Placement { node, area: card }], buffer);
+        scene.draw_cards(&[Placement { node, area: card }], buffer);
         let area = name.union(card);
         vec![Placement { node, area }]
     }
@@ -239,7 +244,10 @@ impl<'a> CacheAndStore<'a> {
         let view = self.scene.focus();
         let styles = self.scene.styles;
         let operation = view.snapshot.last_operation_of(side);
-        let line = operation.and_then(|operation| operation_line(view, operation, styles));
+        let mut line = operation.and_then(|operation| operation_line(view, operation, styles));
+        if let (Some(line), Some(acting)) = (&mut line, &self.scene.acting) {
+            line.mark_if_of(acting, styles);
+        }
         let mut forms = line.map_or_else(Vec::new, |line| line.forms[1..].to_vec());
         if let Some(name) = step_label::head_name(&view.snapshot, &self.steps, side) {
             let name = clip(&name, width.into(), "…");
@@ -269,13 +277,11 @@ impl<'a> CacheAndStore<'a> {
         if let Some(remark) = first_fitting(remarks, free) {
             remark.right_aligned().render(top, buffer);
         }
-        let words = self.scene.focus().labels.words();
-        let mut content = self.card();
-        let verdict = self
-            .scene
-            .verdict_at(VerdictPlace::Cache, self.scene.focus().key());
-        content.banners.extend(verdict);
-        draw_cards(&[content], &[card], words, styles, buffer);
+        let content = |view: &KeyView, _| Card {
+            banner: self.scene.verdict_at(VerdictPlace::Cache, view.key()),
+            ..Self::card(view)
+        };
+        KeyRows::new(self.scene, card.height).draw(&[card], card.width, content, buffer);
     }
 
     /// Returns the forms of the text beside the name of the cache, the longest first.
@@ -295,13 +301,12 @@ impl<'a> CacheAndStore<'a> {
                 let left = short_duration(expires.since(snapshot.view.position.time));
                 vec![format!("expires in {left}"), format!("TTL {left}"), left]
             }
-            _ if self.scene.views.len() > 1 => vec![snapshot.key_name(key).to_owned()],
+
             _ => Vec::new(),
         }
     }
 
-    fn card(&self) -> Card {
-        let view = self.scene.focus();
+    fn card(view: &KeyView) -> Card {
         let snapshot = &view.snapshot;
         if snapshot.hides_cache() {
             return Card::default();
@@ -310,7 +315,7 @@ impl<'a> CacheAndStore<'a> {
             return Card {
                 face: Face::Absent("empty"),
                 version: CardVersion::NoEntry,
-                note: self.removal().map(str::to_owned).into_iter().collect(),
+                note: Self::removal(view).map(str::to_owned).into_iter().collect(),
                 ..Card::default()
             };
         };
@@ -330,8 +335,8 @@ impl<'a> CacheAndStore<'a> {
     }
 
     /// Returns the word for what has removed the last entry, unless a reader has missed since.
-    fn removal(&self) -> Option<&'static str> {
-        let snapshot = &self.scene.focus().snapshot;
+    fn removal(view: &KeyView) -> Option<&'static str> {
+        let snapshot = &view.snapshot;
         let mut events = snapshot.cache_events(snapshot.focus).rev();
         let last = events.find_map(|step| match step.event.kind {
             CacheEventKind::Deleted { value: Some(_), .. } => Some(Some("deleted")),

@@ -20,6 +20,7 @@ use super::{
     labels::Fields,
     letters::{BlockLetters, LetterSize},
 };
+use crate::spacing::split_top;
 
 /// At most this many siblings get a band of their own.
 const MAX_BANDS: usize = 3;
@@ -29,7 +30,7 @@ pub(super) const MAX_LETTERED_CARDS: usize = 12;
 const MAX_BADGES: usize = 2;
 /// A name that is clipped to fewer columns is hard to recognise.
 const MIN_NAME_WIDTH: usize = 4;
-const MAX_KEY_WIDTH: usize = 9;
+pub(super) const MAX_KEY_WIDTH: usize = 9;
 /// From this width on, the footer spells out `version`.
 const WIDE_CARD: u16 = 20;
 
@@ -44,13 +45,27 @@ pub(super) struct Card {
     pub(super) note: Vec<String>,
     /// Rows above the footer, such as a waiting hint. Each has its forms, the longest first.
     pub(super) badges: Vec<Vec<Line<'static>>>,
-    /// Bands across the top of the card, the most important first.
-    pub(super) banners: Vec<Banner>,
+    /// The band across the top of the card, with its one event or else its label.
+    pub(super) banner: Option<Banner>,
+    /// The name of the key, if the picture has several.
+    pub(super) key: Option<CardKey>,
     pub(super) is_crashed: bool,
     /// True if the replica runs a user's program, of which nothing survives a crash.
     pub(super) is_diskless: bool,
     /// Why the replica answers no reads of this key although it may hold it.
     pub(super) standing: Option<Standing>,
+}
+
+/// The key of one row in a picture of several keys.
+#[derive(Debug, Clone)]
+pub(super) struct CardKey {
+    pub(super) name: String,
+    /// True if the user's next operation goes to this key.
+    pub(super) is_chosen: bool,
+    /// True if some key has only one row, so that all keys do without a footer.
+    pub(super) is_compact: bool,
+    /// The rows that a banner may take, which are half of those of all keys together.
+    pub(super) banner_rows: u16,
 }
 
 /// What the footer of a card says about the version.
@@ -175,8 +190,32 @@ pub(super) enum SetChange {
 }
 
 impl Card {
-    /// Puts the name of the key before the version, for a picture of several keys.
-    pub(super) fn naming_key(mut self, key: &str) -> Self {
+    /// Returns `home = 3` in at most `width` columns, if the card is one of several keys. It has no
+    /// blanks unless `spare` columns remain.
+    fn equation(&self, width: u16, spare: usize) -> Option<Line<'static>> {
+        let key = self.key.as_ref()?;
+        let width = usize::from(width);
+        let value = self.summary();
+        let sign = if key.name.width() + 3 + value.width() + spare <= width {
+            " = "
+        } else {
+            "="
+        };
+        let name_room = width
+            .saturating_sub(sign.len() + value.width())
+            .max(width / 2);
+        let name = clip(&key.name, name_room, "…");
+        let value = clip(&value, width.saturating_sub(name.width() + sign.len()), "…");
+        let mark = if key.is_chosen {
+            Modifier::UNDERLINED
+        } else {
+            Modifier::empty()
+        };
+        Some(Span::styled(name, mark) + Span::raw(sign) + Span::styled(value, Modifier::BOLD))
+    }
+
+    /// Puts the name of the key before the version, for a face that has no room for it.
+    fn naming_key(mut self, key: &str) -> Self {
         let key = clip(key, MAX_KEY_WIDTH, "…");
         if let Face::Siblings(siblings) = &mut self.face {
             for sibling in siblings {
@@ -188,17 +227,18 @@ impl Card {
             _ => self.short_version(),
         };
         self.version = CardVersion::WithKey { key, version };
+        self.key = None;
         self
     }
 
-    /// Returns the rows of a card of `height` rows that banners must leave to the value and the
-    /// version.
-    fn rows_below_banners(&self, height: u16) -> u16 {
-        match &self.face {
+    /// Returns the rows of a card of `height` rows that its banner may take.
+    fn banner_rows(&self, height: u16) -> u16 {
+        let kept = match &self.face {
             Face::Siblings(siblings) => cells(siblings.len().min(MAX_BANDS)),
-            _ if height > 2 => 2,
             _ => 1,
-        }
+        };
+        let half = self.key.as_ref().map_or(height / 2, |key| key.banner_rows);
+        half.min(height.saturating_sub(kept))
     }
 
     fn badge_rows(&self, height: u16) -> u16 {
@@ -235,17 +275,18 @@ fn joined<'a>(texts: impl Iterator<Item = &'a String>, separator: &str) -> Strin
         .join(separator)
 }
 
-/// Draws each card in its area, all with letters of one size. That size also suits `words`, which
-/// the cards may show later. A card that has no room for them below its banners and badges gets
-/// smaller letters, which changes no other card.
+/// Draws each card in its area, all with letters of one size. That size also suits `words` and
+/// `least_width`, which the cards may have later. A card that has no room for the letters below its
+/// banner gets smaller ones, which changes no other card.
 pub(super) fn draw_cards(
     cards: &[Card],
     areas: &[Rect],
     mut words: Vec<String>,
+    least_width: u16,
     styles: Styles<'_>,
     buffer: &mut Buffer,
 ) {
-    let mut room = Size::new(u16::MAX, u16::MAX);
+    let mut room = Size::new(least_width, u16::MAX);
     for (card, area) in cards.iter().zip(areas) {
         room.width = room.width.min(area.width);
         room.height = room.height.min(area.height.saturating_sub(1));
@@ -324,10 +365,33 @@ pub(super) struct CardWidget<'a> {
 
 impl Widget for CardWidget<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
-        let area = self.render_banners(area.intersection(buffer.area), buffer);
-        if area.is_empty() {
-            return;
+        let area = self.render_banner(area.intersection(buffer.area), buffer);
+        match &self.card.key {
+            _ if area.is_empty() => {}
+            Some(key) if !self.has_room_for_equation(key, area) => {
+                let card = &self.card.clone().naming_key(&key.name);
+                CardWidget { card, ..self }.render_value(area, buffer);
+            }
+            _ => self.render_value(area, buffer),
         }
+    }
+}
+
+impl CardWidget<'_> {
+    /// Returns true if the key is named before its value, and not before its version.
+    fn has_room_for_equation(&self, key: &CardKey, area: Rect) -> bool {
+        let card = self.card;
+        let fits = cells(key.name.width() + card.summary().width()).saturating_add(3) <= area.width;
+        match card.face {
+            _ if card.is_crashed || card.standing.is_some() => false,
+            Face::Siblings(_) => false,
+            _ if area.height == 1 || key.is_compact => true,
+            Face::Fields(_) | Face::Set(_) => fits && area.height == 2,
+            _ => fits && self.letters.is_none(),
+        }
+    }
+
+    fn render_value(&self, area: Rect, buffer: &mut Buffer) {
         // A sliding card passes in front of others.
         Clear.render(area, buffer);
         let badge_rows = self.card.badge_rows(area.height);
@@ -342,7 +406,7 @@ impl Widget for CardWidget<'_> {
             return self.render_standing(standing, area, buffer);
         } else if let Face::Siblings(siblings) = &self.card.face {
             self.render_siblings(siblings, area, buffer);
-        } else if area.height == 1 {
+        } else if area.height == 1 || self.card.key.as_ref().is_some_and(|key| key.is_compact) {
             self.render_one_row(area, buffer);
         } else {
             self.render_background(area, buffer);
@@ -353,9 +417,7 @@ impl Widget for CardWidget<'_> {
             self.render_badges(badges, buffer);
         }
     }
-}
 
-impl CardWidget<'_> {
     fn is_filled(&self) -> bool {
         !matches!(self.card.face, Face::NoCopy) && self.styles.is_filled(&self.card.colour)
     }
@@ -368,25 +430,27 @@ impl CardWidget<'_> {
         }
     }
 
-    /// Draws the banners that have room. Returns the rest of the card.
-    fn render_banners(&self, mut area: Rect, buffer: &mut Buffer) -> Rect {
-        let kept = self.card.rows_below_banners(area.height);
-        for (index, banner) in self.card.banners.iter().enumerate() {
-            let free = area.height.saturating_sub(kept);
-            // Each later banner keeps a row.
-            let later = cells(self.card.banners.len() - index - 1).min(free.saturating_sub(1));
-            // Only the first banner is large.
-            let room = if index == 0 {
-                free - later
-            } else {
-                free.min(1)
-            };
-            let height = banner.height(Size::new(area.width, room), self.styles);
-            banner.draw(Rect { height, ..area }, self.styles, buffer);
-            area.y += height;
-            area.height -= height;
+    /// Draws the banner if it has room. Returns the rest of the card.
+    fn render_banner(&self, area: Rect, buffer: &mut Buffer) -> Rect {
+        let Some(banner) = &self.card.banner else {
+            return area;
+        };
+        let room = Size::new(area.width, self.card.banner_rows(area.height));
+        if room.height == 0 && self.card.key.is_some() && banner.is_event() {
+            // A key that has a single row shares it with its event.
+            let [value, event] = area.layout(&Layout::horizontal([
+                Constraint::Fill(1),
+                Constraint::Length(area.width / 2),
+            ]));
+            let mut banner = banner.clone();
+            banner.forms.push("!".to_owned());
+            banner.draw(event, self.styles, buffer);
+            return value;
         }
-        area
+
+        let [top, rest] = split_top(area, banner.height(room, self.styles));
+        banner.draw(top, self.styles, buffer);
+        rest
     }
 
     /// Returns the size of the block letters for `word`, or `None` to draw it in bold text.
@@ -431,6 +495,9 @@ impl CardWidget<'_> {
         }
         let rows = usize::from(inner.height);
         let lines = match &self.card.face {
+            _ if self.card.key.is_some() => {
+                Vec::from_iter(self.card.equation(inner.width, 0).map(Line::centered))
+            }
             Face::Fields(fields) if rows > 1 => field_lines(fields, inner),
             Face::Set(elements) if (1..=rows).contains(&elements.len()) => {
                 set_lines(elements, inner.width)
@@ -494,21 +561,22 @@ impl CardWidget<'_> {
     }
 
     fn render_one_row(&self, area: Rect, buffer: &mut Buffer) {
-        let text = self.card.summary();
-        let mut version = self.card.short_version();
-        // The name of the key gives way to the value.
-        if let CardVersion::WithKey { version: own, .. } = &self.card.version
-            && cells(text.width() + version.width()) + 3 > area.width
-        {
-            version.clone_from(own);
-        }
-        let row = LabelledRow {
-            text: &text,
-            version: &version,
+        let version = self.card.short_version();
+        let inner = area.inner(Margin::new(1, 0));
+        let row = |text, version| LabelledRow {
+            text,
+            version,
             style: self.fill(),
             is_filled: self.is_filled(),
         };
-        row.render(area, buffer);
+        let summary = self.card.summary();
+        let Some(equation) = self.card.equation(inner.width, version.width() + 1) else {
+            return row(&summary, &version).render(area, buffer);
+        };
+        let mut remarks = self.card.note.iter().chain([&version]);
+        let remark = remarks.find(|remark| cells(equation.width() + remark.width()) < inner.width);
+        row("", remark.map_or("", String::as_str)).render(area, buffer);
+        equation.render(inner, buffer);
     }
 
     /// Draws a band for each sibling: one below the other, or side by side in a card of one row.

@@ -152,7 +152,24 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
     chips.shared_sort_by_key(|Chip { message, .. }| {
         (message.held_since().is_some(), message.arrives, message.id)
     });
+    remove_gossip_in_vain(&mut chips, snapshot);
     chips
+}
+
+/// Removes the periodic gossip that will change no replica, because it cannot get there or because its
+/// write arrives earlier. `chips` must be in the order of their arrival.
+fn remove_gossip_in_vain(chips: &mut Vec<Chip>, snapshot: &Snapshot) {
+    if snapshot.view.settings.anti_entropy.is_none() {
+        return;
+    }
+    let mut delivered = BTreeSet::new();
+    chips.retain(|chip| {
+        let message = &chip.message;
+        let is_copy = matches!(chip.cargo(), Cargo::Write | Cargo::Gossip);
+        let arrives = message.blocked_by.is_none() && snapshot.is_up(message.to);
+        let is_first = is_copy && arrives && delivered.insert((message.to, message.carries));
+        is_first || chip.cargo() != Cargo::Gossip || chip.note.is_some()
+    });
 }
 
 /// Returns true if a log is sent again to a follower that has the write already. The chip would
@@ -208,8 +225,10 @@ pub(super) fn recent_drops(snapshot: &Snapshot) -> impl Iterator<Item = &Dropped
     snapshot.dropped_messages.iter().filter(|dropped| {
         let matters = match cargo(dropped.kind, dropped.carries) {
             Cargo::Write | Cargo::Answer => true,
-            // Gossip tries a replica that is down again and again, with or without new data.
-            Cargo::Gossip => dropped.reason != DropReason::Down,
+            // Periodic gossip that does not arrive has had no chip.
+            Cargo::Gossip => {
+                dropped.reason != DropReason::Down && snapshot.view.settings.anti_entropy.is_none()
+            }
             Cargo::Signal(_) => false,
         };
         matters && !snapshot.has_question()
@@ -271,17 +290,21 @@ impl Chip {
                 colour: state
                     .map(|state| colour_of(&state.value))
                     .unwrap_or_default(),
-                ..grey(&text)
+                ..grey(&(view.key_prefix(" ") + &text))
             };
         }
 
         let number = format!("v{}", version.number);
-        let mut forms = vec![format!("{text} {number}"), number];
+        let mut forms = if view.is_one_of_several {
+            vec![view.with_key(&text), view.key_prefix("")]
+        } else {
+            vec![format!("{text} {number}"), number]
+        };
         let purpose = match self.message.kind {
             MessageKind::Hint => Some("hint"),
             MessageKind::ReadReply | MessageKind::ForwardReply => Some("answer"),
             MessageKind::Repair => Some("repair"),
-            _ if views.len() > 1 => Some(snapshot.key_name(version.key)),
+
             _ => None,
         };
         if self.cargo() == Cargo::Gossip {

@@ -1,5 +1,7 @@
 //! The clients above the cards, each with its last operation and the answer.
 
+use std::time::Duration;
+
 use laggard_explain::sentences::{is_second_person, short_duration, times_label};
 use laggard_live::{AnswerCount, Snapshot, sentences::countdown_text};
 use laggard_run::check::run_history::{Point, RunOperation};
@@ -20,6 +22,7 @@ use ratatui::{
 };
 
 use super::{
+    acting_client::{ActingClient, MAX_NAME_WIDTH},
     canvas::Canvas,
     client_notes::ClientNote,
     key_view::{KeyView, colour_of, short_version},
@@ -30,7 +33,10 @@ use super::{
 const SEARCHED_OPERATIONS: usize = 64;
 /// At most this many siblings of an answer get a chip.
 const MAX_ANSWER_CHIPS: usize = 2;
-const MAX_NAME_WIDTH: usize = 12;
+/// Under a workload, the user's operation stays in view for this wall time after its answer.
+const OWN_OPERATION_TIME: Duration = Duration::from_secs(5);
+/// The number of recent operations that are searched for the user's own.
+const SEARCHED_FOR_OWN: usize = 1_000;
 /// An operation that needs more answers than this shows their number instead of a dot for each.
 const MAX_DOTS: usize = 5;
 /// The number of free columns between the texts of two clients.
@@ -47,7 +53,7 @@ enum Detail {
     /// The client, the verb and the verdict. The value stands in for the verdict of a fresh read
     /// and of a plain write.
     Verdict,
-    /// Only the verdict, in at most nine columns.
+    /// The same without the client.
     Least,
 }
 
@@ -65,7 +71,7 @@ impl Detail {
 #[derive(Debug, Clone)]
 pub(super) struct ClientLine {
     pub(super) node: NodeId,
-    client: ClientId,
+    pub(super) client: ClientId,
     /// The operation that the line describes, or `None` if the line only names clients that have
     /// done nothing yet.
     pub(super) operation: Option<OperationId>,
@@ -75,6 +81,8 @@ pub(super) struct ClientLine {
     pub(super) is_balanced: bool,
     /// True if the network has dropped the request of the operation, or the answer to it.
     has_lost_message: bool,
+    /// True if the line has the mark of the acting client.
+    pub(super) is_marked: bool,
 }
 
 impl ClientLine {
@@ -88,6 +96,32 @@ impl ClientLine {
             forms: Detail::ALL.map(|_| styles.span(&name, ColourRole::Dim).into()),
             is_balanced: false,
             has_lost_message: false,
+            is_marked: false,
+        }
+    }
+
+    /// Marks the name if the line is about the acting client.
+    pub(super) fn mark_if_of(&mut self, acting: &ActingClient, styles: Styles<'_>) {
+        if self.client != acting.id {
+            return;
+        }
+        self.is_marked = true;
+        let name = self.shortest_named_form().spans[0].clone();
+        for form in &mut self.forms {
+            if let Some(span) = form.spans.iter_mut().rfind(|span| **span == name) {
+                *span = acting.mark(styles);
+            }
+        }
+    }
+
+    /// Appends the line of the acting client, which stands at the same replica.
+    pub(super) fn follow_by(&mut self, acting: &Self) {
+        for (form, mark) in self.forms[..Detail::Least as usize]
+            .iter_mut()
+            .zip(&acting.forms)
+        {
+            form.push_span("  ");
+            form.extend(mark.spans.iter().cloned());
         }
     }
 
@@ -129,29 +163,52 @@ impl ClientLine {
     }
 }
 
-/// Returns the operations of the shown keys, the newest first.
+/// Returns the operations of the shown keys, the newest first. The user's own operation comes before
+/// those of a workload, which are left out if they are too many to follow.
 pub(super) fn recent_operations(
     views: &[KeyView],
 ) -> impl Iterator<Item = (&KeyView, &RunOperation)> {
-    views[0]
-        .snapshot
-        .operations
-        .operations
-        .iter()
-        .rev()
+    let snapshot = &views[0].snapshot;
+    let own = own_operation(snapshot);
+    let is_busy = snapshot.is_busy();
+    let newest_first = snapshot.operations.operations.iter().rev();
+    let others = newest_first.filter(move |other| own.is_none_or(|own| own.op != other.op));
+    own.into_iter()
+        .chain(others)
         .filter_map(|operation| {
             let view = views.iter().find(|view| view.key() == operation.key)?;
             Some((view, operation))
         })
         .take(SEARCHED_OPERATIONS)
+        .filter(move |(_, operation)| !is_busy || !operation.by_workload)
 }
 
-/// Returns at most one line for each replica, the newest first.
+/// Returns the user's last operation, while a running workload must not push it out of view.
+pub(super) fn own_operation(snapshot: &Snapshot) -> Option<&RunOperation> {
+    if !snapshot.run.simulation().workload_running() {
+        return None;
+    }
+    let newest_first = snapshot.operations.operations.iter().rev();
+    let own = newest_first
+        .take(SEARCHED_FOR_OWN)
+        .find(|operation| !operation.by_workload)?;
+    let now = snapshot.view.position.time;
+    let is_recent =
+        |end: Point| now.since(end.time()) <= snapshot.speed.virtual_span(OWN_OPERATION_TIME);
+    own.returned.is_none_or(is_recent).then_some(own)
+}
+
+/// Returns at most one line for each replica, the newest first. The `acting` client may have
+/// one more.
 ///
 /// A client appears only with its last read and its last write, because an older operation would
 /// look like the present answer. It appears only on its present side of a partition. An
 /// older operation that still waits shares the longest form of its replica's line.
-pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientLine> {
+pub(super) fn client_lines(
+    views: &[KeyView],
+    acting: Option<&ActingClient>,
+    styles: Styles<'_>,
+) -> Vec<ClientLine> {
     let snapshot = &views[0].snapshot;
     let mut lines: Vec<ClientLine> = Vec::new();
     let mut readers = Vec::new();
@@ -192,6 +249,11 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
         }
     }
 
+    if let Some(acting) = acting
+        && mark_acting_client(&mut lines, acting, snapshot, styles)
+    {
+        busy_clients.push(acting.id);
+    }
     // Of several idle clients at one replica, one with a note gets the line.
     let mut clients: Vec<_> = snapshot.view.active_clients().collect();
     clients.shared_sort_by_key(|(client, view)| ClientNote::of(*client, view, snapshot).is_none());
@@ -204,8 +266,31 @@ pub(super) fn client_lines(views: &[KeyView], styles: Styles<'_>) -> Vec<ClientL
             lines.push(ClientLine::idle(client, node, snapshot, styles));
         }
     }
+
     add_notes(&mut lines, snapshot, styles);
     lines
+}
+
+/// Marks the line of the acting client at its replica, or adds one there. Only the latest operation
+/// matters more. Returns false if the client gets no mark.
+fn mark_acting_client(
+    lines: &mut Vec<ClientLine>,
+    acting: &ActingClient,
+    snapshot: &Snapshot,
+    styles: Styles<'_>,
+) -> bool {
+    let own = lines
+        .iter()
+        .position(|line| (line.client, line.node) == (acting.id, acting.node));
+    let mut line = match own {
+        Some(index) => lines.remove(index),
+        // A sentence of the script is about the operations, so the mark takes no room from them.
+        None if snapshot.script.said.is_some() && !lines.is_empty() => return false,
+        None => ClientLine::idle(acting.id, acting.node, snapshot, styles),
+    };
+    line.mark_if_of(acting, styles);
+    lines.insert(own.unwrap_or(lines.len()).min(1), line);
+    true
 }
 
 /// Shows the cuts and the ordered losses of each client. A client without a line of its own shares
@@ -261,23 +346,35 @@ pub(super) fn operation_line(
 ) -> Option<ClientLine> {
     let node = *operation.contacts.last()?;
     let place = view.snapshot.replica_of_operation(operation)?;
-    let lost = view.snapshot.lost_message(operation);
-    let words = OperationWords {
-        view,
-        operation,
-        node,
-        styles,
-        lost,
-        is_faded: is_outdated(view, operation, node),
-    };
+    let words = OperationWords::new(view, operation, node, styles);
     Some(ClientLine {
         node: place,
         client: operation.client,
         operation: Some(operation.op),
         forms: Detail::ALL.map(|detail| words.line(detail)),
         is_balanced: place == node && went_through_balancer(&view.snapshot, operation),
-        has_lost_message: lost.is_some() && !words.is_faded,
+        has_lost_message: words.lost.is_some() && !words.is_faded,
+        is_marked: false,
     })
+}
+
+/// Returns the verb and the value of an operation, however old it is: `read green`.
+pub(super) fn deed(
+    view: &KeyView,
+    operation: &RunOperation,
+    node: NodeId,
+    styles: Styles<'_>,
+) -> Line<'static> {
+    let words = OperationWords {
+        is_faded: false,
+        ..OperationWords::new(view, operation, node, styles)
+    };
+    let verb = words.verb_for(&view.snapshot.client_name(operation.client));
+    let mut line = Line::from(styles.span(verb, ColourRole::Text));
+    for chip in words.chips(Detail::Brief) {
+        line.extend([Span::raw(" "), chip]);
+    }
+    line
 }
 
 /// Returns how long a client waited for an answer that did not come at once: `· took 280 ms`.
@@ -343,9 +440,32 @@ struct OperationWords<'a> {
     lost: Option<ClientMessage>,
     /// The result of [`is_outdated`].
     is_faded: bool,
+    /// The word for what is wrong with a read.
+    anomaly: Option<&'static str>,
 }
 
-impl OperationWords<'_> {
+impl<'a> OperationWords<'a> {
+    fn new(
+        view: &'a KeyView,
+        operation: &'a RunOperation,
+        node: NodeId,
+        styles: Styles<'a>,
+    ) -> Self {
+        let snapshot = &view.snapshot;
+        let is_faded = is_outdated(view, operation, node);
+        let is_judged = operation.act.is_read() && !is_faded && !snapshot.has_question();
+        let incident = is_judged.then(|| snapshot.incident_of(operation)).flatten();
+        Self {
+            view,
+            operation,
+            node,
+            styles,
+            lost: snapshot.lost_message(operation),
+            is_faded,
+            anomaly: incident.map(|incident| incident.kind.word()),
+        }
+    }
+
     fn line(&self, detail: Detail) -> Line<'static> {
         let is_faded = self.is_faded;
         let role = |role| if is_faded { ColourRole::Dim } else { role };
@@ -356,17 +476,15 @@ impl OperationWords<'_> {
             parts.push(self.styles.span(name, role(ColourRole::Title)));
         }
         let mut outcome = self.outcome(detail);
-        if detail == Detail::Verdict && self.is_plain_write() {
+        if detail >= Detail::Verdict && self.is_plain_write() {
             outcome.clear();
         }
         let chips = self.chips(detail);
         let is_terse = detail >= Detail::Verdict && !outcome.is_empty();
-        if detail != Detail::Least || (chips.is_empty() && !is_terse) {
-            parts.push(
-                self.styles
-                    .span(self.verb_for(&name), role(ColourRole::Text)),
-            );
-        }
+        parts.push(
+            self.styles
+                .span(self.verb_for(&name), role(ColourRole::Text)),
+        );
         if !is_terse {
             parts.extend(chips);
         }
@@ -436,7 +554,12 @@ impl OperationWords<'_> {
             KeyOperation::Read if self.is_faded => ("reads", read, "had read"),
             KeyOperation::Read => ("reads", read, "read"),
             KeyOperation::Write { value, .. } if value.is_tombstone() => {
-                ("deletes", "delete", "deleted it")
+                let past = if self.view.is_one_of_several {
+                    "deleted"
+                } else {
+                    "deleted it"
+                };
+                ("deletes", "delete", past)
             }
             KeyOperation::Write { .. } => ("writes", "write", "wrote"),
             KeyOperation::Update(CrdtUpdate::Add(_)) => ("adds", "add", "added"),
@@ -461,17 +584,32 @@ impl OperationWords<'_> {
         };
 
         let plain = |text: &str| Span::raw(clip(text, width, "…"));
+        let with_key =
+            |text: String| Span::raw(self.view.key_prefix(": ") + &clip(&text, width, "…"));
         match (&*self.operation.act, &self.operation.answer) {
-            (KeyOperation::Write { value, .. }, _) if value.is_tombstone() => Vec::new(),
+            (KeyOperation::Write { value, .. }, _) if value.is_tombstone() => Vec::from_iter(
+                self.view
+                    .is_one_of_several
+                    .then(|| Span::raw(self.view.key_prefix(""))),
+            ),
+            // The banner of a failure stands in the row of its key, so a short line can do without the key.
+            (KeyOperation::Write { value, .. }, Some(answer))
+                if detail == Detail::Bare && !answer.is_ok() && !self.is_faded =>
+            {
+                vec![
+                    self.styles
+                        .chip(&colour_of(value), self.view.labels.short(value, width)),
+                ]
+            }
             (KeyOperation::Write { value, .. }, _) => vec![self.value_chip(value, width)],
             (KeyOperation::Update(CrdtUpdate::Add(element) | CrdtUpdate::Remove(element)), _) => {
-                vec![plain(&element.to_string())]
+                vec![with_key(element.to_string())]
             }
-            (KeyOperation::Update(update), _) => vec![plain(&update.to_string())],
+            (KeyOperation::Update(update), _) => vec![with_key(update.to_string())],
             (KeyOperation::Read, Some(OperationOutcome::Found(found))) => {
                 let versions = found.versions();
                 if versions.iter().all(|version| version.value.is_tombstone()) {
-                    return vec![self.styles.grey_chip("nothing")];
+                    return vec![self.styles.grey_chip(self.view.with_key("nothing"))];
                 }
                 if detail >= Detail::Verdict && versions.len() > 1 {
                     return vec![Span::raw(format!("{} values", versions.len()))];
@@ -490,7 +628,7 @@ impl OperationWords<'_> {
     }
 
     fn value_chip(&self, value: &Value, width: usize) -> Span<'static> {
-        let label = self.view.labels.short(value, width);
+        let label = self.view.with_key(&self.view.labels.short(value, width));
         if self.is_faded {
             self.styles.faded_chip(&colour_of(value), label)
         } else {
@@ -505,12 +643,10 @@ impl OperationWords<'_> {
         let trouble = |word: &str| OutcomeWord::new(word, ColourRole::Trouble);
         let attempts = operation.attempts.as_ref();
         let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
-        let shows_staleness =
-            operation.staleness.is_some() && !self.is_faded && !snapshot.has_question();
+
         let mut words = match operation.answer.as_ref().or(failure) {
             None => self.progress(detail),
-            Some(OperationOutcome::Found(_)) if shows_staleness => vec![trouble("STALE")],
-            Some(OperationOutcome::Found(_)) => Vec::new(),
+            Some(OperationOutcome::Found(_)) => self.anomaly.map(trouble).into_iter().collect(),
             Some(OperationOutcome::Written(_)) => vec![OutcomeWord::new("OK", ColourRole::Text)],
             Some(OperationOutcome::Waited {
                 replicas, wanted, ..
@@ -707,7 +843,9 @@ pub(super) fn is_outdated(view: &KeyView, operation: &RunOperation, node: NodeId
     if snapshot.hidden_replica() == Some(node) {
         return matches!(operation.answer, Some(OperationOutcome::Found(_)));
     }
-    if is_lost || has_just_read(snapshot, operation) {
+    let is_own =
+        !operation.by_workload && own_operation(snapshot).is_some_and(|own| own.op == operation.op);
+    if is_lost || is_own || has_just_read(snapshot, operation) {
         return false;
     }
     if let (Some(_), Some(OperationOutcome::Found(found))) = (operation.cached, &operation.answer) {
@@ -760,7 +898,7 @@ pub(super) fn draw_lines(
     // The name of an idle client is dropped before any answer is cut to its shortest form.
     let answers = lines
         .iter()
-        .filter(|anchored| anchored.line.operation.is_some())
+        .filter(|anchored| anchored.line.operation.is_some() || anchored.line.is_marked)
         .count();
     for count in (1..=lines.len()).rev() {
         let shown = &lines[..count];

@@ -40,7 +40,11 @@ impl<'a> CounterSums<'a> {
     pub(super) fn new(scene: &'a Scene<'a>, cards: &'a [Placement]) -> Option<Self> {
         let view = scene.focus();
         let records = || scene.snapshot.run.ledger().records(view.key());
-        let is_shown_alone = scene.views.len() == 1 && is_counter(scene, view.key());
+        let counters = scene
+            .views
+            .iter()
+            .filter(|view| is_counter(scene, view.key()));
+        let is_shown_alone = counters.count() == 1 && is_counter(scene, view.key());
         if !is_shown_alone || records().count() != view.update_count() {
             return None;
         }

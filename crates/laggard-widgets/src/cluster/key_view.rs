@@ -9,11 +9,12 @@ use laggard_sim::{
     action::Membership,
     data::{ConflictResolution, CrdtState, CrdtUpdate, KeyState, Value, Version},
 };
+use laggard_support::text::clip;
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::text::Line;
 
 use super::{
-    card::{Card, CardVersion, Face, SetChange, SetElement, Sibling, Standing},
+    card::{Card, CardVersion, Face, MAX_KEY_WIDTH, SetChange, SetElement, Sibling, Standing},
     labels::ValueLabels,
 };
 use crate::{absence::absence_word, members::waits_for_copy};
@@ -25,6 +26,8 @@ const NOTE_VALUE_WIDTH: usize = 8;
 pub(super) struct KeyView {
     pub(super) snapshot: Snapshot,
     pub(super) labels: ValueLabels,
+    /// True if the picture has other keys too, so that a value needs the name of its key.
+    pub(super) is_one_of_several: bool,
 }
 
 /// Returns the text that decides the colour of a value. A deleted value is grey.
@@ -54,12 +57,26 @@ pub(super) fn short_version(snapshot: &Snapshot, write: WriteId) -> String {
 }
 
 impl KeyView {
-    pub(super) fn new(snapshot: &Snapshot, key: KeyId) -> Self {
+    pub(super) fn new(snapshot: &Snapshot, key: KeyId, is_one_of_several: bool) -> Self {
         let snapshot = snapshot.with_focus(key);
         Self {
             labels: ValueLabels::of(&snapshot, snapshot.focus),
             snapshot,
+            is_one_of_several,
         }
+    }
+
+    /// Returns the text of a value, with its key if the picture has several: `home=3`.
+    pub(super) fn with_key(&self, value: &str) -> String {
+        self.key_prefix("=") + value
+    }
+
+    /// Returns the name of the key and `separator` if the picture has several keys, and else nothing.
+    pub(super) fn key_prefix(&self, separator: &str) -> String {
+        if !self.is_one_of_several {
+            return String::new();
+        }
+        clip(self.snapshot.key_name(self.key()), MAX_KEY_WIDTH, "…") + separator
     }
 
     pub(super) fn key(&self) -> KeyId {
@@ -68,6 +85,15 @@ impl KeyView {
 
     pub(super) fn held(&self, node: NodeId) -> &KeyState {
         self.snapshot.run.simulation().held(node, self.key())
+    }
+
+    /// Returns the text of the newest value that a replica holds.
+    pub(super) fn newest_value(&self) -> Option<String> {
+        let versions = self
+            .snapshot
+            .node_ids()
+            .flat_map(|node| self.held(node).versions());
+        Some(versions.max_by_key(|version| version.id)?.value.to_string())
     }
 
     /// Returns the state that a replica's card shows. This is what the replica holds, without the
@@ -397,8 +423,8 @@ impl KeyView {
         (was_held && holds_winner && record.version.id != winner).then_some(&record.version.value)
     }
 
-    /// Returns the badges of a card: an uncommitted write, hints, held-back writes and a false
-    /// suspicion. Each has several forms, the longest first.
+    /// Returns the badges of a card: an uncommitted write, hints, held-back writes and an
+    /// idempotency key. Each has several forms, the longest first.
     fn badges(&self, node: NodeId, styles: Styles<'_>) -> Vec<Vec<Line<'static>>> {
         let snapshot = &self.snapshot;
         let replica = snapshot.replica(node);
@@ -422,22 +448,24 @@ impl KeyView {
 
         badges.extend(self.idempotency_badge(node, styles));
 
-        let suspected = replica
-            .believes_down
-            .iter()
-            .find(|other| snapshot.is_up(**other) && !waits_for_copy(snapshot, **other));
-        if let Some(other) = suspected
-            && snapshot.is_up(node)
-        {
-            let name = snapshot.replica_name(*other);
-            let forms = [
-                format!("thinks {name} is down"),
-                format!("{name} down?"),
-                "down?".to_owned(),
-            ];
-            badges.push(forms.map(|form| Line::from(text(form))).into());
-        }
         badges
+    }
+
+    /// Returns the forms of a badge for a replica that wrongly believes another one to be down.
+    pub(super) fn suspicion(&self, node: NodeId, styles: Styles<'_>) -> Option<Vec<Line<'static>>> {
+        let snapshot = &self.snapshot;
+        let mut suspects = snapshot.replica(node).believes_down.iter();
+        let other =
+            suspects.find(|other| snapshot.is_up(**other) && !waits_for_copy(snapshot, **other))?;
+        let name = snapshot.replica_name(*other);
+        let forms = [
+            format!("thinks {name} is down"),
+            format!("{name} down?"),
+            "down?".to_owned(),
+        ];
+        let line = |form| Line::from(styles.span(form, ColourRole::Text));
+        (snapshot.is_up(node) && snapshot.hidden_replica() != Some(node))
+            .then(|| forms.map(line).into())
     }
 
     /// Returns the forms of a badge for a replica that stores the idempotency key of the last

@@ -58,6 +58,8 @@ enum Topic {
     PickedLink,
     Primary,
     Sides,
+    /// The operations that make the latest one an anomaly.
+    EarlierSteps,
     Counts,
     Quorums,
     Transfer,
@@ -72,7 +74,7 @@ impl Topic {
     /// Returns the place of the topic's paragraph in a column.
     fn paragraph(self) -> u8 {
         match self {
-            Self::LatestOperation | Self::OlderOperations => 0,
+            Self::EarlierSteps | Self::LatestOperation | Self::OlderOperations => 0,
             Self::Quorums => 1,
             Self::Cuts | Self::PickedLink | Self::Sides => 2,
             Self::Counts | Self::MoreCounts | Self::Outages => 3,
@@ -263,8 +265,19 @@ impl<'a> Legend<'a> {
     /// next row.
     fn add_operations(&self, entries: &mut Entries, is_column: bool) {
         let latest = self.scene.clients.first().and_then(|line| line.operation);
+        let story = self.scene.story.iter().filter(|story| story.is_long());
+        let earlier = story
+            .flat_map(|story| &story.steps)
+            .filter(|step| Some(step.operation) != latest);
+        for step in earlier.clone() {
+            entries.add(Topic::EarlierSteps, vec![step.line()]);
+        }
         for client in self.clients {
             let topic = match client.operation {
+                Some(operation) if earlier.clone().any(|step| step.operation == operation) => {
+                    continue;
+                }
+                None if client.is_marked => Topic::OlderOperations,
                 None => Topic::Selection,
                 operation if operation == latest => Topic::LatestOperation,
                 Some(_) => Topic::OlderOperations,
@@ -534,7 +547,7 @@ fn column(entries: Vec<Entry>, rows: usize) -> Vec<Line<'static>> {
         blanks = rest;
         kept.push(entry);
     }
-    kept.shared_sort_by_key(|entry| entry.topic.paragraph());
+    kept.shared_sort_by_key(|entry| (entry.topic.paragraph(), entry.topic != Topic::EarlierSteps));
     let mut lines = Vec::new();
     let mut paragraph = None;
     for entry in kept {

@@ -172,7 +172,7 @@ impl LetterSize {
     }
 }
 
-fn column_bits(rows: &str, x: usize) -> u16 {
+pub(super) fn column_bits(rows: &str, x: usize) -> u16 {
     let mut bits = 0;
     for (y, row) in rows.split(' ').enumerate() {
         if row.as_bytes().get(x) == Some(&b'#') {
@@ -220,7 +220,7 @@ impl Widget for BlockLetters<'_> {
     }
 }
 
-fn inverted(style: Style) -> Style {
+pub(super) fn inverted(style: Style) -> Style {
     if style.add_modifier.contains(Modifier::REVERSED) {
         style.remove_modifier(Modifier::REVERSED)
     } else {

@@ -3,9 +3,11 @@
 //! dot marks the commit point that the replica knows, and the entries after it are in brackets.
 //! Notes below say what the replica waits for, and what its monitor believes.
 //!
+//! While the entries would only repeat the cards, just the notes are drawn.
+//!
 //! ```text
-//! log  #1   #2 bob           log  #1  [#2 bob]      log  #1  ● [#2 bob]
-//!       ╰─  #2 alice  × LOST applies #2 in 350 ms   #2 is not committed
+//! log  free   bob            log  free  [bob]       log  free  ● [bob]
+//!      ╰─  alice  × LOST     applies in 350 ms      1 is not committed
 //! ```
 
 mod entries;
@@ -129,6 +131,9 @@ impl<'a> ReplicaLogs<'a> {
             Token::of_latest_client(self.snapshot)
         };
 
+        let has_entries = token.is_some()
+            || (0..logs.len()).any(has_branch)
+            || logs.iter().flatten().any(|log| self.adds_to_card(log));
         let mut columns = Vec::new();
         // The right end of the branches drawn so far. Where a branch passes under a card, that
         // card's notes begin one row lower.
@@ -164,6 +169,9 @@ impl<'a> ReplicaLogs<'a> {
                     is_under_branch: branches_end > card.x,
                 };
                 column.rows = self.rows(notes, token.as_ref(), room);
+                if !has_entries {
+                    column.rows[0] = Line::default();
+                }
             }
             if let Some(row) = column.rows.get(1) {
                 branches_end = branches_end.max(card.x.saturating_add(cells(row.width())));
@@ -171,6 +179,22 @@ impl<'a> ReplicaLogs<'a> {
             columns.push(column);
         }
         columns
+    }
+
+    /// Returns true if the entries of `log` show something that its card does not.
+    fn adds_to_card(&self, log: &LogView) -> bool {
+        // Under a workload, the row of a server that applies its log later would blink.
+        let may_wait = self.snapshot.view.settings.sql().is_some()
+            && self.snapshot.run.simulation().workload_running();
+        let has_other_key = log
+            .entries
+            .iter()
+            .any(|entry| self.keys.text_of(&entry.version).is_none());
+        may_wait
+            || has_other_key
+            || log.applied < log.length
+            || log.committed.is_some()
+            || log.diverged_from.is_some()
     }
 
     /// Returns the width of a log. It may take one column of the gap before a wall.
@@ -239,7 +263,10 @@ impl<'a> ReplicaLogs<'a> {
             return forms.map(|form| Line::from(text(form))).into();
         };
         let Some(anchor) = entries.anchor(entry.number) else {
-            return vec![Line::from(text(format!("{name}: #{}", entry.number)))];
+            return vec![Line::from(text(format!(
+                "{name}: v{}",
+                entry.version.number
+            )))];
         };
 
         let indented =

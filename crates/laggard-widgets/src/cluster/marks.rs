@@ -31,8 +31,8 @@ impl Mark {
 
     /// Returns the mark of a replica that has a verdict, for a cell that has no room for its banner.
     pub(super) fn of_verdict(scene: &Scene<'_>, node: NodeId) -> Option<Self> {
-        scene.verdict_at(VerdictPlace::Replica(node), scene.focus().key())?;
-        Some(Self::new(&[" ! ", "!"], Some(scene.styles.alarm())))
+        let banner = scene.verdict_at(VerdictPlace::Replica(node), scene.focus().key())?;
+        Some(Self::new(&[" ! ", "!"], Some(banner.style(scene.styles))))
     }
 
     /// Returns the mark of a replica that has acknowledged the write or answered the read.

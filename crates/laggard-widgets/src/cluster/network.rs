@@ -18,7 +18,7 @@ pub(super) mod surface;
 mod traffic;
 pub(super) mod walls;
 
-use laggard_sim::{MessageId, NodeId, SharedSort};
+use laggard_sim::{KeyId, MessageId, NodeId, SharedSort};
 use laggard_term::theme::ColourRole;
 use ratatui::{
     layout::{Position, Rect},
@@ -46,6 +46,8 @@ pub struct NetworkLayout {
     pub walls: Vec<Rect>,
     /// The rows of each layer of a row of cards, from the top.
     pub layers: Vec<(Layer, Rect)>,
+    /// The keys on the cards, from the top. The list is empty if the replicas are too small for cards.
+    pub keys: Vec<KeyId>,
 }
 
 /// A part of the picture that has rows of its own.
@@ -190,6 +192,18 @@ impl Network<'_> {
             None if link.is_unusual() => (1, plain(ColourRole::Dim)),
             None => (0, plain(ColourRole::Border)),
         }
+    }
+
+    /// Returns true if another link runs along the line of `wire`.
+    fn is_shared(&self, wire: &Wire<'_>) -> bool {
+        let [_, start, end, _] = wire.route.corners;
+        let others = self
+            .wires
+            .iter()
+            .filter(|other| other.link.ends != wire.link.ends);
+        others
+            .flat_map(|other| &other.route.corners[1..3])
+            .any(|corner| [start, end].contains(corner))
     }
 
     fn wire_between(&self, one: NodeId, other: NodeId) -> Option<&Wire<'_>> {

@@ -2,7 +2,7 @@
 //! is below the replicas that answered the following read. The read is fresh if the two quorums share
 //! a replica.
 
-use std::cmp::Reverse;
+use std::{cmp::Reverse, slice};
 
 use laggard_explain::sentences::possessive;
 use laggard_run::check::run_history::RunOperation;
@@ -11,7 +11,7 @@ use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{
     banner::{Banner, Tone},
-    clients::{is_outdated, recent_operations},
+    clients::{is_outdated, own_operation, recent_operations},
     placement::{Placement, row_along},
     scene::Scene,
 };
@@ -31,13 +31,19 @@ impl<'a> Quorums<'a> {
     pub(super) fn of(scene: &'a Scene<'_>) -> Self {
         let snapshot = scene.snapshot;
         let has_quorums = snapshot.view.settings.protocol.has_no_leader();
-        let is_busy = snapshot.has_fast_workload();
-        if !has_quorums || is_busy || scene.has_cache() || scene.views.len() > 1 {
+
+        if !has_quorums || scene.has_cache() || scene.shows_loss() {
             return Self::default();
         }
 
         let mut quorums = Self::default();
-        for (_, operation) in recent_operations(&scene.views) {
+        // The banners of a workload would blink, so only the user's own operation gets one.
+        let has_workload = snapshot.run.simulation().workload_running();
+        let own = own_operation(snapshot).map(|own| own.op);
+        let recent = recent_operations(slice::from_ref(scene.focus()));
+        for (_, operation) in
+            recent.filter(|(_, operation)| !has_workload || Some(operation.op) == own)
+        {
             if !operation.act.is_read() {
                 quorums.write = Some(operation);
                 break;

@@ -19,6 +19,7 @@ use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Position, Rect},
+    text::Line,
     widgets::{Clear, Widget},
 };
 use unicode_width::UnicodeWidthStr;
@@ -33,6 +34,7 @@ use super::{
         Layer, Network, NetworkLayout, arcs::Stop, links::Link, surface::Surface, walls::Walls,
     },
     placement::{Placement, row_along},
+    printed::draw_printed_lines,
     quorum::Quorums,
     ring::{KeyRing, MIN_RING_HEIGHT},
     scene::{CardLabels, Scene},
@@ -48,8 +50,10 @@ const MIN_CARD_WIDTH: u16 = 11;
 const MAX_CARD_WIDTH: u16 = 96;
 /// The usual height of a card, which has room for a verdict in block letters.
 pub(super) const CARD_HEIGHT: u16 = 8;
-/// The smallest height of a card whose block letters have a margin.
-pub(super) const LOW_CARD_HEIGHT: u16 = 7;
+/// A narrower card has no room for letters of twice the size, so more rows would stay empty.
+const MIN_WIDTH_FOR_DOUBLING: u16 = 42;
+/// The banner of a narrower card has no room for the name of a guarantee.
+const MIN_WIDTH_FOR_GUARANTEE: u16 = 22;
 /// A narrower card would hold block letters for hardly any value.
 const MIN_WIDTH_FOR_LETTERS: u16 = 16;
 /// The height of a card that has room for a verdict of three rows.
@@ -123,6 +127,8 @@ pub(super) struct CardRow<'a> {
     area: Rect,
     /// The columns of each card, from left to right.
     columns: Vec<Placement>,
+    /// The width of a card beside a wall. The letters suit it, so that a partition does not change them.
+    least_width: u16,
     /// The column of each wall.
     walls: Vec<u16>,
     /// The columns of the box of each zone. A zone that a wall divides has a box on each side.
@@ -147,11 +153,17 @@ impl<'a> CardRow<'a> {
             _ => 3,
         };
         // A wall has a margin on each side, in which the edge of a zone's box stands.
-        let margin = if gap == 1 { 1 } else { 2 };
+        let margin = if gap == 1 || (gap == 2 && !scene.has_zones()) {
+            1
+        } else {
+            2
+        };
         let border_gap = 2 * margin + 1;
         let outer_margin = margin * u16::from(scene.has_zones());
         let gaps = (count - 1 - borders) * gap + borders * border_gap + 2 * outer_margin;
         let width = (area.width.checked_sub(gaps)? / count).min(MAX_CARD_WIDTH);
+        let first_wall = (border_gap - gap) * u16::from(borders == 0);
+        let least_width = width.min(area.width.saturating_sub(gaps + first_wall) / count);
         // Walls may push the cards up to two columns below their minimum width, so that a partition
         // does not change the arrangement.
         if (area.width + 1) / count <= MIN_CARD_WIDTH || width + 2 < MIN_CARD_WIDTH {
@@ -188,6 +200,7 @@ impl<'a> CardRow<'a> {
             scene,
             area,
             columns,
+            least_width,
             walls,
             zones,
             ring,
@@ -249,7 +262,9 @@ impl<'a> CardRow<'a> {
         if prefers_stems && heights.stems == 0 {
             heights.stems = budget.take(client_rows);
         }
-        below += budget.take(row_if(has_wires));
+        // The score of a workload takes its row from the wires, so that the cards keep their height.
+        let has_score = scene.snapshot.run.simulation().has_had_workload();
+        below += budget.take(row_if(has_wires && !has_score));
         heights.cards += budget.take_up_to(SMALL_CARD_HEIGHT - heights.cards);
         let width = self.columns[0].area.width;
         let has_letters = width >= MIN_WIDTH_FOR_LETTERS;
@@ -258,24 +273,19 @@ impl<'a> CardRow<'a> {
         below +=
             budget.take_up_to(ZONE_HEIGHT_BELOW * row_if(needs_zone_rows) + row_if(has_details));
         heights.ring_gap = budget.take(row_if(heights.ring > 0));
-        let usual = if has_letters {
-            CARD_HEIGHT
-        } else {
-            LOW_CARD_HEIGHT
-        };
+
         // The last row of a program's card has its printed line.
-        let usual = usual + row_if(scene.snapshot.runs_program());
+        let usual = CARD_HEIGHT + row_if(scene.snapshot.runs_program());
         heights.cards += budget.take_up_to(usual - heights.cards);
 
         budget.take_up_to((FULL_HEIGHT_BELOW * row_if(has_wires)).saturating_sub(below + 1));
         if heights.stems == 0 {
             heights.stems = budget.take(client_rows);
         }
-        // A row is twice as high as a column is wide, so a card is at most a third higher than wide.
-        let tallest = (width * 2 / 3).clamp(usual, DOUBLED_CARD_HEIGHT);
+
         // Under a workload the cards change all the time, and larger ones would only flash more.
-        if scene.snapshot.scenario.workload.is_none() {
-            heights.cards += budget.take_up_to(tallest - heights.cards);
+        if self.least_width >= MIN_WIDTH_FOR_DOUBLING && !has_score {
+            heights.cards += budget.take_up_to(DOUBLED_CARD_HEIGHT - heights.cards);
         }
         heights
     }
@@ -339,6 +349,7 @@ impl<'a> CardRow<'a> {
             ),
         };
         let lines = draw_clients(scene, anchors, &walls, client_rows, buffer);
+        self.draw_story(&lines, anchors, client_rows, buffer);
         self.draw_balancer(&lines, anchors, areas.balancer, buffer);
 
         for place in self.sliding(areas.names) {
@@ -346,7 +357,13 @@ impl<'a> CardRow<'a> {
             scene.draw_name(place, Vec::new(), buffer);
         }
         let labels = self.card_labels(has_banners.then_some(&quorums));
-        scene.draw_keys(&self.sliding(areas.cards), &labels, buffer);
+        let cards = draw_printed_lines(
+            scene.snapshot,
+            &self.sliding(areas.cards),
+            scene.styles,
+            buffer,
+        );
+        scene.draw_labelled_cards(&cards, &labels, self.least_width, buffer);
 
         let has_read_banner = has_banners && quorums.read.is_some();
         *layout = self.draw_below(areas, walls, has_read_banner, buffer);
@@ -359,6 +376,36 @@ impl<'a> CardRow<'a> {
         }
         places.extend(self.in_rows(areas.names.union(areas.cards)));
         places
+    }
+
+    /// Replaces the clients' `lines` with the story of an anomaly, unless they tell it already.
+    fn draw_story(
+        &self,
+        lines: &[ClientLine],
+        anchors: &[Placement],
+        area: Rect,
+        buffer: &mut Buffer,
+    ) {
+        let scene = self.scene;
+        let Some(story) = &scene.story else { return };
+        let has_line = |op| lines.iter().any(|line| line.operation == Some(op));
+        if !story.is_long() && story.steps.iter().all(|step| has_line(step.operation)) {
+            return;
+        }
+        let names_guarantee = self.least_width < MIN_WIDTH_FOR_GUARANTEE || scene.views.len() > 2;
+        let rows = story.rows(area.as_size(), names_guarantee, scene.styles);
+        let Some(width) = rows.iter().map(Line::width).max() else {
+            return;
+        };
+        Clear.render(area, buffer);
+        let mut canvas = Canvas::new(area, buffer);
+        let x = canvas.centred_on(
+            anchor_of(anchors, story.node).unwrap_or(middle(area)),
+            width,
+        );
+        for (y, row) in (area.y..).zip(rows) {
+            canvas.put(x, y, row);
+        }
     }
 
     /// Returns the banner of the newest verdict if its replica has no card, because it is only in the
@@ -552,8 +599,9 @@ fn draw_clients(
     area: Rect,
     buffer: &mut Buffer,
 ) -> Vec<ClientLine> {
+    let lines = one_for_each_replica(&scene.clients);
     let mut anchored = Vec::new();
-    for line in &scene.clients {
+    for line in &lines {
         if let Some(anchor) = anchor_of(cards, line.node) {
             anchored.push(AnchoredLine { line, anchor });
         }
@@ -585,6 +633,22 @@ fn draw_clients(
         drawn.extend(here[..count].iter().map(|anchored| anchored.line.clone()));
     }
     drawn
+}
+
+/// Joins the mark of the acting client to the line of another client at the same replica.
+fn one_for_each_replica(lines: &[ClientLine]) -> Vec<ClientLine> {
+    let mut joined: Vec<ClientLine> = Vec::new();
+    for line in lines {
+        match joined.iter_mut().find(|other| other.node == line.node) {
+            Some(other) if line.is_marked => other.follow_by(line),
+            Some(marked) => {
+                let acting = std::mem::replace(marked, line.clone());
+                marked.follow_by(&acting);
+            }
+            None => joined.push(line.clone()),
+        }
+    }
+    joined
 }
 
 fn anchor_of(places: &[Placement], node: NodeId) -> Option<u16> {

@@ -1,6 +1,9 @@
 //! Collects everything that the picture of the cluster shows, before it is arranged.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cell::RefCell,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use laggard_explain::sentences::short_duration;
 use laggard_live::Snapshot;
@@ -16,25 +19,26 @@ use laggard_term::{
 use ratatui::{buffer::Buffer, layout::Rect, text::Line, widgets::Widget};
 
 use super::{
+    ClusterPicture, MAX_OWNER_CARDS,
+    acting_client::ActingClient,
     banner::{Banner, Tone},
     canvas::first_fitting,
-    card::{Card, CardName, draw_cards},
+    card::{Card, CardName},
     chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded},
     clients::{ClientLine, client_lines},
     fork::Fork,
+    key_rows::KeyRows,
     key_view::KeyView,
     logs::ReplicaLogs,
-    other_keys::draw_bands,
     placement::Placement,
-    printed::draw_printed_lines,
     slide::Slide,
+    story::Story,
     verdict::{Verdict, VerdictPlace, verdicts},
 };
 use crate::{
     members::{membership_words, present_replicas, waits_for_copy},
     outage_label::OutageLabel,
     role_label::RoleLabel,
-    spacing::row_if,
 };
 
 /// Cards up to this width have only one blank column between them.
@@ -42,14 +46,16 @@ const NARROW_CARD_WIDTH: u16 = 15;
 
 /// In a narrower card, the role of a leader has no room beside the name.
 const MIN_WIDTH_FOR_ROLE: u16 = 20;
+const MAX_KEYS_BELOW_ROLE: usize = 3;
 
-/// The banner that some cards have besides their verdict.
+/// The banner that some cards have unless they have a verdict.
 pub(super) type CardLabels = BTreeMap<NodeId, Banner>;
 
 /// The options that the caller of the picture has set.
 #[derive(Debug, Clone, Default)]
 pub(super) struct SceneOptions {
     pub(super) selected: Option<NodeId>,
+    pub(super) acting: Option<ActingClient>,
     /// The keys to show. If it is empty, the snapshot chooses them.
     pub(super) keys: Vec<KeyId>,
     pub(super) note: Option<MessageNote>,
@@ -80,6 +86,11 @@ pub(super) struct Scene<'a> {
     pub(super) fork: Option<Fork<'a>>,
     /// The anomalies that get a banner, the newest first.
     pub(super) verdicts: Vec<Verdict>,
+    /// The operations that make up the newest verdict, if there are several.
+    pub(super) story: Option<Story>,
+    pub(super) acting: Option<ActingClient>,
+    /// The keys that the cards have had room for. It is empty until cards are drawn.
+    pub(super) drawn_keys: RefCell<Vec<KeyId>>,
 }
 
 impl<'a> Scene<'a> {
@@ -100,22 +111,23 @@ impl<'a> Scene<'a> {
             wall_sides: snapshot.divide_by_walls(&replicas),
             replicas,
             ring_places: ring_places(snapshot),
-            views: keys
-                .into_iter()
-                .map(|key| KeyView::new(snapshot, key))
-                .collect(),
+            views: key_views(snapshot, &keys),
+            story: None,
+            acting: options.acting,
+            drawn_keys: RefCell::default(),
             clients: Vec::new(),
             chips: Vec::new(),
             fork: None,
             verdicts: Vec::new(),
         };
         if !scene.has_cache() {
-            scene.clients = client_lines(&scene.views, styles);
+            scene.clients = client_lines(&scene.views, scene.acting.as_ref(), styles);
         }
         scene.chips = chips(snapshot, options.note.as_ref());
         keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
         scene.fork = Fork::of(&scene.focus().snapshot, styles);
-        scene.verdicts = verdicts(&scene.views);
+        scene.verdicts = verdicts(&scene.views, scene.focus());
+        scene.story = Story::of(&scene);
         scene
     }
 
@@ -230,15 +242,26 @@ impl<'a> Scene<'a> {
         Some(verdict.banner.clone())
     }
 
-    /// Returns the card of a replica, with its verdict and then its label.
-    fn card(&self, view: &KeyView, node: NodeId, labels: &CardLabels) -> Card {
+    /// Returns true if a lost write is announced. The quorums and suspicions that led to it are over.
+    pub(super) fn shows_loss(&self) -> bool {
+        self.verdicts.iter().any(|verdict| verdict.is_loss)
+    }
+
+    /// Returns one key of a replica's card, with its verdict or else its `label`.
+    fn card(&self, view: &KeyView, node: NodeId, label: Option<&Banner>) -> Card {
         let mut card = view.card(node, self.styles);
-        let place = VerdictPlace::Replica(node);
-        let is_here = |verdict: &&Verdict| verdict.place == place && verdict.key == view.key();
-        let verdicts = self.verdicts.iter().filter(is_here);
-        card.banners
-            .extend(verdicts.map(|verdict| verdict.banner.clone()));
-        card.banners.extend(labels.get(&node).cloned());
+        card.banner = self.verdict_at(VerdictPlace::Replica(node), view.key());
+        if card.banner.is_none() {
+            card.banner = label.cloned();
+            if !self.shows_loss() && view.key() == self.focus().key() {
+                card.badges.extend(view.suspicion(node, self.styles));
+            }
+        } else {
+            // A role that has no room beside the name must not vanish.
+            let role = label.and_then(|_| self.leading_role(node));
+            card.badges.extend(role.map(|role| vec![Line::from(role)]));
+            card.badges.truncate(1);
+        }
         card
     }
 
@@ -302,64 +325,39 @@ impl<'a> Scene<'a> {
         forms
     }
 
-    /// Draws a card in each place. If several keys are shown, each gets a band of the card.
-    pub(super) fn draw_keys(
+    /// Draws a card in each place, with a row for each key that fits.
+    pub(super) fn draw_cards(&self, placements: &[Placement], buffer: &mut Buffer) {
+        self.draw_labelled_cards(placements, &CardLabels::new(), u16::MAX, buffer);
+    }
+
+    /// Like [`Self::draw_cards`], with labels, and with block letters that also suit `least_width`.
+    pub(super) fn draw_labelled_cards(
         &self,
         placements: &[Placement],
         labels: &CardLabels,
+        least_width: u16,
         buffer: &mut Buffer,
     ) {
-        let placements = &draw_printed_lines(self.snapshot, placements, self.styles, buffer);
-        let height = placements.first().map_or(0, |place| place.area.height);
-        let count = cells(self.views.len());
-        if count == 1 || height < count {
-            return self.draw_labelled_cards(self.focus(), placements, labels, buffer);
-        }
-        let spacing = row_if(height + 1 >= 3 * count || height + 1 == 2 * count);
-        let pitch = (height + spacing) / count;
-        for (index, view) in (0..).zip(&self.views) {
-            let labels = if index == 0 {
-                labels
-            } else {
-                &CardLabels::new()
-            };
-            let mut cards = Vec::new();
-            let mut areas = Vec::new();
-            for Placement { node, area } in placements {
-                let card = self.card(view, *node, labels);
-                cards.push(card.naming_key(self.snapshot.key_name(view.key())));
-                let y = area.y + index * pitch;
-                let is_last = index + 1 == count;
-                let rows = if is_last {
-                    area.bottom() - y
-                } else {
-                    pitch - spacing
-                };
-                areas.push(Rect::new(area.x, y, area.width, rows));
-            }
-            draw_cards(&cards, &areas, view.labels.words(), self.styles, buffer);
-        }
-    }
-
-    /// Draws the cards of one key, all with letters of one size.
-    pub(super) fn draw_cards(&self, view: &KeyView, placements: &[Placement], buffer: &mut Buffer) {
-        self.draw_labelled_cards(view, placements, &CardLabels::new(), buffer);
-    }
-
-    fn draw_labelled_cards(
-        &self,
-        view: &KeyView,
-        placements: &[Placement],
-        labels: &CardLabels,
-        buffer: &mut Buffer,
-    ) {
-        let placements = draw_bands(self.snapshot, &self.views, self.styles, placements, buffer);
-        let cards: Vec<Card> = placements
-            .iter()
-            .map(|placement| self.card(view, placement.node, labels))
-            .collect();
-        let areas: Vec<Rect> = placements.iter().map(|placement| placement.area).collect();
-        draw_cards(&cards, &areas, view.labels.words(), self.styles, buffer);
+        let areas: Vec<Rect> = placements.iter().map(|place| place.area).collect();
+        let height = areas.iter().map(|area| area.height).min();
+        let rows = KeyRows::new(self, height.unwrap_or(0));
+        // A quorum belongs to the chosen key, and a role to the whole card.
+        let labelled = if self.snapshot.view.settings.protocol.has_no_leader() {
+            self.focus()
+        } else {
+            &rows.views[0]
+        };
+        let card_at = |view: &KeyView, index: usize| {
+            let node = placements[index].node;
+            self.card(
+                view,
+                node,
+                labels.get(&node).filter(|_| view.key() == labelled.key()),
+            )
+        };
+        rows.draw(&areas, least_width, card_at, buffer);
+        self.drawn_keys
+            .replace(rows.views.iter().map(KeyView::key).collect());
     }
 
     /// Draws a replica's number and name. To their right goes the first of these that fits: its
@@ -472,7 +470,9 @@ impl<'a> Scene<'a> {
         let word = self.leading_role(node)?;
         let remarks = [self.fault(node), self.skew(node), self.membership(node)];
         let has_room = width >= MIN_WIDTH_FOR_ROLE && remarks.iter().all(Vec::is_empty);
-        (!has_room).then(|| Banner::new(Tone::Strong, [word]))
+        // With more keys, the first may have no row to spare.
+        (!has_room && self.views.len() <= MAX_KEYS_BELOW_ROLE)
+            .then(|| Banner::new(Tone::Strong, [word]))
     }
 
     /// Returns the forms of a replica's role, or else the number of its siblings or hidden
@@ -519,4 +519,18 @@ fn ring_places(snapshot: &Snapshot) -> Vec<usize> {
         places[node.index()] = place;
     }
     places
+}
+
+/// Returns a view of each key. If only the owners have cards, and those of all keys would be too many
+/// for a row, the chosen key is shown alone.
+fn key_views(snapshot: &Snapshot, keys: &[KeyId]) -> Vec<KeyView> {
+    let view = |key: &KeyId| KeyView::new(snapshot, *key, keys.len() > 1);
+    let mut views: Vec<KeyView> = keys.iter().map(view).collect();
+    let owners = snapshot
+        .node_ids()
+        .filter(|node| views.iter().any(|view| view.takes_writes(*node)));
+    if owners.count() > MAX_OWNER_CARDS && !ClusterPicture::is_grid(snapshot) {
+        views = vec![KeyView::new(snapshot, snapshot.focus, false)];
+    }
+    views
 }

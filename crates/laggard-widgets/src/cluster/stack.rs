@@ -118,7 +118,7 @@ impl<'a> CardStack<'a> {
             let area = Rect::new(area.x, area.y + 1, area.width, area.height - 1);
             bodies.push(Placement { node, area });
         }
-        scene.draw_cards(scene.focus(), &bodies, buffer);
+        scene.draw_cards(&bodies, buffer);
         for body in &bodies {
             if let Some(logs) = scene.logs(&[*body]) {
                 let Rect { x, width, .. } = body.area;

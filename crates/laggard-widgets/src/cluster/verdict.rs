@@ -1,15 +1,17 @@
-//! Decides which cards get the banner of an anomaly.
+//! Decides which cards get the banner of an anomaly or of a cure.
 
 use std::cmp::Reverse;
 
-use laggard_explain::sentences::{possessive, times_label};
-use laggard_live::Snapshot;
+use laggard_explain::sentences::{guarantee_text, possessive, times_label};
+use laggard_live::{CureKind, Incident, IncidentKind, Snapshot};
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
-use laggard_sim::{ClientId, KeyId, NodeId, OperationOutcome, SharedSort, action::quorum};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, OperationId, OperationOutcome, SharedSort, action::quorum,
+};
 
 use super::{
     banner::{Banner, Tone},
-    clients::{failure_word, is_outdated, recent_operations},
+    clients::{failure_word, is_outdated, own_operation, recent_operations},
     key_view::KeyView,
 };
 
@@ -18,12 +20,28 @@ const SEARCHED_ANOMALIES: usize = 64;
 /// A value in a subject is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 11;
 
-/// An anomaly that the picture announces.
+/// An anomaly or a cure that the picture announces.
 #[derive(Debug, Clone)]
 pub(super) struct Verdict {
     pub(super) key: KeyId,
     pub(super) place: VerdictPlace,
     pub(super) banner: Banner,
+    /// The operations that make it up.
+    pub(super) incident: Option<Incident>,
+    /// True for a lost write, and for a newer verdict that covers one.
+    pub(super) is_loss: bool,
+}
+
+impl Verdict {
+    fn new(view: &KeyView, place: VerdictPlace, banner: Banner) -> Self {
+        Self {
+            key: view.key(),
+            place,
+            banner,
+            incident: None,
+            is_loss: false,
+        }
+    }
 }
 
 /// The card on which a verdict stands.
@@ -33,43 +51,70 @@ pub(super) enum VerdictPlace {
     Cache,
 }
 
-/// Returns the verdicts on the shown keys, the newest first. Two primaries come last, because they
-/// are a state and not an event.
+/// Returns at most one verdict for each card, the newest first. Under a workload, the user's own
+/// operation hides those on others. Two primaries come last, because they are a state and not an event.
 ///
 /// The verdict on an operation stands until the next operation begins or its answer is outdated. That
-/// on a lost write stands until the next write of its key.
-pub(super) fn verdicts(views: &[KeyView]) -> Vec<Verdict> {
-    let snapshot = &views[0].snapshot;
-    let mut dated = Vec::new();
-    // Under a running workload, banners would flash faster than anybody can read them.
+/// on a lost write of the chosen key stands until the next write of that key.
+pub(super) fn verdicts(views: &[KeyView], focus: &KeyView) -> Vec<Verdict> {
+    let snapshot = &focus.snapshot;
+    let own = own_operation(snapshot).map(|own| own.op);
+    // In a busy run, banners would flash faster than anybody can read them.
     let is_busy = snapshot.is_running() && snapshot.has_fast_workload();
-    if !is_busy && let Some(latest) = snapshot.operations.operations.last() {
-        let is_current = |operation: &RunOperation| {
+    let latest = snapshot
+        .operations
+        .operations
+        .last()
+        .filter(|_| !is_busy && own.is_none());
+    let is_current = |operation: &RunOperation| match latest {
+        Some(latest) => {
             operation.op == latest.op || operation.returned.is_none_or(|end| end > latest.invoked)
-        };
-        let current = recent_operations(views).filter(|(_, operation)| is_current(operation));
-        dated.extend(current.filter_map(|(view, operation)| of_operation(view, operation)));
-        dated.extend(views.iter().filter_map(of_lost_write));
-    }
-    dated.shared_sort_by_key(|dated| Reverse(dated.step));
-
-    let mut verdicts: Vec<Verdict> = of_program_failure(&views[0]).into_iter().collect();
-    for DatedVerdict { verdict, .. } in dated {
-        let is_hidden = |newer: &Verdict| (newer.place, newer.key) == (verdict.place, verdict.key);
-        if !verdicts.iter().any(is_hidden) {
-            verdicts.push(verdict);
+        }
+        None => Some(operation.op) == own,
+    };
+    let mut dated = Vec::new();
+    for (view, operation) in recent_operations(views).filter(|(_, operation)| is_current(operation))
+    {
+        match of_operation(view, operation) {
+            Some(verdict) => dated.push(verdict),
+            None => dated.extend(of_cure(view, operation)),
         }
     }
-    verdicts.extend(of_rival_primaries(&views[0]));
+    let losses = views
+        .iter()
+        .filter_map(|view| of_lost_write(view, latest.is_some()));
+    let is_news = |loss: &DatedVerdict| {
+        latest.is_some_and(|latest| latest.invoked.position.step <= loss.step)
+    };
+    dated.extend(losses.filter(|loss| loss.verdict.key == focus.key() || is_news(loss)));
+    // A loss outweighs the repair that has caused it.
+    dated
+        .shared_sort_by_key(|dated| (dated.verdict.banner.tone == Tone::Cure, Reverse(dated.step)));
+
+    let mut verdicts: Vec<Verdict> = of_program_failure(focus).into_iter().collect();
+    for verdict in dated
+        .into_iter()
+        .map(|dated| dated.verdict)
+        .chain(of_rival_primaries(focus))
+    {
+        match verdicts
+            .iter_mut()
+            .find(|newer| newer.place == verdict.place)
+        {
+            Some(newer) => newer.is_loss |= verdict.is_loss,
+            None => verdicts.push(verdict),
+        }
+    }
     verdicts
 }
 
 fn of_program_failure(view: &KeyView) -> Option<Verdict> {
-    Some(Verdict {
-        key: view.key(),
-        place: VerdictPlace::Replica(view.snapshot.program_failure()?.node),
-        banner: Banner::new(Tone::Alarm, ["ERROR"]),
-    })
+    let place = VerdictPlace::Replica(view.snapshot.program_failure()?.node);
+    Some(Verdict::new(
+        view,
+        place,
+        Banner::new(Tone::Alarm, ["ERROR"]),
+    ))
 }
 
 fn of_rival_primaries(view: &KeyView) -> Vec<Verdict> {
@@ -90,11 +135,7 @@ fn of_rival_primaries(view: &KeyView) -> Vec<Verdict> {
             )
         },
     };
-    let verdict = |node| Verdict {
-        key: view.key(),
-        place: VerdictPlace::Replica(node),
-        banner: banner.clone(),
-    };
+    let verdict = |node| Verdict::new(view, VerdictPlace::Replica(node), banner.clone());
     rivals.into_iter().map(verdict).collect()
 }
 
@@ -106,14 +147,32 @@ struct DatedVerdict {
 
 fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict> {
     let snapshot = &view.snapshot;
-    let word = verdict_word(snapshot, operation)?;
     let contact = *operation.contacts.last()?;
+    let (word, incident) = if let Some(word) = outcome_word(snapshot, operation) {
+        (word, None)
+    } else {
+        let incident = standing_incident(snapshot, operation)?;
+        (incident.kind.word(), Some(incident))
+    };
     if is_outdated(view, operation, contact) {
         return None;
     }
-    let place = match operation.cached {
-        Some(_) => VerdictPlace::Cache,
-        None => VerdictPlace::Replica(snapshot.replica_of_operation(operation)?),
+    let place = match &incident {
+        _ if operation.cached.is_some() => VerdictPlace::Cache,
+        Some(incident) if !operation.act.is_read() => VerdictPlace::Replica(incident.node),
+        _ => VerdictPlace::Replica(snapshot.replica_of_operation(operation)?),
+    };
+    let mut subject = subject(view, operation, contact);
+    // With more than two operations, the story above the cards names the value.
+    if let Some(incident) = &incident
+        && let Some(name) = incident.kind.guarantee()
+        && (subject.is_empty() || incident.operations.len() > 2)
+    {
+        subject = vec![format!("breaks {name}"), format!("× {name}")];
+    }
+    let banner = Banner {
+        subject,
+        ..Banner::new(Tone::Alarm, [word])
     };
     Some(DatedVerdict {
         step: operation
@@ -122,14 +181,71 @@ fn of_operation(view: &KeyView, operation: &RunOperation) -> Option<DatedVerdict
             .position
             .step,
         verdict: Verdict {
-            key: view.key(),
-            place,
-            banner: Banner {
-                subject: subject(view, operation, contact),
-                ..Banner::new(Tone::Alarm, [word])
-            },
+            incident,
+            ..Verdict::new(view, place, banner)
         },
     })
+}
+
+/// Returns the incident of an operation, apart from the loss of its write. A write is out of order
+/// only until its replica has the earlier one too.
+fn standing_incident(snapshot: &Snapshot, operation: &RunOperation) -> Option<Incident> {
+    let incident = snapshot
+        .incident_of(operation)
+        .filter(|_| !snapshot.has_question())?;
+    let is_missing = |op: &OperationId| {
+        let write = snapshot
+            .operations
+            .operation(*op)
+            .and_then(RunOperation::write);
+        let record = write.and_then(|write| snapshot.run.ledger().find(write));
+        record.is_some_and(|record| record.reflected(incident.node).is_none())
+    };
+    let stands = match incident.kind {
+        IncidentKind::LostWrite | IncidentKind::Counted(_) => false,
+        IncidentKind::Broken(_) if !operation.act.is_read() => {
+            incident.operations.iter().any(is_missing)
+        }
+        _ => true,
+    };
+    stands.then_some(incident)
+}
+
+/// Returns a verdict for each replica that was behind, if a mechanism has cured that for `operation`.
+/// It ends with the next fault.
+fn of_cure(view: &KeyView, operation: &RunOperation) -> Vec<DatedVerdict> {
+    let snapshot = &view.snapshot;
+    let last_fault = snapshot
+        .operations
+        .faults
+        .last()
+        .map(|fault| fault.position);
+    let is_shown = !snapshot.has_question() && operation.returned > last_fault;
+    let Some(cure) = snapshot.cure_of(operation).filter(|_| is_shown) else {
+        return Vec::new();
+    };
+    let subject = match cure.kind {
+        CureKind::Repaired => vec!["read repair".to_owned()],
+        CureKind::Redirected(guarantee) | CureKind::Waited(guarantee) => {
+            let noun = if operation.act.is_read() {
+                "read"
+            } else {
+                "write"
+            };
+            let mut forms = owned_by(snapshot, Some(operation.client), noun.to_owned());
+            forms.insert(0, format!("for {}", guarantee_text(guarantee)));
+            forms
+        }
+    };
+    let banner = Banner {
+        subject,
+        ..Banner::new(Tone::Cure, [cure.kind.word()])
+    };
+    let verdict = |node: &NodeId| DatedVerdict {
+        step: cure.position.step,
+        verdict: Verdict::new(view, VerdictPlace::Replica(*node), banner.clone()),
+    };
+    cure.nodes.iter().map(verdict).collect()
 }
 
 /// Returns the forms of the words above the verdict on an operation at `contact`. A stale answer is
@@ -163,8 +279,8 @@ fn owned_by(snapshot: &Snapshot, client: Option<ClientId>, text: String) -> Vec<
     with_owner.into_iter().chain([text]).collect()
 }
 
-/// Returns the word for what went wrong with an operation, apart from the loss of its write.
-fn verdict_word(snapshot: &Snapshot, operation: &RunOperation) -> Option<&'static str> {
+/// Returns the word for an operation that has failed, or that is counted more than once.
+fn outcome_word(snapshot: &Snapshot, operation: &RunOperation) -> Option<&'static str> {
     let attempts = operation.attempts.as_ref();
     let failure = attempts.and_then(|attempts| attempts.paused_after.as_ref());
     let outcome = operation.answer.as_ref().or(failure)?;
@@ -175,7 +291,7 @@ fn verdict_word(snapshot: &Snapshot, operation: &RunOperation) -> Option<&'stati
         }
         _ if !outcome.is_ok() => Some(failure_word(outcome)),
         _ if snapshot.has_question() => None,
-        _ if operation.staleness.is_some() => Some("STALE"),
+
         _ => snapshot
             .run
             .ledger()
@@ -184,13 +300,18 @@ fn verdict_word(snapshot: &Snapshot, operation: &RunOperation) -> Option<&'stati
     }
 }
 
-fn of_lost_write(view: &KeyView) -> Option<DatedVerdict> {
+/// Returns the verdict on the latest lost write of a key. That of a workload needs `shows_workload`.
+fn of_lost_write(view: &KeyView, shows_workload: bool) -> Option<DatedVerdict> {
     let snapshot = &view.snapshot;
     let ledger = snapshot.run.ledger();
     let mut recent = ledger.anomalies().iter().rev().take(SEARCHED_ANOMALIES);
     let anomaly = recent
         .find(|anomaly| anomaly.kind == AnomalyKind::LostWrite && anomaly.key == view.key())?;
     let record = ledger.record(view.key(), anomaly.write?)?;
+    let write = snapshot.operations.operation(record.op);
+    if !shows_workload && write.is_none_or(|write| write.by_workload) {
+        return None;
+    }
     // The write that causes a loss can be accepted in the same step.
     let is_old = ledger.records(view.key()).last()?.accepted.step > anomaly.position.step;
     let mut losses = snapshot.losses.iter();
@@ -202,15 +323,15 @@ fn of_lost_write(view: &KeyView) -> Option<DatedVerdict> {
         value if value.is_tombstone() => "delete".to_owned(),
         value => view.labels.short(value, MAX_VALUE_WIDTH),
     };
+    let banner = Banner {
+        subject: owned_by(snapshot, record.writer(), value),
+        ..Banner::new(Tone::Alarm, [IncidentKind::LostWrite.word()])
+    };
     Some(DatedVerdict {
         step: anomaly.position.step,
         verdict: Verdict {
-            key: view.key(),
-            place: VerdictPlace::Replica(record.coordinator),
-            banner: Banner {
-                subject: owned_by(snapshot, record.writer(), value),
-                ..Banner::new(Tone::Alarm, ["LOST"])
-            },
+            is_loss: true,
+            ..Verdict::new(view, VerdictPlace::Replica(record.coordinator), banner)
         },
     })
 }

@@ -270,7 +270,7 @@ fn a_grid_names_its_primary() {
 }
 
 #[test]
-fn a_large_card_has_a_band_for_each_key_and_a_small_screen_counts_those_that_differ() {
+fn a_large_card_has_a_band_for_each_key_and_a_low_card_counts_those_that_differ() {
     for replicas in [3, 9] {
         let mut stage = Stage::after(replicas, "");
         stage.text(200, 55);
@@ -278,10 +278,11 @@ fn a_large_card_has_a_band_for_each_key_and_a_small_screen_counts_those_that_dif
         stage.keys("Wxl key=size⏎iWtea key=cart⏎a");
         let text = words(&mut stage, 200, 55);
         assert!(
-            text.contains("size xl") && text.contains("size nothing"),
+            text.contains("size = xl") && text.contains("size = nothing"),
             "{text}"
         );
         assert_eq!(stage.ui.frame.cards, cards);
+        stage.keys("⇥⇥");
         stage.assert_shows(&["2 other keys differ"]);
         stage.keys("|||");
         assert!(!stage.text(80, 24).contains("other key"));

@@ -71,28 +71,22 @@ fn replicas_without_a_primary_have_no_log() {
 fn a_write_is_in_flight_then_received_then_applied() {
     let preset = postgres("apply: 400ms");
     let after = |pause| Moment::after(&preset, &[ROME, pause]);
-    assert_rows(
-        &picture(&after("pause: 4ms")),
-        &["log  #1 Rome               log empty                  log empty"],
-    );
+    assert_eq!(text(&picture(&after("pause: 4ms"))).trim(), "");
     assert_rows(
         &picture(&after("pause: 60ms")),
         &[
-            "log  #1 Rome               log [#1 Rome]              log [#1 Rome]",
-            "                           applies #1 in 350 ms       applies #1 in 351 ms",
+            "log  Rome                  log [Rome]                 log [Rome]",
+            "                           applies in 350 ms          applies in 351 ms",
         ],
     );
     assert_rows(
         &picture(&after("pause: 60ms").without_colours()),
         &[
-            "log  #1 Rome               log (#1 Rome)              log (#1 Rome)",
-            "                           applies #1 in 350 ms       applies #1 in 351 ms",
+            "log  Rome                  log (Rome)                 log (Rome)",
+            "                           applies in 350 ms          applies in 351 ms",
         ],
     );
-    assert_rows(
-        &picture(&after("pause: 1s")),
-        &["log  #1 Rome               log  #1 Rome               log  #1 Rome"],
-    );
+    assert_eq!(text(&picture(&after("pause: 1s"))).trim(), "");
 }
 
 #[test]
@@ -101,7 +95,7 @@ fn a_paused_standby_promises_no_time() {
     assert_rows(
         &picture(&Moment::after(&postgres(""), &steps)),
         &[
-            "log  #1 Rome               log  #1 Rome               log [#1 Rome]",
+            "log  Rome                  log  Rome                  log [Rome]",
             "                                                      × apply paused",
             "                                                      replay_lag 20ms",
         ],
@@ -117,10 +111,10 @@ fn a_token_points_at_the_entry_that_a_read_waits_for() {
     let rows: Vec<&str> = picture_text.lines().collect();
     assert_eq!(
         rows[0],
-        "log  #1 Rome               log [#1 Rome]              log [#1 Rome]"
+        "log  Rome                  log [Rome]                 log [Rome]"
     );
-    assert_eq!(rows[1].find("▲ Ann's token"), rows[0].find("1 Rome]"));
-    assert!(rows[2].contains("applies #1 in 25"), "{picture_text}");
+    assert_eq!(rows[1].find("▲ Ann's token"), rows[0].find("Rome]"));
+    assert!(rows[2].contains("applies in 25"), "{picture_text}");
     let without = Moment::after(&postgres("apply: 400ms"), &steps);
     assert!(!text(&picture(&without)).contains("token"));
 }
@@ -128,14 +122,15 @@ fn a_token_points_at_the_entry_that_a_read_waits_for() {
 #[test]
 fn a_question_hides_the_log_of_the_replica_that_has_the_answer() {
     let steps = [
+        SPLIT_BRAIN[0],
         "write: {by: ann, key: ticket, value: ann}",
         "pause: 1s",
         "{predict: Who has it, choices: {a: ann, b: free}}",
         "{read: {by: ben, key: ticket}, answer: a}",
     ];
-    let picture = text(&picture(&Moment::after(REDIS, &steps).asking(3)));
+    let picture = text(&picture(&Moment::after(REDIS, &steps).asking(4)));
     let entries = picture.lines().next().unwrap_or_default();
-    assert_eq!(entries, format!("{0:54}{0}", "log  #1 ann"));
+    assert_eq!(entries, format!("{0:54}{0}", "log  visits   ann"));
 }
 
 #[test]
@@ -144,7 +139,7 @@ fn a_write_of_the_old_primary_is_not_promised_to_those_who_have_left_it() {
     let steps = [&SPLIT_BRAIN[..], &["heal: all", "pause: 2s", write]].concat();
     let picture = text(&picture(&Moment::after(REDIS, &steps)));
     assert!(
-        picture.contains("#3 late") && !picture.contains("gets"),
+        picture.contains("late") && !picture.contains("gets"),
         "{picture}"
     );
 }
@@ -154,7 +149,7 @@ fn two_primaries_have_different_logs_and_their_sentinels_disagree() {
     assert_rows(
         &picture(&Moment::after(REDIS, &SPLIT_BRAIN)),
         &[
-            "log  #1 visits   #2 ann    log  #1 visits   #2 ben    log  #1 visits   #2 ben",
+            "log  visits   ann          log  visits   ben          log  visits   ben",
             "redis2 lacks ann",
             "Sentinel: redis1 leads     Sentinel: redis1 down      Sentinel: redis1 down",
         ],
@@ -168,8 +163,8 @@ fn a_discarded_entry_branches_off_until_a_later_write() {
     assert_rows(
         &buffer,
         &[
-            "log  #1 visits   #2 ben    log  #1 visits   #2 ben    log  #1 visits   #2 ben",
-            "      ╰─  #2 ann  × discarded: 1 acknowledged write LOST",
+            "log  visits   ben          log  visits   ben          log  visits   ben",
+            "     ╰─  ann  × discarded: 1 acknowledged write LOST",
             "Sentinel: redis2 up        Sentinel: redis2 up        Sentinel: redis2 up",
         ],
     );
@@ -177,7 +172,7 @@ fn a_discarded_entry_branches_off_until_a_later_write() {
         .content
         .iter()
         .filter(|cell| cell.modifier.contains(Modifier::CROSSED_OUT));
-    assert_eq!(struck.map(Cell::symbol).collect::<String>(), " #2 ann ");
+    assert_eq!(struck.map(Cell::symbol).collect::<String>(), " ann ");
 
     let waited = [&steps[..], &["pause: 1m"]].concat();
     assert!(text(&picture(&Moment::after(REDIS, &waited))).contains("LOST"));
@@ -205,17 +200,14 @@ fn a_rewind_discards_what_only_the_old_primary_had() {
     assert_rows(
         &picture(&Moment::after(&preset, &steps[..4])),
         &[
-            "log  #1 Rome               log empty                  log empty",
+            "log  Rome",
             "db2 lacks Rome                                        × still follows db1",
             "                                                      replay_lag NULL",
         ],
     );
     assert_rows(
         &picture(&Moment::after(&preset, &steps)),
-        &[
-            "log empty                  log empty                  log empty",
-            " ╰─  #1 Rome  × discarded: 1 acknowledged write LOST",
-        ],
+        &["", " ╰─  Rome  × discarded: 1 acknowledged write LOST"],
     );
 }
 
@@ -225,7 +217,7 @@ fn patroni_says_who_has_the_lock() {
     assert_rows(
         &picture(&Moment::after(&preset, &["pause: 1s"])),
         &[
-            "log empty                  log empty                  log empty",
+            "",
             "Patroni: leader lock       Patroni: no lock           Patroni: no lock",
         ],
     );
@@ -233,7 +225,7 @@ fn patroni_says_who_has_the_lock() {
     assert_rows(
         &picture(&Moment::after(&preset, &steps)),
         &[
-            "log empty                  log empty                  log empty",
+            "",
             "its lock ends in 10.5 s",
             "                           Patroni: no lock           Patroni: no lock",
         ],
@@ -248,7 +240,7 @@ fn the_newest_entry_is_visible_under_every_card_and_no_size_panics() {
             let picture = text(&picture_under(&moment, width, height));
             if width >= 9 && height > 0 {
                 let entries = picture.lines().next().unwrap_or_default();
-                assert_eq!(entries.matches("#2 ben").count(), 3, "{picture}");
+                assert_eq!(entries.matches("ben").count(), 3, "{picture}");
             }
             if width >= 9 && height > 1 {
                 assert!(picture.contains("LOST"), "{picture}");

@@ -45,7 +45,7 @@ pub(super) const SCENES: &[Scene] = &[
             shows(Main, "client", "i", &["You act as ben"]),
             shows(Main, "session", ":session", &["Session of Ben"]),
             close("⎋", &["Session of Ben"]),
-            shows(Main, "next-key", "a", &["drink, key 2 of 2"]),
+            shows(Main, "next-key", "a", &["key: drink"]),
             shows(
                 Main,
                 "previous-key",

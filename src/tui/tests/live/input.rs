@@ -28,7 +28,7 @@ fn cards_hints_and_tabs_take_clicks() {
     let mut program = open_paused();
     for (target, result) in [
         ("2 lima", "► 2 lima"),
-        ("w write", "version 2"),
+        ("w Ann writes", "version 2"),
         ("Tab views", "Metrics"),
         ("Events", "write  green v2"),
         ("Space run", "running"),

@@ -89,7 +89,7 @@ impl Cells<'_> {
         }
         for bodies in [whole, below_names] {
             if !bodies.is_empty() {
-                self.scene.draw_cards(self.scene.focus(), &bodies, buffer);
+                self.scene.draw_cards(&bodies, buffer);
             }
         }
         for &Placement { node, area } in cards {
@@ -104,6 +104,7 @@ impl Cells<'_> {
     fn shares_row_with_name(&self, Placement { node, area }: Placement) -> bool {
         let face = || self.scene.focus().card(node, self.scene.styles).face;
         area.height == LETTERS_CARD_HEIGHT
+            && self.scene.views.len() == 1
             && !self.has_verdict(node)
             && self.card_fill(node).bg.is_some()
             && matches!(face(), Face::Value(_) | Face::Unknown)
@@ -129,7 +130,7 @@ impl Cells<'_> {
     fn card_fill(&self, node: NodeId) -> Style {
         let view = self.scene.focus();
         let answers_reads = view.is_owner(node) && !waits_for_copy(self.scene.snapshot, node);
-        if answers_reads && view.held(node).versions().len() < 2 {
+        if answers_reads && self.scene.views.len() == 1 && view.held(node).versions().len() < 2 {
             self.fill(node)
         } else {
             Style::new()
@@ -162,8 +163,8 @@ impl Cells<'_> {
         let name = self.scene.snapshot.replica_name(node);
         let room = usize::from(area.width) - 1;
         let name = format!(" {}", clip(name, room, "…"));
-        if self.has_verdict(node) {
-            buffer.set_style(first_row, self.scene.styles.alarm());
+        if let Some(style) = Mark::of_verdict(self.scene, node).and_then(|mark| mark.style) {
+            buffer.set_style(first_row, style);
         }
         Span::raw(name).render(first_row, buffer);
         let last_row = Rect::new(area.x, area.bottom() - 1, area.width, 1);

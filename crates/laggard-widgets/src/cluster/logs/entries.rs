@@ -6,7 +6,7 @@ use laggard_sim::{
     data::{ConflictResolution, Version},
     protocol::{DiscardedBranch, LogEntryView, LogView},
 };
-use laggard_support::text::pluralize;
+use laggard_support::text::{clip, pluralize};
 use laggard_term::theme::{ColourRole, Styles};
 use ratatui::{
     style::Modifier,
@@ -60,7 +60,7 @@ impl EntryChips<'_> {
         let entries = log.entries.iter().map(|entry| self.entry(entry));
         let strip = LogStrip {
             entries: entries.collect(),
-            length: log.length,
+
             applied: log.applied,
             committed: log.committed,
             styles: self.styles,
@@ -71,7 +71,16 @@ impl EntryChips<'_> {
     fn entry(self, entry: &LogEntryView) -> Entry {
         let version = &entry.version;
         let content = match self.keys.text_of(version) {
+            Some(text) if self.keys.0.len() > 1 => {
+                let key = self.snapshot.key_name(version.key);
+                EntryContent::Value {
+                    colour: version.value.to_string(),
+                    text: format!("{key}={text}"),
+                    short: clip(key, MAX_VALUE_WIDTH / 2, "…"),
+                }
+            }
             Some(text) => EntryContent::Value {
+                short: format!("v{}", version.number),
                 colour: version.value.to_string(),
                 text,
             },

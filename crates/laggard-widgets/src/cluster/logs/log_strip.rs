@@ -6,7 +6,7 @@ use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr;
 
 /// The value on an entry is clipped to this width.
-pub(super) const MAX_VALUE_WIDTH: usize = 12;
+pub(super) const MAX_VALUE_WIDTH: usize = 16;
 /// From this width on, a row begins with the word `log`.
 const LABELLED_WIDTH: usize = 16;
 /// Grey entries name their keys only if this many entries still fit.
@@ -30,33 +30,29 @@ pub(crate) enum EntryContent {
         /// The full text of the value, which decides the colour.
         colour: String,
         text: String,
+        /// What stands for the value if that has no room: its version, or its key if there are several.
+        short: String,
     },
     /// The name of a key that has no cards.
     OtherKey(String),
 }
 
 pub(crate) struct Entry {
+    /// The position in the log, which is not shown.
     pub(crate) number: u64,
     pub(crate) content: EntryContent,
 }
 
 impl Entry {
     pub(super) fn label(&self, value_width: usize, key_names: KeyNames) -> String {
-        let text = match &self.content {
-            EntryContent::Value { text, .. } => text,
-            EntryContent::OtherKey(name) if key_names == KeyNames::Shown => name,
-            EntryContent::OtherKey(_) => "",
-        };
-        if text.is_empty() || value_width == 0 {
-            return format!("#{}", self.number);
+        match &self.content {
+            EntryContent::Value { short, .. } if value_width == 0 => short.clone(),
+            EntryContent::Value { text, .. } => clip(text, value_width, "…"),
+            EntryContent::OtherKey(name) if key_names == KeyNames::Shown && value_width > 0 => {
+                clip(name, value_width, "…")
+            }
+            EntryContent::OtherKey(_) => "·".to_owned(),
         }
-        // A colon separates the entry's number from a value that begins with a digit.
-        let colon = if text.starts_with(|first: char| first.is_ascii_digit()) {
-            ":"
-        } else {
-            ""
-        };
-        format!("#{}{colon} {}", self.number, clip(text, value_width, "…"))
     }
 
     pub(super) fn applied_chip(&self, label: String, styles: Styles<'_>) -> Span<'static> {
@@ -85,7 +81,7 @@ impl Entry {
 /// The last entries of one log.
 pub(crate) struct EntryRow {
     pub(crate) line: Line<'static>,
-    /// The number of each visible entry, and the column of the last digit of that number.
+    /// The number of each visible entry, and the column at which its text begins.
     anchors: Vec<(u64, usize)>,
 }
 
@@ -102,8 +98,7 @@ impl EntryRow {
 pub(crate) struct LogStrip<'a> {
     /// The last entries, the oldest first.
     pub(crate) entries: Vec<Entry>,
-    /// The number of the last entry.
-    pub(crate) length: u64,
+
     /// The entries after this number are in brackets.
     pub(crate) applied: u64,
     /// The number of the last committed entry, if the log has a commit point. Later entries are in
@@ -116,18 +111,11 @@ impl LogStrip<'_> {
     /// Returns as many of the last entries as fit into `width` columns.
     pub(crate) fn row(&self, width: usize) -> EntryRow {
         let mut line = Line::default();
-        if width >= LABELLED_WIDTH || self.entries.is_empty() {
+        if width >= LABELLED_WIDTH && !self.entries.is_empty() {
             line.push_span(self.styles.span("log ", ColourRole::Dim));
         }
         let mut anchors = Vec::new();
-        if self.entries.is_empty() {
-            let text = match self.length {
-                0 => "empty".to_owned(),
-                length => format!("at #{length}"),
-            };
-            line.push_span(self.styles.span(text, ColourRole::Dim));
-            return EntryRow { line, anchors };
-        }
+
         let commit_point = self.committed.filter(|_| width >= COMMIT_POINT_WIDTH);
         let reserved = commit_point.map_or(0, |_| COMMIT_POINT.width() + 1);
         let mut free = (width + 1).saturating_sub(line.width() + reserved);
@@ -175,7 +163,7 @@ impl LogStrip<'_> {
             } else if commit_point.is_some_and(|committed| committed + 1 == number) {
                 line.extend([mark.clone(), Span::raw(" ")]);
             }
-            anchors.push((number, line.width() + 1 + number.to_string().len()));
+            anchors.push((number, line.width() + 1));
             line.push_span(chip);
             if commit_point == Some(number) {
                 line.extend([Span::raw(" "), mark.clone()]);

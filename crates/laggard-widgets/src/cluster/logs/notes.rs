@@ -104,7 +104,7 @@ impl<'a> Notes<'a> {
         let last = self.log.length;
         let forms = match self.log.committed.map(|committed| last - committed) {
             None | Some(0) => return Note::new(),
-            Some(1) => [format!("#{last} is not committed"), "uncommitted".into()],
+            Some(1) => ["1 is not committed".into(), "uncommitted".into()],
             Some(count) => [
                 format!("{count} are not committed"),
                 format!("{count} uncommitted"),
@@ -130,16 +130,15 @@ impl<'a> Notes<'a> {
         let Some(at) = self.log.applies_next_at else {
             return Note::new();
         };
-        let next = self.log.applied + 1;
+
         let delay = short_duration(at.since(self.snapshot.run.position().time));
-        let starts = [
-            format!("applies #{next} in "),
-            format!("#{next} in "),
-            "in ".to_owned(),
-        ];
+        let starts = ["applies the next in ", "applies in ", "in "];
+        let starts = starts
+            .into_iter()
+            .skip((self.log.length == self.log.applied + 1).into());
         starts
             .map(|start| self.form(start, &delay, ColourRole::Text))
-            .into()
+            .collect()
     }
 
     /// Counts the messages that wait until a frozen replica thaws.

@@ -8,6 +8,7 @@ use std::cmp::Reverse;
 
 use laggard_live::DroppedMessage;
 use laggard_sim::{DropReason, NodeId, NodeStatus, SharedSort};
+use laggard_support::text::clip;
 use laggard_term::{paint::cells, theme::ColourRole};
 use ratatui::{
     layout::{Position, Rect},
@@ -15,7 +16,7 @@ use ratatui::{
 };
 
 use super::{
-    Network, NetworkLayout,
+    Network, NetworkLayout, Wire,
     links::{Link, LinkState},
     route::{Heading, Route},
     surface::{Aim, Surface, WHOLE_WAY, fill_of},
@@ -33,6 +34,7 @@ const CROWDED_CHIPS_IN_A_ROW: usize = 10;
 
 /// A note on a card stands in one of this many rows below it.
 const ROWS_NEAR_CARD: u16 = 3;
+const MAX_NAME_WIDTH: usize = 8;
 
 pub(super) struct Traffic<'a, 'b> {
     pub(super) network: &'a Network<'a>,
@@ -58,8 +60,8 @@ impl Traffic<'_, '_> {
         for dropped in recent_drops(scene.snapshot) {
             self.draw_drop(dropped);
         }
-        // Writes get their places first. Among them, a chip near an end of its way pushes the others
-        // towards the middle, so that no chip seems to have overtaken another.
+        // Writes get their places first, and a short way before a long one, which has more room. On one
+        // way, a chip near an end pushes the others towards the middle, so that none seems to overtake.
         let now = scene.snapshot.view.position.time;
         let mut chips: Vec<&Chip> = scene.chips.iter().collect();
         chips.shared_sort_by_key(|chip| {
@@ -67,13 +69,17 @@ impl Traffic<'_, '_> {
             let has_left_lately = progress < WHOLE_WAY / 2;
             let sent = has_left_lately.then_some(Reverse(chip.message.id));
             let is_minor = chip.cargo() != Cargo::Write && chip.note.is_none();
-            (is_minor, progress.min(WHOLE_WAY - progress), sent)
+            let wire = self
+                .network
+                .wire_between(chip.message.from, chip.message.to);
+            let length = wire.map(|wire| wire.route.track.len());
+            (is_minor, length, progress.min(WHOLE_WAY - progress), sent)
         });
         let mut announced = Vec::new();
         for chip in chips {
             let message = &chip.message;
             if let Some(wire) = self.network.wire_between(message.from, message.to) {
-                self.draw_chip(chip, &wire.route_from(message.from));
+                self.draw_chip(chip, wire);
             } else if chip.is_arriving(scene.snapshot) && !announced.contains(&message.to) {
                 announced.push(message.to);
                 self.put_at_card(message.to, &scene.arrival_forms(chip, "▲ "));
@@ -106,7 +112,8 @@ impl Traffic<'_, '_> {
             .unwrap_or(length / 2)
     }
 
-    fn draw_chip(&mut self, chip: &Chip, route: &Route) {
+    fn draw_chip(&mut self, chip: &Chip, wire: &Wire<'_>) {
+        let route = &wire.route_from(chip.message.from);
         let scene = self.network.scene;
         let message = &chip.message;
         let limit = self.limit(route, message.from, message.to);
@@ -120,10 +127,16 @@ impl Traffic<'_, '_> {
             return;
         }
 
-        let mut forms = self.forms(chip, route);
+        let destination = self
+            .network
+            .is_shared(wire)
+            .then(|| clip(scene.snapshot.replica_name(message.to), MAX_NAME_WIDTH, "…"));
+        let mut forms = self.forms(chip, route.heading(), destination.as_deref());
         if self.has_drawn_copy_of(chip, route) {
-            // Where copies fan out on one wire, one chip stands for those that have no room yet.
-            forms.retain(|form| fill_of(form).is_some() || !scene.styles.has_fills());
+            // Where copies fan out on one wire, those that have no room for a chip are dots.
+            forms.retain(|form| {
+                fill_of(form).is_some() || form.width() == 1 || !scene.styles.has_fills()
+            });
         }
         let progress = chip.covered(WHOLE_WAY, now);
         let Some(spot) = self.surface.put_traveller(route, &forms, progress, limit) else {
@@ -164,19 +177,28 @@ impl Traffic<'_, '_> {
     }
 
     /// Returns the forms of a chip, the longest first. Gossip has no fill, and neither has a chip
-    /// that could only stand beside a card.
-    fn forms(&self, chip: &Chip, route: &Route) -> Vec<Line<'static>> {
+    /// that could only stand beside a card. A `destination` is named behind the arrow.
+    fn forms(
+        &self,
+        chip: &Chip,
+        heading: Heading,
+        destination: Option<&str>,
+    ) -> Vec<Line<'static>> {
         let scene = self.network.scene;
         let styles = scene.styles;
         let label = chip.label(&scene.views);
-        let heading = route.heading();
+
         let mut texts: Vec<String> = label
             .forms
             .iter()
-            .map(|form| heading.attach(form))
+            .map(|form| match (destination, heading) {
+                (None, _) => heading.attach(form),
+                (Some(name), Heading::Right) => format!("{form} ► {name}"),
+                (Some(name), Heading::Left) => format!("{name} ◄ {form}"),
+            })
             .collect();
         let width = usize::from(self.surface.area().width);
-        if scene.chips.len() > MAX_LONG_CHIPS {
+        if scene.chips.len() > MAX_LONG_CHIPS && scene.views.len() == 1 {
             let room = width / CROWDED_CHIPS_IN_A_ROW;
             let fitting = label.forms.iter().position(|form| form.len() <= room);
             let shortest = if chip.cargo() == Cargo::Gossip { 2 } else { 1 };
@@ -196,7 +218,9 @@ impl Traffic<'_, '_> {
         let unfilled = texts.iter().map(|text| format!(" {text} "));
         let unfilled = unfilled.chain(label.forms.last().cloned());
         forms.extend(unfilled.map(|text| Line::from(Span::styled(text, ink))));
-        forms.push(self.dot(chip).into());
+        if chip.cargo() != Cargo::Gossip {
+            forms.push(self.dot(chip).into());
+        }
         forms
     }
 

@@ -1,0 +1,94 @@
+//! Divides the cards into a row for each shown key.
+//!
+//! ```text
+//! ░░░░░░ home = 3 ░░░░░░   ▒▒▒▒▒▒ home = 2 ▒▒▒▒▒▒
+//! ░version 3░░░░░░░░░░░░   ▒version 2▒▒▒1 behind▒
+//! ▒▒▒▒ visitors = 2 ▒▒▒▒   ▓▓▓▓ visitors = 1 ▓▓▓▓
+//! ▒version 2▒▒▒▒▒▒▒▒▒▒▒▒   ▓version 1▓▓▓1 behind▓
+//! ```
+
+use laggard_term::{paint::cells, theme::Styles};
+use ratatui::{buffer::Buffer, layout::Rect};
+
+use super::{
+    card::{Card, CardKey, draw_cards},
+    key_view::KeyView,
+    scene::Scene,
+};
+use crate::spacing::row_if;
+
+/// The keys that have room in cards of one height.
+pub(super) struct KeyRows<'a> {
+    scene: &'a Scene<'a>,
+    /// The keys, from the top. The chosen key is always among them.
+    pub(super) views: &'a [KeyView],
+}
+
+impl<'a> KeyRows<'a> {
+    pub(super) fn new(scene: &'a Scene<'a>, height: u16) -> Self {
+        let count = scene.views.len().min(height.max(1).into());
+        let chosen = scene
+            .views
+            .iter()
+            .position(|view| view.key() == scene.snapshot.focus);
+        let first = chosen.map_or(0, |index| (index + 1).saturating_sub(count));
+        Self {
+            scene,
+            views: &scene.views[first..first + count],
+        }
+    }
+
+    /// Draws a card in each of `areas`. `card_at` returns what the area with an index shows of a key.
+    /// Block letters also suit a card of `least_width`.
+    pub(super) fn draw(
+        &self,
+        areas: &[Rect],
+        least_width: u16,
+        card_at: impl Fn(&KeyView, usize) -> Card,
+        buffer: &mut Buffer,
+    ) {
+        let snapshot = self.scene.snapshot;
+        let has_several = self.views.len() > 1;
+        let words: Vec<String> = self
+            .views
+            .iter()
+            .flat_map(|view| view.labels.words())
+            .collect();
+        for (row, view) in (0..).zip(self.views) {
+            let card = |(index, area): (usize, &Rect)| Card {
+                key: has_several.then(|| CardKey {
+                    name: snapshot.key_name(view.key()).to_owned(),
+                    is_chosen: self.scene.selected.is_some() && view.key() == snapshot.focus,
+                    is_compact: area.height < 2 * cells(self.views.len()),
+                    banner_rows: area.height / 2,
+                }),
+                ..card_at(view, index)
+            };
+            let cards: Vec<Card> = areas.iter().enumerate().map(card).collect();
+            let rows: Vec<Rect> = areas.iter().map(|area| self.row_of(*area, row)).collect();
+            // Without colours, each key has its own newest value in reverse video.
+            let mut colours = self.scene.styles.colours.clone();
+            if has_several {
+                colours.set_newest(view.newest_value());
+            }
+            let styles = Styles {
+                colours: &colours,
+                ..self.scene.styles
+            };
+            draw_cards(&cards, &rows, words.clone(), least_width, styles, buffer);
+        }
+    }
+
+    /// Returns the part of `card` for the key with this index. Blank rows separate the keys if that
+    /// makes all parts equally high.
+    fn row_of(&self, card: Rect, index: u16) -> Rect {
+        let count = cells(self.views.len());
+        let gap = row_if((card.height + 1).is_multiple_of(count) && card.height + 1 >= 3 * count);
+        let top = |index: u16| index * (card.height + gap) / count;
+        Rect {
+            y: card.y + top(index),
+            height: top(index + 1) - top(index) - gap,
+            ..card
+        }
+    }
+}

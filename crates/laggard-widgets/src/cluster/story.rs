@@ -1,0 +1,214 @@
+//! The operations that make up an anomaly, in the order in which they began.
+//!
+//! ```text
+//! Ann wrote green at oslo · Ben read green at lima then read blue WENT BACK
+//! ```
+
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{ClientId, NodeId, OperationId};
+use laggard_support::text::clip;
+use laggard_term::theme::{ColourRole, Styles};
+use ratatui::{
+    layout::Size,
+    text::{Line, Span},
+};
+
+use super::{
+    acting_client::MAX_NAME_WIDTH,
+    clients::{deed, recent_operations},
+    key_view::KeyView,
+    scene::Scene,
+};
+
+/// An anomaly of several operations.
+pub(super) struct Story {
+    pub(super) steps: Vec<Step>,
+    /// The replica at which the anomaly has appeared.
+    pub(super) node: NodeId,
+    /// The textbook's name of the broken guarantee.
+    guarantee: Option<String>,
+    /// The mark of the acting client, unless a step has it.
+    mark: Option<Span<'static>>,
+}
+
+/// One operation of a [`Story`].
+pub(super) struct Step {
+    pub(super) operation: OperationId,
+    client: ClientId,
+    is_read: bool,
+    name: Span<'static>,
+    /// The verb, the value and the verdict.
+    deed: Line<'static>,
+    /// The replica, which is empty for the operation whose card has the banner.
+    place: Span<'static>,
+}
+
+/// The steps of a story that name their replicas.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Places {
+    All,
+    OfReads,
+    None,
+}
+
+impl Story {
+    /// Returns the story of the newest verdict that the latest operation is a part of.
+    pub(super) fn of(scene: &Scene<'_>) -> Option<Self> {
+        let snapshot = scene.snapshot;
+        let (_, latest) = recent_operations(&scene.views)
+            .next()
+            .filter(|(_, latest)| !latest.by_workload)?;
+        let mut incidents = scene
+            .verdicts
+            .iter()
+            .filter_map(|verdict| verdict.incident.as_ref());
+        let incident = incidents
+            .find(|incident| incident.witness == latest.op && incident.operations.len() > 1)?;
+        let operations = incident
+            .operations
+            .iter()
+            .filter_map(|op| snapshot.operations.operation(*op));
+        let names_keys = scene.views.len() > 1
+            || operations
+                .clone()
+                .any(|operation| operation.key != latest.key);
+        let mut steps: Vec<Step> = operations
+            .filter_map(|operation| Step::new(scene, operation, names_keys))
+            .collect();
+
+        let witness = steps
+            .iter_mut()
+            .find(|step| step.operation == incident.witness)?;
+        witness.deed += scene
+            .styles
+            .span(format!(" {}", incident.kind.word()), ColourRole::Trouble);
+        if latest.contacts.last() == Some(&incident.node) {
+            witness.place = Span::default();
+        }
+
+        let mut mark = None;
+        if let Some(acting) = &scene.acting {
+            let mut turns = steps.chunk_by_mut(|one, next| one.client == next.client);
+            match turns.next_back().filter(|turn| turn[0].client == acting.id) {
+                Some(turn) => {
+                    for step in turn {
+                        step.name = acting.mark(scene.styles);
+                    }
+                }
+                None => mark = Some(acting.mark(scene.styles)),
+            }
+        }
+        Some(Self {
+            steps,
+            node: incident.node,
+            guarantee: incident.kind.guarantee(),
+            mark,
+        })
+    }
+
+    /// Returns true if the lines above the cards would not tell the order of the steps.
+    pub(super) fn is_long(&self) -> bool {
+        self.steps.len() > 2
+    }
+
+    /// Returns the longest form that fits into `room`, or nothing. If none has all steps, the first
+    /// ones are only counted.
+    pub(super) fn rows(
+        &self,
+        room: Size,
+        names_guarantee: bool,
+        styles: Styles<'_>,
+    ) -> Vec<Line<'static>> {
+        let guarantee = self.guarantee.as_ref().filter(|_| names_guarantee);
+        let ending = guarantee
+            .map(|name| Line::from(styles.span(format!("breaks {name}"), ColourRole::Trouble)));
+        for skipped in 0..self.steps.len() {
+            for ending in [ending.as_ref(), None] {
+                for places in [Places::All, Places::OfReads, Places::None] {
+                    let mut pieces = self.pieces(skipped, places, styles);
+                    pieces.extend(ending.cloned());
+                    pieces.extend(self.mark.clone().map(|mark| Span::raw(" ") + mark));
+                    if let Some(rows) = fill_rows(pieces, room) {
+                        return rows;
+                    }
+                }
+            }
+        }
+        Vec::new()
+    }
+
+    fn pieces(&self, skipped: usize, places: Places, styles: Styles<'_>) -> Vec<Line<'static>> {
+        let mut pieces = Vec::new();
+        if skipped > 0 {
+            pieces.push(
+                styles
+                    .span(format!("{skipped} more"), ColourRole::Dim)
+                    .into(),
+            );
+        }
+        let mut previous: Option<&Step> = None;
+        for step in &self.steps[skipped..] {
+            let (joint, mut piece) = match previous.replace(step) {
+                Some(previous) if previous.client == step.client => ("then ", step.deed.clone()),
+                Some(previous) if previous.is_read && step.is_read => ("then ", step.line()),
+                _ => ("· ", step.line()),
+            };
+            if !pieces.is_empty() {
+                piece.spans.insert(0, styles.span(joint, ColourRole::Text));
+            }
+            if places == Places::All || (places == Places::OfReads && step.is_read) {
+                piece += step.place.clone();
+            }
+            pieces.push(piece);
+        }
+        pieces
+    }
+}
+
+impl Step {
+    fn new(scene: &Scene<'_>, operation: &RunOperation, names_key: bool) -> Option<Self> {
+        let Scene {
+            snapshot, styles, ..
+        } = *scene;
+        let node = *operation.contacts.last()?;
+        let view = KeyView::new(snapshot, operation.key, names_key);
+        let name = clip(&snapshot.client_name(operation.client), MAX_NAME_WIDTH, "…");
+        let place = match operation.cached {
+            Some(_) => "the cache",
+            None => snapshot.replica_name(node),
+        };
+        Some(Self {
+            operation: operation.op,
+            client: operation.client,
+            is_read: operation.act.is_read(),
+            name: styles.span(name, ColourRole::Title),
+            deed: deed(&view, operation, node, styles),
+            place: styles.span(format!(" at {place}"), ColourRole::Dim),
+        })
+    }
+
+    /// Returns the client, the verb and the value.
+    pub(super) fn line(&self) -> Line<'static> {
+        let mut line = self.name.clone() + Span::raw(" ");
+        line.extend(self.deed.spans.iter().cloned());
+        line
+    }
+}
+
+/// Puts as many whole pieces into each row as fit. Returns `None` if `room` is too small for them.
+fn fill_rows(pieces: Vec<Line<'static>>, room: Size) -> Option<Vec<Line<'static>>> {
+    let width = usize::from(room.width);
+    let mut rows: Vec<Line<'static>> = Vec::new();
+    for piece in pieces {
+        let has_free_row = rows.len() < room.height.into();
+        match rows.last_mut() {
+            Some(row) if row.width() + piece.width() < width => {
+                row.push_span(" ");
+                row.extend(piece.spans);
+            }
+            _ if piece.width() <= width && has_free_row => rows.push(piece),
+            _ => return None,
+        }
+    }
+    Some(rows)
+}

@@ -1,0 +1,297 @@
+//! Laws of the cards over random keys: their rows, their events, and the mark of the acting client.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use laggard_live::Snapshot;
+use laggard_sim::{KeyId, NodeId, data::Value};
+use laggard_testkit::{proptest_config, runs};
+use laggard_widgets::cluster::Layer;
+use proptest::{prelude::*, sample::select};
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect},
+    style::Color,
+};
+
+use super::{
+    network_laws::{Extra, SYSTEMS, Verdict, require, scenario},
+    stage::{Stage, rows},
+    traffic::MORE_TRAFFIC,
+};
+
+/// Returns groups of keys. The new data keys have letters that no word on a card has.
+fn phrases() -> impl Strategy<Value = Vec<String>> {
+    let phrase = prop_oneof![
+        4 => (1..=6_u8).prop_map(|digit| digit.to_string()),
+        6 => select(&["w", "r", "r"][..]).prop_map(str::to_owned),
+        4 => (1..=4_u8, select(&["qa", "qb", "qc", "qd"][..]))
+            .prop_map(|(value, key)| format!("W{value} key={key}⏎")),
+        5 => select(&["a", "a", "i", "i", "p", "p", "P", "c", "C", " "][..]).prop_map(str::to_owned),
+        1 => Just(MORE_TRAFFIC.to_owned()),
+        3 => select(&["|·", "|||·"][..]).prop_map(str::to_owned),
+    ];
+    prop::collection::vec(phrase, 8..28)
+}
+
+/// What one frame shows.
+struct Frame {
+    snapshot: Arc<Snapshot>,
+    buffer: Buffer,
+    /// The coloured part of each card.
+    cards: Vec<Rect>,
+    /// The rows of the clients.
+    clients: Rect,
+    keys: Vec<KeyId>,
+}
+
+impl Frame {
+    fn draw(stage: &mut Stage, (width, height): (u16, u16)) -> Self {
+        let buffer = stage.buffer(width, height);
+        let frame = &stage.ui.frame;
+        let layer = |wanted| {
+            let mut layers = frame.network.layers.iter();
+            layers
+                .find(|(layer, _)| *layer == wanted)
+                .expect("a row of cards")
+                .1
+        };
+        let clients = layer(Layer::Clients);
+        Self {
+            snapshot: Arc::new(stage.ui.calm_picture.shown(&stage.snapshot()).clone()),
+            buffer,
+            cards: frame
+                .cards
+                .iter()
+                .map(|card| card.intersection(layer(Layer::Cards)))
+                .collect(),
+            clients: Rect {
+                height: layer(Layer::Names).y - clients.y,
+                ..clients
+            },
+            keys: frame.network.keys.clone(),
+        }
+    }
+
+    fn text_of(&self, area: Rect) -> String {
+        area.positions()
+            .map(|at| self.buffer[at].symbol())
+            .collect()
+    }
+
+    /// Returns the row of a card that names a key.
+    fn row_of(&self, node: NodeId, key: KeyId) -> Option<Rect> {
+        let name = self.snapshot.key_name(key);
+        self.cards[node.index()]
+            .rows()
+            .find(|row| self.text_of(*row).contains(name))
+    }
+
+    fn touched_keys(&self) -> BTreeSet<KeyId> {
+        self.snapshot
+            .operations
+            .operations
+            .iter()
+            .map(|operation| operation.key)
+            .collect()
+    }
+
+    /// Returns the fill of each value that a running owner shows beside its key.
+    fn fills(&self) -> BTreeMap<&Value, Color> {
+        let simulation = self.snapshot.run.simulation();
+        let mut fills = BTreeMap::new();
+        for &key in &self.keys {
+            for node in simulation
+                .owners(key)
+                .filter(|node| self.snapshot.is_up(*node))
+            {
+                if let ([version], Some(row)) = (
+                    simulation.held(node, key).versions(),
+                    self.row_of(node, key),
+                ) && self.text_of(row).contains('=')
+                {
+                    fills.insert(&version.value, self.buffer[row.as_position()].bg);
+                }
+            }
+        }
+        fills
+    }
+
+    fn shows_the_touched_keys_in_their_rows(&self, before: &Self) -> Verdict {
+        let is_full = |frame: &Self| frame.keys.len() == usize::from(frame.cards[0].height);
+        if is_full(self) || is_full(before) {
+            return Ok(());
+        }
+        let touched = self.touched_keys();
+        require(touched.iter().all(|key| self.keys.contains(key)), || {
+            format!("of {touched:?}, only {:?} are drawn", self.keys)
+        })?;
+        let mut kept = before.keys.clone();
+        kept.retain(|key| self.keys.contains(key));
+        require(self.keys.starts_with(&kept), || {
+            "a key has changed its row".to_owned()
+        })?;
+        for node in self.snapshot.node_ids() {
+            let rows = self.keys.iter().filter_map(|key| self.row_of(node, *key));
+            // A narrow card may clip the long name, and that beside an event.
+            let clipped = if self.cards[0].width < 24 { 2 } else { 1 };
+            let are_named = rows.clone().count() + clipped >= self.keys.len();
+            require(are_named && rows.is_sorted_by_key(|row| row.y), || {
+                format!("the rows of {node} are wrong")
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Only a word that names a colour takes that colour from another value.
+    fn keeps_the_colours(&self, before: &Self, stage: &Stage) -> Verdict {
+        let fills = self.fills();
+        for (value, old) in before.fills() {
+            let words = ["", "blue", "green", "red", "lilac", "plum"];
+            let may_change = words
+                .iter()
+                .any(|word| stage.ui.styles().fill(word).bg == Some(old));
+            let has_changed = fills.get(value).is_some_and(|new| *new != old);
+            require(may_change || !has_changed, || {
+                format!("{value} has changed its colour")
+            })?;
+        }
+        Ok(())
+    }
+
+    fn has_one_event_on_at_most_half_a_card(&self, stage: &Stage) -> Verdict {
+        let is_amber = |at: &Position| Some(self.buffer[*at].bg) == stage.ui.styles().alarm().bg;
+        for card in &self.cards {
+            let amber: Vec<Position> = card.positions().filter(is_amber).collect();
+            let is_one_band = amber.is_sorted_by(|upper, lower| lower.y <= upper.y + 1);
+            require(
+                is_one_band && 2 * amber.len() <= card.positions().count(),
+                || format!("the events cover too much of {card}"),
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Checks this frame against the operation that the next key has begun in `after`.
+    fn has_marked_the_client_that_acts(&self, after: &Snapshot) -> Verdict {
+        let mut operations = after.operations.operations.iter().rev();
+        let own = operations.find(|operation| !operation.by_workload);
+        let Some(own) = own.filter(|own| self.snapshot.operations.operation(own.op).is_none())
+        else {
+            return Ok(());
+        };
+        let name = after.client_name(own.client);
+        let clients = self.text_of(self.clients);
+        let marked: Vec<&str> = clients.split("► ").skip(1).collect();
+        let is_right = match marked[..] {
+            [] => self.cards.len() > 3 || self.snapshot.walls().next().is_some(),
+            [text] => text.starts_with(&name),
+            _ => false,
+        };
+        let key_line = rows(&self.buffer).pop().unwrap_or_default();
+        let is_announced = key_line.split_once(" w ").is_none_or(|(_, label)| {
+            label.starts_with(&name) || key_line.contains(&format!("r {name}"))
+        });
+        require(is_right && is_announced, || {
+            format!("{name} has acted after {clients:?} and {key_line:?}")
+        })
+    }
+}
+
+fn check(mut stage: Stage, size: (u16, u16), phrases: &[String]) -> Verdict {
+    let mut before = Frame::draw(&mut stage, size);
+    for (index, phrase) in phrases.iter().enumerate() {
+        stage.keys(phrase);
+        if stage.ui.overlay.is_open() {
+            stage.keys("⎋");
+        }
+        let frame = Frame::draw(&mut stage, size);
+        let verdicts = [
+            frame.shows_the_touched_keys_in_their_rows(&before),
+            frame.keeps_the_colours(&before, &stage),
+            frame.has_one_event_on_at_most_half_a_card(&stage),
+            before.has_marked_the_client_that_acts(&frame.snapshot),
+        ];
+        if let Some(why) = verdicts.into_iter().find_map(Result::err) {
+            let pressed = phrases[..=index].concat();
+            return Err(format!(
+                "after {pressed:?}: {why}\n{}\n",
+                rows(&frame.buffer).join("\n")
+            ));
+        }
+        before = frame;
+    }
+    Ok(())
+}
+
+proptest! {
+    #![proptest_config(proptest_config(runs(8, 300)))]
+
+    #[test]
+    fn cards_keep_their_rows_and_colours_and_the_marked_client_acts(
+        replicas in 2..=6_usize,
+        system in select(&SYSTEMS[..]),
+        size in select(&[(80, 24), (80, 24), (120, 36)][..]),
+        phrases in phrases(),
+    ) {
+        let stage = Stage::new(scenario(replicas, system, Extra::Nothing));
+        check(stage, size, &phrases).map_err(TestCaseError::fail)?;
+    }
+}
+
+#[test]
+fn a_read_that_goes_back_is_shown_with_the_earlier_read_and_the_write() {
+    let mut stage = Stage::played(
+        scenario(3, "primary: {}", Extra::Nothing),
+        "1l3+++⎋1w|·i2r3r",
+    );
+    stage.assert_shows(&[
+        "Ann wrote  green",
+        "Ben read  green",
+        "then read  blue  WENT BACK",
+        "breaks monotonic reads",
+    ]);
+}
+
+#[test]
+fn a_chip_on_a_shared_wire_names_its_destination() {
+    let mut stage = Stage::played(scenario(3, "primary: {}", Extra::Nothing), "w");
+    stage.wait(500);
+    stage.frame();
+    stage.assert_shows(&["v2 ► r2", "v2 ► r3"]);
+}
+
+#[test]
+fn gossip_is_drawn_only_if_it_will_change_a_replica() {
+    let shows_gossip = |keys| {
+        let mut stage = Stage::after(3, keys);
+        (0..16).any(|_| {
+            stage.wait(500);
+            stage.frame();
+            stage.text(80, 24).contains("gossip v2")
+        })
+    };
+    assert!(!shows_gossip("||w") && !shows_gossip("pw"));
+    assert!(shows_gossip("pw|||P"));
+}
+
+#[test]
+fn the_users_own_stale_read_stays_in_view_under_traffic() {
+    for level in 1..=2 {
+        let mut stage = Stage::launched("favorite-color");
+        stage.keys(&MORE_TRAFFIC.repeat(level));
+        stage.keys("1w3r");
+        if !stage.snapshot().is_running() {
+            stage.keys(" ");
+        }
+        stage.keys("||||·");
+        let frame = Frame::draw(&mut stage, (80, 24));
+        assert_eq!(
+            Some(frame.buffer[frame.cards[2].as_position()].bg),
+            stage.ui.styles().alarm().bg
+        );
+        stage.assert_shows(&["► Ben read  blue  STALE"]);
+    }
+}
